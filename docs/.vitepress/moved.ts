@@ -19,7 +19,7 @@ const moved: Readonly<Record<string, readonly string[]>> = {
   grading: ["teach/grading"],
   exam: ["teach/exam"],
   kit: ["teach/kit"],
-  "own-raft": ["test-your-raft/README", "test-your-raft/protocol"],
+  "own-raft": ["test-your-raft/README", "test-your-raft/protocol", "test-your-raft/verdict"],
   mit: ["test-your-raft/mit"],
   glossary: ["reference/glossary"],
   paper: ["reference/paper"],

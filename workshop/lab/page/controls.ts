@@ -1,6 +1,6 @@
 /** The buttons for the chosen server: the messages in flight to it, and what else can happen to it. */
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
-import { choiceCommand, isProgramNode } from "../../raft/program/program-node.ts"
+import { choiceCommand, isPossible, isProgramNode } from "../../raft/program/program-node.ts"
 import { hasProject11 } from "../../raft/scenes/reads.ts"
 import type { ClusterState } from "../../raft/scenes/replay.ts"
 import { formatAction } from "../../raft/scenes/scene.ts"
@@ -27,7 +27,7 @@ function actionsView(node: RaftNode, button: Button): readonly (Markup | false)[
   return [
     isLeader ? button(`p${n}`, "Send a command", `to ${id}`) : button(`t${n}`, "Time out", id),
     isLeader && button(`h${n}`, "Heartbeat", `from ${id}`),
-    button(`c${n}`, "Crash", id),
+    isPossible({ type: "crash", server: id }, [node]) && button(`c${n}`, "Crash", id),
     hasProject11(node) && button(`g${n}`, "Read", `from ${id}`),
     hasProject11(node) && isLeader && button(`m${n}`, "Members", `of ${id}`),
     (isProgramNode(node) ? node.canSnapshot : hasProject11(node)) && button(`k${n}`, "Compact", `${id}'s log`),
@@ -49,14 +49,17 @@ function choicesView(node: RaftNode, button: Button): Markup | false {
   )
 }
 
+/** The messages that can still reach a server. */
+export const messagesFor = (id: string, { inFlight, nodes }: ClusterState): readonly Message[] =>
+  inFlight.filter((message) => message.to === id && isPossible({ type: "deliver", message }, nodes))
+
 /** Only the most likely message is visible at first, since there may be hundreds. */
-function inboxView({ id }: RaftNode, { inFlight }: ClusterState, next: string | null, button: Button): Markup {
-  const [first, ...rest] = inFlight
-    .filter(({ to }) => to === id)
+function inboxView({ id }: RaftNode, state: ClusterState, next: string | null, button: Button): Markup {
+  const [first, ...rest] = messagesFor(id, state)
     .toReversed()
-    .map((message) => [formatAction({ type: "deliver", message }, { inFlight }), message] as const)
+    .map((message) => [formatAction({ type: "deliver", message }, state), message] as const)
     .toSorted(([a, { term: old }], [b, { term }]) => Number(b === next) - Number(a === next) || term - old)
-    .map(([action, message]) => messageView(action, message, button))
+    .map(([action, message]) => messageView(action, message, state, button))
   // The likely message comes last, so that it has the same place above the actions whether or not there are others.
   return html`${
     rest.length > 0 &&
@@ -67,12 +70,12 @@ function inboxView({ id }: RaftNode, { inFlight }: ClusterState, next: string | 
   }${first}`
 }
 
-function messageView(action: string, message: Message, button: Button): Markup {
+function messageView(action: string, message: Message, { nodes }: ClusterState, button: Button): Markup {
   const name = `${message.type} from ${message.from} to ${message.to}`
   const [summary, fields] = paraphrase(message)
   const label = html`<b>Deliver “${summary}”</b><small>${message.type} from ${message.from}, ${fields}</small>`
   // Once a message is gone, its notation stands for an older one, so these buttons must not keep the focus.
   return html`<div class="message" data-once style="${termStyle(message.term)}">
-    ${button(action, label, `to ${message.to}`)}${button(`${action}-`, "Lose", name)}${button(`${action}+`, "Twice", `deliver ${name} and keep a copy`)}
+    ${button(action, label, `to ${message.to}`)}${button(`${action}-`, "Lose", name)}${isPossible({ type: "duplicate", message }, nodes) && button(`${action}+`, "Twice", `deliver ${name} and keep a copy`)}
   </div>`
 }

@@ -6,6 +6,8 @@ import { boardView, type Choice } from "../../web/board/board-view.ts"
 import { damageAt } from "../../web/board/damage.ts"
 import { rowOf, tallyOf } from "../../web/board/row.ts"
 import { html, type Markup } from "../../web/markup.ts"
+import { messagesFor } from "./controls.ts"
+import { isProgramNode } from "../../raft/program/program-node.ts"
 import { fieldsOf, paraphrase } from "./descriptions.ts"
 import type { Session } from "./lab-session.ts"
 
@@ -21,13 +23,18 @@ export function serversView(
     const isAway = isolated.includes(node.id)
     const news = readsOf(node, state) ?? (choice ? inboxOf(node, state) : arrivalAt(node, state))
     const tag = [isAway && `${node.id} is cut off`, news].filter(Boolean).join(" · ") || undefined
-    return { ...rowOf(node, state.nodes, marks), detail: tallyOf(node), isAway, tag }
+    return {
+      ...rowOf(node, state.nodes, marks),
+      detail: isProgramNode(node) && node.isStale ? "when last seen" : tallyOf(node),
+      isAway,
+      tag,
+    }
   })
   return boardView(rows, { choice })
 }
 
-function inboxOf({ id }: RaftNode, { inFlight }: ClusterState): string | false {
-  const { length } = inFlight.filter(({ to }) => to === id)
+function inboxOf({ id }: RaftNode, state: ClusterState): string | false {
+  const { length } = messagesFor(id, state)
   return length > 0 && `${id}'s inbox: ${length}`
 }
 

@@ -22,7 +22,7 @@ export function stepView({ replay: { states, actions }, at, raft }: Session): Ma
   const [before, state] = [states[at - 1], states[at]]
   if (!before || !state) return html``
   const { action, frame } = state
-  const impossible = html`This step is not possible: no such message is in flight
+  const impossible = html`This step is not possible: no such message is in flight, or this network does not allow it
   (<code>${actions[at - 1] ?? ""}</code>)`
   const parts = (frame?.because ?? []).map((part) => html`<code>${part}</code> `)
   return html`<p>${action ? describeAction(action) : impossible}.</p>

@@ -1,4 +1,4 @@
-/** The lines that the workshop and an adapter exchange. docs/test-your-raft/README.md describes them for the adapter's author. */
+/** The lines that the workshop and an adapter exchange. docs/test-your-raft/protocol.md describes them for the adapter's author. */
 
 import * as z from "zod"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
@@ -55,6 +55,7 @@ const reply = z.strictObject({
   reset: z.boolean().nullish(),
   choices: z.array(z.string().min(1)).nullish(),
   note: z.string().nullish(),
+  stale: z.boolean().nullish(),
   retire: z.boolean().nullish(),
 })
 
@@ -65,6 +66,12 @@ const hung = z.object({ hang: z.string(), ...circumstances })
 export type Reply = z.infer<typeof reply>
 export type Restore = z.infer<typeof restore>
 export type MessageType = z.infer<typeof message>["type"]
+
+/** A reply's `apply`, without blank entries and snapshots. */
+export const commandsApplied = ({ apply }: Reply): readonly { readonly command: string; readonly index?: number }[] =>
+  (apply ?? []).flatMap((item) =>
+    typeof item === "string" ? { command: item } : item && "command" in item ? item : [],
+  )
 
 /** Why a call did not end with a state. */
 export interface Failure {
@@ -85,7 +92,7 @@ export class AdapterError extends UsageError {
   /** @param what  what the program did, as in "exited with code 1" */
   constructor(call: string, what: string, advice: string) {
     const lines = [`the adapter is at fault, not the Raft: it ${what}`, `The call was: ${clip(call, 300)}`]
-    super([...lines, `${advice} The protocol is in docs/test-your-raft/README.md.`].join("\n"))
+    super([...lines, `${advice} The protocol is in docs/test-your-raft/protocol.md.`].join("\n"))
   }
 }
 

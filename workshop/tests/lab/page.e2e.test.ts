@@ -268,23 +268,32 @@ inBrowser("the live cluster: clients detect the data loss when buggy servers are
   await once(cluster, "exit")
 })
 
-inBrowser("a Raft of another design is shown with its own messages", async ({ skip }) => {
-  skip(!isInstalled("python3", "--version"), "needs Python")
-  const own = clone.start("lab", "--program", "python3 docs/adapters/python/adapter.py", "--no-open")
-  const other = await open(await addressOf(own))
-  for (const action of ["t1", "V12", "v21", "p1"]) {
-    await other.locator(`#server-n${action.slice(-1)}`).click()
-    await other.locator(`#do-${action}`).click()
-  }
-  await other.locator("#server-n2").click()
-  await says("Deliver “Sync”", other)
-  await says(/the program python3/, other)
-  await other.getByRole("img", { name: /^n1.*x=1/ }).waitFor()
-  expect(await other.locator("body").innerText()).not.toMatch(/undefined|NaN/)
-  await other.close()
-  own.kill("SIGINT")
-  await once(own, "exit")
-})
+inBrowser(
+  "a Raft of another design is shown with its own messages, and only what its network can do",
+  async ({ skip }) => {
+    skip(!isInstalled("python3", "--version"), "needs Python")
+    const own = clone.start(
+      "lab",
+      "--program",
+      "python3 docs/adapters/python/adapter.py",
+      "--no-duplicates",
+      "--no-open",
+    )
+    const other = await open(await addressOf(own))
+    for (const action of ["t1", "V12", "v21", "p1"]) {
+      await other.locator(`#server-n${action.slice(-1)}`).click()
+      await other.locator(`#do-${action}`).click()
+    }
+    await other.locator("#server-n2").click()
+    await says("Deliver “Sync”", other)
+    await says(/the program python3/, other)
+    await other.getByRole("img", { name: /^n1.*x=1/ }).waitFor()
+    expect(await other.locator("body").innerText()).not.toMatch(/undefined|NaN|Twice/)
+    await other.close()
+    own.kill("SIGINT")
+    await once(own, "exit")
+  },
+)
 
 const smallControls = `[...document.querySelectorAll("button, summary, select, .button")]
   .filter((each) => each.checkVisibility() && Math.min(each.offsetWidth, each.offsetHeight) < 24).map((each) => each.outerHTML)`

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { join } from "node:path"
-import { describe, expect, onTestFinished, test } from "vitest"
+import { describe, expect, onTestFinished, test, vi } from "vitest"
 import { root } from "../../../lib/root.ts"
 import { linkTesting } from "../../../raft/link/link.ts"
 import { openProgram } from "../../../raft/program/index.ts"
@@ -110,6 +110,15 @@ describe("a candidate that has lost, and gives up its own vote,", () => {
   })
 })
 
+test("after a broken rule, a search looks for harm until its minute is over", async (context) => {
+  const forgets = inAdapter("self.peer.backed,", 'self.peer.backed if done["save"] else None,')
+  let now = 0
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 20))
+  onTestFinished(() => clock.mockRestore())
+  const verdict = /no harm from it in [^(]*\(\S+ actions, ([6-9]\d|\d{3})\.\d s.*--keep-going.*To go on/
+  await withProgram(python(context, forgets), "search", 1, verdict)
+})
+
 describe("--keep-going", () => {
   test("finds the bugs that a shallow one hides in every schedule, and keeps a scene for each", async (context) => {
     const program = python(
@@ -124,8 +133,8 @@ describe("--keep-going", () => {
     await expectSameInLab({ program }, out)
   })
 
-  test("works for the course's Rafts too", async () => {
-    const list = /findings in 20 schedules .* 1\. One vote per term.* \d\. Election Safety/
+  test("works for the course's Rafts too, and tells the worst first", async () => {
+    const list = /findings in 20 schedules .* 1\. Election Safety.* \d\. One vote per term/
     await prints("search --keep-going --schedules 20 --bug vote-twice", 1, list)
     await prints("search --keep-going --schedules 5 --subject ours", 0, "no violation")
   })

@@ -1,12 +1,10 @@
-// Command adapter runs a Raft from MIT's course behind the protocol of docs/test-your-raft/README.md. See ../README.md.
+// Command adapter runs a Raft from MIT's course behind the protocol of docs/test-your-raft/protocol.md. See ../../README.md.
 //
 //	adapter serve|describe WORK FIELDS STEPS
 //
 // WORK is where ../prepare has put the copy, and FIELDS is the value of --fields. STEPS limits the
 // rehearsal. "describe" prints the number of each step as it begins, and then which fields were recognized. If one was not,
 // the adapter prints a line for the Raft's author, and exits with code 3.
-
-//go:debug asynctimerchan=0
 package main
 
 import (
@@ -61,7 +59,7 @@ func serve(t *testing.T, fields *fields) {
 			return
 		}
 		if c.Call == "start" {
-			sessions[c.ID] = &session{server: newServer(t, c.ID, c.Servers, c.Disk), fields: fields, voteTerm: c.Disk.VoteTerm}
+			sessions[c.ID] = newSession(newServer(t, c.ID, c.Servers, c.Disk), fields, c.Disk)
 			starts++
 		}
 		r := sessions[c.ID].answer(c)
