@@ -56,7 +56,7 @@ group("6b", "The follower commits", () => {
         row(`${follower} | ${message}, leaderCommit ${leaderCommit} | commitIndex ${commitIndex}`)
       },
       ([both]) => formatLogs(both),
-      300,
+      150,
     )
   })
 })

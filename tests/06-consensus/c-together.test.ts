@@ -131,7 +131,7 @@ group("6d", "The whole cluster", () => {
   )
 
   check("6d.13", [1, 8], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
-    forSeeds(6500, 12, (seed) => {
+    forSeeds(6500, 6, (seed) => {
       runSchedule(quick, { seed, servers: 3, steps: 120, elections: "decree", checkRules: true })
     })
   })

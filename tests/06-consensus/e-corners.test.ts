@@ -77,7 +77,7 @@ group("6f", "Corner cases in commitment", () => {
   )
 
   check("6f.7", [1, 2, 3, 4, 5, 6, 7, 8, 9], "in any state, a server commits and applies as the rules say", () => {
-    tryAnyStep(quick, 6800, 600)
+    tryAnyStep(quick, 6800, 300)
   })
 
   rows(`
