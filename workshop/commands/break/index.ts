@@ -35,7 +35,7 @@ export function addBreakCommands(program: Command): void {
 function addSearches(program: Command): void {
   programOptions(toolOptions(program.command("search"), 3), "tools")
     .summary("try random orders of events on a Raft")
-    .description("try random orders of events (schedules) on a Raft, and tell the shortest one that makes it unsafe")
+    .description("try random orders of events (schedules) on a Raft, and show a short one that makes it unsafe")
     .option("--seed <seed>", "the seed for the first schedule", integer(0), 1)
     .option(
       "--schedules <n>",

@@ -25,6 +25,7 @@ export async function blame(stageText: string): Promise<boolean> {
   const failed = failuresOf(own)
   if (failed.length === 0) {
     print(green(`\nNo bug found: project ${stage.n} passes with your own earlier projects.`))
+    print("As in `test`, ours is used for what you have not written.")
     return true
   }
   if (language !== undefined) {

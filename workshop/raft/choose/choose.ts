@@ -118,7 +118,7 @@ async function loadChange(change: Change): Promise<Pick<Chosen, "raft" | "what" 
 function adviceFor({ raft: { id }, unsafe }: Change): string {
   return unsafe === undefined
     ? `No search has found this bug yet. It may only stop a cluster from making progress (npx workshop simulate --until-failure --bug ${id}) or be visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
-    : `To find the harm that this bug does, use --servers ${unsafe} and enough schedules.`
+    : `To find the harm that this bug does, run search with --servers ${unsafe} and enough schedules.`
 }
 
 function parsePair(text: string): readonly [id: string, subject: string] {
