@@ -61,7 +61,7 @@ group("6i", "Safety", () => {
     ],
   )
   checkSafety(
-    [[oneService, 250]],
+    [[oneService, 400]],
     [
       ["6i.6", wrongResult, serves],
       ["6i.7", wrongState, serves],
