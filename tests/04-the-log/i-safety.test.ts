@@ -182,5 +182,6 @@ group("4i", "Safety", () => {
       ["4i.7", wrongStorage("fit"), stores],
       ["4i.8", loss, stores],
     ],
+    { weight: 54 },
   )
 })

@@ -59,6 +59,7 @@ group("6i", "Safety", () => {
       ["6i.4", wrongApply, applies],
       ["6i.5", wrongReplication, anyStep],
     ],
+    { weight: 68 },
   )
   checkSafety(
     [[oneService, 400]],

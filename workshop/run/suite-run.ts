@@ -210,7 +210,7 @@ function shuffled(batches: readonly Batch[], seed: number): readonly Batch[] {
 
 /** Deals the checks out in advance, so that which of them share a process does not depend on how fast the machine is. */
 function inLanes(batches: readonly Batch[], width: number): readonly (readonly CheckInfo[])[] {
-  const weightOf = (batch: Batch): number => batch.length * (batch[0].timeFactor > 1 ? 10 : 1)
+  const weightOf = (batch: Batch): number => batch[0].weight ?? batch.length * (batch[0].timeFactor > 1 ? 10 : 1)
   const lanes = Array.from({ length: width }, () => ({ weight: 0, own: new Set<Batch>() }))
   for (const batch of batches.toSorted((a, b) => weightOf(b) - weightOf(a))) {
     const lightest = lanes.reduce((best, lane) => (lane.weight < best.weight ? lane : best))

@@ -54,11 +54,15 @@ type Invariant<T> = readonly [id: SafetyId, danger: Danger<T>, work: Work<T>]
 type Runs<T> = readonly [run: Run<T>, seeds: number]
 
 /** Defines checks that `workshop/course/safety.ts` describes. */
-export function checkSafety<T extends Seen>(runs: readonly Runs<T>[], invariants: readonly Invariant<T>[]): void {
+export function checkSafety<T extends Seen>(
+  runs: readonly Runs<T>[],
+  invariants: readonly Invariant<T>[],
+  cost: { readonly weight?: number } = {},
+): void {
   const survey = perProject(() => new Survey(runs, invariants))
   for (const [i, [id, , [work]]] of invariants.entries()) {
     const { rules, title } = safetyChecks[id]
-    check(id, rules, title, { points: 0, timeFactor: 10, afterPrevious: i > 0 }, () => {
+    check(id, rules, title, { points: 0, timeFactor: 10, afterPrevious: i > 0, ...cost }, () => {
       const { working, obstacle } = survey().complete()
       const found = survey().simplest(id)
       const got = found?.dangers.get(id)
