@@ -40,7 +40,7 @@ export function filesOfServer(folder: string, id: string): readonly string[] {
  * The first sentence says what went wrong, so it stays.
  */
 export function withoutOperatorAdvice(line: string): string {
-  const isAdvice = (sentence: string): boolean => / --[a-z]|docs\/operating\.md/.test(sentence)
+  const isAdvice = (sentence: string): boolean => / --[a-z]|operating\.md/.test(sentence)
   const [what = "", ...more] = line.split(/(?<=\.) (?=[A-Z])/)
   return [what, ...more.filter((sentence) => !isAdvice(sentence))].join(" ")
 }

@@ -52,6 +52,9 @@ test("all that the game says is true, and every kind of sentence occurs", async 
   }
   const level = levelOf("vote-often")
   audit.game(level, throwing(await raftsFor(level)), parseMoves("n1 times out"))
+  // Only the exam has this flaw.
+  const forgetful = { ...level, id: "exam", raft: "vote-not-saved", tools: [...level.tools, "restart"] } as const
+  audit.game(forgetful, await raftsFor(forgetful), parseMoves("n1 times out; n1 asks n2; restart n2"))
   expect({ faults: [...audit.faults.values()], unused: audit.unused }).toEqual({ faults: [], unused: [] })
 })
 

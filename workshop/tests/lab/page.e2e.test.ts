@@ -3,7 +3,7 @@ import { once } from "node:events"
 import type { ChildProcess } from "node:child_process"
 import { join } from "node:path"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"
-import { afterAll, beforeAll, expect } from "vitest"
+import { afterAll, beforeAll, expect, onTestFinished } from "vitest"
 import { writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { staticLabFiles } from "../../lab/lab-files.ts"
@@ -153,11 +153,11 @@ inBrowser("Figure 8: the entry is lost as the notes describe, but not with a cor
 inBrowser("if a correct Raft takes another course than the story, the lab says so and drops the notes", async () => {
   const [file, variant] = ["projects/05-log-replication/index.ts", "tests/05-log-replication/others/on-heartbeats-only"]
   const skeleton = clone.read(file)
+  onTestFinished(() => clone.write(file, skeleton))
   const code = readFileSync(join(root, variant, "index.ts"), "utf8")
   clone.write(file, code.replaceAll("../../../../projects/", "../"))
   const other = await open(`${address}#scene=lost-entry`, { reducedMotion: "reduce" })
   await says("The result differs at step 9", other)
-  await pressNext(other)
   await says("At step 9, this Raft takes another course", other)
   expect(await other.locator("body").innerText()).not.toContain("to both followers")
   await pressNext(other)
@@ -166,7 +166,6 @@ inBrowser("if a correct Raft takes another course than the story, the lab says s
   await other.getByRole("button", { name: "Try it on the scene's Raft" }).click()
   await says(/^n2 refused, and the leader resent/, other)
   await other.close()
-  clone.write(file, skeleton)
 })
 
 inBrowser("in a new scene, readers can predict each reply", async () => {
@@ -234,7 +233,7 @@ inBrowser(
     await other.getByRole("link", { name: "From three servers to five" }).click()
     await other.getByRole("heading", { name: "From three servers to five" }).waitFor()
     await other.getByRole("button", { name: "Next", exact: true }).click()
-    await other.getByText("An operator wants all five").waitFor()
+    await other.getByText("Nothing changes yet").waitFor()
     await other.goto("http://site.example/lab/traffic-light.html")
     await other.getByText("All 160 states were visited").waitFor()
     await other.selectOption("#whose", { index: 1 })
