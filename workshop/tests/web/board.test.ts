@@ -19,6 +19,11 @@ test.each([
     scene("log-prev-term-ignored", "t1 V12 v21 p1 t2 V23 v32 p2 c2 t2 V23 v32 p2 h2 A21"),
     ["n1 1 entry 1 differs", "n2 1 entry 1 differs"],
   ],
+  [
+    "State Machine Safety",
+    scene("apply-uncommitted", "t1 V12 v21 p1 t2 V23 v32 p2"),
+    ["n2 1 applied this, and not x=1", "n1 1"],
+  ],
   ["Fresh Reads", findScene("stale-read"), ["n1 4 answered without x=2", "n2 4 x=2 was committed", "n3 4"]],
 ])("the board marks where %s breaks, and nothing before", async (property, played, marked) => {
   const { states } = await replayOnReference(played)

@@ -67,12 +67,15 @@ const nodesIn = (states: readonly ClusterState[]): readonly RaftNode[] => states
 const placedIn = ({ log }: RaftNode): readonly Placed[] =>
   log.entries.map((entry, i) => ({ index: log.base.index + i + 1, entry }))
 
-/** The first entry that was committed at each index, and the term in which that happened. */
-function committedIn(states: readonly ClusterState[]): readonly (Placed & { readonly term: Term })[] {
+/** The first entry that was committed, or applied, at each index, and the term in which that happened. */
+function committedIn(
+  states: readonly ClusterState[],
+  upTo: "commitIndex" | "lastApplied" = "commitIndex",
+): readonly (Placed & { readonly term: Term })[] {
   const committed: (Placed & { readonly term: Term })[] = []
   for (const node of states.flatMap(({ frame }) => frame?.after ?? [])) {
     const known = committed.at(-1)?.index ?? 0
-    const news = placedIn(node).filter(({ index }) => index > known && index <= node.commitIndex)
+    const news = placedIn(node).filter(({ index }) => index > known && index <= node[upTo])
     committed.push(...news.map((each) => ({ ...each, term: node.currentTerm })))
   }
   return committed
@@ -98,6 +101,16 @@ const lostEntry: Finder = (states) => {
     if (other) return markMissing(nodes, other.id, committed, "commits without")
   }
   return undefined
+}
+
+const otherApplied: Finder = (states) => {
+  const after = states.at(-1)?.frame?.after
+  if (!after) return undefined
+  const shared = committedIn(states, "lastApplied").filter(
+    ({ index }) => index > after.log.base.index && index <= after.lastApplied,
+  )
+  const first = shared.find((each) => !holds(after, each))
+  return first && markMissing(nodesIn(states), after.id, first, "applied this, and not")
 }
 
 const deletedEntry: Finder = (states) => {
@@ -135,6 +148,6 @@ const finders: Readonly<Record<string, Finder>> = {
   "Leader Append-Only": deletedEntry,
   "Log Matching": differentLogs,
   "Leader Completeness": lostEntry,
-  "State Machine Safety": lostEntry,
+  "State Machine Safety": (states) => otherApplied(states) ?? lostEntry(states),
   [freshReads.name]: staleAnswer,
 }
