@@ -66,3 +66,7 @@ export const outOfSight = (
   const isCovered = document.elementFromPoint((left + right) / 2, bottom - 3)?.closest("#dock")?.contains(each) === false
   return height > 0 && each.checkVisibility() && (top < -1 || left < -1 || bottom > innerHeight + 1 || right > innerWidth + 1 || isCovered)
 }).map((each) => each.outerHTML.slice(0, 100))`
+
+/** Runs in a page: the controls that are too small for a finger. */
+export const smallControls = `[...document.querySelectorAll("button, summary, select, .button")]
+  .filter((each) => each.checkVisibility() && Math.min(each.offsetWidth, each.offsetHeight) < 24).map((each) => each.outerHTML)`

@@ -15,6 +15,7 @@ import {
   launchBrowser,
   outOfSight,
   phone,
+  smallControls,
 } from "../helpers/browser.ts"
 import { Clone, patience } from "../helpers/clone.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
@@ -75,15 +76,8 @@ async function choose(on: Page, raft: string): Promise<void> {
 
 inBrowser("a command can be committed in six steps using only the keyboard; a reload keeps the session", async () => {
   await says("your Raft, completed by ours")
-  const situations = [
-    "asks the others",
-    "n2 has replied",
-    "it is the leader",
-    "One copy is not safe",
-    "n2 has replied",
-    "it is committed",
-  ]
-  for (const text of situations) {
+  const election = ["asks the others", "n2 has replied", "it is the leader"]
+  for (const text of [...election, "One copy is not safe", "n2 has replied", "it is committed"]) {
     await pressNext()
     await says(text)
   }
@@ -293,9 +287,6 @@ inBrowser(
     await once(own, "exit")
   },
 )
-
-const smallControls = `[...document.querySelectorAll("button, summary, select, .button")]
-  .filter((each) => each.checkVisibility() && Math.min(each.offsetWidth, each.offsetHeight) < 24).map((each) => each.outerHTML)`
 
 inBrowser.for([phone, laptop])(
   "at $width pixels, the lab begins calmly, and keeps five servers and their moves in sight",
