@@ -54,7 +54,7 @@ test("the verdict follows the learner's code: unwritten, right, flawed, throwing
 test("only a real win is recorded, and only once", async () => {
   const ask = await serve()
   expect(await ask("won", "hasty-promise", "write to n1")).toEqual([])
-  expect(await ask("won", "anyone-can-lead", levelOf("hasty-promise").solution)).toEqual([])
+  expect(await ask("won", "anyone-can-lead", levelOf("hasty-promise").solution ?? "")).toEqual([])
   expect(await ask("won", "hasty-promise", "write to n1; n2 times out; n2 asks n3")).toEqual([])
   expect(await ask("won", "nonsense", "")).toEqual([])
   expect(await ask("won", "hasty-promise")).toEqual(["hasty-promise"])
