@@ -4,7 +4,7 @@ import { join } from "node:path"
 import * as z from "zod"
 import { filesIn, writeAtomically } from "../../lib/files.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { formatJson } from "../../lib/text/style.ts"
+import { formatJson, formatSome } from "../../lib/text/style.ts"
 import { formatCsv, type Row } from "../csv.ts"
 import { totalOf } from "./feedback.ts"
 import { person, personOf, type Person } from "./person.ts"
@@ -35,8 +35,11 @@ const examsIn = (out: string): readonly ExamMarks[] =>
 export function requireGradesFolder(option: string, out: string): void {
   if (!existsSync(out)) return
   if (!statSync(out).isDirectory()) throw new UsageError(`${option} ${out}: not a folder`)
-  if (readdirSync(out).length > 0 && placesIn(out).length === 0 && !existsSync(join(out, examsFolder)))
-    throw new UsageError(`${option} ${out}: contains other files; expected a new folder or one with earlier results`)
+  const names = readdirSync(out)
+  if (names.length > 0 && placesIn(out).length === 0 && !names.includes(examsFolder))
+    throw new UsageError(
+      `the folder ${out} contains ${formatSome(names)}, but no earlier marks. Empty it, or name another folder with ${option}`,
+    )
 }
 
 /** Adds an exam's marks, or replaces its earlier ones. @returns the students who sat it, but match nobody with marks for projects */

@@ -47,6 +47,9 @@ export function findPeople<T extends Person>(people: readonly T[], text: string)
 /** The identifier in Moodle's grading worksheet, for the number in a file's name. */
 export const moodleId = (number: string): string => `Participant ${number}`
 
+/** Moodle numbers the students anew in each assignment, so two different numbers may still mean one student. */
+export const hasMoodleId = ({ id }: Person): boolean => id?.startsWith(moodleId("")) === true
+
 /** Texts with the same result are the same file name on macOS or Windows. */
 export const fold = (text: string): string => text.normalize().toUpperCase().toLowerCase()
 

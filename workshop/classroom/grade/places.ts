@@ -1,4 +1,4 @@
-import { compareIds, fold, formatPerson, toFolderName, type Person } from "./person.ts"
+import { compareIds, fold, formatPerson, hasMoodleId, toFolderName, type Person } from "./person.ts"
 import { allRecords, placesIn } from "./record.ts"
 
 export interface Placed {
@@ -6,15 +6,17 @@ export interface Placed {
   readonly place: string
 }
 
-/** Gives each student the folder with their earlier results in `out`, or else one that nobody has used. */
+/**
+ * Gives each student the folder with their earlier results in `out`, or else one that nobody has used. A student also keeps an id or an
+ * email address that only the earlier results have.
+ */
 export function withPlaces<T extends Person>(out: string, people: readonly T[]): readonly (T & Placed)[] {
   const earlier = matchRecords(people, allRecords(out))
   const taken = new Set(placesIn(out).map(fold))
   return people.map((person) => {
-    const known = earlier.get(person)?.place
-    if (known !== undefined) return { ...person, place: known }
-    const place = takeName(person, taken)
-    return { ...person, place }
+    const known = earlier.get(person)
+    if (!known) return { ...person, place: takeName(person, taken) }
+    return { ...person, id: person.id ?? known.id, email: person.email ?? known.email, place: known.place }
   })
 }
 
@@ -32,6 +34,10 @@ const ways: readonly ((person: Person, record: Person) => boolean)[] = [
   (a, b) => a.student === b.student && a.id === b.id && a.email === b.email,
   (a, b) => compareIds(a, b) === "same",
   (a, b) => compareIds(a, b) === undefined && namesOf(a).includes(b.student.normalize()),
+  (a, b) =>
+    [a, b].some(hasMoodleId) &&
+    compareIds({ ...a, id: null }, b) === undefined &&
+    a.student.normalize() === b.student.normalize(),
 ]
 
 /** Records without an id have a slash in a name replaced, or a number after a name that two students had. */

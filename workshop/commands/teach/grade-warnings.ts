@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import type { Scheme } from "../../classroom/grade/marks.ts"
-import { formatPerson, type Person } from "../../classroom/grade/person.ts"
+import { formatPerson, hasMoodleId, type Person } from "../../classroom/grade/person.ts"
 import { addsChecks, type Private } from "../../classroom/grade/private.ts"
 import type { Class } from "../../classroom/grade/read-submission.ts"
 import { commonFailureOf, isGraded, type StageRecord, type StudentRecord } from "../../classroom/grade/record.ts"
@@ -28,25 +28,29 @@ export function warnAboutFiles(students: readonly StudentRecord[]): void {
   warnAbout(namesOf(unloadable), "a project failed before any check could run; see the students' feedback")
 }
 
-/** @param others  the records of students who are not among these submissions */
+/** @param before  the records as they were before this run */
 export function warnAboutOthers(
-  others: readonly StudentRecord[],
   students: readonly StudentRecord[],
+  before: readonly StudentRecord[],
   path: string,
 ): void {
+  const others = before.filter(({ place }) => !students.some((each) => each.place === place))
   warnAbout(
     namesOf(others),
     `not in ${path}, so they keep their earlier marks (to remove a student, delete their folder in records/)`,
   )
   const namesakes = students.filter(({ student }) => others.some((other) => other.student === student))
-  const why = "(Moodle has other ids in each assignment: use an --out for each)"
-  warnAbout(namesOf(namesakes), `earlier results have the same name but not this id, so they are kept apart ${why}`)
+  warnAbout(namesOf(namesakes), "earlier results have the same name but not this id, so they are kept apart")
+  const byName = students.filter((now) =>
+    before.some((then) => then.place === now.place && then.id !== now.id && [then, now].some(hasMoodleId)),
+  )
+  warnAbout(namesOf(byName), "Moodle has other ids in each assignment, so these were recognized by their names")
 }
 
 export function warnAboutExamOnly(people: readonly Person[]): void {
   warnAbout(
     namesOf(people),
-    "no single submission has the id, email or name, so the exam has a row of its own in grades.csv (a list gives submissions their ids: see docs/teach/grading.md)",
+    "these sat the exam, but have handed in no project under that id, email or name, so they have rows of their own in grades.csv (see docs/teach/grading.md)",
   )
 }
 
@@ -61,9 +65,11 @@ export function warnAboutDeadlines(
   before: readonly StudentRecord[],
   { due }: Scheme,
 ): void {
-  const where = (isSo: (record: StageRecord, student: StudentRecord) => boolean): readonly string[] =>
+  const where = (isSo: (record: StageRecord, earlier?: StageRecord) => boolean): readonly string[] =>
     students.flatMap((student) => {
-      const found = student.stages.filter(isGraded).filter((record) => record.due && isSo(record, student))
+      const earlier = before.find(({ place }) => place === student.place)?.stages.filter(isGraded) ?? []
+      const earlierOf = (record: StageRecord) => earlier.find(({ stage }) => stage === record.stage)
+      const found = student.stages.filter(isGraded).filter((record) => isSo(record, earlierOf(record)))
       return found.length === 0
         ? []
         : [`${formatPerson(student)} in project ${found.map(({ stage }) => stage).join(", ")}`]
@@ -72,7 +78,7 @@ export function warnAboutDeadlines(
     (n) => !students.some(({ stages }) => stages.some(({ stage }) => stage === Number(n))),
   )
   if (unused.length > 0) warn(`"due" has no effect for project ${formatList(unused)}: not in --stages`)
-  const timeless = where(({ version }) => version?.submitted === null)
+  const timeless = where(({ due, version }) => due !== undefined && version?.submitted === null)
   if (timeless.length > 0)
     warn(
       `"due" has no effect for ${formatSome(timeless)}: the submission time is unknown. Only Gradescope and a list give it`,
@@ -85,11 +91,11 @@ export function warnAboutDeadlines(
     where(({ due }) => due?.isExtended === true),
     "extensions",
   )
-  const worse = where(({ stage, late, mark }, { place }) => {
-    const earlier = before.find((each) => each.place === place)?.stages.filter(isGraded)
-    return earlier?.some((each) => each.stage === stage && each.late < late && each.mark > mark) === true
-  })
+  const worse = where(({ late, mark }, earlier) => earlier !== undefined && earlier.late < late && earlier.mark > mark)
   if (worse.length > 0) warn(`a higher late penalty has lowered the mark since the last run: ${formatList(worse)}`)
+  const pardoned = where(({ due }, earlier) => due === undefined && (earlier?.late ?? 0) > 0)
+  if (pardoned.length > 0)
+    warn(`this run has no deadline (--private), so an earlier late penalty is gone: ${formatList(pardoned)}`)
 }
 
 /** Says how many private checks ran, and which did not. @param graded  the projects of this run */

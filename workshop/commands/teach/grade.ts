@@ -13,7 +13,14 @@ import { findPeople, formatPerson } from "../../classroom/grade/person.ts"
 import { withPlaces } from "../../classroom/grade/places.ts"
 import { nothingPrivate, openPrivate } from "../../classroom/grade/private.ts"
 import type { Class, Submission } from "../../classroom/grade/read-submission.ts"
-import { allRecords, classRecords, isGraded, notGradedIn, type StudentRecord } from "../../classroom/grade/record.ts"
+import {
+  allRecords,
+  classRecords,
+  isGraded,
+  notGradedIn,
+  projectsIn,
+  type StudentRecord,
+} from "../../classroom/grade/record.ts"
 import { writeReports } from "../../classroom/grade/reports.ts"
 import { describeLimits } from "../../classroom/grade/safety.ts"
 import { formatProgress } from "../../course/core.ts"
@@ -21,7 +28,18 @@ import { writeAtomically } from "../../lib/files.ts"
 import { parseStages } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
-import { bold, count, dim, formatJson, formatSome, mark, messageOf, wrap, yellow } from "../../lib/text/style.ts"
+import {
+  bold,
+  count,
+  dim,
+  formatJson,
+  formatList,
+  formatSome,
+  mark,
+  messageOf,
+  wrap,
+  yellow,
+} from "../../lib/text/style.ts"
 import { requireCage } from "../../run/cage/cage.ts"
 import type { Whose } from "../../course/whose.ts"
 import {
@@ -128,6 +146,8 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   )
   const { students, examOnly } = report()
   line.clear()
+  const projects = projectsIn(classRecords(out))
+  if (projects.length > stages.length) print(`Totals of projects ${formatList(projects.map(String))}:`)
   printTotals(students)
   const what = "these checks start the students' programs, so they are run and counted only with --trust"
   if (trusted.length < submissions.length)
@@ -138,11 +158,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   printPrivate(students, stages, own)
   warnAboutFiles(students)
   warnAboutDeadlines(students, before, scheme)
-  warnAboutOthers(
-    before.filter((record) => !isInClass(record)),
-    students,
-    path,
-  )
+  warnAboutOthers(students, before, path)
   warnAboutExamOnly(examOnly)
   warnIfStale(found)
   printNotGraded(students)

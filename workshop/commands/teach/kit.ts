@@ -120,5 +120,5 @@ function printRelease(folder: string, asked: readonly Stage[], fresh: readonly S
   if (known.length > 0) print(`Our solution to ${formatProjects(known)} was already there.`)
   if (fresh.length === 0) return
   print(green(`Our solution to ${formatProjects(fresh)} is now in ${folder}/solutions.`))
-  print(`The only other change is to kit.json. Commit and push both, and ${askStudents}`)
+  print(`Nothing is committed yet. Add solutions/ and kit.json there, commit, push, and ${askStudents}`)
 }

@@ -100,6 +100,22 @@ test("a student keeps their folder when a namesake turns up, or when their name 
   expect(enrol(out, person("Eve", "1", "e@x"))).toEqual(["Eve (1)"])
 })
 
+test("Moodle's students keep their folders in the next assignment, unless the name could be somebody else's", () => {
+  const out = makeFolder()
+  const week = (n: number) => ["Al", "Bo", "Bo"].map((name, i) => person(name, `Participant ${n}${i}`))
+  expect(enrol(out, ...week(1))).toEqual(["Al (Participant 10)", "Bo (Participant 11)", "Bo (Participant 12)"])
+  expect(enrol(out, ...week(2))).toEqual(["Al (Participant 10)", "Bo (Participant 21)", "Bo (Participant 22)"])
+  expect(enrol(out, person("Al", "7", "al@x"))).toEqual(["Al (Participant 10)"])
+  expect(enrol(out, person("Al", "Participant 30", "other@x"))).toEqual(["Al (Participant 30)"])
+})
+
+test("a list that has only the name does not erase the id or the email address", () => {
+  const out = makeFolder()
+  enrol(out, person("Al", "1", "al@x"))
+  enrol(out, person("Al"))
+  expect(allRecords(out)).toMatchObject([person("Al", "1", "al@x")])
+})
+
 test("a record without an id is used only if one student has its name", () => {
   const old = (student: string) => [`students/${student}/result.json`, JSON.stringify({ student, ...nothing })] as const
   const out = makeFolder(Object.fromEntries(["Al", "Bo", "Cy 5", "team-di"].map(old)))

@@ -36,3 +36,28 @@ test.skipIf(process.platform === "win32")(
     expect(totals()).toEqual(["ada 1 10 10 20", "ben 2 10 10 20 20"])
   },
 )
+
+test.skipIf(process.platform === "win32")(
+  "Moodle's weeks are joined; a late penalty does not go unnoticed",
+  async () => {
+    const handIn = (week: string, id: number, project: string) =>
+      clone.write(`${week}/Dan_${id}_assignsubmission_file/index.ts`, clone.read(`solutions/${project}/index.ts`))
+    handIn("first", 1, "04-the-log")
+    handIn("second", 2, "05-log-replication")
+    await clone.prints("grade first --stages 4 --on ours --out first/..", 2, "but no earlier marks. Empty it")
+    await clone.prints("grade first --stages 4 --on ours --out moodle", 0, "10 of 10")
+    const joined = /Totals of projects 4 and 5:.*Dan \(Participant 2\) 20 of 20.*recognized by their names/s
+    await clone.prints("grade second --stages 5 --on ours --out moodle", 0, joined)
+    clone.write("late.tsv", "Dan\tfirst/Dan_1_assignsubmission_file\t2026-12-04T09:00:00Z\n")
+    clone.write(
+      "rules/grading.json",
+      '{ "due": { "4": "2026-12-03T18:00:00Z" }, "late": { "perDay": 10, "most": 50 } }',
+    )
+    await clone.prints(
+      "grade late.tsv --stages 4 --on ours --out moodle --private rules",
+      0,
+      "(Participant 2) 19 of 20",
+    )
+    await clone.prints("grade late.tsv --stages 4 --on ours --out moodle", 0, "an earlier late penalty is gone: Dan")
+  },
+)
