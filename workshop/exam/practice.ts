@@ -66,6 +66,5 @@ ${answers[field]}</textarea>`
         ${questions.map((question, i) => questionView(question, i + 1, rafts, blank, checkView(question, i + 1)))}
       </form>
       <p><a href="?seed=${number + 1}">Another paper</a></p>`,
-    { hasFont: true },
   )
 }

@@ -15,6 +15,8 @@ export interface ServerData {
   readonly id: string
   readonly port: number
   readonly lastIndex: number
+  /** The terms of the last entries, as far as the server reports them. */
+  readonly lastTerms: readonly number[]
   readonly commitIndex: number
   readonly periods: readonly Period[]
   /** The last lines of its output, if it exited without being killed. */

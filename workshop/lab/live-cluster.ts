@@ -103,14 +103,14 @@ class LiveCluster {
 
   #dataOf({ id, port, health, status }: ServerState, now: number): ServerData {
     const known = this.#periods.get(id) ?? []
-    const { role = null, currentTerm: term = 0, lastIndex = 0, commitIndex = 0 } = status ?? {}
+    const { role = null, currentTerm: term = 0, lastIndex = 0, lastTerms = [], commitIndex = 0 } = status ?? {}
     const [last, current] = [known.at(-1), { health, isCut: this.#isolated.has(id), role, term }]
     const isSame = last && isDeepStrictEqual(last, { ...last, ...current })
     const all = isSame ? known : [...known, { since: now, ...current }]
     const periods = all.filter((_, i) => (all[i + 1]?.since ?? now) > now - historyLength)
     this.#periods.set(id, periods)
     const lastLines = health === "stopped" ? this.#cluster.linesOf(id).slice(-4).map(withoutOperatorAdvice) : []
-    return { id, port, lastIndex, commitIndex, periods, lastLines }
+    return { id, port, lastIndex, lastTerms, commitIndex, periods, lastLines }
   }
 
   /** @returns the text to show on the page */

@@ -59,5 +59,6 @@ function stepDown(engine: Operated): string {
 
 function status({ id, role, currentTerm, leader, log, commitIndex, lastApplied }: RaftNode): string {
   const lastIndex = log.base.index + log.entries.length
-  return JSON.stringify({ id, role, currentTerm, leader, lastIndex, commitIndex, lastApplied })
+  const lastTerms = log.entries.slice(-4).map(({ term }) => term) // the lab draws these entries
+  return JSON.stringify({ id, role, currentTerm, leader, lastIndex, lastTerms, commitIndex, lastApplied })
 }

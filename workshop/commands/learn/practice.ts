@@ -6,7 +6,6 @@ import { parseTopics } from "../../exam/paper.ts"
 import { formatPractice, practicePaper } from "../../exam/practice.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { serve } from "../../web/http-server.ts"
-import { fontFiles } from "../../web/page-files.ts"
 import { servePage, type PageChoice } from "../../web/serve-page.ts"
 
 interface PracticeOptions extends PageChoice {
@@ -31,7 +30,7 @@ export async function practice(options: PracticeOptions): Promise<void> {
     return formatPractice(Number(seed), paperFor(Number(seed)), Object.fromEntries(query), rafts)
   }
   await servePage(options.open, async (after) => ({
-    address: `${(await serve(after, { place: options, files: fontFiles(), render })).address}?seed=${options.seed}`,
+    address: `${(await serve(after, { place: options, files: new Map(), render })).address}?seed=${options.seed}`,
     heading: bold(`Practice paper ${options.seed}`),
   }))
 }

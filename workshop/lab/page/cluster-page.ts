@@ -59,7 +59,7 @@ function summaryView({ end, servers }: ClusterData): Markup {
     ${stopped.map(({ id, lastLines }) => html`<pre>${id}: ${lastLines.join("\n")}</pre>`)}`
 }
 
-/** How many entries a row shows. Each has its index in it, since a server reports neither its commands nor their terms. */
+/** How many entries a row shows. Each has its index in it, since a server does not report its commands. */
 const most = 4
 
 function serversView({ servers, end, answered, checked }: ClusterData): Markup {
@@ -85,13 +85,16 @@ function twoLeadersIn(servers: readonly ServerData[]): readonly Mark[] {
   )
 }
 
-function rowOf({ id, port, lastIndex, commitIndex, periods }: ServerData): Row {
+function rowOf({ id, port, lastIndex, lastTerms, commitIndex, periods }: ServerData): Row {
   const { health = "stopped", isCut = false, role = null, term } = periods.at(-1) ?? {}
   const row = { id, detail: `port ${port}`, tag: isCut ? `${id} is cut off` : undefined }
   if (health !== "running" || role === null)
     return { ...row, role: health === "running" ? "no reply" : health, isAway: true }
   const base = Math.max(0, lastIndex - most)
-  const entries = Array.from({ length: lastIndex - base }, (_, i) => ({ label: `#${base + i + 1}` }))
+  const entries = Array.from({ length: lastIndex - base }, (_, i) => ({
+    label: `#${base + i + 1}`,
+    term: lastTerms.at(base + i - lastIndex),
+  }))
   return { ...row, role, term, isAway: isCut, log: { base, entries, commitIndex } }
 }
 

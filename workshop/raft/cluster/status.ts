@@ -7,6 +7,8 @@ const status = z.object({
   currentTerm: z.number(),
   leader: z.string().nullable(),
   lastIndex: z.number(),
+  /** The terms of the last few entries. A server in another language need not report them. */
+  lastTerms: z.array(z.number()).optional(),
   commitIndex: z.number(),
   lastApplied: z.number(),
 })

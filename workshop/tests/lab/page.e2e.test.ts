@@ -242,6 +242,7 @@ inBrowser("the live cluster: clients detect the data loss when buggy servers are
   const cluster = clone.start("lab", "--cluster", "--bug", "journal-not-used", "--no-open")
   const other = await open(await addressOf(cluster))
   await other.getByText(/\d\d answers/).waitFor()
+  await other.getByRole("img", { name: /, leader, .*entry \d+, #\d+, term [1-9]/ }).waitFor()
   await other.getByLabel("A command").fill("INCR x")
   await other.getByRole("button", { name: "Send", exact: true }).click()
   await other.getByText(/^INCR x 1 after/).waitFor()
