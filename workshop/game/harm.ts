@@ -39,12 +39,13 @@ export const has = ({ log }: RaftNode, { index, entry }: Pick<Saved, "index" | "
 /** Election Safety (Figure 3). */
 function twoLeaders(position: Position): Harm | null {
   const leaders = leadersIn(position)
-  for (const { id, currentTerm } of leaders) {
+  for (const leader of leaders) {
+    const { id, currentTerm } = leader
     const rival = leaders.find((each) => each.id !== id && each.currentTerm === currentTerm)
     if (rival)
       return {
         sentence: `${id} and ${rival.id} both lead term ${currentTerm}.`,
-        marks: markRivals(id, rival.id, currentTerm),
+        marks: markRivals(leader, rival, currentTerm),
       }
   }
   return null

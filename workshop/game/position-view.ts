@@ -24,7 +24,7 @@ export function positionView(position: Position, { choice, marks = [], canHold, 
   }))
   return boardView(rows, {
     choice,
-    ...(!showsVotes && { above: clientView(position, marks) }),
+    above: showsVotes ? html`` : clientView(position, marks),
     below: canHold && networkView(position),
   })
 }

@@ -96,10 +96,10 @@ function adviseLeader(leader: RaftNode, state: ClusterState): Advice {
   if (last > 0 && commitIndex === last) {
     const read = adviseRead(leader, state)
     if (read) return read
-    const situation = `A majority has ${name}, so it is committed (filled box). Now ${name} survives the loss of any one server.`
+    const situation = `A majority has ${name}, so it is committed: it survives the loss of any one server. A server that knows this fills the box.`
     return {
       situation,
-      instruction: "But if just one rule is wrong, even a command stored on three of five servers can be lost.",
+      instruction: "But if just one rule is wrong, even a command that a majority has can be lost.",
       action: null,
     }
   }

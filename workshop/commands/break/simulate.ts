@@ -212,7 +212,7 @@ function formatStatistics(statistics: Statistics, hash: string): string {
   const listed = elections.slice(0, 8).map(ms).join(", ") + (elections.length > 8 ? ", …" : "")
   const facts: readonly (readonly [string, string])[] = [
     ["steps", `${steps}; ${messages.sent} messages sent, ${messages.lost} lost`],
-    ["elections", elections.length === 0 ? "none" : `${elections.length}, taking ${listed}`],
+    ["leader found", elections.length === 0 ? "never" : `${count(elections.length, "time")}, after ${listed}`],
     ["unavailable", `${ms(unavailable)} without a leader`],
     ["commits", `${commits}, ${messagesPerCommit === null ? "no" : messagesPerCommit.toFixed(1)} messages per commit`],
     ["clients", `${operations.answered} requests answered, ${operations.gaveUp} abandoned`],

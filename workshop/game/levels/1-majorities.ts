@@ -35,7 +35,7 @@ export const majorities: Part = {
       flaw: "A server gives its vote without looking at the log of the one that asks.",
       goal: "lost write",
       task: "*Crown the one that missed it:* get a write saved, then elect a server that does not have it.",
-      victory: "A real server gives no vote to a log that is behind its own, and yours learns that in project 7.",
+      victory: "A real server gives no vote to a log that is behind its own: you write that rule in project 7.",
       news: "This leader says “saved”, and fills the box, only when a *majority* has the write: two of three. So let it copy its log. Each election starts a new *term*, which has a number and a colour.",
       hints: [
         "A write is saved once two of the three servers have it. The third need not hear of it.",

@@ -115,7 +115,7 @@ function dockView(state: LevelState, { position, stories }: Game): Markup {
   const count = `${stories.length} ${stories.length === 1 ? "move" : "moves"}`
   const tools = html`<button id="hint" data-do="hint">${hasMoreHints ? "Hint" : "Next move"}</button>
     ${isInDoubt(level) && html`<button id="claim" data-do="claim">Can't be broken</button>`}
-    <small>${isInDoubt(level) ? count : `${count} · ${parOf(level) ?? ""} earn a ★`}</small>`
+    <small>${isInDoubt(level) ? count : `${count} · win in ${parOf(level) ?? ""} for a ★`}</small>`
   return html`${prompt !== "" && html`<p class="prompt">${prompt}</p>`}${controlsView(moves, position, suggested)}${toolsView(stories.length, tools)}`
 }
 

@@ -81,7 +81,7 @@ function twoLeadersIn(servers: readonly ServerData[]): readonly Mark[] {
     periods.filter(({ role }) => role === "leader").map(({ term }) => ({ id, term })),
   )
   return winners.flatMap(({ id, term }) =>
-    winners.filter((each) => each.term === term && each.id > id).flatMap((rival) => markRivals(id, rival.id, term)),
+    winners.filter((each) => each.term === term && each.id > id).flatMap((rival) => markRivals({ id }, rival, term)),
   )
 }
 

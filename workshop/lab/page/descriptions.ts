@@ -24,8 +24,8 @@ export function paraphrase(message: AnyMessage): readonly [text: string, fields:
       return message.voteGranted ? ["Yes, you have my vote", "granted"] : ["No", "refused"]
     case "AppendEntries": {
       const { entries, prevLogIndex, prevLogTerm, leaderCommit } = message
-      const after = prevLogIndex === 0 ? "starting at entry 1" : `after ${entryName(prevLogIndex, prevLogTerm)}`
-      const fields = leaderCommit === 0 ? after : `${after}, commit ${leaderCommit}`
+      const after = prevLogIndex === 0 ? "starting at entry 1" : `after entry ${entryName(prevLogIndex, prevLogTerm)}`
+      const fields = leaderCommit === 0 ? after : `${after}, ${leaderCommit} committed`
       return [entries.length === 0 ? "I am the leader" : `Write ${commandsIn(entries, 3)}`, fields]
     }
     case "AppendEntriesResponse":

@@ -1,7 +1,7 @@
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { lastIndexOf, entryAt, type ClusterState } from "../../raft/scenes/replay.ts"
-import { expectedAnswer, type Request } from "../../raft/scenes/replies.ts"
+import { cite, expectedAnswer, type Request } from "../../raft/scenes/replies.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { isYes } from "../../raft/scenes/scene.ts"
 import { describeAction, fieldsOf, isOpaque } from "./descriptions.ts"
@@ -70,7 +70,7 @@ function commitView({ nodes }: ClusterState, { action, nodes: after }: ClusterSt
   const isWrong = commits !== mustCommit && `, but it should${mustCommit ? "" : " not"}`
   return html`<p class="${isWrong && "bad"}">
     A majority has entry ${index}. ${leader.id} ${commits ? "commits it" : "does not commit it"}${isWrong}: ${rule}
-    (5.4.2).
+    ${cite("5.4.2")}.
   </p>`
 }
 

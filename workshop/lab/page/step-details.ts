@@ -94,10 +94,7 @@ export function branchesView({ branches, current }: ActionTree): Markup {
 }
 
 const words = [
-  [
-    "inbox",
-    "The messages on their way to a server. Each waits until you deliver it or lose it. “Twice” delivers it and keeps a copy.",
-  ],
+  ["message", "It waits on its way to a server until you deliver it or lose it. “Twice” delivers it and keeps a copy."],
   ["RequestVote", "A candidate's message, which asks for a vote."],
   [
     "AppendEntries",
@@ -109,7 +106,7 @@ const words = [
     "nextIndex, matchIndex",
     "For each follower: the entry that the leader will send next, and the last that it knows to have arrived.",
   ],
-  ["5.4.1", "Such a number is a section of the paper that describes Raft."],
+  ["the paper", "“In Search of an Understandable Consensus Algorithm”, which describes Raft."],
 ] as const
 
 export const wordsView = html`<dl>

@@ -17,6 +17,8 @@ export const entryNames = (entries: readonly Entry[]): string => formatList(entr
 /** What a server may object to, with the section of the paper. */
 const sections = { term: "5.1", "second vote": "5.2", log: "5.4.1", "other entry": "5.3", "missing entry": "5.3" }
 
+export const cite = (section: string): string => `(the paper's section ${section})`
+
 interface Objection {
   readonly to: keyof typeof sections
   /** A clause in which "it" is the server. */
@@ -65,15 +67,15 @@ const describeLastTerms = ({ log }: RaftNode, { from, lastLogTerm }: RequestVote
 /** Returns the reply that Figure 2 requires for a request, and the reason. */
 export function expectedAnswer(request: Request, node: RaftNode): readonly [yes: boolean, why: string] {
   const objection = objectionOf(node, request)
-  if (objection && objection.to !== "log") return [false, `${objection.why} (${sections[objection.to]})`]
+  if (objection && objection.to !== "log") return [false, `${objection.why} ${cite(sections[objection.to])}`]
   const { log } = node
   if (request.type === "AppendEntries") {
     const { prevLogIndex, prevLogTerm } = request
-    if (prevLogIndex < log.base.index) return [true, `it has a snapshot up to entry ${log.base.index} (7)`]
-    if (prevLogIndex === 0) return [true, "the message starts at the first entry (5.3)"]
-    return [true, `it also has entry ${prevLogIndex} from term ${prevLogTerm} (5.3)`]
+    if (prevLogIndex < log.base.index) return [true, `it has a snapshot up to entry ${log.base.index} ${cite("7")}`]
+    if (prevLogIndex === 0) return [true, `the message starts at the first entry ${cite("5.3")}`]
+    return [true, `it also has entry ${prevLogIndex} from term ${prevLogTerm} ${cite("5.3")}`]
   }
-  const rank = (how: string): string => `${request.from}'s log is ${how} up to date (${sections.log})`
+  const rank = (how: string): string => `${request.from}'s log is ${how} up to date ${cite(sections.log)}`
   // Length counts only between logs that end in the same term.
   if (lastIndexOf(log) > 0 && request.lastLogTerm > lastTermOf(log))
     return [true, `${describeLastTerms(node, request)}, so ${rank("more")}`]

@@ -38,9 +38,14 @@ function record(seen: Map<ServerId, KnownServer>, event: TraceEvent): string | u
       if (is && (!was || before.node?.term !== node.term)) return `${server} leads term ${node.term}`
       return was && !is ? `${server} steps down` : undefined
     }
-    case "fault":
-      noteFault(seen, event.fault, event.begins)
-      return describeFault(event.fault, event.begins)
+    case "fault": {
+      const { fault, begins } = event
+      const stops = fault.kind === "crash" || fault.kind === "pause" ? fault.server : undefined
+      const before = stops && whyStopped(seen.get(stops))
+      noteFault(seen, fault, begins)
+      // Faults may overlap, but a server that is down does not crash or pause, and restarts only when the last crash ends.
+      return stops !== undefined && before === whyStopped(seen.get(stops)) ? undefined : describeFault(fault, begins)
+    }
     case "violation":
       return `${event.property}: broken`
     case "end":
@@ -52,6 +57,9 @@ function record(seen: Map<ServerId, KnownServer>, event: TraceEvent): string | u
       return undefined
   }
 }
+
+const whyStopped = ({ troubles } = newServer): Trouble | undefined =>
+  (["down", "paused"] as const).find((each) => troubles.includes(each))
 
 const troubleOf: Partial<Record<Fault["kind"], Trouble>> = {
   crash: "down",

@@ -76,7 +76,8 @@ test("all actions in the course's scenes are possible; only three scenes violate
     expect([name, frames.filter(({ possible }) => !possible)]).toEqual([name, []])
     const broken = frames.findIndex(({ broken }) => broken) + 1
     expect([name, broken]).toEqual([name, { "figure-8": 46, "forgotten-vote": 7, "stale-read": 24 }[name] ?? 0])
-    expect(notes.every(({ at }) => at <= actions.length)).toBe(true)
+    // “Next” leads from note to note, so a later step would be left over.
+    expect(Math.max(...notes.map(({ at }) => at)), name).toBe(actions.length)
   }
 })
 

@@ -11,8 +11,12 @@ import type { Row } from "../../web/board/row.ts"
 const scene = (raft: string, actions: string): Scene => ({ ...newScene(3), raft, actions: actions.split(" ") })
 
 test.each([
-  ["Election Safety", findScene("forgotten-vote"), ["n1 won term 1", "n3 also won term 1"]],
-  ["Election Safety", scene("vote-twice", "t1 V12 v21 c1 t3 V32 v23"), ["n1 won term 1", "n3 also won term 1"]],
+  ["Election Safety", findScene("forgotten-vote"), ["n1 won term 1", "n3 also won term 1", "n2 both counted its vote"]],
+  [
+    "Election Safety",
+    scene("vote-twice", "t1 V12 v21 c1 t3 V32 v23"),
+    ["n1 won term 1", "n3 also won term 1", "n2 both counted its vote"],
+  ],
   ["Leader Completeness", findScene("figure-8"), ["n5 2 leads without x=2", "n1 2 x=2 was committed", "n2 2", "n3 2"]],
   [
     "Log Matching",

@@ -15,9 +15,15 @@ function holds({ log }: RaftNode, { index, entry }: Placed): boolean {
   return found?.term === entry.term && isSame(found.command, entry.command)
 }
 
-export const markRivals = (one: string, other: string, term: Term): readonly Mark[] => [
-  { on: one, words: `won term ${term}` },
-  { on: other, words: `also won term ${term}` },
+/** A term's winner, with the votes that it counted if they are known. */
+type Winner = Pick<RaftNode, "id"> & Partial<Pick<RaftNode, "votesGranted">>
+
+export const markRivals = (one: Winner, other: Winner, term: Term): readonly Mark[] => [
+  { on: one.id, words: `won term ${term}` },
+  { on: other.id, words: `also won term ${term}` },
+  ...(one.votesGranted ?? [])
+    .filter((id) => id !== one.id && id !== other.id && other.votesGranted?.includes(id) === true)
+    .map((on) => ({ on, words: "both counted its vote", isWitness: true })),
 ]
 
 /**
@@ -84,9 +90,10 @@ function committedIn(
 /** The first of the two may have stepped down since. */
 const twoLeaders: Finder = (states) => {
   const winners = states.flatMap(({ frame }) => (frame?.after?.role === "leader" ? [frame.after] : []))
-  for (const { id, role, currentTerm } of nodesIn(states)) {
+  for (const node of nodesIn(states)) {
+    const { id, role, currentTerm } = node
     const first = winners.find((each) => each.currentTerm === currentTerm)
-    if (role === "leader" && first && first.id !== id) return markRivals(first.id, id, currentTerm)
+    if (role === "leader" && first && first.id !== id) return markRivals(first, node, currentTerm)
   }
   return undefined
 }

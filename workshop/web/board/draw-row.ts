@@ -116,7 +116,10 @@ function drawLog(log: ShownLog, columns: Columns, mark: Mark | undefined): strin
 export const drawEntry = (entry: ShownEntry, place: Place, isCommitted: boolean): string =>
   group(`${termColour(entry.term ?? 0)}${isCommitted ? " full" : ""}`, box(place, wordsOf(entry, place)))
 
+/** An empty place. It says so if there is room, and is struck out otherwise. */
 function drawMissing(entry: ShownEntry, place: Place): string {
+  const [name = ""] = wordsOf(entry, place)
+  if (place.width >= widePitch - gap) return group("bad missing", box(place, [name, "missing"], "dashed"))
   const stroke = path(`M${place.x + 2} ${boxHeight / 2 - 2}l${place.width - 4} ${4 - boxHeight}`, "stroke")
   return group("bad missing", box(place, wordsOf(entry, place), "dashed"), stroke)
 }

@@ -36,7 +36,7 @@ export interface Mark {
   /** A server, or `client`. */
   readonly on: string
   readonly words?: string
-  /** The place in the log to point at. If it is empty, `missing` is drawn there, struck out. */
+  /** The place in the log to point at. If it is empty, `missing` is drawn there, as an empty box. */
   readonly index?: Index
   readonly missing?: ShownEntry
   /** Whether this server is only evidence, and not where the harm is. */

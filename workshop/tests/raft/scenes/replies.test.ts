@@ -26,7 +26,7 @@ test("the lab and the game give the same reason for a refusal, and the reply its
     describeRefusal(node, request),
   ])
   const why = "it is in term 2, and the message is from term 1"
-  expect(told.at(-1)).toEqual(["No", `${why} (5.1)`, `n2 refuses: ${why}`])
+  expect(told.at(-1)).toEqual(["No", `${why} (the paper's section 5.1)`, `n2 refuses: ${why}`])
 })
 
 test("in the course's scenes, our Raft always gives the expected answer", () => {
