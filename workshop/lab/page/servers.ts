@@ -35,7 +35,7 @@ export function serversView(
 
 function inboxOf({ id }: RaftNode, state: ClusterState): string | false {
   const { length } = messagesFor(id, state)
-  return length > 0 && `${length} ${length === 1 ? "message" : "messages"} for ${id}`
+  return length > 0 && `${id}'s inbox: ${length}`
 }
 
 function arrivalAt({ id }: RaftNode, { action }: ClusterState): string | false {

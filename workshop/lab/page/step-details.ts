@@ -94,7 +94,10 @@ export function branchesView({ branches, current }: ActionTree): Markup {
 }
 
 const words = [
-  ["message", "It waits on its way to a server until you deliver it or lose it. “Twice” delivers it and keeps a copy."],
+  [
+    "inbox",
+    "The messages on their way to a server. Each waits until you deliver it or lose it. “Twice” delivers it and keeps a copy.",
+  ],
   ["RequestVote", "A candidate's message, which asks for a vote."],
   [
     "AppendEntries",
