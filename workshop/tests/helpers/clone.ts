@@ -1,15 +1,6 @@
 import { spawn, type ChildProcess } from "node:child_process"
 import { once } from "node:events"
-import {
-  cpSync,
-  existsSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs"
+import { cpSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from "node:fs"
 import { createRequire } from "node:module"
 import { tmpdir } from "node:os"
 import { join, relative } from "node:path"
@@ -38,7 +29,7 @@ export class Repository {
   }
 
   write(file: string, text: string): void {
-    writeFileSync(join(this.path, file), text)
+    writeFiles(this.path, [[file, text]])
   }
 
   /** Copies a stage's reference solution into the student's `projects/`. */

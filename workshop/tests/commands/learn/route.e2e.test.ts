@@ -103,7 +103,7 @@ test("a run of one group does not send a learner to a later step, or into option
     1,
     /10a\.2 needs a later step of the spec\. Check 10b\.1 comes before that\. Next: run all/,
   )
-  await clone.prints("test 10a.2", 1, "Next: make 10a.2 pass (step 1), in")
+  await clone.prints("test 10a.2", 1, "Next: make 10a.2 pass (step 3), in")
   clone.solve("10-the-system")
   edit(clone, machine, /export function toRequest.*\n/, '$&  notImplemented("toRequest", "10, rule 10")\n')
   edit(clone, machine, /^/, 'import { notImplemented } from "../not-implemented.ts"\n')
