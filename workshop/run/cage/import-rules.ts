@@ -13,7 +13,8 @@ import { isTooLarge, limits, sourcesBelow, whyNotRead } from "./graded-files.ts"
 /** Those of the student's projects in a build of `stage` that fit. Usually none does, which saves reading what they import. */
 function projectsThat(fits: (each: Stage) => boolean, { tree, reference }: CodeSource, stage: Stage): readonly Stage[] {
   const own = stages.slice(0, stage.n).filter((each) => !reference.includes(each.n) && fits(each))
-  return own.filter((each) => each === stage || importedStages(stage, tree).includes(each))
+  // Every later project uses the log, if only through our optional parts, which no file of the student's names.
+  return own.filter((each) => each === stage || each.n === 4 || importedStages(stage, tree).includes(each))
 }
 
 /** The languages other than TypeScript that a project needs. With any of them, it is graded outside the cage. */
