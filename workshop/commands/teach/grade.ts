@@ -23,7 +23,7 @@ import {
 } from "../../classroom/grade/record.ts"
 import { writeReports } from "../../classroom/grade/reports.ts"
 import { describeLimits } from "../../classroom/grade/safety.ts"
-import { formatProgress } from "../../course/core.ts"
+import { formatProgress, isComplete } from "../../course/core.ts"
 import { writeAtomically } from "../../lib/files.ts"
 import { parseStages } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -208,7 +208,9 @@ function printTotals(students: readonly StudentRecord[]): void {
     const { mark: got, worth } = totalOf(student)
     if (got === null) print(yellow(`  ! ${formatPerson(student)} ${formatTotal(student)}`))
     else {
-      const sign = got >= worth ? mark.pass : got === 0 ? mark.fail : mark.todo
+      // A bonus can make up for the points of a core check, but not for its failure.
+      const isDone = student.stages.filter(isGraded).every((each) => isComplete(partsOf(each).core))
+      const sign = got >= worth && isDone ? mark.pass : got === 0 ? mark.fail : mark.todo
       print(`  ${sign} ${formatPerson(student)} ${dim(formatTotal(student))}`)
     }
     for (const line of describeLimits(student.stages)) print(`      ${wrap(line, 6)}`)

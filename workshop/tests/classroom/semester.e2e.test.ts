@@ -1,4 +1,5 @@
 /** Grades week after week, as docs/teach/semester.md says. */
+import { cpSync } from "node:fs"
 import { join } from "node:path"
 import AdmZip from "adm-zip"
 import { expect, test } from "vitest"
@@ -61,3 +62,10 @@ test.skipIf(process.platform === "win32")(
     await clone.prints("grade late.tsv --stages 4 --on ours --out moodle", 0, "an earlier late penalty is gone: Dan")
   },
 )
+
+test.skipIf(process.platform === "win32")("a bonus does not earn a green mark for a core that fails", async () => {
+  const folder = "bonus/eve/projects/03-planning"
+  cpSync(join(clone.path, "solutions/03-planning"), join(clone.path, folder), { recursive: true })
+  clone.write(`${folder}/node.ts`, clone.read(`${folder}/node.ts`).replace("twice !== undefined", "false"))
+  await clone.prints("grade bonus --stages 3 --on ours --out bonus-marks", 0, /of 77 · eve 5\.\d+ of 5/)
+})
