@@ -100,17 +100,17 @@ export async function runProgram(program: () => Promise<void>): Promise<void> {
     await program()
   } catch (error) {
     console.error(messageOf(error))
-    if (error instanceof Error && error.name === "NotImplemented")
-      console.error(`To use our code until you have written yours: ${withOurs()}`)
+    if (error instanceof Error && error.name === "NotImplemented") suggestOurs()
     process.exitCode = error instanceof UsageError ? 2 : 1
   }
 }
 
-/** Returns the command that runs this program with our code in place of whatever is not written yet. */
-function withOurs(): string {
+/** Prints the command that runs this program with our code in place of whatever is not written yet. */
+function suggestOurs(): void {
   const [, program = "", ...words] = process.argv
-  const project = /projects.(\d+)/.exec(program)?.[1] ?? "N"
-  return ["npx workshop run", String(Number(project)), ...words].join(" ")
+  const project = /projects.(\d+)/.exec(program)?.[1]
+  if (project === undefined) return // `cluster` started this server, and has used all the code of ours that there is
+  console.error(`To use our code, if your copy has it: ${["npx workshop run", Number(project), ...words].join(" ")}`)
 }
 
 function messageOf(error: unknown): string {
