@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, symlinkSync } from "node:fs"
 import { createConnection } from "node:net"
 import { join } from "node:path"
 import { text } from "node:stream/consumers"
-import { expect, test, vi } from "vitest"
+import { expect, onTestFinished, test, vi } from "vitest"
 import type { Codec } from "../../../projects/03-planning/contract.ts"
 import { runProgram } from "../../../projects/03-planning/given/terminal.ts"
 import type { Ask, Project as System } from "../../../projects/10-the-system/contract.ts"
@@ -89,13 +89,19 @@ test("an election timeout never fires early, since leases rely on it", async () 
   expect(early).toEqual([])
 })
 
-test("if a console calls an unwritten function, it explains how to use our code instead", async () => {
-  const said = vi.spyOn(console, "error").mockReturnValue()
-  const before = process.exitCode
+test.each([
+  ["projects/03-planning/given/console.ts", /not written yet.*\nTo use our code.*: npx workshop run 3 --id n1$/],
+  ["bundles/server.mjs", /not written yet.*$/],
+])("if %s calls an unwritten function, it suggests only a command that exists", async (program, expected) => {
+  const said = vi.spyOn(console, "error").mockImplementation(() => undefined)
+  const { exitCode, argv } = process
+  onTestFinished(() => {
+    Object.assign(process, { exitCode, argv })
+    said.mockRestore()
+  })
+  process.argv = ["node", program, "--id", "n1"]
   await runProgram(() => notImplemented("parseCluster", "3, rules 14 to 18"))
-  process.exitCode = before
-  expect(said.mock.calls.join("\n")).toMatch(/not written yet.*\n.*To use our code.*: npx workshop run /)
-  said.mockRestore()
+  expect(said.mock.calls.join("\n")).toMatch(expected)
 })
 
 const place = { lastIncludedIndex: 0, lastIncludedTerm: 0, configuration: { voters: [], oldVoters: [] } }
