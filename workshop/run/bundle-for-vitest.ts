@@ -1,0 +1,23 @@
+/**
+ * Bundles the project that Vitest tests. Vitest evaluates `vitest-setup.ts` anew for each test file, so a bundle that
+ * the files share has to be kept in another module.
+ */
+import type { Stage } from "../course/stages.ts"
+import { memoize } from "../lib/memoize.ts"
+import { makeTree } from "../lib/trees.ts"
+import type { Builds, CheckInfo } from "../suite/protocol.ts"
+import { bundleForChecks } from "./bundle-for-checks.ts"
+import { codeSourceFor, findSubject, reference } from "./code-source.ts"
+import { withStandIns } from "./stand-ins.ts"
+
+/** Our solution is the same for every check, so a worker bundles it once, and Node optimizes it once. */
+export const bundleOurs = memoize((stage: Stage): Promise<Builds> => {
+  return bundleForChecks(stage, reference, [], makeTree("vitest"), { maps: true })
+})
+
+/** Which of the learner's optional parts run depends on the checks, so each test file gets its own bundles. */
+export async function bundleMine(stage: Stage, checks: readonly CheckInfo[]): Promise<Builds> {
+  const written = codeSourceFor(findSubject("mine", stage), stage, "mine")
+  const source = await withStandIns(written, stage)
+  return await bundleForChecks(stage, source, checks, makeTree("vitest"), { maps: true })
+}
