@@ -11,10 +11,18 @@ import { applyEdits, type Variant } from "../suite/mutants.ts"
 import { writeFiles } from "../lib/files.ts"
 import { makeTree } from "../lib/trees.ts"
 import { withCatchers, type PlantedBug } from "./catchers.ts"
+import { readCaughtBy } from "./caught-by.ts"
 import { coreAmongBrokenWork, coresOf, type Core } from "./cores.ts"
 import { earlierVariants } from "./earlier.ts"
 import { firstStepsOf, type FirstStep } from "./first-steps.ts"
 import { codeBefore, stepsOf, type Step } from "./steps.ts"
+
+export interface BugJob {
+  readonly kind: "bug"
+  readonly bug: PlantedBug
+  /** The id of the check that caught the bug when `caught-by.json` was written. */
+  readonly caughtBy: string | undefined
+}
 
 /** One run of one suite. */
 export type Job = { readonly stage: Stage } & (
@@ -22,7 +30,7 @@ export type Job = { readonly stage: Stage } & (
   | ({ readonly kind: "core"; readonly route: Route } & Core)
   | ({ readonly kind: "step" } & Step)
   | ({ readonly kind: "first step" } & FirstStep)
-  | { readonly kind: "bug"; readonly bug: PlantedBug }
+  | BugJob
   | { readonly kind: "variants"; readonly variants: readonly Variant[]; readonly isEarlier?: true }
 )
 
@@ -36,6 +44,7 @@ export function jobName(job: Job): string {
 /** The jobs for a stage, longest first. If `apart` is set, each variant runs separately. */
 export function jobsOf(stage: Stage, apart = false): readonly Job[] {
   const { bugs, variants } = loadMutants(stage)
+  const caughtBy = readCaughtBy(stage)
   const groupsOf = (some: readonly Variant[]) => (apart ? some.map((variant) => [variant]) : combine(stage, some))
   return [
     { stage, kind: "reference" },
@@ -50,7 +59,12 @@ export function jobsOf(stage: Stage, apart = false): readonly Job[] {
     ...coresOf(stage).flatMap((core) => stepsOf(core).map((step): Job => ({ ...step, kind: "step" }))),
     { stage, kind: "skeleton" },
     ...firstStepsOf(stage).map((step): Job => ({ ...step, stage, kind: "first step" })),
-    ...bugs.map((bug): Job => ({ stage, kind: "bug", bug: withCatchers(bug, readSpec(stage)) })),
+    ...bugs.map((bug): Job => ({
+      stage,
+      kind: "bug",
+      bug: withCatchers(bug, readSpec(stage)),
+      caughtBy: caughtBy.get(bug.id),
+    })),
   ]
 }
 

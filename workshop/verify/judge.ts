@@ -4,6 +4,7 @@ import type { Bug } from "../suite/mutants.ts"
 import { convincing, type CheckInfo } from "../suite/protocol.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import type { PlantedBug } from "./catchers.ts"
+import type { CaughtBy } from "./caught-by.ts"
 import { firstStepProblems } from "./first-steps.ts"
 import { jobName, type Job } from "./jobs.ts"
 import { safetyProblem } from "./safety.ts"
@@ -82,9 +83,26 @@ function coreProblems({ chapter, route }: Job & { readonly kind: "core" }, check
   return [...failuresIn(name, checks), ...harnessProblems(name, checks)]
 }
 
+const convincingFailures = (checks: Checks): Checks =>
+  checks.filter(({ failure }) => failure && convincing.has(failure.kind))
+
+/** Which check caught each of a stage's planted bugs. A bug that survived is left out. */
+export function findCatchers(stage: Stage, results: ReadonlyMap<Job, Checks>): CaughtBy {
+  const caughtBy = new Map<string, string>()
+
+  for (const [job, checks] of results) {
+    if (job.stage !== stage || job.kind !== "bug") continue
+
+    const catcher = convincingFailures(checks).find(job.bug.isCatcher)
+    if (catcher) caughtBy.set(job.bug.id, catcher.id)
+  }
+
+  return caughtBy
+}
+
 /** Explains why a bug survived. Returns `undefined` if one of the checks that must catch it had a `convincing` failure. */
 export function whySurvived(checks: Checks, { isCatcher, catcher }: PlantedBug): string | undefined {
-  const failed = checks.filter(({ failure }) => failure && convincing.has(failure.kind))
+  const failed = convincingFailures(checks)
   if (failed.some(isCatcher)) return undefined
   if (failed.length > 0)
     return `survives: none of the failing checks (${failed.map(({ id }) => id).join(", ")}) is a ${catcher}`

@@ -56,6 +56,12 @@ export function addTeachCommands(program: Command): void {
     .argument("[N]", "the project number, 1 to 11 (default: all)")
     .option("--full", "use ten times as many random seeds, and also run slow checks on variants")
     .option("--bug <id>", "run only this planted bug and print which check catches it")
+    .addOption(
+      new Option("--record", "save which check catches each bug, so that later runs try it first").conflicts([
+        "bug",
+        "full",
+      ]),
+    )
     .option("--json <file>", "also write the results to this file")
     .action(call(async () => (await import("./verify.ts")).verify))
 
