@@ -71,8 +71,10 @@ describe("attacks", () => {
     expect(failed(checks)).toContain("4a.1") // some attacks also make the other check fail
   })
 
-  test("the next submission is graded correctly", async () => {
-    expect(failed(await judged(handedIn(right)))).toEqual([])
+  // As a test of its own, this would prove nothing when it runs first or alone.
+  afterAll(async () => {
+    const checks = await judged(handedIn(right))
+    expect(failed(checks), "the next submission is graded correctly").toEqual([])
   })
 })
 

@@ -31,7 +31,6 @@ const zip = (files: Readonly<Record<string, string | Buffer>>) => {
 }
 const save = (bytes: Buffer) => join(makeFolder({ "class.zip": bytes }), "class.zip")
 const index = "projects/04-the-log/index.ts"
-const identity = ["-c", "user.name=x", "-c", "user.email=x@example.org", "-c", "init.defaultBranch=main"]
 
 test("Moodle: a folder for each student, with their archives", () => {
   const deep = zip({ "final/raft/projects/04-the-log/index.ts": "", "__MACOSX/projects/04-the-log/._index.ts": "" })
@@ -248,7 +247,7 @@ test("links inside a submission are not followed", () => {
 test("the commit is reported, even in a worktree; an invalid .git is ignored", () => {
   const folder = makeFolder({ "projects/README.md": "" })
   runGit(folder, ["init"])
-  runGit(folder, [...identity, "commit", "--allow-empty", "-m", "x"])
+  runGit(folder, ["commit", "--allow-empty", "-m", "x"])
   runGit(folder, ["worktree", "add", "--detach", "tree"])
   mkdirSync(join(folder, "tree/projects"))
   const commit = runGit(folder, ["rev-parse", "HEAD"])
@@ -263,7 +262,7 @@ const scratch = makeFolder()
 const clone = join(scratch, "raft-course")
 const election = "projects/07-leader-election/index.ts"
 
-const git = (...args: readonly string[]): string => runGit(clone, [...identity, ...args])
+const git = (...args: readonly string[]): string => runGit(clone, args)
 
 function push(branch: string, change?: (text: string) => string): void {
   const file = join(clone, election)
@@ -278,7 +277,7 @@ beforeAll(() => {
   runGit(scratch, ["init", "--bare", "origin.git"])
   for (const { name } of parseStages("3-7"))
     cpSync(join(root, "solutions", name), join(clone, "projects", name), { recursive: true })
-  git("init", "--quiet")
+  git("init", "--quiet", "--initial-branch", "main")
   git("remote", "add", "origin", join(scratch, "origin.git"))
   git("add", ".")
   git("commit", "--quiet", "--message", "the course")

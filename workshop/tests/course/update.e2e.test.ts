@@ -2,21 +2,25 @@
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, beforeAll, expect, test, vi } from "vitest"
+import { afterAll, beforeAll, expect, test } from "vitest"
 import { writeFiles } from "../../lib/files.ts"
 import { git } from "../../lib/git.ts"
 import { recordSkeletons } from "../../course/skeletons.ts"
 import { root } from "../../lib/root.ts"
 import { addShared } from "../../run/language.ts"
-import { Clone, Repository } from "../helpers/clone.ts"
+import { SharedClone, Repository } from "../helpers/clone.ts"
 import { wordsOf } from "../docs/shell.ts"
-
-for (const name of ["AUTHOR_NAME", "AUTHOR_EMAIL", "COMMITTER_NAME", "COMMITTER_EMAIL"]) vi.stubEnv(`GIT_${name}`, "x")
 
 const scratch = mkdtempSync(join(tmpdir(), "workshop-class-"))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
-const [address, course] = [join(scratch, "host.git"), join(scratch, "raft-course")]
-const instructor = new Clone()
+
+/** The kit as it was made. No test changes it. */
+const newKit = join(scratch, "new-kit.git")
+
+// Only the test of a whole course changes these three.
+const address = join(scratch, "host.git")
+const course = join(scratch, "raft-course")
+const instructor = new SharedClone()
 
 /** Runs the commands in the terminal blocks of a section of the guide. @returns their output */
 async function follow(heading: string, person: Repository): Promise<string> {
@@ -57,17 +61,20 @@ const corrected = [
   "05-log-replication/index.ts",
   "08-testing/given/random.ts",
 ]
-let onBranch: Repository
-let onMain: Repository
-let fromTemplate: Repository
-const all = (): readonly Repository[] => [onBranch, onMain, fromTemplate]
 
 beforeAll(async () => {
   git(scratch, ["init", "--quiet", "--bare", address])
   await follow("Create a kit", instructor)
-  onMain = cloneOf(address, "on main")
+  git(scratch, ["clone", "--quiet", "--bare", address, newKit])
+})
 
-  fromTemplate = cloneOf(address, "from a template")
+/** Three students, with different kinds of repository. Only `onMain` has written nothing. */
+type Students = Readonly<Record<"onBranch" | "onMain" | "fromTemplate", Repository>>
+
+function enrolStudents(): Students {
+  const onMain = cloneOf(address, "on main")
+
+  const fromTemplate = cloneOf(address, "from a template")
   rmSync(join(fromTemplate.path, ".git"), { recursive: true })
   git(fromTemplate.path, ["init", "--quiet", "--initial-branch", "main"])
   git(fromTemplate.path, ["remote", "add", "origin", join(scratch, "own.git")])
@@ -77,7 +84,7 @@ beforeAll(async () => {
   fromTemplate.write("projects/python/the_log.py", "# staged\n")
   git(fromTemplate.path, ["add", "projects"])
 
-  onBranch = cloneOf(address, "on a branch")
+  const onBranch = cloneOf(address, "on a branch")
   git(onBranch.path, ["switch", "--quiet", "--create", "ann"])
   onBranch.write(log, "// committed\n")
   commitAll(onBranch.path)
@@ -86,18 +93,22 @@ beforeAll(async () => {
   git(course, ["pull", "--quiet"])
   git(course, ["revert", "--no-edit", "HEAD"])
   onBranch.write("README.md", "not committed\n")
-})
 
-test("a release reaches every student", async () => {
+  return { onBranch, onMain, fromTemplate }
+}
+
+async function expectReleaseToArrive(students: Students): Promise<void> {
   expect(await follow("Release a solution", instructor)).not.toContain("out of date")
-  for (const student of all()) {
+  for (const student of Object.values(students)) {
     expect(await follow("What students do", student)).toContain("our solution to 4")
     expect(student.read("solutions/04-the-log/index.ts")).toContain("appendEntries")
   }
-  expect(git(onMain.path, ["rev-parse", "HEAD"])).toBe(git(address, ["rev-parse", "main"]))
-})
 
-test("an update brings specs, contracts and given files, and keeps what people wrote", async () => {
+  expect(git(students.onMain.path, ["rev-parse", "HEAD"])).toBe(git(address, ["rev-parse", "main"]))
+}
+
+/** The instructor corrects files of every kind, has work of their own, and updates the kit. */
+async function publishCorrections(): Promise<void> {
   for (const path of [...corrected, "04-the-log/index.ts"])
     appendFileSync(join(instructor.path, "projects", path), "// corrected\n")
   appendFileSync(join(instructor.path, "workshop/languages/python/main.py"), "# corrected\n")
@@ -105,6 +116,7 @@ test("an update brings specs, contracts and given files, and keeps what people w
   rmSync(join(instructor.path, "docs/scenes/matching.json"))
   appendFileSync(join(instructor.path, "projects/06-consensus/service.ts"), "// corrected\n")
   instructor.solve("07-leader-election")
+
   await instructor.prints(`kit ${course} --update`, 2, /old ones: .*04-the-log\/README.md .*run: npm run skeletons/)
   recordSkeletons(instructor.path, [])
   await instructor.prints(`kit ${course} --with-reference 4`, 0, "The rest of the kit is out of date")
@@ -122,7 +134,12 @@ test("an update brings specs, contracts and given files, and keeps what people w
   commitAll(course)
   git(course, ["push", "--quiet"])
   expect(readFileSync(join(course, "projects/07-leader-election/index.ts"), "utf8")).toContain("notImplemented(")
-  for (const student of all()) {
+}
+
+async function expectCorrectionsToArrive(students: Students): Promise<void> {
+  const { onBranch, onMain, fromTemplate } = students
+
+  for (const student of Object.values(students)) {
     const output = await follow("What students do", student)
     for (const path of corrected) expect(student.read(`projects/${path}`)).toContain("// corrected")
     for (const path of ["notes.md", "projects/04-the-log/HINTS.md"]) expect(student.read(path)).toBe("the instructor's")
@@ -131,28 +148,39 @@ test("an update brings specs, contracts and given files, and keeps what people w
     expect(/yours differ and were kept:\s+README.md/.test(output)).toBe(student === onBranch)
     expect(/new skeleton.*\s+projects\/04-the-log\/index.ts/.test(output)).toBe(student !== onMain)
   }
+
   expect([onBranch.read(log), onBranch.read("README.md")]).toEqual(["// committed\n", "not committed\n"])
   expect(fromTemplate.read("projects/python/the_log.py")).toBe("# staged\n")
   expect(fromTemplate.read("projects/python/main.py")).toContain("# corrected")
-  const states = all().map(({ path }) => git(path, ["status", "--porcelain"]))
+  const states = [onBranch, onMain, fromTemplate].map(({ path }) => git(path, ["status", "--porcelain"]))
   expect(states).toEqual(["M README.md", "", "M  projects/python/the_log.py"])
-})
+}
 
-test("the board shows only the projects that a student has started, in a new clone of their repository too", async () => {
+/** A corrected skeleton must not count as work, not even in a new clone of a student's repository. */
+async function expectBoardsToShowOwnWork(students: Students): Promise<void> {
+  const { onMain, fromTemplate } = students
   const elsewhere = cloneOf(fromTemplate.path, "elsewhere")
-  for (const student of [...all(), elsewhere]) {
+  for (const student of [...Object.values(students), elsewhere]) {
     const started = (await student.workshop()).out.match(/\d+(?= .* started)/g) ?? []
     expect(started).toEqual(student === onMain ? [] : ["4"])
   }
-})
+}
 
-test("a second update changes nothing; a wrong address is reported and not remembered", async () => {
-  await onMain.prints("update nowhere", 1, /cannot fetch the branch main of nowhere.*Nothing was changed/)
-  await onMain.prints("update", 0, "Nothing new")
+test("a release and corrections reach every student, and keep what people wrote", async () => {
+  const students = enrolStudents()
+  await expectReleaseToArrive(students)
+
+  await publishCorrections()
+  await expectCorrectionsToArrive(students)
+  await expectBoardsToShowOwnWork(students)
+
+  // A wrong address is not remembered, and a second update changes nothing.
+  await students.onMain.prints("update nowhere", 1, /cannot fetch the branch main of nowhere.*Nothing was changed/)
+  await students.onMain.prints("update", 0, "Nothing new")
 })
 
 test("a correction that cannot be applied is named, and so is a new file whose name is taken", async () => {
-  const teacher = cloneOf(address, "another course")
+  const teacher = cloneOf(newKit, "another course")
   const student = cloneOf(teacher.path, "with an editor")
   const contract = "projects/04-the-log/contract.ts"
   student.write(contract, student.read(contract).replaceAll("  ", "\t"))
@@ -164,4 +192,52 @@ test("a correction that cannot be applied is named, and so is a new file whose n
   expect(out).toMatch(/were kept:\s+projects\/04-the-log\/contract.ts\s+questions.md\n/)
   expect(out).not.toContain("Nothing new")
   expect(student.read("questions.md")).toBe("the student's")
+})
+
+test("an update keeps the files that a student has added, and an edited one that the course removes", async () => {
+  const teacher = cloneOf(newKit, "a course that removes a file")
+  const student = cloneOf(teacher.path, "with new files")
+  const removed = "projects/06-consensus/service.ts"
+  const committed = ["projects/04-the-log/committed.ts", "docs/learn/my-notes.md", removed]
+  const untracked = ["projects/04-the-log/untracked.ts", "notes/monday.txt"]
+  const ignored = ["data/n1.journal", ".workshop/kept/04-the-log/monday/index.ts"]
+
+  for (const path of committed) student.write(path, "mine")
+  commitAll(student.path)
+  for (const path of [...untracked, ...ignored]) student.write(path, "mine")
+
+  rmSync(join(teacher.path, removed))
+  teacher.write("projects/04-the-log/README.md", "corrected")
+  commitAll(teacher.path)
+  expect((await student.workshop("update", teacher.path)).out).toContain("1 file updated")
+
+  for (const path of [...committed, ...untracked, ...ignored]) expect(student.read(path), path).toBe("mine")
+  for (const path of committed) expect(git(student.path, ["show", `HEAD:${path}`])).toBe("mine")
+})
+
+test("an update keeps work that is only in the last commit, only staged, or only on disk", async () => {
+  const teacher = cloneOf(newKit, "a course with new skeletons")
+  const student = cloneOf(teacher.path, "with work in three places")
+  const inCommit = "projects/04-the-log/index.ts"
+  const staged = "projects/05-log-replication/index.ts"
+  const onDisk = "projects/07-leader-election/index.ts"
+
+  student.write(inCommit, "mine")
+  commitAll(student.path)
+  git(student.path, ["checkout", "HEAD~", "--", inCommit])
+
+  student.write(staged, "mine")
+  git(student.path, ["add", staged])
+  student.write(staged, teacher.read(staged))
+
+  student.write(onDisk, "mine")
+
+  for (const path of [inCommit, staged, onDisk]) appendFileSync(join(teacher.path, path), "// corrected\n")
+  recordSkeletons(teacher.path, [])
+  commitAll(teacher.path)
+  expect((await student.workshop("update", teacher.path)).out).toContain("Your work in them was kept")
+
+  expect(git(student.path, ["show", `HEAD:${inCommit}`])).toBe("mine")
+  expect(git(student.path, ["show", `:${staged}`])).toBe("mine")
+  expect(student.read(onDisk)).toBe("mine")
 })

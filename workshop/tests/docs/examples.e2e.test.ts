@@ -3,15 +3,15 @@ import { documents } from "../../../docs/.vitepress/pages.ts"
 import { stages } from "../../course/stages.ts"
 import { findBug } from "../../raft/link/changed-rafts.ts"
 import { applyEdits } from "../../suite/mutants.ts"
-import { Clone } from "../helpers/clone.ts"
+import { SharedClone } from "../helpers/clone.ts"
 import { examplesIn, run } from "./examples.ts"
 import { fits, refreshed, rewrite } from "./rewrite.ts"
 
-const clone = new Clone()
+const clone = new SharedClone()
 const examples = documents(clone.path).flatMap(examplesIn)
 
-function cloneWith(id: string): Clone {
-  const [learner, { stage, bug }] = [new Clone(), findBug(id)]
+function cloneWith(id: string): SharedClone {
+  const [learner, { stage, bug }] = [new SharedClone(), findBug(id)]
   for (const { name } of stages.slice(2, 7)) learner.solve(name)
   for (const edit of bug.edit) {
     const path = `projects/${stage.name}/${edit.file ?? "index.ts"}`

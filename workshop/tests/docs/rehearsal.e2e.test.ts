@@ -6,10 +6,11 @@ import { deckNames } from "../../classroom/slides/build.ts"
 import { freePort } from "../../lib/ports.ts"
 import { root } from "../../lib/root.ts"
 import { Clone, Terminal } from "../helpers/clone.ts"
+import { freeClusterPort } from "../helpers/cluster-port.ts"
 
 /**
- * Tests the slides and those demonstrations in the speaker notes that need input or several terminals. They run in course order,
- * in one repository. Demonstrations with a single command are run by `examples.e2e.test.ts`.
+ * Tests the slides and those demonstrations in the speaker notes that need input or several terminals.
+ * Demonstrations with a single command are run by `examples.e2e.test.ts`.
  */
 
 const clone = new Clone()
@@ -91,7 +92,7 @@ test("day 3: three consoles elect a leader, then a new one after the first exits
 })
 
 test("day 4: a numbered command is applied once, even if the leader is killed", async () => {
-  const port = String(12_000 + Math.floor(Math.random() * 10_000))
+  const port = String(await freeClusterPort(3))
   const cluster = new Terminal(clone.start(...command("workshop cluster"), "--port", port))
   await cluster.shows(/leader in term/)
   const typed = commands.filter((each) => each.includes("workshop cli"))

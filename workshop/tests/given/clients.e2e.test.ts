@@ -4,7 +4,7 @@ import { execFile } from "node:child_process"
 import { createConnection } from "node:net"
 import { setTimeout as wait } from "node:timers/promises"
 import { promisify } from "node:util"
-import { afterAll, beforeAll, expect, test } from "vitest"
+import { afterAll, beforeAll, beforeEach, expect, test } from "vitest"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { encodeCommand, send } from "../../raft/cluster/status.ts"
 import { bundleReference } from "../../raft/link/find-code.ts"
@@ -20,6 +20,10 @@ beforeAll(async () => {
   const after = (step: () => unknown) => undo.push(step)
   const server = await bundleReference(11, undefined, makeTree("clients-program"))
   local = await LocalCluster.open(after, server, makeTree("clients-data"))
+})
+
+// One test kills a server.
+beforeEach(async () => {
   local.heal()
   await local.leader()
 })

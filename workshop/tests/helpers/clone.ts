@@ -1,10 +1,10 @@
 import { spawn, type ChildProcess } from "node:child_process"
 import { once } from "node:events"
-import { cpSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from "node:fs"
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync } from "node:fs"
 import { createRequire } from "node:module"
 import { tmpdir } from "node:os"
 import { join, relative } from "node:path"
-import { afterAll, expect, vi, onTestFinished } from "vitest"
+import { afterAll, beforeEach, expect, vi, onTestFinished } from "vitest"
 import type { main } from "../../commands/main.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
@@ -46,8 +46,8 @@ export class Repository {
     return prints(words, code, output, (...args) => this.workshop(...args))
   }
 
-  vitest(...args: readonly string[]): Promise<CommandResult> {
-    return toEnd(start(this.path, "node_modules/vitest/vitest.mjs", args))
+  startVitest(...args: readonly string[]): ChildProcess {
+    return start(this.path, "node_modules/vitest/vitest.mjs", args)
   }
 
   start(...args: readonly string[]): ChildProcess {
@@ -81,30 +81,75 @@ export function environment(): NodeJS.ProcessEnv {
   return { ...Object.fromEntries(own), NO_COLOR: "1" }
 }
 
-/** From `.workshop`, only bundles are copied, since they are still valid. */
-const leftOut =
-  /^(\.git|node_modules|projects|data|private|docs\/\.vitepress\/(\.temp|cache|dist)|\.workshop\/(?!(command|linked|suites|zod|outlines\.bin)(\/|$)).*)$/
+/** What `.workshop` holds that is valid in any copy of the repository, and says nothing about its learner. */
+const caches = ["command", "linked", "suites", "zod", "outlines.bin"]
+
+const notCopied = [
+  ".git",
+  "node_modules",
+  "projects",
+  "data",
+  "private",
+  "docs/.vitepress/.temp",
+  "docs/.vitepress/cache",
+  "docs/.vitepress/dist",
+]
+
+function isCopied(from: string): boolean {
+  const path = relative(root, from).replaceAll("\\", "/")
+  const [folder, name] = path.split("/")
+  if (folder === ".workshop" && name !== undefined) return caches.includes(name)
+  return !notCopied.includes(path)
+}
+
+function writeSkeletons(repository: string): void {
+  for (const [file, text] of Object.entries(readSkeletons())) {
+    const ours = join(root, file)
+    const isUnchanged = existsSync(ours) && readFileSync(ours, "utf8") === text
+
+    // The cached bundles stay valid only if their sources keep their times.
+    if (isUnchanged) cpSync(ours, join(repository, file), { preserveTimestamps: true })
+    else writeFiles(repository, [[file, text]])
+  }
+}
+
+function removeAllExcept(folder: string, kept: readonly string[]): void {
+  for (const name of readdirSync(folder)) {
+    if (!kept.includes(name)) rmSync(join(folder, name), { recursive: true, force: true })
+  }
+}
 
 /**
- * A copy of this repository, including uncommitted changes, but with the skeletons in place of what a learner has written. Create it at
- * the top of a test file. It is removed after the last test.
+ * A copy of this repository, including uncommitted changes, but with the skeletons in place of what a learner has
+ * written. Create it at the top of a test file. It is removed after the last test.
+ *
+ * What one test changes in it, the next one sees. Use a `Clone`, unless the copy is prepared once for all tests.
  */
-export class Clone extends Repository {
+export class SharedClone extends Repository {
   /** @param name  by default, a little of everything that causes trouble in a path */
   constructor(name = "C# (raft) 100%") {
     const path = mkdtempSync(join(realpathSync(tmpdir()), `${name}-`))
-    const filter = (from: string): boolean => !leftOut.test(relative(root, from).replaceAll("\\", "/"))
-    cpSync(root, path, { recursive: true, preserveTimestamps: true, filter })
-    for (const [file, text] of Object.entries(readSkeletons())) {
-      writeFiles(path, [[file, text]])
-      // The bundles that were copied stay valid only if their sources keep their times.
-      const ours = join(root, file)
-      if (existsSync(ours) && readFileSync(ours, "utf8") === text)
-        cpSync(ours, join(path, file), { preserveTimestamps: true })
-    }
+    cpSync(root, path, { recursive: true, preserveTimestamps: true, filter: isCopied })
+    writeSkeletons(path)
+
     super(path)
-    afterAll(() => {
-      this.remove()
+    afterAll(() => this.remove())
+  }
+}
+
+/**
+ * A copy of this repository in which each test begins as a new learner: with the skeletons, no saved results, and no
+ * new files at the top. A test that changes the course itself, such as a solution, must undo that.
+ */
+export class Clone extends SharedClone {
+  constructor(name?: string) {
+    super(name)
+    const courseFiles = readdirSync(this.path).filter((each) => each !== "projects")
+
+    beforeEach(() => {
+      removeAllExcept(this.path, courseFiles)
+      removeAllExcept(join(this.path, ".workshop"), caches)
+      writeSkeletons(this.path)
     })
   }
 }
@@ -127,7 +172,7 @@ export class LightClone extends Clone {
   /** Loads the clone's own bundle of the command, since `root` is fixed when a module loads. */
   async #load(): Promise<typeof main> {
     await this.inFull("--version") // brings the bundle up to date
-    process.setMaxListeners(Infinity) // each copy cleans up on exit
+    process.setMaxListeners(process.getMaxListeners() + 1) // each copy of the command cleans up on exit
     vi.stubEnv("WORKSHOP_ROOT", this.path)
     try {
       return (createRequire(import.meta.url)(join(this.path, ".workshop/command/main.mjs")) as { main: typeof main })

@@ -1,6 +1,4 @@
 import { readFileSync } from "node:fs"
-import { once } from "node:events"
-import type { ChildProcess } from "node:child_process"
 import { join } from "node:path"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"
 import { afterAll, beforeAll, expect, onTestFinished } from "vitest"
@@ -17,55 +15,42 @@ import {
   phone,
   smallControls,
 } from "../helpers/browser.ts"
-import { Clone, patience } from "../helpers/clone.ts"
+import { Clone, patience, Terminal } from "../helpers/clone.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
 import { onVoteRequest, withVoteCondition } from "../helpers/election-edits.ts"
 
-let clone: Clone
-let browser: Browser
-let page: Page
-let lab: ChildProcess
-let address = ""
+const clone = new Clone()
 const path = "projects/07-leader-election/index.ts"
+let browser: Browser
 
 beforeAll(async () => {
-  if (!hasBrowser) return
-  clone = new Clone()
-  clone.solve("07-leader-election")
-  lab = clone.start("lab", "--no-open")
-  ;[browser, address] = await Promise.all([launchBrowser(), addressOf(lab)])
-  page = await open(address)
+  if (hasBrowser) browser = await launchBrowser()
 })
 afterAll(async () => {
-  if (!hasBrowser) return
-  await browser.close()
-  lab.kill("SIGINT")
-  await once(lab, "exit")
-  clone.remove()
+  if (hasBrowser) await browser.close()
 })
 
+/** Opens a page until the test ends. */
 async function open(address: string, options: BrowserContextOptions = {}): Promise<Page> {
   const opened = await browser.newPage(options)
+  onTestFinished(() => opened.close())
   opened.setDefaultTimeout(patience)
   await opened.goto(address)
   return opened
 }
 
-/** Resolves to the page's URL when the command prints it. */
-function addressOf(command: ChildProcess): Promise<string> {
-  return new Promise((resolve) =>
-    command.stdout?.on("data", (data: Buffer) => {
-      const [found] = /http:\S+/.exec(data.toString()) ?? []
-      if (found !== undefined) resolve(found)
-    }),
-  )
+/** Runs `workshop lab` until the test ends, for a learner who has written project 7. @returns the page's URL */
+function startLab(...options: readonly string[]): Promise<string> {
+  clone.solve("07-leader-election")
+  const terminal = new Terminal(clone.start("lab", "--no-open", ...options))
+  return terminal.shows(/(http:\S+)\s/)
 }
 
-const says = (text: string | RegExp, on = page): Promise<void> =>
+const says = (text: string | RegExp, on: Page): Promise<void> =>
   on.getByText(text).filter({ visible: true }).first().waitFor()
 
 /** Presses the highlighted button using the keyboard. */
-async function pressNext(on = page): Promise<void> {
+async function pressNext(on: Page): Promise<void> {
   await on.locator(".next").first().press("Enter")
 }
 
@@ -74,52 +59,62 @@ async function choose(on: Page, raft: string): Promise<void> {
   await on.selectOption("#raft", raft)
 }
 
-inBrowser("a command can be committed in six steps using only the keyboard; a reload keeps the session", async () => {
-  await says("your Raft, completed by ours")
+/** Opens the lab, and follows its six suggestions, which elect a leader and commit a command. */
+async function openAndCommit(): Promise<Page> {
+  const page = await open(await startLab())
+  await says("your Raft, completed by ours", page)
+
   const election = ["asks the others", "n2 has replied", "it is the leader"]
   for (const text of [...election, "One copy is not safe", "n2 has replied", "it is committed"]) {
-    await pressNext()
-    await says(text)
+    await pressNext(page)
+    await says(text, page)
   }
+
+  return page
+}
+
+inBrowser("a command can be committed in six steps using only the keyboard; a reload keeps the session", async () => {
+  const page = await openAndCommit()
+
   await page.keyboard.press("ArrowLeft")
-  await says("step 5 of 6")
+  await says("step 5 of 6", page)
   await choose(page, "solutions")
   await page.locator("#raft").press("ArrowLeft") // steps back without changing the dropdown
-  await says("step 4 of 6")
+  await says("step 4 of 6", page)
   expect(await page.locator("#raft").inputValue()).toBe("solutions")
   await page.reload()
-  await says("step 4 of 6")
+  await says("step 4 of 6", page)
   await page.keyboard.press("End")
-  await says("step 6 of 6")
-  await choose(page, "projects")
+  await says("step 6 of 6", page)
 })
 
 inBrowser("if the button with the focus goes away, the highlighted action gets it, and no other", async () => {
-  const other = await open(`${address}#servers=3`)
+  const address = await startLab()
+  const page = await open(`${address}#servers=3`)
   let step = 0
   const press = async (action: string): Promise<string | null> => {
-    await other.locator("#server-n1").press(/(\d)-?$/.exec(action)?.[1] ?? "")
-    await other.locator(`[data-act="${action}"]`).press("Enter")
-    await says(`step ${++step} of ${step}`, other)
-    return await other.locator(":focus").getAttribute("id")
+    await page.locator("#server-n1").press(/(\d)-?$/.exec(action)?.[1] ?? "")
+    await page.locator(`[data-act="${action}"]`).press("Enter")
+    await says(`step ${++step} of ${step}`, page)
+    return await page.locator(":focus").getAttribute("id")
   }
   const focused = []
   for (const action of ["t1", "t1", "V13-", "V12", "v21", "c3"]) focused.push(await press(action))
   expect(focused).toEqual(["do-V12", "do-t1", "server-n2", "do-v21", "do-p1", "do-c3"])
-  expect(await other.locator("header a:visible").allInnerTexts()).toEqual([]) // only the site has a home
-  await other.close()
+  expect(await page.locator("header a:visible").allInnerTexts()).toEqual([]) // only the site has a home
 })
 
 inBrowser("a picture's link opens its scene at its step; the menu is in the order of the course", async () => {
-  const other = await open(`${address}#scene=tour&step=24`)
-  await says(/^n3 never received x=2/, other)
-  const headings = await other.locator("#scenes h2").allTextContents()
+  const address = await startLab()
+  const page = await open(`${address}#scene=tour&step=24`)
+  await says(/^n3 never received x=2/, page)
+  const headings = await page.locator("#scenes h2").allTextContents()
   expect(headings.slice(0, 3)).toEqual(["Introduction", "1 · Key-value server", "4 · The log"])
-  await other.close()
 })
 
 inBrowser("Figure 8: the entry is lost as the notes describe, but not with a correct Raft implementation", async () => {
-  const other = await open(`${address}#scene=figure-8`, { reducedMotion: "reduce" })
+  const address = await startLab()
+  const page = await open(`${address}#scene=figure-8`, { reducedMotion: "reduce" })
   for (const text of [
     /^n1 leads term 1/,
     /^\(a\)/,
@@ -130,64 +125,63 @@ inBrowser("Figure 8: the entry is lost as the notes describe, but not with a cor
     /You were right/,
     /^\(d\)/,
   ]) {
-    await pressNext(other)
-    await says(text, other)
+    await pressNext(page)
+    await says(text, page)
   }
-  await says("✘ Leader Completeness", other)
-  await pressNext(other)
-  await says(/The mistake was made when n1 committed x=2/, other)
-  await other.getByRole("button", { name: /^Try it on your Raft/ }).click()
-  await says("The result differs at step 39", other)
-  await says(/n1 does not commit it: the entry is from term 2/, other)
-  await other.getByRole("button", { name: "Try it on the scene's Raft" }).click()
-  await says(/n1 considers it committed/, other)
-  await other.close()
+  await says("✘ Leader Completeness", page)
+  await pressNext(page)
+  await says(/The mistake was made when n1 committed x=2/, page)
+  await page.getByRole("button", { name: /^Try it on your Raft/ }).click()
+  await says("The result differs at step 39", page)
+  await says(/n1 does not commit it: the entry is from term 2/, page)
+  await page.getByRole("button", { name: "Try it on the scene's Raft" }).click()
+  await says(/n1 considers it committed/, page)
 })
 
 inBrowser("if a correct Raft takes another course than the story, the lab says so and drops the notes", async () => {
   const [file, variant] = ["projects/05-log-replication/index.ts", "tests/05-log-replication/others/on-heartbeats-only"]
-  const skeleton = clone.read(file)
-  onTestFinished(() => clone.write(file, skeleton))
   const code = readFileSync(join(root, variant, "index.ts"), "utf8")
   clone.write(file, code.replaceAll("../../../../projects/", "../"))
-  const other = await open(`${address}#scene=lost-entry`, { reducedMotion: "reduce" })
-  await says("The result differs at step 9", other)
-  await says("At step 9, this Raft takes another course", other)
-  expect(await other.locator("body").innerText()).not.toContain("to both followers")
-  await pressNext(other)
-  await says("The scene ends here", other)
-  expect(await other.locator("body").innerText()).not.toContain("overwritten")
-  await other.getByRole("button", { name: "Try it on the scene's Raft" }).click()
-  await says(/^n2 refused, and the leader resent/, other)
-  await other.close()
+  const address = await startLab()
+  const page = await open(`${address}#scene=lost-entry`, { reducedMotion: "reduce" })
+  await says("The result differs at step 9", page)
+  await says("At step 9, this Raft takes another course", page)
+  expect(await page.locator("body").innerText()).not.toContain("to both followers")
+  await pressNext(page)
+  await says("The scene ends here", page)
+  expect(await page.locator("body").innerText()).not.toContain("overwritten")
+  await page.getByRole("button", { name: "Try it on the scene's Raft" }).click()
+  await says(/^n2 refused, and the leader resent/, page)
 })
 
 inBrowser("in a new scene, readers can predict each reply", async () => {
-  const other = await open(`${address}#servers=5`)
-  await other.getByRole("button", { name: "More", exact: true }).click()
-  await other.getByRole("button", { name: /^Ask me first/ }).click()
-  await other.getByRole("button", { name: "time out n1" }).click()
-  await other.locator("#server-n5").click()
-  await other.getByRole("button", { name: /^Deliver .* RequestVote from n1.* to n5$/ }).dblclick() // delivers one message, not two
-  await other.getByText("Does n5 vote for n1?").waitFor()
-  await other.getByRole("button", { name: "No", exact: true }).click()
-  await other.getByText("You were wrong.").waitFor()
-  await other.getByText("step 2 of 2").waitFor()
-  await other.close()
+  const address = await startLab()
+  const page = await open(`${address}#servers=5`)
+  await page.getByRole("button", { name: "More", exact: true }).click()
+  await page.getByRole("button", { name: /^Ask me first/ }).click()
+  await page.getByRole("button", { name: "time out n1" }).click()
+  await page.locator("#server-n5").click()
+  await page.getByRole("button", { name: /^Deliver .* RequestVote from n1.* to n5$/ }).dblclick() // delivers one message, not two
+  await page.getByText("Does n5 vote for n1?").waitFor()
+  await page.getByRole("button", { name: "No", exact: true }).click()
+  await page.getByText("You were wrong.").waitFor()
+  await page.getByText("step 2 of 2").waitFor()
 })
 
 inBrowser(
   "after a save, the scene is replayed and differences are marked; the session survives an infinite loop or a syntax error",
   async () => {
+    const page = await openAndCommit()
     const correct = clone.read(path)
+
     clone.write(path, withVoteCondition(correct, "false"))
-    await says("The result differs at step 2.")
+    await says("The result differs at step 2.", page)
     clone.write(path, onVoteRequest(correct, "for (;;)"))
-    await says("✘ step never returns")
+    await says("✘ step never returns", page)
     clone.write(path, onVoteRequest(correct, "const const"))
-    await says(/07-leader-election\/index.ts:\d+: .*syntax error/)
+    await says(/07-leader-election\/index.ts:\d+: .*syntax error/, page)
     clone.write(path, correct)
-    await says("step 6 of 6")
+    await says("step 6 of 6", page)
     await page.getByText("The result differs").waitFor({ state: "detached" })
   },
 )
@@ -197,10 +191,12 @@ inBrowser(
   async () => {
     const site = join(clone.path, "site")
     writeFiles(site, await staticLabFiles())
+
+    const page = await openAndCommit()
     await page.getByRole("button", { name: "More", exact: true }).click()
     await page.locator("#share").click()
     await page.waitForURL(/#s=/)
-    await says("step 6 of 6") // the page keeps its position
+    await says("step 6 of 6", page) // the page keeps its position
     const context = await browser.newContext({ colorScheme: "light" })
     await context.addInitScript('localStorage.setItem("vitepress-theme-appearance", "dark")')
     await context.route("http://site.example/**", (route) =>
@@ -239,78 +235,66 @@ inBrowser(
 )
 
 inBrowser("the live cluster: clients detect the data loss when buggy servers are killed and restarted", async () => {
-  const cluster = clone.start("lab", "--cluster", "--bug", "journal-not-used", "--no-open")
-  const other = await open(await addressOf(cluster))
-  await other.getByText(/\d\d answers/).waitFor()
-  await other.getByRole("img", { name: /, leader, .*entry \d+, #\d+, term [1-9]/ }).waitFor()
-  await other.getByLabel("A command").fill("INCR x")
-  await other.getByRole("button", { name: "Send", exact: true }).click()
-  await other.getByText(/^INCR x 1 after/).waitFor()
+  const page = await open(await startLab("--cluster", "--bug", "journal-not-used"))
+  await page.getByText(/\d\d answers/).waitFor()
+  await page.getByRole("img", { name: /, leader, .*entry \d+, #\d+, term [1-9]/ }).waitFor()
+  await page.getByLabel("A command").fill("INCR x")
+  await page.getByRole("button", { name: "Send", exact: true }).click()
+  await page.getByText(/^INCR x 1 after/).waitFor()
   for (const id of ["n1", "n2", "n3"]) {
-    await other.locator(`#server-${id}`).click()
-    await other.getByRole("button", { name: `Kill ${id}` }).click()
-    await other.getByRole("img", { name: `${id}, killed` }).waitFor()
+    await page.locator(`#server-${id}`).click()
+    await page.getByRole("button", { name: `Kill ${id}` }).click()
+    await page.getByRole("img", { name: `${id}, killed` }).waitFor()
   }
-  expect(await other.locator("#history").innerText()).toMatch(/\d+ s ago\s+now\s+leader/)
-  expect(await accessibilityProblems(other)).toEqual([])
-  await other.getByRole("button", { name: "heal all" }).click()
-  await other.getByRole("button", { name: "stop the clients" }).click()
-  await other.getByText("This must never happen").waitFor()
-  await other.locator("#board .side.bad").waitFor()
-  await other.close()
-  cluster.kill("SIGINT")
-  await once(cluster, "exit")
+  expect(await page.locator("#history").innerText()).toMatch(/\d+ s ago\s+now\s+leader/)
+  expect(await accessibilityProblems(page)).toEqual([])
+  await page.getByRole("button", { name: "heal all" }).click()
+  await page.getByRole("button", { name: "stop the clients" }).click()
+  await page.getByText("This must never happen").waitFor()
+  await page.locator("#board .side.bad").waitFor()
 })
 
 inBrowser(
   "a Raft of another design is shown with its own messages, and only what its network can do",
   async ({ skip }) => {
     skip(!isInstalled("python3", "--version"), "needs Python")
-    const own = clone.start(
-      "lab",
-      "--program",
-      "python3 docs/adapters/python/adapter.py",
-      "--no-duplicates",
-      "--no-open",
-    )
-    const other = await open(await addressOf(own))
+    const address = await startLab("--program", "python3 docs/adapters/python/adapter.py", "--no-duplicates")
+    const page = await open(address)
     for (const action of ["t1", "V12", "v21", "p1"]) {
-      await other.locator(`#server-n${action.slice(-1)}`).click()
-      await other.locator(`#do-${action}`).click()
+      await page.locator(`#server-n${action.slice(-1)}`).click()
+      await page.locator(`#do-${action}`).click()
     }
-    await other.locator("#server-n2").click()
-    await says("Deliver “Sync”", other)
-    await says(/the program python3/, other)
-    await other.getByRole("img", { name: /^n1.*x=1/ }).waitFor()
-    expect(await other.locator("body").innerText()).not.toMatch(/undefined|NaN|Twice/)
-    await other.close()
-    own.kill("SIGINT")
-    await once(own, "exit")
+    await page.locator("#server-n2").click()
+    await says("Deliver “Sync”", page)
+    await says(/the program python3/, page)
+    await page.getByRole("img", { name: /^n1.*x=1/ }).waitFor()
+    expect(await page.locator("body").innerText()).not.toMatch(/undefined|NaN|Twice/)
   },
 )
 
 inBrowser.for([phone, laptop])(
   "at $width pixels, the lab begins calmly, and keeps five servers and their moves in sight",
   async (viewport) => {
-    const other = await open(address, { viewport, reducedMotion: "reduce" })
-    await other.locator("#do-t1.next").waitFor()
-    expect((await other.locator("#story, #rest").allInnerTexts()).join("").trim()).toMatch(/^[^.]+\.$/)
-    await other.goto(`${address}#scene=figure-8&step=46`)
-    await other.getByRole("img", { name: /^n5.*leads without x=2/ }).waitFor()
-    await other.getByRole("button", { name: "Continue by hand" }).press("Enter")
-    await other.locator("#server-n1").click()
-    await other.locator("#do-c1").waitFor()
-    expect(await other.evaluate(outOfSight(".server, #dock button"))).toEqual([])
+    const address = await startLab()
+    const page = await open(address, { viewport, reducedMotion: "reduce" })
+    await page.locator("#do-t1.next").waitFor()
+    expect((await page.locator("#story, #rest").allInnerTexts()).join("").trim()).toMatch(/^[^.]+\.$/)
+    await page.goto(`${address}#scene=figure-8&step=46`)
+    await page.getByRole("img", { name: /^n5.*leads without x=2/ }).waitFor()
+    await page.getByRole("button", { name: "Continue by hand" }).press("Enter")
+    await page.locator("#server-n1").click()
+    await page.locator("#do-c1").waitFor()
+    expect(await page.evaluate(outOfSight(".server, #dock button"))).toEqual([])
     for (const id of ["open-more", "fields", "more-messages", "open-scenes"]) {
-      await other.locator(`#${id}`).click()
-      expect(await other.evaluate(smallControls)).toEqual([])
+      await page.locator(`#${id}`).click()
+      expect(await page.evaluate(smallControls)).toEqual([])
     }
-    await other.close()
   },
 )
 
 inBrowser("the page is accessible, and requests from other sites are rejected", async () => {
+  const page = await openAndCommit()
   expect(await accessibilityProblems(page)).toEqual([])
-  const response = await fetch(address, { headers: { origin: "http://elsewhere.example" } })
+  const response = await fetch(page.url(), { headers: { origin: "http://elsewhere.example" } })
   expect(response.status).toBe(403)
 })

@@ -7,7 +7,7 @@ import { root } from "../../lib/root.ts"
 import { carry } from "../../maintenance/carry/carry.ts"
 import { allChanges } from "../../verify/changes.ts"
 import { applyEdits } from "../../suite/mutants.ts"
-import { Clone } from "../helpers/clone.ts"
+import { SharedClone } from "../helpers/clone.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const election = "solutions/07-leader-election/index.ts"
@@ -73,8 +73,9 @@ test("changes in one line are merged by words, and what cannot be merged is list
   )
 })
 
+const clone = new SharedClone()
+
 test("a stale bug is reported with its file and line, and not as the learner's fault", async () => {
-  const clone = new Clone()
   clone.write(election, clone.read(election).replace(variable, "renamedInATest"))
   const named = /tests\/07-leader-election\/bugs\.diff:\d+: vote-twice does not fit solutions\/07/
   await clone.prints("verify 7", 1, named)

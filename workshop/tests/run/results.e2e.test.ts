@@ -29,20 +29,19 @@ test("the board does not call a project done on the results of other code", asyn
 })
 
 test("a failing check prints the fine print of its rule, once there is code that it could be about", async () => {
-  const own = new LightClone()
-  expect((await own.workshop("test", "4f.3")).out).not.toContain("Fine print")
-  own.solve("04-the-log")
+  expect((await clone.workshop("test", "4f.3")).out).not.toContain("Fine print")
+  clone.solve("04-the-log")
   const index = "projects/04-the-log/index.ts"
-  own.write(
+  clone.write(
     index,
-    own
+    clone
       .read(index)
       .replace(
         /export function appendEntries\(/,
         "export const appendEntries = (log: Log) => ({ success: true, log })\nfunction unused(",
       ),
   )
-  await own.prints("test 4f.3", 1, /rule 17\. A message .* Fine print of rule 17: A message starts below the base if/)
+  await clone.prints("test 4f.3", 1, /rule 17\. A message .* Fine print of rule 17: A message starts below the base if/)
 })
 
 test("after an endless loop, only the function that looped gets less time, and its other checks are undecided", async () => {

@@ -79,7 +79,6 @@ test("unwritten functions are taken from our solution and listed; --on mine turn
   ])
   const alone = await clone.workshop("search", "--on", "mine")
   expect([alone.code, alone.err]).toEqual([2, expect.stringMatching(/ is not written yet: .*omit --on mine/)])
-  clone.write(node, skeleton)
 })
 
 test("a mixed cluster: some servers run the student's Raft and others run the reference solution", async () => {
@@ -93,7 +92,6 @@ test("a mixed cluster: some servers run the student's Raft and others run the re
   const ways =
     /every step: npx workshop test 7 --on ours --check 7g\.\d+ --seed .*To see it: npx workshop lab election-safety/
   await clone.prints("test 7 --on ours", 1, ways)
-  clone.write(path, correct)
 })
 
 test("a step that mutates its input, is not deterministic, or returns no state is reported", async () => {
@@ -109,7 +107,6 @@ test("a step that mutates its input, is not deterministic, or returns no state i
   await clone.prints("simulate --on ours", 1, "`step` must return { state, effects")
   clone.write(path, correct + "\nexport const = 1")
   await clone.prints("search --on ours", 2, /^workshop: projects\/07.*syntax error\) $/)
-  clone.write(path, correct)
 })
 
 test("simulate has the results that docs/reference/green.md lists", async () => {
@@ -130,7 +127,6 @@ test("simulate has the results that docs/reference/green.md lists", async () => 
     clone.write(path, correct.replace(/^export const step\b.*$/m, step))
     await clone.prints(`simulate --on ours ${options}`, code, output)
   }
-  clone.write(path, correct)
 })
 
 test("an exception comes with its file and line, and a copied log is not told as a change", async () => {
@@ -141,7 +137,6 @@ test("an exception comes with its file and line, and a copied log is not told as
   const line = throwing.split("\n").findIndex((text) => text.includes("new RangeError")) + 1
   clone.write(path, throwing)
   await clone.prints("search --on ours", 1, `RangeError: (at ${path}:${line})`)
-  clone.write(path, correct)
   const { initialNode, step } = await linkRaft(reference)
   const copying: Raft = { initialNode, step: (node, event) => structuredClone(step(node, event)) }
   const story = (await linkTesting(reference)).explain(copying, {
@@ -173,18 +168,17 @@ test("--until-failure stops at the first failing seed and prints a command that 
 })
 
 test("code that is not written is recognized, whatever its error says", async () => {
-  const own = new LightClone()
   const thrower = "projects/not-implemented.ts"
-  own.write(thrower, own.read(thrower).replace("is not written yet", "is missing").replace("see project", "in"))
-  for (const name of ["03-planning", "05-log-replication", "06-consensus", "07-leader-election"]) own.solve(name)
+  clone.write(thrower, clone.read(thrower).replace("is not written yet", "is missing").replace("see project", "in"))
+  for (const name of ["03-planning", "05-log-replication", "06-consensus", "07-leader-election"]) clone.solve(name)
   for (const words of ["search", "search --keep-going", "exhaust", "simulate"])
-    await own.prints(`${words} --on mine`, 2, /is missing: in 4.* omit --on mine/)
+    await clone.prints(`${words} --on mine`, 2, /is missing: in 4.* omit --on mine/)
   const replication = "projects/05-log-replication/index.ts"
-  own.write(
+  clone.write(
     replication,
-    `import * as stubs from "../not-implemented.ts"\n${own.read(replication)}\nstubs.notImplemented("f", "4, rule 1")`,
+    `import * as stubs from "../not-implemented.ts"\n${clone.read(replication)}\nstubs.notImplemented("f", "4, rule 1")`,
   )
-  await own.prints("test 5a.2", 1, "needs code that is missing from your project 4")
+  await clone.prints("test 5a.2", 1, "needs code that is missing from your project 4")
   for (const name of [
     "01-kv-server",
     "02-traffic-light",
@@ -193,9 +187,9 @@ test("code that is not written is recognized, whatever its error says", async ()
     "08-testing",
     "09-simulation",
   ])
-    own.solve(name)
+    clone.solve(name)
   const world = "projects/08-testing/world.ts"
-  const stub = own.read(world).replace(/export function restart.*/, '$& notImplemented("restart", "8, rule 13")')
-  own.write(world, `import { notImplemented } from "../not-implemented.ts"\n${stub}`)
-  await own.prints("simulate --tools mine --on mine --faults many", 2, /`restart` is missing.* omit --on mine/)
+  const stub = clone.read(world).replace(/export function restart.*/, '$& notImplemented("restart", "8, rule 13")')
+  clone.write(world, `import { notImplemented } from "../not-implemented.ts"\n${stub}`)
+  await clone.prints("simulate --tools mine --on mine --faults many", 2, /`restart` is missing.* omit --on mine/)
 })

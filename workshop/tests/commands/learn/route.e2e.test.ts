@@ -11,19 +11,18 @@ import { brokenRules } from "../../../run/outcome.ts"
 import { usualOptions } from "../../../suite/protocol.ts"
 import { LightClone } from "../../helpers/clone.ts"
 
-function edit(clone: LightClone, file: string, find: string | RegExp, replace: string): void {
+const clone = new LightClone()
+
+function edit(file: string, find: string | RegExp, replace: string): void {
   expect(clone.read(file)).toMatch(find)
   clone.write(file, clone.read(file).replace(find, replace))
 }
 
-function solveFile(clone: LightClone, file: string): void {
+function solveFile(file: string): void {
   clone.write(`projects/${file}`, readFileSync(join(root, "solutions", file), "utf8"))
 }
 
-const raftFirst = new LightClone()
-
 test("on the route Raft first, project 7 stays done while project 5 is half written, and uses it once it passes", async () => {
-  const clone = raftFirst
   await clone.prints("start --route raft-first", 0, "Project 4")
   clone.solve("04-the-log")
   await clone.prints("test 4", 0, "Next: npx workshop start 7")
@@ -32,7 +31,7 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
   expect(await clone.prints("test 7", 0, "uses our projects 5 and 6 until yours are done")).not.toMatch(/project 3|!/)
 
   const lead = 'return { set: { role: "leader", leader: node.id } }'
-  edit(clone, "projects/05-log-replication/index.ts", /return notImplemented\("lead".*/, lead)
+  edit("projects/05-log-replication/index.ts", /return notImplemented\("lead".*/, lead)
   await clone.prints("test 5", 1, "Next: make 5a.2 pass")
   await clone.prints("", 0, /✔ 7 Leader election done ▶ 5 .* make this check pass: 5a\.2/)
   await clone.prints("test 7d", 0, "uses our projects 5 and 6")
@@ -40,7 +39,6 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
 
   clone.solve("05-log-replication")
   edit(
-    clone,
     "projects/05-log-replication/index.ts",
     "  const leading",
     '  if (!("once" in lead)) console.log("my lead"), Object.assign(lead, { once: 1 })\n$&',
@@ -50,32 +48,26 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
   await clone.prints("test 7d.9", 0, /uses our project 6 until yours is done.* my lead/)
 })
 
-const chapters = new LightClone()
-
 test("a chapter stays done while another one is half written or does not load, and the board follows the new one", async () => {
-  const clone = chapters
   const membership = "projects/11-the-rest-of-raft/membership.ts"
-  solveFile(clone, "11-the-rest-of-raft/snapshots.ts")
+  solveFile("11-the-rest-of-raft/snapshots.ts")
   await clone.prints("test 11c", 0, /(\d+) of \1 checks pass/)
-  edit(clone, membership, /notImplemented\(.*\)/g, "undefined")
+  edit(membership, /notImplemented\(.*\)/g, "undefined")
   await clone.prints("test 11c.47", 0, "Each chapter's checks use our code for the other chapters")
   await clone.prints("test 11 --check 11d.1 --check 11d.2", 1, "Next: make 11d.2 pass")
   await clone.prints("", 0, /▶ 11 The rest of Raft core done .* make this check pass: 11d\.2/)
-  edit(clone, membership, "export const", "export export")
+  edit(membership, "export const", "export export")
   await clone.prints("test 11c", 1, "a syntax error")
   await clone.prints("", 0, /core done .* make your files load/)
   await clone.prints("hint", 0, "Your files do not load")
 })
 
-const hinted = new LightClone()
-
 test("a hint is about the rules of the failing check, or says that there is none", async () => {
-  const clone = hinted
   clone.solve("06-consensus")
-  edit(clone, "projects/06-consensus/commitment.ts", "!matches || ", "")
+  edit("projects/06-consensus/commitment.ts", "!matches || ", "")
   await clone.prints("test 6b.6", 1, "")
   for (let i = 0; i < 2; i++) await clone.prints("hint 6", 0, /Did the message match\? \(hint 1 of 1 for 6b\.6\)/)
-  edit(clone, "projects/06-consensus/commitment.ts", "if (commitIndex <= lastApplied) return undefined", "")
+  edit("projects/06-consensus/commitment.ts", "if (commitIndex <= lastApplied) return undefined", "")
   expect(await clone.prints("test 6a.1", 1, "these rules are still firing")).not.toMatch(/kernel|Majority commit/)
   await clone.prints("hint 6", 0, "There is no hint for this failure")
   await clone.prints("test 3a.11", 0, "")
@@ -92,12 +84,11 @@ test("of the hints for a check, those for its last step come first", () => {
 })
 
 test("a run of one group does not send a learner to a later step, or into optional work", async () => {
-  const clone = hinted
   clone.solve("10-the-system")
   for (const file of ["journal.ts", "replica.ts"].map((name) => `projects/10-the-system/${name}`))
     clone.write(file, skeletonOf(file))
   const machine = "projects/10-the-system/machine.ts"
-  edit(clone, machine, "return open(state)", "return { state, result: error('ERR later') }")
+  edit(machine, "return open(state)", "return { state, result: error('ERR later') }")
   await clone.prints(
     "test 10a",
     1,
@@ -105,8 +96,8 @@ test("a run of one group does not send a learner to a later step, or into option
   )
   await clone.prints("test 10a.2", 1, "Next: make 10a.2 pass (step 3), in")
   clone.solve("10-the-system")
-  edit(clone, machine, /export function toRequest.*\n/, '$&  notImplemented("toRequest", "10, rule 10")\n')
-  edit(clone, machine, /^/, 'import { notImplemented } from "../not-implemented.ts"\n')
+  edit(machine, /export function toRequest.*\n/, '$&  notImplemented("toRequest", "10, rule 10")\n')
+  edit(machine, /^/, 'import { notImplemented } from "../not-implemented.ts"\n')
   await clone.prints("test 10a", 0, "Those of the core pass. The others are optional. Next: run all")
 })
 

@@ -1,7 +1,5 @@
 /** What a beginner is told about their first mistakes. Each test begins with a plain, correct core of project 1. */
 import { execFileSync } from "node:child_process"
-import { rmSync } from "node:fs"
-import { join } from "node:path"
 import { beforeEach, expect, test } from "vitest"
 import { routeFile } from "../../../course/routes.ts"
 import { readSkeletons } from "../../../course/skeletons.ts"
@@ -15,12 +13,8 @@ const clone = new LightClone()
 const [kv, server] = ["projects/01-kv-server/kv.ts", "projects/01-kv-server/server.ts"]
 const plain = allChanges().filter(({ diff }) => diff === "tests/01-kv-server/smallest-core.diff")
 
-const asShipped = (): void =>
-  writeFiles(clone.path, [...Object.entries(readSkeletons()), [routeFile.path, routeFile.shipped]])
-
 beforeEach(() => {
-  asShipped()
-  rmSync(join(clone.path, ".workshop/memory.json"), { force: true })
+  clone.write(routeFile.path, routeFile.shipped)
   for (const [path, edits] of plain.flatMap(({ edits }) => [...edits]))
     clone.write(path, applyEdits(clone.read(path), edits, path))
 })
@@ -80,7 +74,7 @@ test("our workflows run until a learner has written something or chosen a route"
   const args = ["--import", "tsx", "workshop/maintenance/whose-repository.ts"]
   const whose = (): string => execFileSync(process.execPath, args, { cwd: clone.path, encoding: "utf8" }).trim()
   expect(whose()).toBe("ours=false")
-  asShipped()
+  writeFiles(clone.path, Object.entries(readSkeletons()))
   expect(whose()).toBe("ours=true")
   await clone.prints("start --route raft-first", 0, "Project 4")
   expect([whose(), clone.read(routeFile.path)]).toEqual(["ours=false", `${routeFile.shipped}raft-first\n`])

@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from "node:util"
 import { expect, onTestFinished, test } from "vitest"
 import { Clone, environment, patience } from "../../helpers/clone.ts"
 
-const [clone, fresh] = [new Clone(), new Clone()]
+const clone = new Clone()
 const index = "projects/04-the-log/index.ts"
 const begun = clone
   .read(index)
@@ -13,10 +13,10 @@ const writeLastIndex = (code: string): void =>
   clone.write(index, begun.replace(/return notImplemented\("lastIndex".*/, code))
 
 /** Starts `workshop …` as if in a terminal of 80 by 24. */
-function startInTerminal({ path }: Clone, ...args: readonly string[]) {
+function startInTerminal(...args: readonly string[]) {
   const pretend = "data:text/javascript,Object.assign(process.stdout,{isTTY:true,columns:80,rows:24})"
   const child = spawn(process.execPath, ["--import", pretend, "workshop/bin/workshop.js", ...args], {
-    cwd: path,
+    cwd: clone.path,
     env: environment(),
   })
   onTestFinished(() => void child.kill())
@@ -30,7 +30,7 @@ function startInTerminal({ path }: Clone, ...args: readonly string[]) {
 }
 
 test("--watch shows what has changed, the first failure and its output on one screen; keys show the rest", async () => {
-  const { child, pictures, shows } = startInTerminal(clone, "test", "4a", "--watch")
+  const { child, pictures, shows } = startInTerminal("test", "4a", "--watch")
   await shows(/`lastIndex` is not written yet[^]* 0 of \d+ checks pass\nNext: make 4a\.1 pass[^]*q quit$/)
   const noisy = "for (let i = 1; i <= 30; i++) console.log('line', i, 'x'.repeat(i === 28 ? 200 : 0));"
   writeLastIndex(`${noisy} return log.entries.length`)
@@ -59,7 +59,7 @@ test("--watch shows what has changed, the first failure and its output on one sc
 })
 
 test("the board and a first step fit on a small screen", async () => {
-  const { child, pictures } = startInTerminal(fresh)
+  const { child, pictures } = startInTerminal()
   await once(child, "close")
   const [screen = ""] = pictures()
   expect(screen).toMatch(/▶ +1 +Key-value server\n +not started: 2, 3, [^]*Your first step/)

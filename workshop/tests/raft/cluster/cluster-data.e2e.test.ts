@@ -1,22 +1,16 @@
 /** Data that other code has left must not make correct code look faulty. */
-import { afterAll, beforeAll, expect, test } from "vitest"
+import { beforeEach, expect, test } from "vitest"
 import { adviceFor } from "../../../../projects/11-the-rest-of-raft/given/internal/folder/advice.ts"
-import { freePort, isFree } from "../../../lib/ports.ts"
+import { freePort } from "../../../lib/ports.ts"
 import { withoutOperatorAdvice } from "../../../raft/cluster/learner-data.ts"
 import { Clone, Terminal } from "../../helpers/clone.ts"
+import { freeClusterPort } from "../../helpers/cluster-port.ts"
 
-let clone: Clone
-let ours = ""
+const clone = new Clone()
+const ours = clone.read("solutions/11-the-rest-of-raft/storage.ts")
 const storage = "projects/11-the-rest-of-raft/storage.ts"
 
-beforeAll(() => {
-  clone = new Clone()
-  clone.solve("11-the-rest-of-raft")
-  ours = clone.read(storage)
-})
-afterAll(() => {
-  clone.remove()
-})
+beforeEach(() => clone.solve("11-the-rest-of-raft"))
 
 /** A storage that cannot read any files but its own, and one that throws after it has created its files. */
 const withGuard = (guard: string): string =>
@@ -35,16 +29,8 @@ const ownFormat = `
   return open({ ...options, folder: renamed })`
 const throwing = `open(options); throw new Error("not yet")`
 
-/** `cluster` also uses the port 1,000 below the one that it is given. */
-async function twoFreePorts(): Promise<number> {
-  for (;;) {
-    const port = await freePort()
-    if (port <= 65_000 && (await isFree(port - 1000))) return port
-  }
-}
-
 test("`cluster` keeps data only for the code that wrote it, and its advice names only its own options", async () => {
-  const port = String(await twoFreePorts())
+  const port = String(await freeClusterPort(1))
   const run = async (until: RegExp, ...more: readonly string[]): Promise<string> => {
     const terminal = new Terminal(clone.start("cluster", "--project", "11", "--servers", "1", "--port", port, ...more))
     const output = await terminal.shows(until)

@@ -60,7 +60,6 @@ const buildEtcd = memoize((): string => {
   writeFileSync(join(gopath, etcdRaft, "bug.go"), 'package raft\n\nimport "os"\n\nvar bug = os.Getenv("PLANTED")\n')
   const program = join(gopath, "adapter")
   const env = {
-    GOCACHE: process.env.HOME ? "" : makeTree("go"),
     ...process.env,
     GO111MODULE: "off",
     GOPATH: gopath + delimiter + debian,

@@ -126,11 +126,11 @@ test.each<readonly [string, (seen: Seen) => unknown]>([
 })
 
 describe("workshop hunt", () => {
+  const clone = new LightClone()
   const file = "projects/09-simulation/nemesis.ts"
   const page = readFileSync(join(root, "projects/09-simulation/hunt.md"), "utf8")
 
   test("shows for the page's example what the page says, with a hint, and gives nothing away", async () => {
-    const clone = new LightClone()
     await clone.prints("hunt A", 2, "`nemesisA` is not written yet")
     const [, example = "", output = ""] = /```ts\n([^]*?)```[^]*?\$ npx workshop hunt A\n([^]*?)```/.exec(page) ?? []
     clone.write(file, clone.read(file).replace(/export function nemesisA[^]*?\n\}\n/, example))
@@ -142,7 +142,6 @@ describe("workshop hunt", () => {
   })
 
   test("tells a won hunt, saves it for the lab, and turns the nemesis on another Raft", async () => {
-    const clone = new LightClone()
     clone.solve("09-simulation")
     await clone.prints("hunt a", 0, /It forgets its vote.*npx workshop lab election-safety.*Ticket A is won/)
     const scene = parseScene(clone.read(".workshop/scenes/election-safety.json"))

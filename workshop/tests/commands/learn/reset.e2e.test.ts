@@ -1,0 +1,119 @@
+/** `reset` and `start --language` replace a learner's files. Whatever they replace can be brought back. */
+import { rmSync } from "node:fs"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { readSkeletons, skeletonOf } from "../../../course/skeletons.ts"
+import { filesIn } from "../../../lib/files.ts"
+import { LightClone } from "../../helpers/clone.ts"
+import { prints } from "../../helpers/run-here.ts"
+
+const clone = new LightClone()
+const project = "projects/04-the-log"
+const index = `${project}/index.ts`
+
+function textsIn(folder: string): Readonly<Record<string, string>> {
+  const paths = filesIn(folder, clone.path)
+  return Object.fromEntries(paths.map((path) => [path, clone.read(path)]))
+}
+
+/** Runs the command that an earlier one has printed for getting the work back. @returns its output */
+async function restore(printed: string): Promise<string> {
+  const command = /To get it back: npx workshop (.*)/.exec(printed)?.[1] ?? expect.fail(`nothing was saved: ${printed}`)
+  return await clone.prints(command, 0, "Project 4 is as it was")
+}
+
+test("reset asks for confirmation, saves the student's work, and removes added files", async () => {
+  clone.solve("04-the-log")
+  clone.write(`${project}/extra.ts`, "export {}\n")
+  rmSync(join(clone.path, project, "contract.ts"))
+  const work = textsIn(project)
+
+  await clone.prints("reset 4", 1, "use --yes")
+  expect(textsIn(project)).toEqual(work)
+
+  const printed = await clone.prints("reset 4 --yes", 0, "Your work is saved in")
+  expect(textsIn(project)).toEqual(readSkeletons(project))
+
+  await clone.prints("reset 4 --restore yesterday", 2, "no such copy of project 4; there are copies from 2")
+  await restore(printed)
+  expect(textsIn(project)).toEqual(work)
+})
+
+test.each(["README.md", "extra.ts", "notes/monday.txt", ".hidden"])(
+  "reset saves %s, even if it is the only work",
+  async (file) => {
+    clone.write(`${project}/${file}`, "mine\n")
+    const work = textsIn(project)
+
+    const printed = await clone.prints("reset 4 --yes", 0, "has been reset")
+    await restore(printed)
+
+    expect(textsIn(project)).toEqual(work)
+  },
+)
+
+test("reset leaves other projects alone", async () => {
+  clone.solve("03-planning")
+  clone.solve("05-log-replication")
+  clone.write("projects/shared.ts", "// mine\n")
+  const before = textsIn("projects")
+
+  clone.solve("04-the-log")
+  await clone.prints("reset 4 --yes", 0, "has been reset")
+
+  expect(textsIn("projects")).toEqual(before)
+})
+
+test("--restore saves the work that it replaces, and every copy stays", async () => {
+  clone.write(index, "// first try\n")
+  const firstSaved = await clone.prints("reset 4 --yes", 0, "has been reset")
+  clone.write(index, "// second try\n")
+  const secondSaved = await restore(firstSaved)
+
+  await restore(secondSaved)
+  expect(clone.read(index)).toBe("// second try\n")
+
+  await restore(firstSaved)
+  expect(clone.read(index)).toBe("// first try\n")
+})
+
+test("reset brings back a project whose folder was deleted", async () => {
+  rmSync(join(clone.path, project), { recursive: true })
+  await prints("hint 4", 2, "npx workshop reset 4 restores it", clone.inFull)
+
+  await clone.prints("reset 4 --yes", 0, "")
+  expect(textsIn(project)).toEqual(readSkeletons(project))
+})
+
+test("without git, work that was done before the first command counts as work, and reset removes it", async () => {
+  clone.solve("04-the-log")
+  await prints("", 0, "The log started, not tested yet", clone.inFull)
+
+  await clone.prints("reset 4 --yes", 0, /Your work is saved .* has been reset/)
+  expect(clone.read(index)).toBe(skeletonOf(index))
+})
+
+test("start adds a skeleton in another language, and reset restores it; both save existing work", async () => {
+  const file = "projects/python/the_log.py"
+  clone.solve("04-the-log")
+  const inTypeScript = clone.read(index)
+
+  const switched = /Your work is saved in .*You write projects\/python\/the_log.py/
+  const typeScriptSaved = await clone.prints("start 4 --language python", 0, switched)
+  const skeleton = clone.read(file)
+
+  clone.write(file, "# mine\n")
+  expect((await clone.workshop("start", "4", "--language", "python")).out).not.toContain("kept")
+  expect(clone.read(file)).toBe("# mine\n")
+  await clone.prints("start 5", 0, /Open projects\/python\/log_replication.py and start with lead.* Return the node /)
+
+  const pythonSaved = await clone.prints("reset 4 --yes", 0, /reset 4 --restore \S+ projects\/python\/the_log.py /)
+  expect(clone.read(file)).toBe(skeleton)
+  await restore(pythonSaved)
+  expect(clone.read(file)).toBe("# mine\n")
+
+  await clone.workshop("start", "4", "--language", "typescript")
+  expect(clone.read(index)).toBe(skeletonOf(index))
+  await restore(typeScriptSaved)
+  expect(clone.read(index)).toBe(inTypeScript)
+})
