@@ -1,7 +1,7 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { isBuiltin } from "node:module"
 import { tmpdir } from "node:os"
-import { dirname, join } from "node:path"
+import { basename, dirname, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { kit } from "../../commands/teach/kit.ts"
 import { filesIn, sourcesIn } from "../../lib/files.ts"
@@ -15,65 +15,83 @@ import { gameFiles } from "../../game/server.ts"
 import { raftText } from "../../raft/link/changed-rafts.ts"
 import { labFiles } from "../../lab/lab-files.ts"
 import { newScene } from "../../raft/scenes/scene.ts"
-import { Clone, Repository, Terminal } from "../helpers/clone.ts"
+import { Repository, SharedClone, Terminal } from "../helpers/clone.ts"
 import { linkProblems } from "../docs/links.ts"
 import { hasCurrentGo, makeCourse } from "../raft/program/mit/course.ts"
 import { documents } from "../../../docs/.vitepress/pages.ts"
 import { tickets } from "../../../tests/09-simulation/tickets.ts"
 import { git } from "../../lib/git.ts"
 import { routeFile } from "../../course/routes.ts"
+import { addPrivateFiles, findCopies, findLines, findPrivate, secretLines, type Published } from "./leaks.ts"
 
 /** The repository of an instructor who has worked in `projects/`, and the kits made from it. */
 const scratch = mkdtempSync(join(tmpdir(), "workshop-kits-"))
-const instructor = new Clone()
+const instructor = new SharedClone()
 const skeletons = readSkeletons()
-let student: Repository
+
+/** The kit as it was made. Tests only read it: commands run in a copy from `newStudent`. */
+const kitFolder = join(scratch, "kit")
 let files: readonly string[]
 
 beforeAll(async () => {
-  instructor.solve("04-the-log")
+  addPrivateFiles(instructor)
   const facts = /suites, sealed.*solutions, sealed.*no readable solutions.*one commit/
-  await instructor.prints(`kit ${join(scratch, "kit")}`, 0, facts)
-  files = filesIn(".", join(scratch, "kit")).filter((path) => !path.startsWith(".git/"))
-  student = new Repository(join(scratch, "kit"))
+  await instructor.prints(`kit ${kitFolder}`, 0, facts)
+  files = filesIn(".", kitFolder).filter((path) => !path.startsWith(".git/"))
 })
 
 afterAll(() => {
   rmSync(scratch, { recursive: true, force: true })
 })
 
-const commits = (): readonly string[] => git(student.path, ["log", "--format=%H"]).split("\n")
+const read = (path: string): string => readFileSync(join(kitFolder, path), "utf8")
 
-/** Returns the lines that must not leak: long lines, other than imports, that do not also appear in the skeletons or the command's source. */
-function linesOf(kind: "solutions" | "tests"): readonly string[] {
-  const given = new Set(Object.values(skeletons).flatMap(normal))
-  const linesIn = (folder: string) =>
-    sourcesIn(folder).flatMap((path) => normal(readFileSync(join(root, path), "utf8")))
-  for (const line of linesIn("workshop")) given.add(line)
-  return [...new Set(linesIn(kind))].filter(
-    (line) => line.length >= 30 && !given.has(line) && !line.startsWith("import "),
-  )
+const commitsIn = (repository: string): readonly string[] => git(repository, ["log", "--format=%H"]).split("\n")
+
+const plainTexts = (): Published => new Map(files.map((path) => [path, read(path)]))
+
+/** What a student finds who opens the sealed files. */
+function unsealedTexts(): Published {
+  const texts = new Map<string, string>()
+
+  for (const path of filesIn("sealed", kitFolder)) {
+    const parts = unseal(readFileSync(join(kitFolder, path)))
+    texts.set(path, Object.entries(parts).flat().join("\n"))
+  }
+
+  return texts
 }
 
-function normal(text: string): readonly string[] {
-  return text.split("\n").map((line) => line.trim().replace(/[,;]$/, ""))
+function newStudent(): Repository {
+  const path = mkdtempSync(join(scratch, "student-"))
+  cpSync(kitFolder, path, { recursive: true })
+  return new Repository(path)
+}
+
+/** A command compiles sealed code in `.workshop`, and must remove it when it ends. */
+function expectNoSolutionOnDisk(student: Repository): void {
+  const scripts = filesIn(".workshop", student.path).filter((path) => /\.[cm]?[jt]s$/.test(path))
+  expect(scripts, "a command has run").toContain(".workshop/command/main.mjs")
+
+  expect(scripts.filter((path) => !/^\.workshop\/(command|zod)\//.test(path))).toEqual([])
+  expect(filesIn("solutions", student.path)).toEqual([])
 }
 
 describe("a kit", () => {
   test("describes its contents", () => {
-    expect(JSON.parse(student.read("kit.json"))).toMatchObject({ suites: true, released: [] })
-    expect(student.read("README.md")).toMatch(/workshop blame 5[^]*test 5 --on ours/)
-    expect(student.read("README.md")).not.toContain("<!--")
+    expect(JSON.parse(read("kit.json"))).toMatchObject({ suites: true, released: [] })
+    expect(read("README.md")).toMatch(/workshop blame 5[^]*test 5 --on ours/)
+    expect(read("README.md")).not.toContain("<!--")
   })
 
   test("has one commit and no uncommitted files", () => {
-    expect(commits()).toHaveLength(1)
-    expect(git(student.path, ["status", "--porcelain"])).toBe("")
+    expect(commitsIn(kitFolder)).toHaveLength(1)
+    expect(git(kitFolder, ["status", "--porcelain"])).toBe("")
   })
 
   test("has the original skeletons and none of the instructor's work", () => {
-    const projects = filesIn("projects", student.path)
-    expect(Object.fromEntries(projects.map((path) => [path, student.read(path)]))).toEqual({
+    const projects = filesIn("projects", kitFolder)
+    expect(Object.fromEntries(projects.map((path) => [path, read(path)]))).toEqual({
       ...skeletons,
       [routeFile.path]: routeFile.shipped,
     })
@@ -83,38 +101,46 @@ describe("a kit", () => {
     expect(
       files.filter((path) => /^(solutions|tests|workshop\/(classroom|verify|maintenance|tests))\//.test(path)),
     ).toEqual([])
-    expect(filesIn("workshop/commands/teach", student.path)).toEqual(["workshop/commands/teach/index.ts"])
-    const secret = new Set([...linesOf("solutions"), ...linesOf("tests")])
+    expect(filesIn("workshop/commands/teach", kitFolder)).toEqual(["workshop/commands/teach/index.ts"])
+
+    expect(findCopies(plainTexts())).toEqual([])
+
+    const secret = secretLines()
     expect(secret.size).toBeGreaterThan(5000)
-    const others = files.filter((path) => !path.startsWith("projects/") && path !== "workshop/lib/skeletons.txt")
-    const leaks = others.flatMap((path) =>
-      normal(student.read(path)).flatMap((line) => (secret.has(line) ? [`${path}: ${line}`] : [])),
-    )
-    expect(leaks).toEqual([])
+    expect(findLines(plainTexts(), secret)).toEqual([])
+  })
+
+  test("has none of the instructor's private files, sealed or not", () => {
+    expect(findPrivate(plainTexts())).toEqual([])
+    expect(findPrivate(unsealedTexts())).toEqual([])
   })
 
   test("has no readable source in its sealed files, even when they are unsealed", () => {
-    const sealed = files.filter((path) => path.startsWith("sealed/"))
-    expect(sealed).toHaveLength(2 * stages.length + 1)
-    const names = sourcesIn("tests").map((path) => path.split("/").at(-1) ?? "")
-    for (const path of sealed) {
-      const texts = unseal(readFileSync(join(student.path, path)))
-      const whole = JSON.stringify(texts)
-      expect([path, names.filter((name) => name.endsWith(".test.ts") && whole.includes(name))]).toEqual([path, []])
-      expect([path, whole.includes("/**"), whole.includes(root)]).toEqual([path, false, false])
+    const unsealed = unsealedTexts()
+    expect(unsealed.size).toBe(2 * stages.length + 1)
+
+    const testFiles = sourcesIn("tests").filter((path) => path.endsWith(".test.ts"))
+    const tracesOfSource = [...testFiles.map((path) => basename(path)), "/**", root, instructor.path]
+    for (const [path, text] of unsealed) {
+      const found = tracesOfSource.filter((trace) => text.includes(trace))
+      expect(found, path).toEqual([])
     }
+
+    // A suite's tables are strings, which a minifier leaves as they are.
+    const fromSolutions = findCopies(unsealed).filter(({ source }) => source.startsWith("solutions/"))
+    expect(fromSolutions).toEqual([])
   })
 })
 
 describe("in a kit", () => {
   test("all modules and packages that the command imports exist", () => {
-    const { dependencies, devDependencies } = JSON.parse(student.read("package.json")) as Record<string, object>
+    const { dependencies, devDependencies } = JSON.parse(read("package.json")) as Record<string, object>
     const packages = Object.keys({ ...dependencies, ...devDependencies })
-    for (const path of sourcesIn("workshop", student.path)) {
-      for (const [, name = ""] of student.read(path).matchAll(/(?:from |import\()"([^"]+)"/g)) {
+    for (const path of sourcesIn("workshop", kitFolder)) {
+      for (const [, name = ""] of read(path).matchAll(/(?:from |import\()"([^"]+)"/g)) {
         if (/\$|^#\d\d-|^\.\/contract\.ts$/.test(name)) continue // source text for other modules
         const there = name.startsWith(".")
-          ? existsSync(join(student.path, dirname(path), name))
+          ? existsSync(join(kitFolder, dirname(path), name))
           : isBuiltin(name) ||
             name === "#suite" ||
             packages.some((each) => name === each || name.startsWith(`${each}/`))
@@ -123,43 +149,39 @@ describe("in a kit", () => {
     }
   })
 
-  test.runIf(hasCurrentGo())("--mit works", async () => {
-    const { code, out } = await student.workshop("search", "--schedules", "1", "--mit", makeCourse(2026))
-    expect([code, out]).toEqual([0, expect.stringContaining("no violation")])
-  })
-
   test("every program that its documents run through npx exists", () => {
-    const { devDependencies } = JSON.parse(student.read("package.json")) as { devDependencies: object }
+    const { devDependencies } = JSON.parse(read("package.json")) as { devDependencies: object }
     const programs = ["workshop", "tsx", ...Object.keys(devDependencies).map((name) => name.split("/").at(-1))]
     const started = files
       .filter((path) => path.startsWith("docs/"))
-      .flatMap((path) => [...student.read(path).matchAll(/\bnpx ([\w-]+)(.*)/g)])
+      .flatMap((path) => [...read(path).matchAll(/\bnpx ([\w-]+)(.*)/g)])
     expect(started.map(([, name]) => name)).toContain("quint")
     for (const [line, name = "", rest = ""] of started) {
       const missing = [...rest.matchAll(/(?:workshop|docs|projects)\/[\w./-]+/g)].filter(
-        ([path]) => !existsSync(join(student.path, path)),
+        ([path]) => !existsSync(join(kitFolder, path)),
       )
       expect([line, programs.includes(name), missing]).toEqual([line, true, []])
     }
   })
 
   test("Quint's parser is pinned to a working version, and packages used only by maintainers are omitted", () => {
-    const { overrides } = JSON.parse(student.read("package.json")) as { overrides?: object }
-    const { packages } = JSON.parse(student.read("package-lock.json")) as { packages: Record<string, object> }
+    const { overrides } = JSON.parse(read("package.json")) as { overrides?: object }
+    const { packages } = JSON.parse(read("package-lock.json")) as { packages: Record<string, object> }
     expect(overrides).toMatchObject({ antlr4ts: "0.5.0-alpha.4" })
     expect(packages["node_modules/antlr4ts"]).toMatchObject({ version: "0.5.0-alpha.4" })
     expect(Object.keys(packages)).not.toContain("node_modules/reveal.js")
   })
 
   test("all links work", () => {
-    const all = documents(student.path)
+    const all = documents(kitFolder)
     expect(all.map(({ path }) => path)).toEqual(expect.arrayContaining(["AGENTS.md", "CLAUDE.md", "README.md"]))
-    expect(linkProblems(all, student.path)).toEqual([])
+    expect(linkProblems(all, kitFolder)).toEqual([])
   })
 })
 
 describe("a student", () => {
   test("passes with correct projects; optional functions fall back to the reference", async () => {
+    const student = newStudent()
     await student.prints("", 0, "Your first step in project 1")
     student.solve("07-leader-election")
     await student.prints("test 7 --on ours --check 7a --json -", 0, /"passed": [1-9]\d*, "failed": 0,/)
@@ -169,9 +191,12 @@ describe("a student", () => {
     student.write(framing, skeleton)
     await student.prints("test 1", 0, /core done · further 28 of 48.*Project 1 is done/)
     await student.prints("", 0, /✔ 1 .*core done/)
+
+    expectNoSolutionOnDisk(student)
   })
 
   test("is sent to a challenge, wins it, and replays it on their own Raft; the browser gets no Raft", async () => {
+    const student = newStudent()
     student.solve("04-the-log")
     await student.prints("test 4", 0, /Project 4 is done.* challenge: npx workshop play late-post/)
     const server = new Terminal(student.start("play", "late-post", "--no-open", "--port", String(await freePort())))
@@ -195,25 +220,44 @@ describe("a student", () => {
     expect((await fetch(`${address}raft-solutions.js`)).status).toBe(404)
     await student.prints("", 0, /4 The log done ★ challenge won/)
     expect(await student.prints("test 4", 0, "Project 4 is done")).not.toContain("challenge")
+
+    await server.end()
+    expectNoSolutionOnDisk(student)
   })
 
   test("can practise for an exam", async () => {
+    const student = newStudent()
     const port = String(await freePort())
     const server = new Terminal(student.start("exam", "practice", "--questions", "1", "--no-open", "--port", port))
     const page = await fetch(`${await server.shows(/(http:\S+seed=1)/)}&1=deliver`)
     expect(await page.text()).toMatch(/0 of 8 points[^]*No message is/)
+
+    await server.end()
+    expectNoSolutionOnDisk(student)
   })
 
-  test("has no unreleased solution on disk afterwards", () => {
-    const made = filesIn(".workshop", student.path).filter((path) => !/^\.workshop\/(command|zod)\//.test(path))
-    expect(made.filter((path) => /\.[cm]?[jt]s$/.test(path))).toEqual([])
+  test("has no unreleased solution on disk after commands that ran it", async () => {
+    const student = newStudent()
+    await student.prints("test 7a --subject ours", 0, "checks pass")
+    await student.prints("search --subject ours --schedules 1", 0, "no violation")
+    await student.prints("run --subject ours docs/examples/04-append.ts", 0, "")
+
+    expectNoSolutionOnDisk(student)
+  })
+
+  test.runIf(hasCurrentGo())("can use --mit", async () => {
+    const student = newStudent()
+    const { code, out } = await student.workshop("search", "--schedules", "1", "--mit", makeCourse(2026))
+    expect([code, out]).toEqual([0, expect.stringContaining("no violation")])
   })
 
   test("finds Figure 8 in our Raft with a planted bug", async () => {
+    const student = newStudent()
     await student.prints("search --bug commit-old-term", 1, "counting its copies")
   })
 
   test("is told when something is not in the kit", async () => {
+    const student = newStudent()
     await student.prints("kit elsewhere --without tests", 2, "not in this kit")
     await student.prints("exam make students.csv", 2, "not in this kit")
     await student.prints("tutor", 0, "already has the instructions")
@@ -222,11 +266,12 @@ describe("a student", () => {
 })
 
 test("a student can hunt a ticket, about which no readable file has anything to say", async () => {
+  const student = newStudent()
   const file = "projects/09-simulation/nemesis.ts"
   const skeleton = student.read(file)
   student.write(file, skeleton.replace(/return notImplemented\("nemesisB".*/, "return () => []"))
   await student.prints("hunt B --seed 1 --hint", 1, /leads term 1.*Hint: The ticket says/)
-  student.write(file, skeleton)
+
   const secrets = Object.values(tickets).flatMap(({ cause, rule, leads }) => [
     cause,
     rule.name,
@@ -236,27 +281,32 @@ test("a student can hunt a ticket, about which no readable file has anything to 
   const tells = (text: string): boolean =>
     secrets.some((each) => text.includes(each)) ||
     (/ticket/i.test(text) && ids.some((id) => !/ticket/.test(id) && text.includes(id)))
-  expect(files.filter((path) => tells(student.read(path)))).toEqual([])
+  expect(files.filter((path) => tells(read(path)))).toEqual([])
 })
 
 describe("a release", () => {
   test("adds the solution and changes nothing else", async () => {
+    const student = newStudent()
     student.write("projects/04-the-log/index.ts", "// mine\n")
     student.write("README.md", "# My own notes\n")
     await instructor.prints(`kit ${student.path} --with-ours 4`, 0, "project 4")
     expect(filesIn("solutions", student.path)).toEqual(["solutions/04-the-log/index.ts"])
     expect(student.read("projects/04-the-log/index.ts")).toBe("// mine\n")
     expect(student.read("README.md")).toBe("# My own notes\n")
-    expect(commits()).toHaveLength(1)
+    expect(commitsIn(student.path)).toHaveLength(1)
     await student.prints("solution 4 --yes", 0, "solutions/04-the-log/index.ts")
     await student.prints("diff 4 --yes", 0, "-// mine")
   })
 
   test("reports a solution that was already released, and does not overwrite other files", async () => {
+    const student = newStudent()
+    await instructor.prints(`kit ${student.path} --with-ours 4`, 0, "is now in")
     await instructor.prints(`kit ${student.path} --with-ours 4`, 0, "already there")
+
     mkdirSync(join(student.path, "solutions/05-log-replication"))
     student.write("solutions/05-log-replication/index.ts", "// somebody's\n")
     await instructor.prints(`kit ${student.path} --with-ours 5`, 2, "was not created by this command")
+    expect(student.read("solutions/05-log-replication/index.ts")).toBe("// somebody's\n")
   })
 })
 
@@ -264,7 +314,9 @@ test("a kit without suites or solutions explains that the instructor has them", 
   const path = join(scratch, "bare")
   await instructor.prints(`kit ${path} --without tests,solutions --with-ours 1-2`, 0, "")
   expect(filesIn("sealed", path)).toEqual([])
-  student = new Repository(path)
+  expect(readdirSync(join(path, "solutions"))).toEqual(["01-kv-server", "02-traffic-light"])
+
+  const student = new Repository(path)
   expect(student.read("README.md")).toMatch(/runs them on what you push/)
   expect(student.read("README.md")).not.toMatch(/workshop (test|blame) \d|<!--/)
   await student.prints("start 5", 0, /your instructor runs it on what you push.*your projects 3 and 4\. $/)
@@ -283,8 +335,8 @@ test.each([
   [join(scratch, "new"), { withOurs: "4-2" }, "4 comes after 2"],
   [join(scratch, "new"), { withOurs: "12" }, "unknown project"],
   [join(scratch, "new"), { update: true }, "not a kit"],
-  [join(scratch, "kit"), {}, "already a kit"],
-  [join(scratch, "kit"), { without: "tests" }, "already a kit"],
+  [kitFolder, {}, "already a kit"],
+  [kitFolder, { without: "tests" }, "already a kit"],
 ])("incorrect usage is reported: kit %s %o", async (folder, options, message) => {
   await expect(kit(folder, options)).rejects.toThrow(message)
   expect(existsSync(join(scratch, "new"))).toBe(false)
