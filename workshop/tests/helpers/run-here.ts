@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from "node:util"
 import { expect, vi } from "vitest"
 import { main } from "../../commands/main.ts"
+import { root } from "../../lib/root.ts"
 import { saved } from "../../raft/scenes/saved-scenes.ts"
 import { makeFolder } from "./folder.ts"
 
@@ -37,8 +38,15 @@ export async function capture(run: () => Promise<void>): Promise<CommandResult> 
 
 /** Runs `workshop …` and checks its exit code and output, treating any run of whitespace as one space. @returns the output */
 export async function prints(words: string, code: number, output: string | RegExp, run = runHere): Promise<string> {
-  const { code: ended, out, err } = await run(...words.split(" ").filter((word) => word !== ""))
+  const { code: ended, out, err } = await run(...splitAtSpaces(words))
   const printed: unknown = typeof output === "string" ? expect.stringContaining(output) : expect.stringMatching(output)
   expect([words, ended, (out + err).replace(/\s+/g, " ")]).toEqual([words, code, printed])
   return out
+}
+
+/** Splits a command into its words. The path of this repository stays whole, even if it has a space. */
+function splitAtSpaces(command: string): readonly string[] {
+  const placeholder = "<root>"
+  const words = command.replaceAll(root, placeholder).split(" ")
+  return words.filter((word) => word !== "").map((word) => word.replaceAll(placeholder, root))
 }
