@@ -235,7 +235,9 @@ describe("a student", () => {
     await server.end()
     expectNoSolutionOnDisk(student)
   })
+})
 
+describe("a student who runs our code", () => {
   test("has no unreleased solution on disk after commands that ran it", async () => {
     const student = newStudent()
     await student.prints("test 7a --subject ours", 0, "checks pass")
