@@ -1,8 +1,8 @@
 import { defineConfig } from "eslint/config"
 import base from "./eslint.config.js"
 
-// Adds the rules that need type information. Each has caught real bugs here. They take three times as long as all the others
-// combined, so `npm run lint` skips them. Editors can use this file, and the weekly workflow does.
+// Adds the rules that need type information. Each has caught real bugs here. They take three times as long as all the
+// others combined, so `npm run lint` skips them. Editors can use this file, and the weekly workflow does.
 export default defineConfig(base, {
   files: ["**/*.ts"],
   languageOptions: { parserOptions: { projectService: true } },

@@ -1,11 +1,11 @@
 /**
- * Mutation testing with StrykerJS: a suite must catch small changes to its project's solution. The weekly workflow runs this;
- * docs/contributing/testing.md explains how to run it by hand.
+ * Mutation testing with StrykerJS: a suite must catch small changes to its project's solution. The weekly workflow runs
+ * this; docs/contributing/testing.md explains how to run it by hand.
  */
 
 /**
- * The minimum score, in percent, for each project. Most surviving mutants are choices that the spec leaves open, such as the
- * words of an error message. The comments give the scores in December 2026.
+ * The minimum score, in percent, for each project. Most surviving mutants are choices that the spec leaves open, such
+ * as the words of an error message. The comments give the scores in December 2026.
  */
 const lowest = {
   "01-kv-server": 85, // 88

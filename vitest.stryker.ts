@@ -13,7 +13,9 @@ const someFiles: Readonly<Record<string, string>> = {
 export default defineConfig({
   test: {
     ...test,
-    include: [someFiles[process.env["PROJECT"] ?? ""] ?? "*.test.ts"], // relative to the folder set in stryker.config.js
-    sequence: { setupFiles: "list" }, // StrykerJS activates a mutant in its own setup file, before ours loads the solution
+    // Relative to the folder set in stryker.config.js.
+    include: [someFiles[process.env["PROJECT"] ?? ""] ?? "*.test.ts"],
+    // StrykerJS activates a mutant in its own setup file, before ours loads the solution.
+    sequence: { setupFiles: "list" },
   },
 })

@@ -1,5 +1,6 @@
-// Types a student's commands and checks what they print. It needs nothing but Node, so it runs on every system and in a kit.
-// Usage: node .ci/student.js [FOLDER] [--only TEXT]. It overwrites project 1 in that folder, which `reset` then saves.
+// Types a student's commands and checks what they print. It needs nothing but Node, so it runs on every system and in a
+// kit. Usage: node .ci/student.js [FOLDER] [--only TEXT]. It overwrites project 1 in that folder, which `reset` then
+// saves.
 import { spawn } from "node:child_process"
 import console from "node:console"
 import { once } from "node:events"
@@ -25,7 +26,8 @@ function start(words) {
   const args = ["workshop/bin/workshop.js", ...words.split(" ").filter((word) => word !== "")]
   const child = spawn(process.execPath, args, { env: { ...process.env, NO_COLOR: "1" }, timeout: patience })
   started.push(child)
-  let [shown, code] = ["", undefined]
+  let shown = ""
+  let code = undefined
   for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", (more) => (shown += more))
   const closed = once(child, "close").then(([status, signal]) => (code = status ?? signal))
   const fail = (expected) => {
@@ -85,7 +87,10 @@ async function resetAndRestore() {
   await run("reset 1 --yes", 0, /has been reset/)
 }
 
-/** Repeats a command until it gets this reply, as any client must while there is an election. It tries each port in turn. */
+/**
+ * Repeats a command until it gets this reply, as any client must while there is an election. It tries each port in
+ * turn.
+ */
 async function ask(ports, words, reply) {
   let said = ""
   for (let tries = 0; tries < 60; tries++) {
@@ -102,7 +107,8 @@ async function cluster(project, first) {
   await ask(ports, "SET x kept", /^OK/)
   for (const fault of ["kill", "pause"]) {
     const n = await ask(ports, "RAFT state", /(?:led by |^"(?=n\d leader))n(\d)/)
-    const [own, others] = [ports[n - 1], ports.filter((_, i) => i !== n - 1)]
+    const own = ports[n - 1]
+    const others = ports.filter((_, i) => i !== n - 1)
     servers.type(`${fault} n${n}`)
     await servers.shows(/killed|paused/)
     await ask([own], "PING", fault === "kill" ? /cannot reach/ : /has not replied/)

@@ -49,8 +49,9 @@ export function parseDocument(path: string, markdown: string): Document {
     if (type === "softbreak" || type === "hardbreak") line++
     if (type === "code_inline") found.code.push({ line, text: content })
     const inHtml = type.startsWith("html") ? [...content.matchAll(/\s(\w+)="([^"]+)"/g)] : []
-    for (const [name, text = ""] of attrs ?? inHtml.map((match) => match.slice(1)))
+    for (const [name, text = ""] of attrs ?? inHtml.map((match) => match.slice(1))) {
       if (name === "href" || name === "src" || name === "id") found[name].push({ line, text })
+    }
   }
   for (const [i, block] of blocks.entries()) {
     line = block.map ? block.map[0] + 1 : line
@@ -97,7 +98,8 @@ function fenceOf({ info, content }: Token, line: number, before: Token | undefin
 }
 
 /**
- * Returns the anchor that GitHub generates for a heading. The site uses the same anchors, so that links work in both places.
+ * Returns the anchor that GitHub generates for a heading. The site uses the same anchors, so that links work in both
+ * places.
  * @param text  the heading without its markup
  */
 export function anchorOf(text: string): string {

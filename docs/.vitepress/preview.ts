@@ -1,4 +1,6 @@
-/** What a chat or a social network shows for a link to the site: a title, a description and a picture (https://ogp.me/). */
+/**
+ * What a chat or a social network shows for a link to the site: a title, a description and a picture (https://ogp.me/).
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { root } from "../../workshop/lib/root.ts"
@@ -15,7 +17,8 @@ export const siteDescription = "Build the Raft consensus algorithm in eleven pro
 /**
  * Adds the tags for a preview to a page, from its own title and description.
  * @param path  the page's path in the site
- * @param address  the site's URL, ending in `/`. Without it, the picture's address is relative, which some services do not follow
+ * @param address  the site's URL, ending in `/`. Without it, the picture's address is relative, which some services
+ *   do not follow
  */
 export function withPreview(html: string, path: string, address: string | undefined): string {
   const tags = {

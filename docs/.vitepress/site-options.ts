@@ -12,8 +12,9 @@ import { contentOf } from "./source-pages.ts"
 const option = (name: string) => new RegExp(`--${name}[= ](\\S+)`).exec(process.argv.join(" "))?.[1]
 
 const audience = option("for")
-if (audience !== undefined && audience !== "students")
+if (audience !== undefined && audience !== "students") {
   throw new Error(`--for ${audience}: unknown audience; expected students`)
+}
 
 /** Whether to omit answers, solutions and instructor pages. Set by `npm run docs -- --for students`. */
 export const forStudents = audience === "students"
@@ -30,8 +31,9 @@ function writeStudentDocuments(): string {
   const files = [...plainFiles({ suites: true, references: true })].filter(([path]) => isDocument.test(path))
   writeFiles(folder, files)
   const [head = ""] = readFileSync(join(root, "docs/source/[file].md"), "utf8").split("<!--")
-  for (const file of linkedSources(folder))
+  for (const file of linkedSources(folder)) {
     writeFiles(folder, [[`docs/source/${sourceName(file)}.md`, head + contentOf(file, folder)]])
+  }
   return folder
 }
 
@@ -44,8 +46,9 @@ export const repository = webAddress(
 
 /** The site's URL, ending in `/`: the one given with `--address`, or else where `site.yml` publishes it. */
 export const address = option("address")?.replace(/\/?$/, "/") ?? (forStudents ? undefined : pagesAddress(repository))
-if (address !== undefined && !URL.canParse(address))
+if (address !== undefined && !URL.canParse(address)) {
   throw new Error(`--address ${address}: expected a URL such as https://example.org/raft/`)
+}
 
 function pagesAddress(repository: string | undefined): string | undefined {
   const [, owner, name] = /^https:\/\/github\.com\/([^/]+)\/(.+?)(?:\.git)?$/.exec(repository ?? "") ?? []

@@ -13,8 +13,9 @@ export function contentOf(file: string, base = root): string {
     const names = readdirSync(path, { withFileTypes: true })
     return heading + names.map((each) => `- \`${each.name}${each.isDirectory() ? "/" : ""}\``).join("\n")
   }
-  if (/\.(?:svg|png|jpe?g|gif)$/.test(file))
+  if (/\.(?:svg|png|jpe?g|gif)$/.test(file)) {
     return `${heading}![${basename(file)}](${relative(dirname(join("docs/source", file)), file)})\n`
+  }
   const text = readFileSync(path, "utf8")
   const fence = "`".repeat(Math.max(3, ...[...text.matchAll(/`{3,}/g)].map(([marks]) => marks.length + 1)))
   return `${heading}${fence}${extname(file).slice(1)}\n${text.replace(/\n?$/, "\n")}${fence}\n`

@@ -5,8 +5,8 @@ import { textOf } from "./markdown.ts"
 const narrow = 40
 
 /**
- * Marks the tables that are too wide for a phone, and gives each cell its column's heading. On a narrow screen, `site.css` shows
- * such a table's rows one below the other, as labelled lines.
+ * Marks the tables that are too wide for a phone, and gives each cell its column's heading. On a narrow screen,
+ * `site.css` shows such a table's rows one below the other, as labelled lines.
  */
 export function labelWideTables(tokens: readonly Token[]): void {
   for (const [start, table] of tokens.entries()) {

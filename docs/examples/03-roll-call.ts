@@ -1,5 +1,14 @@
-import { compose, initialNode, isMessage, isQuorum, others } from "#03-planning"
-import type { Envelope, Feature, RaftNode, Step } from "#03-planning"
+import {
+  compose,
+  initialNode,
+  isMessage,
+  isQuorum,
+  others,
+  type Envelope,
+  type Feature,
+  type RaftNode,
+  type Step,
+} from "#03-planning"
 
 type State = RaftNode & { present: string[]; isOpen: boolean }
 type Message = (Envelope & { type: "Who" }) | (Envelope & { type: "Me" })

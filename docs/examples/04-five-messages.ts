@@ -9,5 +9,6 @@ const results = {
   "a gap:": appendEntries(log, 6, 2, entries(3)),
   "a heartbeat:": appendEntries(log, 2, 1, []),
 }
-for (const [name, { success, log: after }] of Object.entries(results))
+for (const [name, { success, log: after }] of Object.entries(results)) {
   console.log(name, success, after.entries.map((entry) => entry.term).join(" "))
+}

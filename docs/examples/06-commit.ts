@@ -4,8 +4,13 @@ import { step } from "#06-consensus"
 const entries = [1, 2, 4].map((term) => ({ term, command: `of term ${term}` }))
 const leader: RaftNode = {
   ...initialNode("n1", ["n1", "n2", "n3", "n4", "n5"]),
-  ...{ role: "leader", leader: "n1", currentTerm: 4, votedFor: "n1" },
-  ...{ log: { base: { index: 0, term: 0 }, entries }, commitIndex: 1, lastApplied: 1 },
+  role: "leader",
+  leader: "n1",
+  currentTerm: 4,
+  votedFor: "n1",
+  log: { base: { index: 0, term: 0 }, entries },
+  commitIndex: 1,
+  lastApplied: 1,
   nextIndex: { n2: 4, n3: 4, n4: 2, n5: 2 },
   matchIndex: { n2: 2, n3: 1, n4: 1, n5: 0 },
 }

@@ -1,7 +1,8 @@
 import { setTimeout as wait } from "node:timers/promises"
 import { createClock } from "#09-simulation"
 
-const [heartbeat, hour] = [50, 3_600_000]
+const heartbeat = 50
+const hour = 3_600_000
 
 let start = performance.now()
 for (let i = 0; i < 40; i++) await wait(heartbeat)

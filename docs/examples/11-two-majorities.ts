@@ -1,9 +1,7 @@
 import { initialNode, isQuorum } from "#03-planning"
 
-const [three, five] = [
-  ["n1", "n2", "n3"],
-  ["n1", "n2", "n3", "n4", "n5"],
-]
+const three = ["n1", "n2", "n3"]
+const five = ["n1", "n2", "n3", "n4", "n5"]
 const wins = (candidate: string, list: string[], votes: string[]): boolean =>
   isQuorum(initialNode(candidate, list), (id) => votes.includes(id))
 

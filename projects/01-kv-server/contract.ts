@@ -45,7 +45,9 @@ export type RespValue =
   | { readonly type: "simple"; readonly value: ByteString }
   /** `-ERR what went wrong\r\n` */
   | { readonly type: "error"; readonly value: ByteString }
-  /** `:42\r\n`. A decimal string, because a signed 64-bit integer does not fit in a JavaScript number. Never has a `+`. */
+  /**
+   * `:42\r\n`. A decimal string, because a signed 64-bit integer does not fit in a JavaScript number. Never has a `+`.
+   */
   | { readonly type: "integer"; readonly value: string }
   /** `$5\r\nhello\r\n`. Arbitrary bytes, including line breaks. */
   | { readonly type: "bulk"; readonly value: ByteString }
@@ -84,7 +86,10 @@ export interface AsyncQueue<T> extends AsyncIterable<T> {
   readonly size: number
   /** @throws QueueClosed after `close` */
   push(item: T): void
-  /** Removes the oldest item, waiting for one if necessary. Rejects with `QueueClosed` once the queue is closed and empty. */
+  /**
+   * Removes the oldest item, waiting for one if necessary. Rejects with `QueueClosed` once the queue is closed and
+   * empty.
+   */
   shift(): Promise<T>
   close(): void
 }
@@ -97,8 +102,8 @@ export interface ClientOptions {
 
 export interface Client {
   /**
-   * Sends a command and resolves to its reply, even if that is an error reply. Rejects with an error named `NotConnected`
-   * if the command was never sent, or `ConnectionLost` if it was sent but no reply arrived.
+   * Sends a command and resolves to its reply, even if that is an error reply. Rejects with an error named
+   * `NotConnected` if the command was never sent, or `ConnectionLost` if it was sent but no reply arrived.
    */
   command(...args: readonly ByteString[]): Promise<RespValue>
   close(): Promise<void>

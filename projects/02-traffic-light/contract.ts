@@ -24,7 +24,10 @@ export interface Stepped<State, Effect> {
 }
 
 export interface Clock {
-  /** Calls `callback` every `milliseconds`. @returns a function that stops the calls */
+  /**
+   * Calls `callback` every `milliseconds`.
+   * @returns a function that stops the calls
+   */
   every(milliseconds: number, callback: () => void): () => void
 }
 

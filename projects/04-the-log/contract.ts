@@ -27,7 +27,9 @@ export interface Log {
 }
 
 export interface AppendResult {
-  /** Whether the log had an entry at `prevIndex` with term `prevTerm`. For a `prevIndex` below the base, see rule 17. */
+  /**
+   * Whether the log had an entry at `prevIndex` with term `prevTerm`. For a `prevIndex` below the base, see rule 17.
+   */
   readonly success: boolean
   /** The resulting log. If nothing changed, this is the same object that was passed in. */
   readonly log: Log
@@ -53,13 +55,15 @@ export interface Project {
   /**
    * Returns the entries from `index` to the end of the log. If `max` is given, returns at most that many.
    * @param index  from `base.index + 1` to `lastIndex(log) + 1`; the latter returns no entries
-   * @throws RangeError if `index` or `max` is out of range or not a natural number. The message includes the parameter's name.
+   * @throws RangeError if `index` or `max` is out of range or not a natural number. The message includes the
+   *   parameter's name.
    */
   entriesFrom(log: Log, index: Index, max?: number): readonly Entry[]
 
   /**
    * Appends a client's command to a leader's log as a new entry.
-   * @throws RangeError if `term` is not a natural number or is less than the log's last term. The message includes the parameter's name.
+   * @throws RangeError if `term` is not a natural number or is less than the log's last term. The message includes
+   *   the parameter's name.
    */
   appendNewCommand(log: Log, term: Term, command: Json): Log
 
@@ -68,7 +72,8 @@ export interface Project {
    * @param prevIndex  index of the entry just before the new ones; 0 if the new ones start the log
    * @param prevTerm   that entry's term in the leader's log; 0 when `prevIndex` is 0
    * @param entries    the new entries, in order; may be empty
-   * @throws RangeError if an index or term is not a natural number. The message mentions `prevIndex`, `prevTerm` or `entries`.
+   * @throws RangeError if an index or term is not a natural number. The message mentions `prevIndex`, `prevTerm` or
+   *   `entries`.
    */
   appendEntries(log: Log, prevIndex: Index, prevTerm: Term, entries: readonly Entry[]): AppendResult
 }

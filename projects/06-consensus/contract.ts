@@ -56,7 +56,10 @@ export interface Project {
   /** Commitment as a feature. Projects 7 and 11 combine it with their own features. */
   readonly commitment: Feature<RaftNode, AppendEntries, Effect>
 
-  /** Handles one event on one server: `compose(replication, commitment)`. Assumes that all messages are from the current term. */
+  /**
+   * Handles one event on one server: `compose(replication, commitment)`. Assumes that all messages are from the current
+   * term.
+   */
   readonly step: Step<RaftNode, ReplicationEvent, Effect>
 
   startService<M, R, P>(machine: StateMachine<M, R>): Service<M, P>
@@ -64,7 +67,8 @@ export interface Project {
   /**
    * Executes a step's application effects (`accepted`, `refused` and `apply`) in order.
    * @param proposal  what was proposed in this step; omitted when the step handled another kind of event
-   * @throws Error if `effects` contains `accepted` or `refused` but no proposal was given. The message mentions `proposal`.
+   * @throws Error if `effects` contains `accepted` or `refused` but no proposal was given. The message mentions
+   *   `proposal`.
    */
   serve<M, R, P>(
     machine: StateMachine<M, R>,

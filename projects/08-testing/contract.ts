@@ -24,7 +24,7 @@ export interface Raft {
   readonly step: Step<RaftNode, RaftEvent, Effect>
 }
 
-// ---- A cluster, and what can happen in it. ----------------------------------------------------------------------------
+// ---- A cluster, and what can happen in it. ----
 
 /** A cluster as plain data. Applying an action produces a new `World`. */
 export interface World {
@@ -57,7 +57,7 @@ export interface Schedule {
   readonly actions: readonly Action[]
 }
 
-// ---- Properties. ------------------------------------------------------------------------------------------------------
+// ---- Properties. ----
 
 /** What the properties need to know about the past. */
 export interface History {
@@ -90,7 +90,9 @@ export interface Moment {
 export type Scope =
   /** One server's step: only `before`, `after` and `effects`. */
   | "step"
-  /** The resulting state: `nodes` and `history`. The property may use the other fields only to skip unnecessary work. */
+  /**
+   * The resulting state: `nodes` and `history`. The property may use the other fields only to skip unnecessary work.
+   */
   | "state"
 
 /** A property that must hold at every moment. */
@@ -98,7 +100,10 @@ export interface Always {
   readonly kind: "always"
   readonly name: string
   readonly of: Scope
-  /** Returns `null` if the property holds, or else a description of the violation that includes the servers, terms and indexes. */
+  /**
+   * Returns `null` if the property holds, or else a description of the violation that includes the servers, terms and
+   * indexes.
+   */
   broken(moment: Moment): string | null
 }
 
@@ -119,7 +124,7 @@ export interface Violation {
   readonly what: string
 }
 
-// ---- Searching. -------------------------------------------------------------------------------------------------------
+// ---- Searching. ----
 
 export interface Acted {
   readonly world: World
@@ -187,7 +192,10 @@ export interface Bounds {
 export interface ExhaustOptions {
   readonly raft: Raft
   readonly bounds: Bounds
-  /** The granularity of the search: one `Action` per step, or a whole election or replication round. Default: `messages`. */
+  /**
+   * The granularity of the search: one `Action` per step, or a whole election or replication round. Default:
+   * `messages`.
+   */
   readonly mode?: "messages" | "rounds"
   /** Whether worlds that differ only in server names are treated as the same. Default: true. */
   readonly symmetry?: boolean
@@ -217,7 +225,7 @@ export interface Exhausted {
   readonly never: readonly string[]
 }
 
-// ---- Your own checks. -------------------------------------------------------------------------------------------------
+// ---- Your own checks. ----
 
 /** A complete Raft implementation: `initialNode` and `step`, and everything that projects 4 to 7 export. */
 export interface RaftUnderTest extends Raft {

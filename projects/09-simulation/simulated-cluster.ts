@@ -21,8 +21,8 @@ export class Cluster {
   constructor(parts: Parts) {
     // Which parts need their own random stream? (rules 18, 29, 32 and 39)
     //
-    // What happens to a message between the step that sends it and the step that handles it? What must be counted, traced
-    // and checked along the way? When can the answer to "is there a leader?" change? (rules 31, 45, 53, 54, 56)
+    // What happens to a message between the step that sends it and the step that handles it? What must be counted,
+    // traced and checked along the way? When can the answer to "is there a leader?" change? (rules 31, 45, 53, 54, 56)
   }
 
   /** How many entries have been committed so far. */

@@ -96,13 +96,17 @@ function matches(pattern: string, key: string): boolean {
     } else if (star >= 0) {
       at = star + 1
       i = ++taken
-    } else return false
+    } else {
+      return false
+    }
   }
   while (pattern[at] === "*") at++
   return at === pattern.length
 }
 
-/** Parses a signed 64-bit integer. Returns `null` unless the text is in canonical form (no plus sign or leading zeros). */
+/**
+ * Parses a signed 64-bit integer. Returns `null` unless the text is in canonical form (no plus sign or leading zeros).
+ */
 function toInt64(text: string): bigint | null {
   if (!/^(0|-?[1-9]\d{0,18})$/.test(text)) return null
   const value = BigInt(text)

@@ -75,7 +75,8 @@ export class RespDecoder implements Contract {
   #nextPart(): RespValue | OpenArray | null {
     if (this.#bulkLength !== null) return this.#takeBulk(this.#bulkLength)
     let line = this.#takeLine()
-    while (line !== null && /^[ \t]*$/.test(line) && this.#open.length === 0) line = this.#takeLine() // a blank line is not a command
+    // A blank line is not a command.
+    while (line !== null && /^[ \t]*$/.test(line) && this.#open.length === 0) line = this.#takeLine()
     if (line === null) return null
     const rest = line.slice(1)
     switch (line[0]) {

@@ -7,7 +7,10 @@ import { apply, emptyState, type KvState } from "./kv.ts"
 /** Executes a command. This is all the server knows about the state machine. */
 type Execute = (command: Command) => RespValue
 
-/** The approximate maximum number of bytes per write. Replies are batched so that many small ones need only one system call. */
+/**
+ * The approximate maximum number of bytes per write. Replies are batched so that many small ones need only one system
+ * call.
+ */
 const batchBytes = 65_536
 
 /** How long a client that violated the protocol may keep sending before it is disconnected, in milliseconds. */
@@ -22,7 +25,8 @@ export async function startServer({ port, host = "127.0.0.1" }: ServerOptions): 
   }
 
   const sockets = new Set<Socket>()
-  // Without `allowHalfOpen`, Node would end our side as soon as the client ends its own, with replies still to be written.
+  // Without `allowHalfOpen`, Node would end our side as soon as the client ends its own, with replies still to be
+  // written.
   const server = createServer({ noDelay: true, allowHalfOpen: true }, (socket) => {
     sockets.add(socket)
     socket.on("close", () => sockets.delete(socket))
@@ -86,7 +90,8 @@ async function serve(socket: Socket, execute: Execute): Promise<void> {
 function hangUp(socket: Socket): void {
   if (!socket.writable) return
   socket.end()
-  socket.once("finish", () => setTimeout(() => socket.destroy(), lingerMs).unref()) // a slow reader gets every reply first
+  // A slow reader gets every reply first.
+  socket.once("finish", () => setTimeout(() => socket.destroy(), lingerMs).unref())
 }
 
 async function send(socket: Socket, batch: readonly Uint8Array[]): Promise<void> {

@@ -1,6 +1,9 @@
 import type { Address, Cluster, Member, ServerId } from "../../projects/03-planning/contract.ts"
 
-/** All the errors found in a cluster file. They are reported together, one per line, so that they can be fixed in one pass. */
+/**
+ * All the errors found in a cluster file. They are reported together, one per line, so that they can be fixed in one
+ * pass.
+ */
 type Faults = string[]
 
 export function parseCluster(json: unknown): Cluster {
@@ -33,8 +36,9 @@ function parseMember(item: unknown, place: number, faults: Faults): Parsed {
   }
   const id = typeof item.id === "string" && /^[\w.-]{1,32}$/.test(item.id) ? item.id : ""
   const name = id === "" ? nth : id
-  if (!Object.hasOwn(item, "id")) faults.push(`${name}: id is missing`)
-  else if (id === "") {
+  if (!Object.hasOwn(item, "id")) {
+    faults.push(`${name}: id is missing`)
+  } else if (id === "") {
     faults.push(`${name}: invalid id ${display(item.id)}; expected 1 to 32 letters, digits, "-", "_" or "."`)
   }
   for (const key of Object.keys(item)) {

@@ -19,7 +19,8 @@ const unfinishedMs = 10_000
 const connectionsPerPeer = 4
 
 /**
- * `noDelay` sends small messages immediately. `keepAlive` detects a machine that vanished without closing its connections.
+ * `noDelay` sends small messages immediately. `keepAlive` detects a machine that vanished without closing its
+ * connections.
  */
 const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 }
 
@@ -50,7 +51,8 @@ export async function startRaftNet<M extends { readonly from: ServerId; readonly
     incoming.add(socket)
     socket.on("close", () => incoming.delete(socket))
     const [oldest] = incoming
-    if (incoming.size > connectionsPerPeer * Object.keys(cluster).length) oldest?.destroy() // a live peer reconnects on its own
+    // A live peer reconnects on its own.
+    if (incoming.size > connectionsPerPeer * Object.keys(cluster).length) oldest?.destroy()
     read(socket, maxFrame, take, log)
   })
   await listen(server, own.raft)
@@ -215,7 +217,9 @@ class Peer {
   }
 
   status(): PeerStatus {
-    const [id, address, connected] = [this.#id, this.#address, this.#connected]
+    const id = this.#id
+    const address = this.#address
+    const connected = this.#connected
     return { id, address, connected, queued: this.#queue.length, dropped: this.dropped }
   }
 
@@ -231,7 +235,10 @@ class Peer {
     for (; this.#queue.length > this.#maxQueue; this.dropped++) this.#queue.shift()
   }
 
-  /** Writes until the socket's buffer is full. The remaining frames stay in the queue, which, unlike the buffer, is bounded. */
+  /**
+   * Writes until the socket's buffer is full. The remaining frames stay in the queue, which, unlike the buffer, is
+   * bounded.
+   */
   #flush(): void {
     const socket = this.#socket
     while (this.#connected && socket?.writable === true && !socket.writableNeedDrain) {

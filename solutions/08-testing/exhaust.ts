@@ -34,7 +34,10 @@ export function exhaust({
   }
 }
 
-/** Searches breadth-first: all states one move away, then two, and so on. The first violation found therefore has the shortest path. */
+/**
+ * Searches breadth-first: all states one move away, then two, and so on. The first violation found therefore has the
+ * shortest path.
+ */
 class Breadth implements Visitor {
   violation: Violation | null = null
   complete = true

@@ -16,7 +16,9 @@ export function explain(raft: Raft, schedule: Schedule, properties: readonly Pro
   return [...title, "", ...story(raft, taken, properties)].join("\n")
 }
 
-/** Returns a numbered line for every action, plus a table of the logs whenever a server becomes leader and at the end. */
+/**
+ * Returns a numbered line for every action, plus a table of the logs whenever a server becomes leader and at the end.
+ */
 function story(raft: Raft, { servers, actions }: Schedule, properties: readonly Property[]): readonly string[] {
   const lines: string[] = []
   const width = String(actions.length).length
@@ -50,8 +52,9 @@ function table({ nodes }: World, number: number): readonly string[] {
     const terms = indexes.map((index) => {
       const term = log.entries[index - log.base.index - 1]?.term
       if (term === undefined) return index <= log.base.index ? "· " : ""
-      if (isProgramNode(node) && index <= node.snapshotIndex)
+      if (isProgramNode(node) && index <= node.snapshotIndex) {
         return index < node.snapshotIndex ? "(·)" : `(${String(node.snapshotTerm ?? "?")})`
+      }
       return index <= commitIndex ? `[${String(term)}]` : `${String(term)} `
     })
     const when = isProgramNode(node) && node.isStale ? ", when last seen" : ""

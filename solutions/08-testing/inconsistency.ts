@@ -13,8 +13,9 @@ export function findInconsistency(before: RaftNode, after: RaftNode, message: Me
     case "RequestVote": {
       const { lastLogIndex, lastLogTerm } = message
       if (lastLogIndex !== lastIndex(after.log)) return "lastLogIndex is not the index of its last entry"
-      if (lastLogTerm !== termAt(after.log, lastIndex(after.log)))
+      if (lastLogTerm !== termAt(after.log, lastIndex(after.log))) {
         return "lastLogTerm is not the term of its last entry"
+      }
       return after.votedFor === after.id ? null : "it asks for votes but has not voted for itself"
     }
     case "RequestVoteResponse":
@@ -31,8 +32,9 @@ function envelopeFault(before: RaftNode, after: RaftNode, { from, to, term, type
   const isLeader = after.role === "leader"
   const knows = ({ voters, oldVoters, nextIndex }: RaftNode): boolean =>
     voters.includes(to) || oldVoters.includes(to) || (isLeader && to in nextIndex)
-  if (to === after.id || !(knows(after) || knows(before) || type.endsWith("Response")))
+  if (to === after.id || !(knows(after) || knows(before) || type.endsWith("Response"))) {
     return "its receiver is not another server in the cluster"
+  }
   return term === after.currentTerm ? null : `its term is not ${after.id}'s term, ${String(after.currentTerm)}`
 }
 
@@ -41,11 +43,14 @@ function entriesFault(
   after: RaftNode,
   { prevLogIndex, prevLogTerm, entries, leaderCommit }: Extract<Message, { type: "AppendEntries" }>,
 ): string | null {
-  // A removed leader steps down in the step that commits its removal, but may still send messages in that step (project 11).
-  if (after.role !== "leader" && (before.role !== "leader" || before.currentTerm !== after.currentTerm))
+  // A removed leader steps down in the step that commits its removal, but may still send messages in that step (project
+  // 11).
+  if (after.role !== "leader" && (before.role !== "leader" || before.currentTerm !== after.currentTerm)) {
     return `${after.id} is not a leader`
-  if (termAt(after.log, prevLogIndex) !== prevLogTerm)
+  }
+  if (termAt(after.log, prevLogIndex) !== prevLogTerm) {
     return `prevLogTerm is not the term of entry ${String(prevLogIndex)}`
+  }
   const theirs = entries.findIndex((entry, i) => !sameEntry(entryAt(after.log, prevLogIndex + 1 + i), entry))
   if (theirs !== -1) return `its entry ${String(prevLogIndex + 1 + theirs)} is not the one in the leader's log`
   const range = leaderCommit >= before.commitIndex && leaderCommit <= after.commitIndex

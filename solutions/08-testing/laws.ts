@@ -47,8 +47,12 @@ export const laws: readonly Law[] = [
 
   // Section 5.3.
   law("Committed entries stay in the log", ({ before, after }) => {
-    if (lastDifference(before.log, after.log, before.commitIndex) !== null || after.commitIndex > lastIndex(after.log))
+    if (
+      lastDifference(before.log, after.log, before.commitIndex) !== null ||
+      after.commitIndex > lastIndex(after.log)
+    ) {
       return `${after.id} had committed up to ${String(before.commitIndex)} of ${formatLog(before.log)}, and has now committed up to ${String(after.commitIndex)} of ${formatLog(after.log)}`
+    }
     if (after.commitIndex >= before.commitIndex || hasRestarted(after)) return null
     return `${after.id}'s commitIndex went from ${String(before.commitIndex)} to ${String(after.commitIndex)}`
   }),
@@ -61,8 +65,9 @@ export const laws: readonly Law[] = [
       if (effect.type !== "apply") continue
       const { index, entry } = effect
       if (index !== last + 1) return `${after.id} had applied up to ${String(last)} and then applied ${String(index)}`
-      if (!sameEntry(entryAt(after.log, index), entry))
+      if (!sameEntry(entryAt(after.log, index), entry)) {
         return `${after.id} applied an entry at index ${String(index)} that differs from the one in its log`
+      }
       last = index
     }
     if ((after.lastApplied === last && last <= after.commitIndex) || hasRestarted(after)) return null
@@ -73,8 +78,9 @@ export const laws: readonly Law[] = [
     let last = lastIndex(before.log)
     for (const effect of effects) {
       if (effect.type !== "accepted") continue
-      if (effect.index <= last || effect.index > lastIndex(after.log))
+      if (effect.index <= last || effect.index > lastIndex(after.log)) {
         return `${after.id} accepted a command as entry ${String(effect.index)}; the last entry was ${String(last)} before, and is ${String(lastIndex(after.log))} now`
+      }
       last = effect.index
     }
     return null

@@ -1,7 +1,10 @@
 import { isDeepStrictEqual } from "node:util"
 import type { Entry, Index, Log, Term } from "../../projects/03-planning/contract.ts"
 
-/** Functions that read logs without using project 4, because a checker must not depend on any part of the Raft under test. */
+/**
+ * Functions that read logs without using project 4, because a checker must not depend on any part of the Raft under
+ * test.
+ */
 
 export function lastIndex({ base, entries }: Log): Index {
   return base.index + entries.length
@@ -21,10 +24,14 @@ export function sameEntry(a: Entry | undefined, b: Entry | undefined): boolean {
   return a?.command === b?.command || isDeepStrictEqual(a?.command, b?.command)
 }
 
-/** The last index, up to `upTo`, at which two logs differ; `null` if there is none. Entries replaced by a snapshot are ignored. */
+/**
+ * The last index, up to `upTo`, at which two logs differ; `null` if there is none. Entries replaced by a snapshot are
+ * ignored.
+ */
 export function lastDifference(a: Log, b: Log, upTo: Index): Index | null {
   if (a === b) return null
-  for (let index = upTo; index > Math.max(a.base.index, b.base.index); index--)
+  for (let index = upTo; index > Math.max(a.base.index, b.base.index); index--) {
     if (!sameEntry(entryAt(a, index), entryAt(b, index))) return index
+  }
   return null
 }

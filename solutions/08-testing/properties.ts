@@ -74,7 +74,9 @@ const leaderCompleteness: Always & Unchanged = {
     }),
 }
 
-/** Figure 3: if a server has applied an entry at an index, no other server ever applies a different one for that index. */
+/**
+ * Figure 3: if a server has applied an entry at an index, no other server ever applies a different one for that index.
+ */
 const stateMachineSafety: Always & Unchanged = {
   kind: "always",
   name: "State Machine Safety",
@@ -91,9 +93,10 @@ const stateMachineSafety: Always & Unchanged = {
 }
 
 /**
- * Not in Figure 3. Figure 2 defines matchIndex as "known to be replicated", so followers must have the entries a leader counts.
- * A counting bug breaks this property immediately, but breaks the Figure 3 properties only if something else also goes wrong. A
- * follower in a later term is exempt, because it may follow another leader and may have lost the entries that were counted.
+ * Not in Figure 3. Figure 2 defines matchIndex as "known to be replicated", so followers must have the entries a leader
+ * counts. A counting bug breaks this property immediately, but breaks the Figure 3 properties only if something else
+ * also goes wrong. A follower in a later term is exempt, because it may follow another leader and may have lost the
+ * entries that were counted.
  */
 const leadersCountWhatIsThere: Always & Unchanged = {
   kind: "always",
@@ -111,7 +114,8 @@ const leadersCountWhatIsThere: Always & Unchanged = {
         if (follower.id === leader.id || follower.currentTerm > leader.currentTerm) return null
         const index = leader.matchIndex[follower.id] ?? 0
         if (index <= Math.max(leader.log.base.index, follower.log.base.index)) return null
-        const [counted, there] = [entryAt(leader.log, index), entryAt(follower.log, index)]
+        const counted = entryAt(leader.log, index)
+        const there = entryAt(follower.log, index)
         if (counted !== undefined && counted.term === there?.term) return null
         return `${leader.id}, leader of term ${String(leader.currentTerm)}, counts entry ${String(index)} as replicated on ${follower.id}, which has ${formatLog(follower.log)}; its own log is ${formatLog(leader.log)}`
       })
@@ -180,7 +184,9 @@ export function inspect(properties: readonly (Property & Partial<Unchanged>)[], 
   return null
 }
 
-/** The last index at which both logs have an entry from the same term; if there is none, an index before their entries. */
+/**
+ * The last index at which both logs have an entry from the same term; if there is none, an index before their entries.
+ */
 function lastOfSameTerm(a: Log, b: Log): Index {
   let index = Math.min(lastIndex(a), lastIndex(b))
   while (index > Math.max(a.base.index, b.base.index) && entryAt(a, index)?.term !== entryAt(b, index)?.term) index--

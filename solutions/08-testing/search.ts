@@ -38,7 +38,10 @@ export function search({
   return { schedules, actions, found, never: [...awaited] }
 }
 
-/** Runs one random schedule, up to its first violation. Any `sometimes` property that is satisfied is removed from `awaited`. */
+/**
+ * Runs one random schedule, up to its first violation. Any `sometimes` property that is satisfied is removed from
+ * `awaited`.
+ */
 export function tryOut(
   raft: WithMoreActions,
   servers: number,
@@ -62,8 +65,9 @@ export function tryOut(
     violation = attempted.violation
     if (awaited.size > 0 && attempted.moment) {
       for (const property of properties) {
-        if (property.kind === "sometimes" && awaited.has(property.name) && property.happens(attempted.moment))
+        if (property.kind === "sometimes" && awaited.has(property.name) && property.happens(attempted.moment)) {
           awaited.delete(property.name)
+        }
       }
     }
   }
@@ -111,7 +115,9 @@ function restless(next: Random): Weather {
   }
 }
 
-/** Entries are lost but votes are not, so logs diverge. Replies to leaders are slow, so many are stale when they arrive. */
+/**
+ * Entries are lost but votes are not, so logs diverge. Replies to leaders are slow, so many are stale when they arrive.
+ */
 function slow(next: Random): Weather {
   return {
     timeout: pick([4, 6], next),
@@ -141,8 +147,9 @@ function choose({ nodes, inFlight }: World, weather: Weather, next: Random, coun
   let dice = next() * 100
   if ((dice -= weather.timeout) < 0 || !oldest) return { type: "timeout", server: pick(nodes, next).id }
   if ((dice -= weather.heartbeat) < 0) return { type: "heartbeat", server: someLeader(nodes, next).id }
-  if ((dice -= weather.propose) < 0)
+  if ((dice -= weather.propose) < 0) {
     return { type: "propose", server: someLeader(nodes, next).id, command: commandFor(count) }
+  }
   if (dice < weather.crash) return { type: "crash", server: pick(nodes, next).id }
   const message = chooseMessage(inFlight, weather, next)
   if (isAway(nodes, weather, message)) return { type: "drop", message }
@@ -163,8 +170,9 @@ function commandFor(count: number): Json {
 
 function chooseMessage(inFlight: readonly Message[], { slow }: Weather, next: Random): Message {
   let message = pick(inFlight, next)
-  for (let again = 0; again < 3 && message.type === "AppendEntriesResponse" && next() < slow; again++)
+  for (let again = 0; again < 3 && message.type === "AppendEntriesResponse" && next() < slow; again++) {
     message = pick(inFlight, next)
+  }
   return message
 }
 

@@ -53,7 +53,9 @@ function storyFirst<Result extends { readonly found: unknown }>(
   return result.found !== null || broken === null ? result : search(raft, { properties: laws })
 }
 
-/** Wraps any project 8 implementation so that it also looks for broken laws, unless the caller specifies the properties. */
+/**
+ * Wraps any project 8 implementation so that it also looks for broken laws, unless the caller specifies the properties.
+ */
 export function withLaws(tools: Project, chosen: Laws = { laws: courseLaws, watchedSteps: 50_000 }) {
   const { laws, moreProperties } = chosen
   const usual = moreProperties ? [...tools.properties, ...moreProperties] : tools.properties
@@ -79,7 +81,10 @@ export function withLaws(tools: Project, chosen: Laws = { laws: courseLaws, watc
   return { ...lawful, laws, storyFirst: storyFirst.bind(null, chosen, first) }
 }
 
-/** Describes the first step that breaks a law. That step often comes long before there are two leaders or an entry is lost. */
+/**
+ * Describes the first step that breaks a law. That step often comes long before there are two leaders or an entry is
+ * lost.
+ */
 function firstBroken(
   { replay }: Project,
   usual: readonly Property[],
@@ -90,7 +95,8 @@ function firstBroken(
   const { violation, schedule: taken } = replay(raft, schedule, laws)
   if (!violation || !laws.some(({ name }) => name === violation.property)) return "" // a step threw an error
   const { property, what } = violation
-  if (!replay(raft, schedule, usual).violation)
+  if (!replay(raft, schedule, usual).violation) {
     return "\nThis breaks a rule of Raft. The five safety properties hold in this schedule, but may not in others.\n"
+  }
   return `\nFirst broken rule, at action ${String(taken.actions.length)}: ${property}: ${what}.\n`
 }

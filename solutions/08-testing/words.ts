@@ -39,8 +39,9 @@ export function formatAction(action: Action): string {
 /** A program is asked for a snapshot, or given one of its choices, by a command. */
 function formatProposal(server: string, command: Json): string {
   if (command === "compact") return `${server} is asked to take a snapshot`
-  if (typeof command === "string" && command.startsWith("choose "))
+  if (typeof command === "string" && command.startsWith("choose ")) {
     return `On ${server}, ${command.slice("choose ".length)}`
+  }
   return `A client proposes ${formatCommand(command)} to ${server}`
 }
 
@@ -142,8 +143,9 @@ function voteChange(before: RaftNode, after: RaftNode): readonly string[] {
   const { votedFor, votesGranted, id, role } = after
   const isNew = votedFor !== before.votedFor || after.currentTerm !== before.currentTerm
   if (votedFor !== null && votedFor !== id && isNew) return [`votes for ${votedFor}`]
-  if (votedFor === null && before.votedFor !== null && after.currentTerm <= before.currentTerm)
+  if (votedFor === null && before.votedFor !== null && after.currentTerm <= before.currentTerm) {
     return [`forgets its vote for ${before.votedFor}`]
+  }
   const grown = role === "candidate" && before.role === "candidate" && votesGranted.length > before.votesGranted.length
   return grown ? [`has votes from ${votesGranted.join(", ")}`] : []
 }
@@ -153,7 +155,8 @@ function sending(effects: readonly Effect[]): readonly string[] {
   const receivers = new Map<string, string[]>()
   for (const effect of effects) {
     if (effect.type !== "send") continue
-    const [type, { to }] = [nameOf(effect.message), effect.message]
+    const type = nameOf(effect.message)
+    const { to } = effect.message
     receivers.set(type, [...(receivers.get(type) ?? []), to])
   }
   return [...receivers].map(([type, to]) => `sends ${type} to ${[...new Set(to)].join(", ")}`)

@@ -49,7 +49,10 @@ interface Due {
   callback: (() => void) | null
 }
 
-/** Callbacks due at the same time run in the order they were scheduled. Without `order`, ties would depend on the heap's layout. */
+/**
+ * Callbacks due at the same time run in the order they were scheduled. Without `order`, ties would depend on the heap's
+ * layout.
+ */
 function isBefore(a: Due, b: Due): boolean {
   return a.time < b.time || (a.time === b.time && a.order < b.order)
 }
@@ -84,7 +87,8 @@ class Heap {
     let place = 0
     for (;;) {
       const left = 2 * place + 1
-      const [a, b] = [items[left], items[left + 1]]
+      const a = items[left]
+      const b = items[left + 1]
       if (!a) break
       const [child, childPlace] = b && isBefore(b, a) ? [b, left + 1] : [a, left]
       if (isBefore(item, child)) break

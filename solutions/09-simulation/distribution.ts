@@ -15,7 +15,8 @@ export function sample(distribution: Distribution, random: Random): Millis {
 
 /** Returns the quantile for `fraction`, interpolating between the points. */
 function quantile(points: readonly (readonly [number, Millis])[], fraction: number): Millis {
-  let [before, least] = [0, 0]
+  let before = 0
+  let least = 0
   for (const [after, most] of points) {
     // This is the first point beyond `fraction`, so `after` is greater than `before` and there is no division by 0.
     if (fraction < after) return between(least, most, (fraction - before) / (after - before))

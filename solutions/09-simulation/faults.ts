@@ -53,7 +53,9 @@ function what(kind: Kind, servers: readonly ServerId[], random: Random): What {
   }
 }
 
-/** The extra delay of a slow disk: up to about one election timeout, so that a server sometimes just misses a deadline. */
+/**
+ * The extra delay of a slow disk: up to about one election timeout, so that a server sometimes just misses a deadline.
+ */
 const slowness: Distribution = { kind: "uniform", from: 10, to: 200 }
 
 /** Picks at least one server, but not all of them. Every subset size is equally likely. */

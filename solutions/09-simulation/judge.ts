@@ -35,7 +35,10 @@ export class LivenessJudge {
   readonly deadline: Millis
   readonly #recovery: Millis
   readonly #patience: Millis
-  /** For each client, the number of consecutive requests it has given up on. Only requests made after the deadline count. */
+  /**
+   * For each client, the number of consecutive requests it has given up on. Only requests made after the deadline
+   * count.
+   */
   readonly #inVain = new Map<string, number>()
 
   constructor(lastFaultEnds: Millis, recovery: Millis, patience: Millis) {

@@ -51,7 +51,9 @@ class SimulatedNetwork implements Network {
   }
 }
 
-/** The link from one server to another. It has its own random stream, so that traffic on other links does not affect it. */
+/**
+ * The link from one server to another. It has its own random stream, so that traffic on other links does not affect it.
+ */
 class Way {
   cuts = 0
   readonly #link: Link

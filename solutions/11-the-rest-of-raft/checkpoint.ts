@@ -5,14 +5,15 @@ import { limited } from "./limits.ts"
 type Checkpoint = FullReplica<unknown>["checkpoint"]
 
 /**
- * Returns the state from which the next snapshot is made. It lags behind the machine, so that `compactAt / 4` entries stay in the
- * log. Followers that are slightly behind need these entries, and sending them a snapshot would cost much more. Keeping the
- * earlier state is cheap, since states are immutable.
+ * Returns the state from which the next snapshot is made. It lags behind the machine, so that `compactAt / 4` entries
+ * stay in the log. Followers that are slightly behind need these entries, and sending them a snapshot would cost much
+ * more. Keeping the earlier state is cheap, since states are immutable.
  */
 export function nextCheckpoint<C>(options: ReplicaOptions, replica: FullReplica<C>): Checkpoint {
   const { node, checkpoint, service } = replica
   const { compactAt } = options
-  const [held, stays] = [node.lastApplied - node.log.base.index, fewestKept(options)]
+  const held = node.lastApplied - node.log.base.index
+  const stays = fewestKept(options)
   if (node.lastApplied === checkpoint.index) return checkpoint
   if (held <= compactAt - stays) return { index: node.lastApplied, machine: service.machine }
   // After many entries at once, the checkpoint is so old that too many entries would stay.
@@ -26,7 +27,8 @@ export const fewestKept = ({ compactAt }: ReplicaOptions): number => Math.ceil(c
 function replayed<C>(options: ReplicaOptions, { node: { log }, checkpoint }: FullReplica<C>, index: Index): Checkpoint {
   const withLimits = limited(options)
   let { machine } = checkpoint
-  for (const { command } of log.entries.slice(checkpoint.index - log.base.index, index - log.base.index))
+  for (const { command } of log.entries.slice(checkpoint.index - log.base.index, index - log.base.index)) {
     if (command !== null) machine = withLimits.apply(machine, command).state
+  }
   return { index, machine }
 }

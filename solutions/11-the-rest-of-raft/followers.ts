@@ -32,8 +32,8 @@ export function isHeardSince<C>({ heardAt }: FullReplica<C>, server: ServerId, b
 }
 
 /**
- * Whether compacting up to `index` would send a follower back to the start of a long snapshot. If that happened with every
- * compaction, the follower would never catch up.
+ * Whether compacting up to `index` would send a follower back to the start of a long snapshot. If that happened with
+ * every compaction, the follower would never catch up.
  */
 export function isNeeded<C>(replica: FullReplica<C>, index: Index): boolean {
   const { role, id, snapshot, matchIndex } = replica.node

@@ -11,16 +11,17 @@ const tooMany = (most: number): RespValue =>
   error(`ERR KEYS searches at most ${String(most)} keys, and the store has more than that`)
 
 /**
- * The machine, with limits. They are checked when an entry is applied, not when it is proposed: only then is it known what
- * earlier commands have deleted, and whether this command is a repeated one that has already been executed.
+ * The machine, with limits. They are checked when an entry is applied, not when it is proposed: only then is it known
+ * what earlier commands have deleted, and whether this command is a repeated one that has already been executed.
  */
 export function limited({ maxState, maxKeys }: Limits): StateMachine<MachineState, RespValue | null> {
   return {
     initial: fullMachine.initial,
     apply: (state, command) => {
       const request = hasCommand(command) ? command : null
-      if (request?.command.name.toUpperCase() === "KEYS" && keysIn(state.store) > maxKeys)
+      if (request?.command.name.toUpperCase() === "KEYS" && keysIn(state.store) > maxKeys) {
         return refuse(state, tooMany(maxKeys))
+      }
       if (request && isSlowSearch(state, request.command, maxState)) return refuse(state, tooSlow)
       const done = fullMachine.apply(state, command)
       const size = sizeOf(done.state.store)

@@ -15,8 +15,9 @@ interface Decision {
 }
 
 /**
- * Decides on an operator's order. A configuration takes effect as soon as it is in the log, and only a majority of its servers
- * can replace it. If there is no such majority, the cluster is lost. So the leader first waits to hear from the servers.
+ * Decides on an operator's order. A configuration takes effect as soon as it is in the log, and only a majority of its
+ * servers can replace it. If there is no such majority, the cluster is lost. So the leader first waits to hear from the
+ * servers.
  * @returns null if it is too early to decide
  */
 export function decide<C>(options: ReplicaOptions, replica: FullReplica<C>, pending: PendingOrder<C>): Decision | null {
@@ -26,7 +27,8 @@ export function decide<C>(options: ReplicaOptions, replica: FullReplica<C>, pend
   if (why !== undefined) return refuse(why)
   // A message that arrives before the next heartbeat may have been sent long before the order.
   const responds = (server: ServerId): boolean => server === node.id || isHeardSince(replica, server, since + 1)
-  // A new server gets no vote until it has caught up (rule 21). One that caught up for an earlier change would get it at once.
+  // A new server gets no vote until it has caught up (rule 21). One that caught up for an earlier change would get it
+  // at once.
   const isAwaited = (server: ServerId): boolean => !node.voters.includes(server) && !node.matchIndex[server]
   const counts = (server: ServerId): boolean => responds(server) || isAwaited(server)
   const needed = order.type === "transferLeadership" ? [order.to] : order.voters
@@ -39,8 +41,9 @@ export function decide<C>(options: ReplicaOptions, replica: FullReplica<C>, pend
   if (staying.length === 0 || staying.includes(node.id)) return start(order, "started; run `members` to check progress")
   // Without a successor, a removed leader's clients would wait forever (dissertation, 3.10 and 4.2.2).
   const [to] = staying.filter(responds).toSorted((a, b) => (node.matchIndex[b] ?? 0) - (node.matchIndex[a] ?? 0))
-  if (to === undefined)
+  if (to === undefined) {
     return beats - since < patience ? null : refuse(`no response from ${staying.join(", ")}, which would have to lead`)
+  }
   const handOver = { type: "transferLeadership", to } as const
   const whyNotHandOver = whyNot(options, replica, handOver)
   if (whyNotHandOver !== undefined) return refuse(whyNotHandOver)
@@ -52,8 +55,9 @@ export function decide<C>(options: ReplicaOptions, replica: FullReplica<C>, pend
 function whyNot<C>({ step, cluster }: ReplicaOptions, { node }: FullReplica<C>, order: Order): string | undefined {
   const named = order.type === "transferLeadership" ? [order.to] : order.voters
   const stranger = named.find((server) => !Object.hasOwn(cluster, server))
-  if (stranger !== undefined)
+  if (stranger !== undefined) {
     return `${stranger} is not in the cluster file, which listed ${Object.keys(cluster).join(", ")} when ${node.id} started. After editing the file, restart every server`
+  }
   // A change that replaces an earlier one causes a `declined` for that one (rule 21), so leave it out.
   const { effects } = step({ ...node, change: null }, order)
   return effects.find((effect) => effect.type === "declined")?.why

@@ -29,7 +29,9 @@ type PreVoteEvent = PreVote | PreVoteResponse | MinimumElectionTimeout | FromLea
 export const prevote: Part<PreVoteEvent> = {
   name: "prevote",
   guards: {
-    /** Section 6: a server that has recently heard from a leader ignores vote requests and does not adopt their terms. */
+    /**
+     * Section 6: a server that has recently heard from a leader ignores vote requests and does not adopt their terms.
+     */
     loyal: (node, event) => (isAsking(event) && (node.role === "leader" || node.heard) ? { stop: true } : undefined),
 
     /**
@@ -104,7 +106,10 @@ function standing(node: FullNode): Change<FullNode, FullEffect> {
   return { set: { ...set, preVote: { term: 0, granted: [] } }, effects }
 }
 
-/** Whether this server is running a pre-vote for the next term. If its term has since changed, the replies no longer count. */
+/**
+ * Whether this server is running a pre-vote for the next term. If its term has since changed, the replies no longer
+ * count.
+ */
 function isAsked({ role, currentTerm, preVote }: FullNode): boolean {
   return role !== "leader" && preVote.granted.length > 0 && preVote.term === currentTerm + 1
 }

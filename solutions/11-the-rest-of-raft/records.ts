@@ -23,7 +23,10 @@ export interface Records {
   readonly length: number
 }
 
-/** @param name  the file name, for error messages  @throws Error if the file is damaged */
+/**
+ * @param name  the file name, for error messages
+ * @throws Error if the file is damaged
+ */
 export function readRecords(bytes: Uint8Array, name: string): Records {
   const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   const texts: string[] = []
@@ -32,11 +35,13 @@ export function readRecords(bytes: Uint8Array, name: string): Records {
     if (end !== null && end <= file.length && isWhole(file, at)) {
       texts.push(file.toString("utf8", at + headLength, end))
       at = end
-    } else if (at === file.length || isTorn(file, at, end)) return { texts, length: at }
-    else
+    } else if (at === file.length || isTorn(file, at, end)) {
+      return { texts, length: at }
+    } else {
       throw new Error(
         `${name} is damaged at byte ${String(at)}: there is no valid record here, but more records follow`,
       )
+    }
   }
 }
 

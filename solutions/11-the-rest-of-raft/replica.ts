@@ -54,7 +54,8 @@ export function handleAll<C>(
   for (const input of grouped(replica, inputs)) note(handleOne(options, current, input))
   note(carryOutOrder(options, current))
   note(compact(options, current))
-  const [before, after] = [replica.node, current.node]
+  const before = replica.node
+  const after = current.node
   const save: readonly FullOutput<C>[] = isSaved(before, after) ? [] : [{ type: "save", before, after }]
   return { replica: current, outputs: [...save, ...outputs] }
 }
@@ -72,7 +73,10 @@ interface Requests<C> {
 
 type Single<C> = Exclude<FullInput<C>, Asked<C>> | { readonly type: "order"; readonly client: C; readonly order: Order }
 
-/** A read counts as a write if an earlier request on its connection is in the log. Otherwise it could overtake that request. */
+/**
+ * A read counts as a write if an earlier request on its connection is in the log. Otherwise it could overtake that
+ * request.
+ */
 function grouped<C>(
   { service }: FullReplica<C>,
   inputs: readonly FullInput<C>[],
@@ -125,8 +129,8 @@ function handleOne<C>(
 type Asked<C> = Extract<FullInput<C>, { readonly type: "request" }>
 
 /**
- * Proposes all the commands together, so that they go to each follower in one message. Reads that are still waiting on the same
- * connections go into the log first. Otherwise they could see writes that were sent after them.
+ * Proposes all the commands together, so that they go to each follower in one message. Reads that are still waiting on
+ * the same connections go into the log first. Otherwise they could see writes that were sent after them.
  */
 function propose<C>(options: ReplicaOptions, replica: FullReplica<C>, writes: readonly Asked<C>[]): FullHandled<C> {
   const connections = connectionsOf(writes)
@@ -163,8 +167,9 @@ function take<C>(
   }
   // A restored state machine replaces the old one, so only the effects after the last `restore` are applied to it.
   const restored = effects.findLastIndex(({ type }) => type === "restore")
-  for (const effect of effects.slice(0, restored + 1))
+  for (const effect of effects.slice(0, restored + 1)) {
     if (effect.type === "restore") note(restore(current, effect.snapshot))
+  }
   note(apply(options, current, effects.slice(restored + 1), proposals))
   for (const effect of effects) {
     if (effect.type === "readable" || effect.type === "notReadable") note(answerRead(options, current, effect))
@@ -187,14 +192,16 @@ function apply<C>(
   const note = (some: readonly ServedEffect[], proposal?: PendingRequest<C>): void => {
     const served = serve(machine, service, some, proposal)
     service = served.service
-    for (const answer of served.answers)
+    for (const answer of served.answers) {
       outputs.push({
         type: "reply",
         client: answer.proposal.client,
         reply: tell(options.cluster, replica.node, answer),
       })
+    }
   }
-  // First handle each proposal's `accepted` or `refused` effect in order, then the applied entries, which may include those proposals.
+  // First handle each proposal's `accepted` or `refused` effect in order, then the applied entries, which may include
+  // those proposals.
   for (const [i, answer] of ours.filter(({ type }) => type !== "apply").entries()) note([answer], proposals[i])
   note(ours.filter(({ type }) => type === "apply"))
   return { replica: { ...replica, service }, outputs }
@@ -223,7 +230,10 @@ function restore<C>(replica: FullReplica<C>, { lastIncludedIndex, data }: Snapsh
 
 type ReadAnswer = Extract<FullEffect, { readonly type: "readable" | "notReadable" }>
 
-/** With a lease, a read can be served before an earlier one. Earlier reads on its connection are served with it, or they could see a newer state. */
+/**
+ * With a lease, a read can be served before an earlier one. Earlier reads on its connection are served with it, or they
+ * could see a newer state.
+ */
 function answerRead<C>(options: ReplicaOptions, replica: FullReplica<C>, answer: ReadAnswer): FullHandled<C> {
   const connections = connectionsOf(replica.reads[answer.read] ?? [])
   const { taken, reads } = takeReads(
@@ -256,8 +266,9 @@ function giveUp<C>(replica: FullReplica<C>, client: C): FullHandled<C> {
   const waiting = service.waiting.filter(({ proposal }) => proposal.client !== client)
   const { taken, reads } = takeReads(replica.reads, (pending) => pending.client === client)
   const order = replica.order?.client === client ? null : replica.order
-  if (waiting.length === service.waiting.length && taken.length === 0 && order === replica.order)
+  if (waiting.length === service.waiting.length && taken.length === 0 && order === replica.order) {
     return { replica, outputs: [] }
+  }
   return {
     replica: { ...replica, reads, order, service: { ...service, waiting } },
     outputs: [{ type: "reply", client, reply: unknown }],

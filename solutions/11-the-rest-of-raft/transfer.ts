@@ -26,7 +26,10 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
       return { set: { transfer: { to, told: false } }, effects: [{ type: "resetElectionTimer" }] }
     },
 
-    /** Starts an election immediately. Without the `leadershipTransfer` flag, servers that still hear from the leader would not vote. */
+    /**
+     * Starts an election immediately. Without the `leadershipTransfer` flag, servers that still hear from the leader
+     * would not vote.
+     */
     TimeoutNow: (node) => {
       if (node.role === "leader") return undefined
       const { set, effects = [] } = campaign(node)
@@ -57,8 +60,9 @@ function whyNot(node: FullNode, to: ServerId): string | undefined {
   const { id, role, leader, voters, oldVoters } = node
   if (role !== "leader") return `${id} is not the leader (known leader: ${leader ?? "none"})`
   if (to === id) return `${id} is already the leader`
-  if (!voters.includes(to) || (oldVoters.length > 0 && !oldVoters.includes(to)))
+  if (!voters.includes(to) || (oldVoters.length > 0 && !oldVoters.includes(to))) {
     return `${to} is not one of the voters (${voters.join(", ")})`
+  }
   return node.transfer === null ? undefined : `leadership is already being transferred to ${node.transfer.to}`
 }
 

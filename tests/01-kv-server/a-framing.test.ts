@@ -120,7 +120,8 @@ group("1a", "Framing", () => {
   })
 
   check("1a.7", [6], "half a message produces no value until the other half arrives", () => {
-    const [first, second] = [bytes("*2\r\n$4\r\nEC"), bytes("HO\r\n$2\r\nhi\r\n")]
+    const first = bytes("*2\r\n$4\r\nEC")
+    const second = bytes("HO\r\n$2\r\nhi\r\n")
     matches(decode([first]), { values: [], error: null }, `only the chunk ${format(first)}`)
     matches(
       decode([first, second]).values,
@@ -150,7 +151,8 @@ group("1a", "Framing", () => {
     })
     const roundTrip = ({ values, at }: { values: readonly RespValue[]; at: readonly number[] }) => {
       const chunks = cut(bytes(values.map(wireOf).join("")), at)
-      const scenario = chunks.map((chunk) => JSON.stringify(latin1(chunk))).join(", then ") // `format` is too slow for so many
+      // `format` is too slow for so many.
+      const scenario = chunks.map((chunk) => JSON.stringify(latin1(chunk))).join(", then ")
       matches(decode(chunks), { values, error: null }, scenario)
     }
     forAll(example, roundTrip, () => "messages in chunks", 100)
@@ -233,9 +235,13 @@ group("1a", "Framing", () => {
 
   check("1a.15", [9], "`push` reports garbage as a protocol error instead of throwing", () => {
     for (const [wire, what] of malformed) requireProtocolError(wire, `${show(wire)}: ${what}`)
-    for (const byte of Array.from({ length: 32 }, (_, i) => String.fromCharCode(i)).filter((it) => !/[\t\n]/.test(it)))
-      for (const wire of [`${byte}\r\n`, `${byte}PING\r\n`, `PI${byte}NG\r\n`, `PING${byte}\r\n`])
+    for (const byte of Array.from({ length: 32 }, (_, i) => String.fromCharCode(i)).filter(
+      (it) => !/[\t\n]/.test(it),
+    )) {
+      for (const wire of [`${byte}\r\n`, `${byte}PING\r\n`, `PI${byte}NG\r\n`, `PING${byte}\r\n`]) {
         requireProtocolError(wire, `${JSON.stringify(wire)}: a control byte in an inline command`)
+      }
+    }
   })
 
   check("1a.16", [9], "messages before the garbage are still returned", () => {
@@ -267,8 +273,9 @@ group("1a", "Framing", () => {
     for (const [wire, what] of tooBig) requireProtocolError(wire, `limits ${show(limits)}; ${what}`, limits)
     requireProtocolError("$999999999999\r\n", "only maxDepth set; “$999999999999”", { maxDepth: 2 })
     const beyond = ["$16777217\r\n", "*65537\r\n", "*1\r\n".repeat(9), `+${"x".repeat(65_536)}\r\n`]
-    for (const wire of [...beyond, "*1000000000\r\n", "$999999999999\r\n"])
+    for (const wire of [...beyond, "*1000000000\r\n", "$999999999999\r\n"]) {
       requireProtocolError(wire, `default limits; ${show(wire.slice(0, 40))}`)
+    }
   })
 
   check("1a.19", [10], "a message exactly at the limits is accepted", () => {

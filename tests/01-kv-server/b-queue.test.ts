@@ -26,7 +26,8 @@ function play(calls: readonly string[]) {
   const queue = new project.AsyncQueue<number>()
   const got: unknown[] = []
   const done: string[] = []
-  let [pushed, isClosed] = [0, false]
+  let pushed = 0
+  let isClosed = false
   for (const call of calls) {
     done.push(call === "push" ? `push ${pushed}` : call)
     if (call === "close") {
@@ -38,8 +39,11 @@ function play(calls: readonly string[]) {
         (item) => (got[at] = item),
         () => (got[at] = "a rejection"),
       )
-    } else if (isClosed) refuses(() => queue.push(pushed), "QueueClosed", [], done.join(", "))
-    else queue.push(pushed++)
+    } else if (isClosed) {
+      refuses(() => queue.push(pushed), "QueueClosed", [], done.join(", "))
+    } else {
+      queue.push(pushed++)
+    }
     // A waiting call may take its item a little later, so `size` is certain only if no call has had to wait.
     if (got.length === 0) same(queue.size, pushed, `${done.join(", ")}: size`)
   }
@@ -183,8 +187,9 @@ group("1b", "An asynchronous queue", () => {
 
   check("1b.14", [12, 13, 14, 15, 16], "every order of four calls of `push`, `shift` and `close` works", async () => {
     let orders: readonly (readonly string[])[] = [[]]
-    for (let i = 0; i < 4; i++)
+    for (let i = 0; i < 4; i++) {
       orders = orders.flatMap((order) => ["push", "shift", "close"].map((call) => [...order, call]))
+    }
     const runs = orders.map(play)
     await turn()
     for (const { got, expected, scenario } of runs) same(got, expected, `${scenario}: what each shift has returned`)

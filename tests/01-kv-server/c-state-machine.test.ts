@@ -74,8 +74,9 @@ group("1c", "The state machine", () => {
   check("1c.20", [19], "INCR and INCRBY refuse a value that is not a whole number", () => {
     for (const text of ["abc", "12abc", "abc12", "1.5", "1 2", "1-2", "-", "", " ", "NaN", "Infinity"]) {
       const { state } = project.apply(project.emptyState, { name: "SET", args: ["n", text] })
-      for (const each of [command("INCR n"), command("INCRBY n 2"), { name: "INCRBY", args: ["m", text] }])
+      for (const each of [command("INCR n"), command("INCRBY n 2"), { name: "INCRBY", args: ["m", text] }]) {
         matches(project.apply(state, each).result, error(notInteger), `SET n ${show(text)}; ${show(each)}`)
+      }
     }
   })
 
@@ -202,8 +203,10 @@ group("1c", "The state machine", () => {
 
   check("1c.21", [18, 19, 21, 23, 24], "random commands give the results that the rules say", () => {
     forSeeds(1, 20, (seed) => {
-      const [random, model] = [new Random(seed), new StoreModel()]
-      let [state, scenario] = [project.emptyState, "starting from the empty state:"]
+      const random = new Random(seed)
+      const model = new StoreModel()
+      let state = project.emptyState
+      let scenario = "starting from the empty state:"
       for (let i = 0; i < 25; i++) {
         const each = anyCommand(random)
         scenario += `\n${each.name} ${each.args.map((arg) => JSON.stringify(arg)).join(" ")}`
@@ -215,15 +218,17 @@ group("1c", "The state machine", () => {
   })
 
   check("1c.23", [18], "300 keys do not disturb each other", () => {
-    const [answer, model] = [start(), new StoreModel()]
+    const answer = start()
+    const model = new StoreModel()
     const keys = Array.from({ length: 300 }, (_, i) => `key${i * 7919}`)
     const lines = [...keys.map((key, i) => `SET ${key} ${i}`), `DEL ${keys.slice(100, 200).join(" ")}`]
-    for (const line of [...lines, ...keys.map((key) => `GET ${key}`), "KEYS *"])
+    for (const line of [...lines, ...keys.map((key) => `GET ${key}`), "KEYS *"]) {
       requireReply(
         answer(line),
         model.do(command(line)),
         `SET for 300 keys, DEL for 100 of them, GET for each; ${line.slice(0, 40)}`,
       )
+    }
   })
 
   check("1c.15", [26], "a state is plain JSON: it can be stored and loaded", () => {
@@ -260,8 +265,9 @@ group("1c", "The state machine", () => {
     for (const args of [
       ["__proto__", "v"],
       ["x", "1"],
-    ])
+    ]) {
       state = project.apply(state, { name: "SET", args }).state
+    }
     state = JSON.parse(JSON.stringify(project.apply(state, command("DEL x")).state))
     matches(
       project.apply(state, command("GET __proto__")).result,

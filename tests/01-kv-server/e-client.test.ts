@@ -5,7 +5,10 @@ import { connect, fakeServer, request, startServer } from "./wire.ts"
 
 const ok = simple("OK")
 
-/** Lets a stuck server read. Until then, it keeps its half of a connection open, even if the client has closed the other. */
+/**
+ * Lets a stuck server read. Until then, it keeps its half of a connection open, even if the client has closed the
+ * other.
+ */
 async function readToEnd({ sockets }: Listener, what: string): Promise<void> {
   for (const socket of sockets) socket.resume()
   await until(what, () => sockets.every(({ closed }) => closed))
@@ -223,9 +226,11 @@ group("1e", "The client", () => {
 group("1f", "Concurrent increments", () => {
   check("1f.1", [40], "when two clients increment a counter with GET and SET, an update is lost", async ({ after }) => {
     const { port } = await startServer(after)
-    const [one, two] = [await connect(port, after), await connect(port, after)]
+    const one = await connect(port, after)
+    const two = await connect(port, after)
     await one.command("SET", "n", "0")
-    const [a, b] = [await one.command("GET", "n"), await two.command("GET", "n")]
+    const a = await one.command("GET", "n")
+    const b = await two.command("GET", "n")
     matches([a, b], [bulk("0"), bulk("0")], "both clients GET n")
     await one.command("SET", "n", "1")
     await two.command("SET", "n", "1")

@@ -3,7 +3,8 @@ import type { RespValue } from "../../projects/01-kv-server/contract.ts"
 import { checksOf, reader } from "../raft/rows.ts"
 
 /**
- * A row of requests to a state machine, each with its expected reply. For an error reply, only a prefix needs to be given.
+ * A row of requests to a state machine, each with its expected reply. For an error reply, only a prefix needs to be
+ * given.
  *
  *     SET k v = OK | INCR k = ERR value is not an integer | GET k = "v" | GET x = null | KEYS * = [k]
  */

@@ -61,7 +61,10 @@ export function command(line: string): Command {
   return { name, args }
 }
 
-/** Applies commands in order, starting from the empty state. @returns the last result */
+/**
+ * Applies commands in order, starting from the empty state.
+ * @returns the last result
+ */
 export function run(...lines: readonly string[]): RespValue {
   let state = project.emptyState
   let result: RespValue = nothing

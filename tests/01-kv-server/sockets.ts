@@ -2,7 +2,10 @@ import { once } from "node:events"
 import { createConnection, createServer, type AddressInfo, type Socket } from "node:net"
 import { awaiting, fail, type After } from "#suite"
 
-/** Socket helpers shared with later suites. They do not use the code under test, and each socket is closed when the check ends. */
+/**
+ * Socket helpers shared with later suites. They do not use the code under test, and each socket is closed when the
+ * check ends.
+ */
 
 export async function openSocket(after: After, port: number): Promise<Socket> {
   const socket = createConnection({ port, host: "127.0.0.1", noDelay: true })

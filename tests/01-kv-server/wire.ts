@@ -47,7 +47,10 @@ export class Wire {
     this.socket.write(text, "latin1")
   }
 
-  /** Sends a command the way clients do, as an array of bulk strings. @returns the next reply */
+  /**
+   * Sends a command the way clients do, as an array of bulk strings.
+   * @returns the next reply
+   */
   async ask(...words: readonly string[]): Promise<string> {
     this.#asked = ` to ${words.join(" ").slice(0, 40)}`
     this.send(request(...words))

@@ -159,7 +159,8 @@ group("2b", "Buttons", () => {
 
   check("2b.12", [2, 7, 8, 9, 10], "whichever buttons are pressed, the lights are correct in every state", () => {
     walk(project.initial, stepState, ({ theirs, model, events }) => {
-      const [got, expected] = [project.lights(theirs), modelLights(model)]
+      const got = project.lights(theirs)
+      const expected = modelLights(model)
       if (got.NS === expected.NS && got.EW === expected.EW) return
       fail("broken", `expected ${formatLights(expected)}, got ${formatLights(got)}`, {
         scenario: `${describe(events)} (found by searching all states; no shorter sequence shows a difference)`,
@@ -177,7 +178,8 @@ group("2b", "Buttons", () => {
       for (const event of allEvents) {
         const after = project.lights(project.step(theirs, event).state)
         for (const direction of ["NS", "EW"] as const) {
-          const [from, to] = [before[direction], after[direction]]
+          const from = before[direction]
+          const to = after[direction]
           if (from !== to) same(to, next[from], `${describe([...events, event])}: the colour after ${from}`)
         }
       }

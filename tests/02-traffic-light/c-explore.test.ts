@@ -33,13 +33,15 @@ const jugsWithInvariant = { ...jugs, invariants: { "never 4 litres": ({ large }:
 
 /** Tells an explorer that is slow from one that hangs, without making the student wait for either. */
 function inTime<Event>(exploration: Exploration<number, Event>): Exploration<number, Event> {
-  const [start, limit] = [cpuTime(), 1.5 * settings().timeLimits.computing]
+  const start = cpuTime()
+  const limit = 1.5 * settings().timeLimits.computing
   const step = (state: number, event: Event) => {
-    if (state % 100 === 0 && cpuTime() - start > limit && !settings().inspect)
+    if (state % 100 === 0 && cpuTime() - start > limit && !settings().inspect) {
       fail(
         "broken",
         `\`explore\` is too slow: it reached only ${state} of 20,000 states in ${limit / 1000} s. Does it do more work for each state the more states it has seen, such as searching a list or copying a path?`,
       )
+    }
     return exploration.step(state, event)
   }
   return { ...exploration, step }
@@ -60,10 +62,8 @@ group("2c", "The explorer", () => {
   })
 
   check("2c.3", [13], "states are compared by value: the order of properties does not matter", () => {
-    const [one, two] = [
-      { a: 1, b: { c: 2, d: [3] } },
-      { b: { d: [3], c: 2 }, a: 1 },
-    ]
+    const one = { a: 1, b: { c: 2, d: [3] } }
+    const two = { b: { d: [3], c: 2 }, a: 1 }
     same(distinct(one, two), 1, "{ a: 1, b: { c: 2, d: [3] } } and { b: { d: [3], c: 2 }, a: 1 }")
     same(distinct([1, 2], [2, 1]), 2, "[1, 2] and [2, 1] are different states")
     same(distinct(1, "1", null, "null"), 4, '1, "1", null and "null" are four states')
@@ -182,8 +182,9 @@ group("2c", "The explorer", () => {
         const stuck = [...reachable.keys()].filter((n) => (edges[n] ?? []).every((next) => next === n))
         const found = deadlocks.map(({ state }) => state)
         same(found.toSorted(), stuck.toSorted(), "the deadlocks")
-        for (const { state, events } of deadlocks)
+        for (const { state, events } of deadlocks) {
           same(events.length, reachable.get(state), `events leading to deadlock ${state}`)
+        }
         for (const [goal, distance] of reachable) {
           const { violation } = project.explore({ ...graph(edges), invariants: { never: (state) => state !== goal } })
           same(violation?.events.length, distance, `events leading to a violation in state ${goal}`)
@@ -221,7 +222,8 @@ group("2c", "The explorer", () => {
 
   check("2c.18", [20], "`explore` does not modify its arguments", () => {
     const machine = { ...jugs, invariants: { any: () => true } }
-    const [one, two] = [project.explore(machine), project.explore(machine)]
+    const one = project.explore(machine)
+    const two = project.explore(machine)
     same(one, two, "two calls to explore with the same machine")
   })
 })

@@ -242,7 +242,8 @@ group("2d", "The controller", () => {
   })
 
   check("2d.9", [25], "two controllers in one process do not affect each other", async ({ after }) => {
-    const [one, two] = [await startFixture(after), await startFixture(after)]
+    const one = await startFixture(after)
+    const two = await startFixture(after)
     one.clock.seconds(30)
     await one.hardware.until("NS-R EW-Y")
     same(two.hardware.shown, "NS-R EW-G", "30 seconds on the first controller's clock: the second one's lights")

@@ -3,8 +3,9 @@ import type { CrossingEvent, Direction } from "../../projects/02-traffic-light/c
 import { allEvents, play, project, describe, formatLights, type Lights } from "./project.ts"
 
 /**
- * A reference model of the crossing. Its state is the current second of the cycle and the directions whose buttons were pressed. It shares
- * no code with any solution. `walk` compares it with the crossing under test in every reachable state.
+ * A reference model of the crossing. Its state is the current second of the cycle and the directions whose buttons were
+ * pressed. It shares no code with any solution. `walk` compares it with the crossing under test in every reachable
+ * state.
  */
 export interface Model {
   /** 0 to 99: EW green 0-29, EW yellow 30-34, NS green 35-94, NS yellow 95-99. */
@@ -115,7 +116,8 @@ function firstWrong(events: readonly CrossingEvent[]) {
   let state = project.initial
   let model = modelStart
   for (let n = 0; n <= events.length; n++) {
-    const [got, expected] = [project.lights(state), modelLights(model)]
+    const got = project.lights(state)
+    const expected = modelLights(model)
     if (got.NS !== expected.NS || got.EW !== expected.EW) return { events: events.slice(0, n), expected, got }
     const event = events[n]
     if (!event) return undefined

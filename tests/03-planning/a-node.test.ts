@@ -139,7 +139,8 @@ group("3a", "One server", () => {
     for (const [node, last] of nodes) {
       const line = project.describe(node)
       const { id, role, currentTerm, commitIndex } = node
-      const [scenario, words] = [`describe(${show(node)})`, [id, role, `term ${currentTerm}`]]
+      const scenario = `describe(${show(node)})`
+      const words = [id, role, `term ${currentTerm}`]
       const isLine = !line.includes("\n") && words.every((word) => line.includes(word))
       holds(isLine, scenario, `one line with ${words.join(", ")}`, show(line))
       const areShown = [last, commitIndex].every((index) => numbersIn(line).includes(index))

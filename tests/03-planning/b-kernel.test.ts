@@ -2,8 +2,8 @@ import { check, group, holds, matches, same, show } from "#suite"
 import type { Feature, RaftNode } from "../../projects/03-planning/contract.ts"
 import { fresh, project, refuses } from "./project.ts"
 
-// The kernel is provided, and later projects rely on its behaviour. The features here operate on a node from the project under
-// test and handle two events: `go` and `stay`.
+// The kernel is provided, and later projects rely on its behaviour. The features here operate on a node from the
+// project under test and handle two events: `go` and `stay`.
 
 type Go = { readonly type: "go"; readonly by: number } | { readonly type: "stay" }
 type Part = Feature<RaftNode, Go, string>

@@ -13,7 +13,10 @@ const server = (n: number, more: object = {}): object => ({
 const without = (n: number, key: string): object =>
   Object.fromEntries(Object.entries(server(n)).filter(([name]) => name !== key))
 
-/** Checks that the file is rejected. The error must have a separate line for each problem, containing all the words listed for it. */
+/**
+ * Checks that the file is rejected. The error must have a separate line for each problem, containing all the words
+ * listed for it.
+ */
 function refusesAll(json: unknown, faults: readonly (readonly string[])[], scenario: string): void {
   const lines = refuses(() => project.parseCluster(json), [], scenario).message.split("\n")
   const all = faults.map((words) => words.map((word) => show(word)).join(" and ")).join("; ")
@@ -25,7 +28,10 @@ function refusesAll(json: unknown, faults: readonly (readonly string[])[], scena
   )
 }
 
-/** Whether each problem can be matched to its own line. A line may contain the words for several problems, but counts for only one. */
+/**
+ * Whether each problem can be matched to its own line. A line may contain the words for several problems, but counts
+ * for only one.
+ */
 function hasLineForEach(faults: readonly (readonly string[])[], lines: readonly string[]): boolean {
   const [words, ...others] = faults
   if (words === undefined) return true
@@ -135,13 +141,16 @@ group("3c", "The cluster's configuration", () => {
   })
 
   check("3c.9", [17], "a duplicate id is rejected; the error mentions it", () => {
-    const [first, second] = [server(1), server(2, { id: "n1" })]
+    const first = server(1)
+    const second = server(2, { id: "n1" })
     refusesAll([first, second], [["n1"]], "two servers named n1, with different addresses")
     refusesAll([first, server(3), second, server(4)], [["n1"]], "servers named n1, n3, n1 and n4")
   })
 
   check("3c.10", [17], "a duplicate raft or client address is rejected; the error mentions it", () => {
-    const [raft, client, other] = ["127.0.0.1:7001", "127.0.0.1:8001", "[::1]:5"]
+    const raft = "127.0.0.1:7001"
+    const client = "127.0.0.1:8001"
+    const other = "[::1]:5"
     refusesAll([server(1), server(2, { raft })], [[raft]], "n1 and n2 with the same raft address")
     refusesAll([server(1), server(2, { client })], [[client]], "n1 and n2 with the same client address")
     refusesAll([server(1), server(2, { client: raft })], [[raft]], "n2's client address is n1's raft address")

@@ -4,7 +4,10 @@ import type { Entry, Json, Packet } from "../../projects/03-planning/contract.ts
 import { append, bytes, packets, project, refusal, refuses, success, wireOf } from "./project.ts"
 
 const natural = fc.oneof(fc.nat(5), fc.maxSafeNat(), fc.constant(Number.MAX_SAFE_INTEGER))
-/** Any UTF-16 code unit, even half a surrogate pair. (fast-check's built-in "binary" unit takes half a second to set up.) */
+/**
+ * Any UTF-16 code unit, even half a surrogate pair. (fast-check's built-in "binary" unit takes half a second to set
+ * up.)
+ */
 const unit = fc.integer({ min: 0, max: 0xffff }).map((code) => String.fromCharCode(code))
 const id = fc.oneof(fc.constantFrom("n1", "n2", "n3"), fc.string({ minLength: 1, unit }))
 const entry: fc.Arbitrary<Entry> = fc.record({
@@ -82,8 +85,9 @@ function pathsOf(value: object, before = ""): readonly string[] {
 
 group("3d", "Packets as bytes", () => {
   check("3d.1", [19], "an encoded packet decodes to the same packet", () => {
-    for (const packet of packets)
+    for (const packet of packets) {
       same(project.decodeMessage(project.encodeMessage(packet)), packet, `${packet.type}, encoded and decoded`)
+    }
     const spaced = bytes(JSON.stringify({ ...packets[2], v: 1 }, null, 2))
     same(project.decodeMessage(spaced), packets[2], "a RequestVote with whitespace, and with “v” at the end")
   })
@@ -253,8 +257,9 @@ group("3d", "Packets as bytes", () => {
     const entries = [`[{"term":1,"command":${deep}}]`, deep].map((list) =>
       JSON.stringify({ v: 1, ...append, entries: [] }).replace('"entries":[]', `"entries":${list}`),
     )
-    for (const text of [deep, objects, `{"v":${deep}}`, ...entries])
+    for (const text of [deep, objects, `{"v":${deep}}`, ...entries]) {
       refusesBytes(bytes(text), [], `${show(text.slice(0, 60))}…, nested 100,000 levels deep`)
+    }
     let command: Json = 1
     for (let i = 0; i < 40; i++) command = [command]
     const packet = { ...append, entries: [{ term: 1, command }] }

@@ -43,7 +43,9 @@ async function requireServing(after: After, cluster: Cluster, node: Node, scenar
   same(node.got.at(-1), "n2:still there?", `${scenario}; then a message on a new connection`)
 }
 
-/** Starts n1 in a two-server cluster. The suite plays n2: `receiver` receives what n1 sends, and `sender` sends to n1. */
+/**
+ * Starts n1 in a two-server cluster. The suite plays n2: `receiver` receives what n1 sends, and `sender` sends to n1.
+ */
 async function startWithPeer(after: After, options?: Partial<NetOptions<Letter>>) {
   const cluster = await clusterOf("n1", "n2")
   const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
@@ -98,11 +100,9 @@ group("3e", "The network between servers", () => {
 
   check("3e.3", [25], "messages reach their recipients in the order they were sent", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2", "n3")
-    const [one, two, three] = [
-      await startNode(after, cluster, "n1"),
-      await startNode(after, cluster, "n2"),
-      await startNode(after, cluster, "n3"),
-    ]
+    const one = await startNode(after, cluster, "n1")
+    const two = await startNode(after, cluster, "n2")
+    const three = await startNode(after, cluster, "n3")
     const texts = numbered(300).map((text, i) => text + "x".repeat(i % 50 === 0 ? 70_000 : i % 7))
     for (const [i, text] of texts.entries()) one.send(i % 3 === 0 ? "n3" : "n2", text)
     const toTwo = texts.filter((_, i) => i % 3 !== 0).map((text) => `n1:${text}`)
@@ -152,7 +152,8 @@ group("3e", "The network between servers", () => {
 
   check("3e.7", [27], "many frames may arrive at once, followed by half of the next one", async ({ after }) => {
     const { one, sender } = await startWithPeer(after)
-    const [texts, last] = [numbered(50), letter("n2", "n1", "the last one")]
+    const texts = numbered(50)
+    const last = letter("n2", "n1", "the last one")
     sender.send(...texts.map((text) => letter("n2", "n1", text)), last.subarray(0, 9))
     const scenario = "50 frames and half of another, sent at once"
     await arrives(one, texts, scenario)
@@ -440,8 +441,9 @@ group("3e", "The network between servers", () => {
     await listen(after, port)
     const start = (id: string) => project.startRaftNet<Letter>({ cluster, id, codec, onMessage: () => undefined })
     await rejects(start("n1"), undefined, ["127.0.0.1", String(port)], "n1's raft address is in use")
-    for (const id of ["n9", "constructor"])
+    for (const id of ["n9", "constructor"]) {
       await rejects(start(id), undefined, [id], `${id} is not in the cluster of n1 and n2`)
+    }
   })
 
   check("3e.27", [37], "`close` ends all connections and frees the address", async ({ after }) => {
@@ -513,10 +515,14 @@ group("3e", "The network between servers", () => {
     const silence = 200
     const { one, receiver, sender } = await startWithPeer(after, { silence })
     await connected(one, "n2")
-    // On a busy machine, the suite itself may be slow. Connections opened during a slow round, or the one after it, are ignored.
-    let [start, connections, late] = [performance.now(), 0, true]
+    // On a busy machine, the suite itself may be slow. Connections opened during a slow round, or the one after it, are
+    // ignored.
+    let start = performance.now()
+    let connections = 0
+    let late = true
     for (let i = 1; late || performance.now() - start < 1.5 * silence; i++) {
-      const [sent, wasLate] = [performance.now(), late]
+      const sent = performance.now()
+      const wasLate = late
       one.send("n2", String(i))
       sender.send(letter("n2", "n1", String(i)))
       await receiver.receives(i)

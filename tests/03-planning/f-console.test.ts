@@ -182,7 +182,8 @@ group("3f", "The console", () => {
     for (const line of ["ping", "ping n9", "ping constructor", "ping N2"]) {
       mentions(await console.ask(line), ["n2", "n3"], `“${line}” at n1, whose peers are n2 and n3`)
     }
-    const [unknown, itself] = [await console.ask("ping n9"), await console.ask("ping n1")]
+    const unknown = await console.ask("ping n9")
+    const itself = await console.ask("ping n1")
     mentions(unknown, ["n9"], "“ping n9”")
     mentions(itself, ["n1"], "“ping n1” at n1 itself")
     const differs = itself !== unknown.replaceAll("n9", "n1")

@@ -62,7 +62,10 @@ export const packets: readonly Packet[] = [
   { type: "Pong", from: "n2", to: "n1", nonce: 17 },
 ]
 
-/** Checks that `call` throws an error whose message contains all of `mentions`. The spec does not prescribe an error class. */
+/**
+ * Checks that `call` throws an error whose message contains all of `mentions`. The spec does not prescribe an error
+ * class.
+ */
 export function refuses(call: () => unknown, mentions: readonly string[], scenario: string): Error {
   return refusesWith(call, "Error", mentions, scenario)
 }

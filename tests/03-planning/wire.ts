@@ -37,7 +37,7 @@ export const frame = (payload: string | Uint8Array): Buffer => {
 
 export const letter = (from: ServerId, to: ServerId, text: string): Buffer => frame(`${from}>${to}:${text}`)
 
-// ---- Addresses. --------------------------------------------------------------------------------------------------------
+// ---- Addresses. ----
 
 /** A cluster of the given servers, on free local ports. */
 export async function clusterOf(...ids: readonly ServerId[]): Promise<Cluster> {
@@ -49,7 +49,7 @@ export async function clusterOf(...ids: readonly ServerId[]): Promise<Cluster> {
 
 export const portOf = (cluster: Cluster, id: ServerId): number => cluster[id]?.raft.port ?? 0
 
-// ---- The network under test. --------------------------------------------------------------------------------------------
+// ---- The network under test. ----
 
 export interface Node {
   readonly net: RaftNet<Letter>
@@ -101,7 +101,7 @@ export async function connected(node: Node, peer: ServerId, expected = true): Pr
   await until(what, () => status(node, peer)?.connected === expected)
 }
 
-// ---- The suite's own sockets. They use none of the code under test. ------------------------------------------------------
+// ---- The suite's own sockets. They use none of the code under test. ----
 
 /** Listens on a peer's raft address and reads frames. */
 export class FrameReceiver {

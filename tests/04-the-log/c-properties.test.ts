@@ -41,7 +41,8 @@ function randomCase(random: Random): Case {
     return [...terms, ...Array.from({ length: random.below(12) }, () => (term += random.pick([0, 0, 1, 1, 7])))]
   }
   const common = after([])
-  const [own, leaders] = [after(common), after(common)]
+  const own = after(common)
+  const leaders = after(common)
   const gone = random.chance(0.5) ? 0 : random.below(own.length + 1)
   const prevIndex = random.below(leaders.length + 1)
   const prevTerm = leaders[random.chance(0.9) ? prevIndex - 1 : 0] ?? 0
@@ -122,10 +123,14 @@ function stretched({ log, prevIndex, prevTerm, sent }: Case, times: number): Cas
 
 function areEqual(some: readonly Entry[], others: readonly Entry[]): boolean {
   const isSame = (a: Entry, b?: Entry) => a === b || (a.term === b?.term && isEqual(a.command, b.command))
-  return some.length === others.length && others.every((entry, i) => isSame(entry, some[i])) // `some` may come from the student's code and override `every`
+  // `some` may come from the student's code and override `every`.
+  return some.length === others.length && others.every((entry, i) => isSame(entry, some[i]))
 }
 
-/** Calls `body` on a nearly full stack, so that spreading entries as function arguments overflows it at 10,000 entries instead of 120,000. */
+/**
+ * Calls `body` on a nearly full stack, so that spreading entries as function arguments overflows it at 10,000 entries
+ * instead of 120,000.
+ */
 function onFullStack(body: () => void): void {
   const fits = (count: number): boolean => {
     try {
@@ -135,7 +140,8 @@ function onFullStack(body: () => void): void {
       return false
     }
   }
-  let [most, tooMany] = [0, 2 ** 21]
+  let most = 0
+  let tooMany = 2 ** 21
   while (tooMany - most > 500) {
     const count = Math.floor((most + tooMany) / 2)
     if (fits(count)) most = count
@@ -167,9 +173,11 @@ group("4g", "Properties of every log and every message", () => {
   })
 
   check("4g.7", [6, 8, 12, 13, 14, 17], "messages are handled the same way when indexes and terms are large", () => {
-    for (const [i, place] of places.entries())
-      for (const each of cases.filter((_, number) => number % 53 === i))
+    for (const [i, place] of places.entries()) {
+      for (const each of cases.filter((_, number) => number % 53 === i)) {
         requireMerged(moved(stretched(each, i + 1), place))
+      }
+    }
   })
 
   check("4g.10", [1, 2, 3, 4, 5, 6], "the other functions are correct for all small logs and for large numbers", () => {
@@ -179,17 +187,20 @@ group("4g", "Properties of every log and every message", () => {
         requireRead(log)
         if (i % 7 !== 0) continue // errors are slow
         const { base, entries } = log
-        const [end, last] = [base.index + entries.length, entries.at(-1)?.term ?? base.term]
+        const end = base.index + entries.length
+        const last = entries.at(-1)?.term ?? base.term
         const scenario = `a log with ${formatLog(log)}`
-        for (const index of [base.index, end + 2])
+        for (const index of [base.index, end + 2]) {
           refuses(() => quick.entriesFrom(log, index), "RangeError", ["index"], `${scenario}: entriesFrom ${index}`)
-        for (const older of [last - 1, Math.min(0, last - 1)])
+        }
+        for (const older of [last - 1, Math.min(0, last - 1)]) {
           refuses(
             () => quick.appendNewCommand(log, older, "x"),
             "RangeError",
             ["term"],
             `${scenario}: appendNewCommand with term ${older}`,
           )
+        }
       }
     }
   })
@@ -215,8 +226,8 @@ group("4g", "Properties of every log and every message", () => {
 
   check("4g.9", [6], "one invalid term at any position in a message causes a RangeError", () => {
     const terms = Array<number>(300).fill(2)
-    for (const wrong of invalid())
-      for (const at of [0, 1, 2, 150, 298, 299])
+    for (const wrong of invalid()) {
+      for (const at of [0, 1, 2, 150, 298, 299]) {
         for (const [log, prevIndex, prevTerm] of [
           [logOf(), 0, 0],
           [logOf(...terms), 0, 0],
@@ -229,6 +240,8 @@ group("4g", "Properties of every log and every message", () => {
           const scenario = `prevIndex ${prevIndex}, 300 entries; entry number ${at + 1} has term ${wrong}`
           refuses(call, "RangeError", ["entries"], scenario)
         }
+      }
+    }
   })
 
   check("4g.8", [1, 2, 3, 4, 12, 13, 14], "the functions handle long logs and messages", { timeFactor: 10 }, () => {
@@ -251,7 +264,8 @@ group("4g", "Properties of every log and every message", () => {
 
     const newEntries = entries(2, Array<number>(12_000).fill(3))
     for (const there of [0, 6_000]) {
-      const before = logOf(1, ...Array<number>(there).fill(3), 4) // on a full stack, this would leave V8 no room to compile
+      // On a full stack, this would leave V8 no room to compile.
+      const before = logOf(1, ...Array<number>(there).fill(3), 4)
       onFullStack(() => {
         const { success, log } = quick.appendEntries(before, 1, 1, newEntries)
         const what = `12,000 term 3 entries, of which the log already has ${there}: success, and the number of entries`

@@ -64,8 +64,9 @@ group("5g", "The whole cluster", () => {
       const all = [...oddCommands, ...oddCommands]
       for (const command of all) cluster.propose("n1", command)
       makeLogsEqual(cluster)
-      for (const node of cluster.nodes)
+      for (const node of cluster.nodes) {
         same(commands(node), [...all, "one more"], `unusual commands, each sent twice: ${node.id}'s log`)
+      }
     },
   )
 
@@ -100,7 +101,8 @@ group("5g", "The whole cluster", () => {
   })
 
   check("5g.18", [14], "entries that do not fit in one message are sent in the next one", () => {
-    const [voters, log] = [servers(2), logOf(...Array.from({ length: 1_500 }, () => 1))]
+    const voters = servers(2)
+    const log = logOf(...Array.from({ length: 1_500 }, () => 1))
     const cluster = new Cluster(quick, [
       leader("n1", { voters, log, nextIndex: { n2: 1 }, matchIndex: { n2: 0 } }),
       server("n2", { voters, currentTerm: 1 }),
@@ -209,7 +211,8 @@ group("5g", "The whole cluster", () => {
       }
       const node = cluster.node(message.to)
       const again = JSON.parse(JSON.stringify(node)) as typeof node
-      const [direct, copied] = [quick.step(node, message), quick.step(again, message)]
+      const direct = quick.step(node, message)
+      const copied = quick.step(again, message)
       const scenario = `${cluster.story(3)}\nafter ${message.type}, on a server restored from JSON`
       same(JSON.stringify(copied.state), JSON.stringify(direct.state), `${scenario}: the state`)
       same(copied.effects, direct.effects, `${scenario}: the effects`)

@@ -27,7 +27,8 @@ group("5h", "Corner cases", () => {
       const event = { type: "propose", command } as const
       const proposed = project.step(node, event)
       const afterHeartbeat = project.step(proposed.state, { type: "heartbeatTimeout" })
-      const answered = project.step(afterHeartbeat.state, accepted("n2", "n1", 2, 1)) // the heartbeat may have carried no entries
+      // The heartbeat may have carried no entries.
+      const answered = project.step(afterHeartbeat.state, accepted("n2", "n1", 2, 1))
       const entry = { term: 2, command }
       matches(proposed.state.log.entries[1], entry, `${formatStep(node, event)}\nthe last entry`)
       const answers = proposed.effects.filter(({ type }) => type === "accepted")

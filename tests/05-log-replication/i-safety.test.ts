@@ -1,8 +1,17 @@
 import { group } from "#suite"
 import { endOf, sentOf } from "../raft/build.ts"
 import { anyOf, checkSafety, type Danger, type Work } from "../raft/safety/check.ts"
-import { anyStep, forgetting, wrongAppend, wrongApply, wrongCommit, wrongConfirmation } from "../raft/safety/steps.ts"
-import { wrongLog, wrongMatch, wrongMessage } from "../raft/safety/steps.ts"
+import {
+  anyStep,
+  forgetting,
+  wrongAppend,
+  wrongApply,
+  wrongCommit,
+  wrongConfirmation,
+  wrongLog,
+  wrongMatch,
+  wrongMessage,
+} from "../raft/safety/steps.ts"
 import type { Step } from "../raft/safety/watched-server.ts"
 import { oneServer } from "../raft/safety/one-server.ts"
 import { wholeCluster } from "../raft/safety/whole-cluster.ts"

@@ -34,7 +34,10 @@ function allHave(cluster: Cluster, index: number, what: string): void {
   same(got, expected, `${what}\n${cluster.format()}\ncommitIndex and lastApplied of all servers`)
 }
 
-/** Figure 8 (b): n1's term 2 entry has reached only n2, and n5 is the leader of term 3, with an entry that no other server has. */
+/**
+ * Figure 8 (b): n1's term 2 entry has reached only n2, and n5 is the leader of term 3, with an entry that no other
+ * server has.
+ */
 function figure8b(): Cluster {
   const cluster = figure8()
   makeLeader(cluster, "n1", ["n1", "n2", "n3"])

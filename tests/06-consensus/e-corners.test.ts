@@ -30,7 +30,8 @@ group("6f", "Corner cases in commitment", () => {
       const node = server("n1", { currentTerm: 5, log: logOf(...Array<number>(count).fill(5)) })
       const message = `AppendEntries, prevLog ${count}/5, leaderCommit ${count}`
       const sampled: Stepper = quick
-      sampled.step(server("n1"), { type: "heartbeatTimeout" }) // only the first result's shape is examined, which is slow for a long log
+      // Only the first result's shape is examined, which is slow for a long log.
+      sampled.step(server("n1"), { type: "heartbeatTimeout" })
       const { state, effects } = sampled.step(node, eventOf(message, node))
       const applied = effects.flatMap((effect) => (effect.type === "apply" ? [effect.index] : []))
       const isInOrder = applied.every((index, i) => index === i + 1)

@@ -1,4 +1,7 @@
-/** A run of one server's service, for the safety checks. The server leads in some terms, and applies what any leader commits. */
+/**
+ * A run of one server's service, for the safety checks. The server leads in some terms, and applies what any leader
+ * commits.
+ */
 import * as z from "zod"
 import { show } from "#suite"
 import type { Effect, Index, Json } from "../../projects/03-planning/contract.ts"

@@ -18,16 +18,21 @@ export const apply = (index: number, command: Json, term = 1): Effect => ({
   entry: { term, command },
 })
 
-/** A service in which the given proposals are waiting. In `a 1/1, b 2/1`, `a` waits for the entry with index 1 and term 1. */
+/**
+ * A service in which the given proposals are waiting. In `a 1/1, b 2/1`, `a` waits for the entry with index 1 and term
+ * 1.
+ */
 export function waitingFor(text: string): Service<readonly Json[], string> {
   let service = project.startService<readonly Json[], number, string>(machine)
-  for (const [proposal, [entry]] of phrasesOf(text))
+  for (const [proposal, [entry]] of phrasesOf(text)) {
     if (entry !== undefined) ({ service } = project.serve(machine, service, [accept(...positionOf(entry))], proposal))
+  }
   return service
 }
 
 /**
- * Rows that check `serve`: waiting proposals | the effects, optionally after a proposal | all answers, and what is still waiting.
+ * Rows that check `serve`: waiting proposals | the effects, optionally after a proposal | all answers, and what is
+ * still waiting.
  *
  *     a 1/1, b 2/1 | apply 1/1     | applied a 1, waiting b
  *     a 1/1        | p: refused n2 | refused p n2, waiting a

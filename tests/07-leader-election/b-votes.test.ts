@@ -56,7 +56,8 @@ group("7b", "Voting", () => {
     forAll(
       fc.tuple(logs, logs, fc.constantFrom(9, 10)),
       ([mine, theirs, term]) => {
-        const [ours, their] = [mine.at(-1) ?? 0, theirs.at(-1) ?? 0]
+        const ours = mine.at(-1) ?? 0
+        const their = theirs.at(-1) ?? 0
         const isUpToDate = their > ours || (their === ours && theirs.length >= mine.length)
         const request = `RequestVote, term ${term}, lastLog ${theirs.length}/${their}`
         const answer = isUpToDate ? "voteGranted, votedFor n2" : "voteGranted false, votedFor null"

@@ -22,8 +22,9 @@ group("8a", "Properties", () => {
     same(descriptions.slice(0, 8), expected, "the first eight items in `properties`")
     same(new Set(descriptions).size, descriptions.length, "the number of distinct names in `properties`")
     const quiet = momentOf({ after: { id: "n2", currentTerm: 1 } })
-    for (const { name, kind } of project.properties)
+    for (const { name, kind } of project.properties) {
       if (kind === "always") verdictsOf(name).expectHolds("a new cluster", quiet)
+    }
     same(sometimes("a leader is elected").happens(quiet), false, 'a new cluster: whether "a leader is elected" is true')
   })
 

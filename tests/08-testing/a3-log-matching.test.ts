@@ -12,11 +12,12 @@ function expectLogs(verdict: "holds" | "broken", what: string, first: Log, secon
     ["n1", first, "n3", second],
     ["n3", second, "n1", first],
     ["n3", second, "n2", first],
-  ] as const)
+  ] as const) {
     expect(
       what,
       momentOf({ before: [server(other, { currentTerm: 9, log: its })], after: { id, currentTerm: 9, log } }),
     )
+  }
 }
 
 group("8a", "Properties", () => {

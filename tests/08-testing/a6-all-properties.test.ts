@@ -238,12 +238,13 @@ group("8a", "Properties", () => {
           const expected = figure3.filter((each) => each.broken(moment) !== null).map(({ name }) => name)
           const got = mine.filter((each) => each.broken(moment) !== null).map(({ name }) => name)
           // Format the moment only on a mismatch, because formatting is the slowest part of this loop.
-          if (got.join() !== expected.join())
+          if (got.join() !== expected.join()) {
             same(
               got,
               expected,
               `planted: ${id}; after ${formatAction(action)}\n${formatMoment(moment)}\nbroken properties`,
             )
+          }
         }
       }
     })

@@ -56,15 +56,15 @@ group("8b", "The cluster", () => {
   })
 
   check("8b.4", [13, 14], "`restart` also resets any extra fields that an implementation adds", () => {
-    const withMore = { ...ownStructure.initialNode("n2", servers(3)), ...{ steps: 12 }, currentTerm: 4 }
+    const withMore = { ...ownStructure.initialNode("n2", servers(3)), steps: 12, currentTerm: 4 }
     const after = project.restart(ownStructure, withMore)
     const label = "a Raft that counts its steps in a field that `initialNode` does not set; restart"
     holds(!("steps" in after), label, "no such field", show(after))
     const counting: Raft = {
       ...toy(() => undefined),
-      initialNode: (id, voters) => ({ ...server(id, { voters }), ...{ mine: 0 } }),
+      initialNode: (id, voters) => ({ ...server(id, { voters }), mine: 0 }),
     }
-    const node = { ...counting.initialNode("n1", servers(3)), ...{ mine: 8 } }
+    const node = { ...counting.initialNode("n1", servers(3)), mine: 8 }
     const scenario = "a Raft with an extra field that is 0 in `initialNode` and is now 8; restart"
     matches(project.restart(counting, node), { ...server("n1"), mine: 0 }, scenario)
   })
@@ -180,7 +180,8 @@ group("8b", "The cluster", () => {
       const from = { from: "n1", to: "n2", term: 3, prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 }
       return { type: "AppendEntries", ...from, entries: log.entries } as const
     }
-    const [x, y] = [sending("x"), sending("y")]
+    const x = sending("x")
+    const y = sending("y")
     for (const type of ["deliver", "drop", "duplicate"] as const) {
       const world = { ...worldOf([]), inFlight: [y, x, m3] }
       const action = JSON.parse(JSON.stringify({ type, message: x })) as Action
@@ -229,8 +230,9 @@ group("8b", "The cluster", () => {
       deliver(astray),
       duplicate(astray),
     ]
-    for (const action of impossible)
+    for (const action of impossible) {
       same(project.act(counters(9), world, action), null, `${formatWorld(world)}\n${formatAction(action)}`)
+    }
     expectAct({ inFlight: [m1, astray], action: drop(astray), receives: null, after: [m1] })
   })
 
@@ -242,7 +244,8 @@ group("8b", "The cluster", () => {
       const world = deepFreeze(worldOf([m1, m2, m1, m3]))
       const text = textOf(world)
       for (const action of [timeout("n1"), crash("n2"), deliver(m1), duplicate(m2), drop(m3)]) {
-        const [one, two] = [project.act(correct, world, action), project.act(correct, world, action)]
+        const one = project.act(correct, world, action)
+        const two = project.act(correct, world, action)
         same(one, two, `${formatWorld(world)}\n${formatAction(action)}, twice from the same cluster state`)
         same(textOf(world), text, `${formatAction(action)}: the cluster state before the action`)
       }

@@ -51,7 +51,9 @@ const quick = planted.filter(({ id }) => ["log-gap", "rep-match-guess", "vote-tw
 /** A property that nearly every schedule breaks within a few dozen actions. */
 const noProgress = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + endOf(log) >= 10)
 
-/** A property that is broken once entries have been committed in two terms. Used to test whether a search gets that far. */
+/**
+ * A property that is broken once entries have been committed in two terms. Used to test whether a search gets that far.
+ */
 const oneCommitTerm = stateProperty("all entries are committed in one term", ({ history: { committed } }) =>
   committed.some(({ by }) => by !== committed[0]?.by) ? "two terms" : null,
 )
@@ -69,8 +71,9 @@ interface Finding {
 }
 
 /**
- * Runs a search that must find a violation. The suite's own replay checks the schedule: every action is possible, and the
- * last one causes the violation. It uses the suite's properties, since the student's could report anything as a violation.
+ * Runs a search that must find a violation. The suite's own replay checks the schedule: every action is possible, and
+ * the last one causes the violation. It uses the suite's properties, since the student's could report anything as a
+ * violation.
  */
 function finds(what: string, options: SearchOptions & Pick<Required<SearchOptions>, "properties">): Finding {
   const searched = project.search(options)
@@ -94,12 +97,16 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     const searches = [...all, { what: "a correct Raft", options: { raft: correct, servers: 3, seed: 9, schedules: 4 } }]
     const first = searches.map(({ what, options }) => ({ what, options, searched: project.search(options) }))
     await reloadProject() // so that the project cannot reuse its earlier results
-    for (const { what, options, searched } of first.reverse())
+    for (const { what, options, searched } of first.reverse()) {
       matches(project.search(options), searched, `${what}\n${formatOptions(options)}, repeated after other searches`)
+    }
   })
 
   check("8c.2", [20, 22], "different seeds give different schedules", () => {
-    /** What happens in the second half of each schedule, as text. Schedules must differ in more than their first command. */
+    /**
+     * What happens in the second half of each schedule, as text. Schedules must differ in more than their first
+     * command.
+     */
     const secondHalves = (seed: number, schedules: number): readonly string[] => {
       const each: string[][] = [[]]
       const raft = watched(correct, ({ type }, { id }) => each.at(-1)?.push(`${type} ${id}`))
@@ -159,7 +166,9 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  /** Replays the schedules that the search finds, and checks that each of `things` happens on each of the `n` servers. */
+  /**
+   * Replays the schedules that the search finds, and checks that each of `things` happens on each of the `n` servers.
+   */
   const requireOnEveryServer = (n: number, things: string, nameOf: (action: Action) => string): void => {
     const missing = new Set(things.split(" ").flatMap((thing) => servers(n).map((id) => `${thing} ${id}`)))
     for (let seed = 1; seed <= 300 && missing.size > 0; seed++) {
@@ -173,8 +182,9 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   }
 
   check("8c.6", [22], "every kind of action occurs on every server", () => {
-    for (const n of [3, 5])
+    for (const n of [3, 5]) {
       requireOnEveryServer(n, "timeout heartbeat propose crash deliver duplicate drop", ({ type }) => type)
+    }
   })
 
   check("8c.7", [22], "messages of all four types arrive at every server", () => {
@@ -236,7 +246,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       same(progress.at(-1)?.actions, actions, `${scenario}: \`actions\` in the last call, and in the result`)
       if (found) same(lengths.at(-1), found.schedule.actions.length, `${scenario}: actions in the last schedule`)
     }
-    // Stopping the search at a schedule's last moment gives a lower bound on the number of actions, including dropped messages.
+    // Stopping the search at a schedule's last moment gives a lower bound on the number of actions, including dropped
+    // messages.
     for (let seed = 1; seed <= 9; seed++) {
       let moments = 0
       const one = { ...options, seed, schedules: 1 }
@@ -258,8 +269,9 @@ group("8c", "Search", { timeFactor: 6 }, () => {
         isReached ||= is(after)
       })
       const options = { raft, servers: 3, seed: 4, schedules: 40, properties: [noServer(`no ${what}`, is)] }
-      if (project.search(options).found || isReached)
+      if (project.search(options).found || isReached) {
         finds(`a correct Raft, in which a server reaches ${what}`, options)
+      }
     }
   })
 
@@ -330,15 +342,17 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  // A search that finds nothing takes several seconds. On a busy machine, a shorter time limit would cause it to be interrupted and restarted.
+  // A search that finds nothing takes several seconds. On a busy machine, a shorter time limit would cause it to be
+  // interrupted and restarted.
   check("8c.15", [26], "Figure 8 is found within 10,000 schedules (3 servers)", { timeFactor: 20, points: 3 }, () => {
     const what = "planted: commits an entry from an older term by counting replicas (Figure 8)"
     finds(what, { raft: figure8, servers: 3, seed: 1, schedules: 10_000, properties: figure3 })
   })
 
   check("8c.16", [26], "bugs are found within 5,000 schedules", { expensive: true, timeFactor: 20, points: 2 }, () => {
-    for (const { what, servers, raft } of planted)
+    for (const { what, servers, raft } of planted) {
       finds(what, { raft, servers, seed: 12, schedules: 5000, properties: figure3 })
+    }
   })
 })
 

@@ -61,8 +61,8 @@ function shrinksTo(left: readonly Action[], raft: Raft, schedule: Schedule, prop
 }
 
 /**
- * A property for servers that log commands. It is broken when n1 logs the command "now" and `passes` returns true for the
- * commands that n1 logged earlier. This allows arbitrary dependencies between actions.
+ * A property for servers that log commands. It is broken when n1 logs the command "now" and `passes` returns true for
+ * the commands that n1 logged earlier. This allows arbitrary dependencies between actions.
  */
 function puzzle(passes: (logged: ReadonlySet<Json>) => boolean): Always {
   return noServer("the puzzle", ({ id, log }) => {
@@ -164,13 +164,14 @@ group("8d", "Shrink", () => {
     for (const properties of [
       [atMostTwo, noLeader],
       [noLeader, atMostTwo],
-    ])
+    ]) {
       shrinksTo(
         [heartbeat("n1"), heartbeat("n1"), heartbeat("n1")],
         leadsBeforeHeartbeat,
         scheduleOf(2, beats),
         properties,
       )
+    }
   })
 
   check("8d.7", [27, 28], "a schedule whose last step throws can be shrunk", () => {
@@ -189,8 +190,9 @@ group("8d", "Shrink", () => {
 
   check("8d.8", [27, 28], "a duplicate that is needed for the violation is kept", () => {
     const asked = toy(({ id, currentTerm, commitIndex }, { type }) => {
-      if (type === "electionTimeout" && currentTerm === 0)
+      if (type === "electionTimeout" && currentTerm === 0) {
         return { set: { currentTerm: 1 }, send: [requestVote(id, "n2", 1)] }
+      }
       return type === "RequestVote" ? { set: { commitIndex: commitIndex + 1 } } : undefined
     })
     const message = requestVote("n1", "n2", 1)
@@ -228,7 +230,8 @@ group("8d", "Shrink", () => {
     const read = JSON.parse(JSON.stringify(schedule)) as Schedule
     shrinks(figure8, read, figure3, "Figure 8, with the schedule read from a file")
     const again = shrinks(figure8, small, figure3, "Figure 8, shrunk again")
-    const [most, got] = [small.actions.length, again.actions.length]
+    const most = small.actions.length
+    const got = again.actions.length
     holds(got <= most, "Figure 8, shrunk twice", `at most ${most} actions`, String(got))
   })
 

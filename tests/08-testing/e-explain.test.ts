@@ -58,8 +58,9 @@ function explains(raft: Raft, schedule: Schedule, properties: readonly Property[
   holds(head.trim() !== "", label, "lines before the first action that say what is broken, or that nothing is", "none")
   if (violation) {
     holds(head.includes(violation.property), label, `"${violation.property}" at the start`, head)
-    if (violation.property !== "step throws")
+    if (violation.property !== "step throws") {
       holds(head.includes(violation.what), label, `"${violation.what}" at the start`, head)
+    }
   } else {
     const named = properties.filter(({ name }) => head.includes(name)).map(({ name }) => name)
     same(named, [], `${label}\nnothing is broken; properties mentioned at the start`)
@@ -86,7 +87,8 @@ function hasRow({ id, log, role }: RaftNode, lines: readonly string[], label: st
   const own = lines
     .map((line) => line.trim())
     .filter((row) => row.startsWith(id) && !/^[\w-]/.test(row.slice(id.length)))
-  const rows = own.filter((row) => roles.some((each) => row.includes(each))).slice(-1) // the last table shows the final state
+  // The last table shows the final state.
+  const rows = own.filter((row) => roles.some((each) => row.includes(each))).slice(-1)
   const fits = rows.some((row) => {
     const end = row.lastIndexOf(role)
     if (end === -1 || roles.some((other) => other !== role && row.includes(other))) return false
@@ -164,8 +166,9 @@ group("8e", "Explain", () => {
 
   check("8e.6", [30, 31, 32], "`explain` works for random schedules", () => {
     forSeeds(1, 1, (seed) => {
-      for (const raft of [logGap, voteTwice])
+      for (const raft of [logGap, voteTwice]) {
         explains(raft, violating(raft, seed), figure3, "a random schedule on a Raft with a planted bug")
+      }
       const actions = Array.from(walk(correct, 5, seed + 2, 120), ({ action }) => action)
       explains(correct, { servers: 5, actions }, figure3, "a random schedule on a correct Raft with five servers")
     })

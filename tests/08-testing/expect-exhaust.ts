@@ -23,8 +23,9 @@ function optionsOf(search: Search): Options {
 }
 
 /**
- * The search must find no violation, and be complete unless `expected` says otherwise. Anything else that it does not mention is not
- * checked. A crash that changes nothing may or may not count as a move, so with crashes, mention only numbers that do not depend on that.
+ * The search must find no violation, and be complete unless `expected` says otherwise. Anything else that it does not
+ * mention is not checked. A crash that changes nothing may or may not count as a move, so with crashes, mention only
+ * numbers that do not depend on that.
  */
 export function expectNoViolation({ what, raft }: Protocol, search: Search, expected: Partial<Exhausted> = {}): void {
   const options = optionsOf(search)
@@ -38,7 +39,10 @@ export function expectNoViolation({ what, raft }: Protocol, search: Search, expe
   matches({ ...got, never: got.never.toSorted() }, wanted, `${what}\n${formatSearch(options)}`)
 }
 
-/** The search must find a possible schedule that ends with a violation. @param actions  its length, if that is fixed */
+/**
+ * The search must find a possible schedule that ends with a violation.
+ * @param actions  its length, if that is fixed
+ */
 export function expectViolation(
   { what, raft }: Protocol,
   search: Search,

@@ -73,12 +73,13 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
         { servers: 2, terms: 2, messages: 2, crashes: 1, symmetry: false },
         { depth: 9 },
       )
-      for (const symmetry of [true, false])
+      for (const symmetry of [true, false]) {
         expectViolation(
           protocols.counters(3),
           { servers: 2, crashes: 1, symmetry, properties: [laws.neverBack] },
           { actions: 2 },
         )
+      }
     },
   )
 

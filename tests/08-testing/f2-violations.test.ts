@@ -8,13 +8,14 @@ import { planted, protocols } from "./protocols.ts"
 
 group("8f", "Exhaust", { timeFactor: 8 }, () => {
   check("8f.13", [36], "the search finds a shortest schedule with a violation", () => {
-    for (const servers of [1, 2, 3])
+    for (const servers of [1, 2, 3]) {
       for (const symmetry of [true, false]) {
         expectViolation(protocols.jumpers, { servers, terms: 1, symmetry, properties: [laws.never(6)] }, { actions: 6 })
         expectViolation(protocols.jumpers, { servers, terms: 1, symmetry, properties: [laws.never(8)] }, { actions: 4 })
         expectViolation(protocols.jumpers, { servers, terms: 1, symmetry, properties: [laws.never(9)] }, { actions: 5 })
         expectViolation(protocols.jumpers, { servers, terms: 1, symmetry, properties: [laws.never(1)] }, { actions: 1 })
       }
+    }
     expectViolation(
       protocols.jumpers,
       { servers: 2, terms: 1, properties: [laws.never(9), laws.never(8)] },
@@ -23,12 +24,13 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   })
 
   check("8f.14", [33, 35, 36], "the same violation is found with and without symmetry and can be replayed", () => {
-    for (const symmetry of [true, false])
+    for (const symmetry of [true, false]) {
       expectViolation(
         planted("vote-twice"),
         { servers: 3, terms: 1, messages: 3, symmetry, properties: figure3 },
         { actions: 9 },
       )
+    }
     expectViolation(planted("vote-twice"), { servers: 3, terms: 1, messages: 3, properties: "default" })
     for (const symmetry of [true, false]) {
       expectViolation(
@@ -45,24 +47,28 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   })
 
   check("8f.15", [36], "the violation's description uses the same server names as its schedule", () => {
-    for (const symmetry of [true, false])
+    for (const symmetry of [true, false]) {
       expectViolation(
         protocols.callers,
         { servers: 3, terms: 1, messages: 4, symmetry, properties: [laws.votesBelow(2)] },
         { actions: 4 },
       )
+    }
   })
 
   check("8f.16", [37], "a step that breaks a property is found even if it leads to a state already visited", () => {
-    for (const servers of [1, 2])
-      for (const symmetry of [true, false])
+    for (const servers of [1, 2]) {
+      for (const symmetry of [true, false]) {
         expectViolation(protocols.rings(4), { servers, symmetry, properties: [laws.neverBack] }, { actions: 4 })
+      }
+    }
     expectViolation(protocols.resetters, { servers: 2, terms: 1, properties: [laws.noResetAt2] }, { actions: 3 })
   })
 
   check("8f.17", [36, 37], "a step that throws is reported", () => {
-    for (const symmetry of [true, false])
+    for (const symmetry of [true, false]) {
       expectViolation(protocols.throwers, { servers: 2, terms: 1, messages: 1, symmetry }, { actions: 4 })
+    }
   })
 
   check("8f.27", [37], "an error that does not come from `step` is let through", () => {

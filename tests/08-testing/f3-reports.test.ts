@@ -8,27 +8,32 @@ import { protocols } from "./protocols.ts"
 
 group("8f", "Exhaust", { timeFactor: 8 }, () => {
   check("8f.23", [39], "`never` lists the `sometimes` properties that do not hold in any state or step", () => {
-    for (const servers of [1, 2, 3])
+    for (const servers of [1, 2, 3]) {
       expectNoViolation(
         protocols.counters(3),
         { servers, messages: 2, properties: [laws.stepsTo(1), laws.stepsTo(3), laws.stepsTo(4)] },
         { never: ["steps-to-4"] },
       )
-    for (const servers of [1, 2, 3])
+    }
+    for (const servers of [1, 2, 3]) {
       expectNoViolation(
         protocols.counters(3),
         { servers, mode: "rounds", properties: [laws.stepsTo(1), laws.stepsTo(3), laws.stepsTo(4)] },
         { never: ["steps-to-4"] },
       )
-    for (const servers of [1, 2, 3])
-      for (const mode of ["messages", "rounds"] as const)
+    }
+    for (const servers of [1, 2, 3]) {
+      for (const mode of ["messages", "rounds"] as const) {
         expectNoViolation(
           protocols.counters(3),
           { servers, mode, properties: [laws.reaches(2), laws.reaches(5)] },
           { never: ["reaches-5"] },
         )
-    for (const mode of ["messages", "rounds"] as const)
+      }
+    }
+    for (const mode of ["messages", "rounds"] as const) {
       expectNoViolation(protocols.idlers, { servers: 2, mode, properties: [laws.standsStill] }, { never: [] })
+    }
     const { what, raft } = protocols.clocks
     const options = { raft, bounds: { servers: 2, terms: 1, entries: 0, messages: 0, crashes: 0 } }
     const { never } = project.exhaust(options)
@@ -45,23 +50,25 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       { servers: 3, terms: 4, symmetry: false, maxStates: 1 },
       { states: 1, depth: 0, complete: false },
     )
-    for (const maxStates of [2, 4])
+    for (const maxStates of [2, 4]) {
       expectNoViolation(
         protocols.clocks,
         { servers: 3, terms: 4, symmetry: false, maxStates },
         { depth: 1, complete: false },
       )
+    }
     expectNoViolation(
       protocols.clocks,
       { servers: 3, terms: 4, symmetry: false, maxStates: 4 },
       { states: 4, complete: false },
     )
-    for (const maxStates of [5, 10])
+    for (const maxStates of [5, 10]) {
       expectNoViolation(
         protocols.clocks,
         { servers: 3, terms: 4, symmetry: false, maxStates },
         { depth: 2, complete: false },
       )
+    }
     expectNoViolation(
       protocols.clocks,
       { servers: 3, terms: 4, symmetry: false, maxStates: 11 },
@@ -77,12 +84,13 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       { servers: 3, terms: 4, symmetry: false, maxStates: 124 },
       { states: 124, complete: false },
     )
-    for (const maxStates of [125, 126])
+    for (const maxStates of [125, 126]) {
       expectNoViolation(
         protocols.clocks,
         { servers: 3, terms: 4, symmetry: false, maxStates },
         { states: 125, complete: true },
       )
+    }
     expectViolation(protocols.counters(100), { servers: 1, maxStates: 10, properties: [laws.never(9)] }, { actions: 9 })
     expectNoViolation(protocols.counters(1000000000), { servers: 2, maxStates: 500 }, { states: 500, complete: false })
   })

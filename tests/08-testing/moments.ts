@@ -21,7 +21,8 @@ export function momentOf(change: Change): Moment {
   const nodes = servers(3).map((id) => change.before?.find((node) => node.id === id) ?? server(id))
   const before = nodes.find(({ id }) => id === change.after.id)
   if (!before) throw new Error(`unknown server ${change.after.id}`)
-  const [after, history] = [changed(before, change.after), { ...emptyHistory, ...change.history }]
+  const after = changed(before, change.after)
+  const history = { ...emptyHistory, ...change.history }
   const idle = { before, after: before, effects: [], nodes, history }
   const wrong = figure3.find(({ broken }) => broken(idle) !== null)
   if (wrong) throw new Error(`broken before the moment: ${wrong.name}`)

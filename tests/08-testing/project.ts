@@ -57,17 +57,22 @@ const unwrapped = subject<Project>({
   checks: z.array(z.object({ name: z.string(), run: z.function() })),
 })
 
-/** Returns a copy of `part` whose functions stop working when the check ends, so that a project cannot reuse them in the next check. */
+/**
+ * Returns a copy of `part` whose functions stop working when the check ends, so that a project cannot reuse them in the
+ * next check.
+ */
 export function revocable<T>(part: T, to = exported()): T {
-  if (typeof part === "function")
+  if (typeof part === "function") {
     return function (this: unknown, ...args: unknown[]): unknown {
       return exported() === to
         ? Reflect.apply(part, this, args)
         : fail("broken", "your code kept one of the suite's functions")
     } as T
+  }
   if (typeof part !== "object" || part === null) return part
-  if (Array.isArray(part))
+  if (Array.isArray(part)) {
     return (part.some((each) => revocable(each, to) !== each) ? part.map((each) => revocable(each, to)) : part) as T
+  }
   const all = Object.entries(part).map(([key, value]: [string, unknown]) => [key, value, revocable(value, to)] as const)
   const isData = Object.getPrototypeOf(part) !== Object.prototype || all.every(([, value, other]) => value === other)
   return isData ? part : (Object.freeze(Object.fromEntries(all.map(([key, , other]) => [key, other]))) as T)
@@ -90,7 +95,10 @@ export function sometimes(name: string): Sometimes {
   return fail("broken", `\`properties\` has no property of kind "sometimes" named "${name}"`)
 }
 
-/** Applies one of the student's properties to a moment. @returns what is wrong, or null */
+/**
+ * Applies one of the student's properties to a moment.
+ * @returns what is wrong, or null
+ */
 export function says(name: string, moment: Moment): string | null {
   const answer: unknown = always(name).broken(deepFreeze(moment))
   if (answer === null || (typeof answer === "string" && answer !== "")) return answer

@@ -7,9 +7,9 @@ import { keepAlive } from "../../workshop/suite/watchdog.ts"
 import { watched } from "../raft/toy.ts"
 
 /**
- * Our own Raft, and versions of it with a planted bug or a different design that the spec allows. They contain none of the
- * student's code. Every step tells the watchdog that the check is still running, so that a check that takes millions of steps is
- * not mistaken for one that has hung.
+ * Our own Raft, and versions of it with a planted bug or a different design that the spec allows. They contain none of
+ * the student's code. Every step tells the watchdog that the check is still running, so that a check that takes
+ * millions of steps is not mistaken for one that has hung.
  */
 
 const mutants = raftMutants()

@@ -37,8 +37,8 @@ export const rightOnes: readonly (MutantRaft & { readonly why: string })[] = mut
 )
 
 /**
- * Rafts that each combine several variants. A check that passes on such a Raft most likely also passes on each variant in it.
- * Trying these first cuts the running time to a third.
+ * Rafts that each combine several variants. A check that passes on such a Raft most likely also passes on each variant
+ * in it. Trying these first cuts the running time to a third.
  */
 const mixed = mixtures().map((mixture) => ({ ...mixture, raft: once(() => linkMixture(mixture)) }))
 const mixtureResults = perProject(() => new Map<string, Promise<Alarm | null>>())
@@ -57,8 +57,8 @@ export async function falseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
 }
 
 /**
- * Planted bugs in projects 4 to 7 on which a student's checks are not scored. Most show only with huge numbers, long logs or odd commands. List a
- * new bug here unless it should change everybody's marks.
+ * Planted bugs in projects 4 to 7 on which a student's checks are not scored. Most show only with huge numbers, long
+ * logs or odd commands. List a new bug here unless it should change everybody's marks.
  */
 const notScored = [
   ...["rep-ack-log-end-if-full", "rep-same-shape-skipped", "service-joined-key", "service-null-state"],
@@ -166,10 +166,16 @@ export interface Alarm {
   readonly hung: boolean
 }
 
-/** The time limit for all checks on one Raft, in milliseconds. The spec allows one second of CPU time, but a machine may be busy. */
+/**
+ * The time limit for all checks on one Raft, in milliseconds. The spec allows one second of CPU time, but a machine may
+ * be busy.
+ */
 const timeLimit = 2_000
 
-/** Runs the student's checks on a Raft until one throws or does not finish. No state carries over from one Raft to the next. */
+/**
+ * Runs the student's checks on a Raft until one throws or does not finish. No state carries over from one Raft to the
+ * next.
+ */
 export async function alarm(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | null> {
   const linked = await mutant.raft()
   await reloadProject()
@@ -207,9 +213,12 @@ function allChecks(): typeof project.checks {
   return fail("shape", `\`checks\` has the wrong shape, at ${issue.path.join(".") || "the top"}: ${issue.message}`)
 }
 
-// ---- How many of the bugs outside the catalogue are caught. ------------------------------------------------------------
+// ---- How many of the bugs outside the catalogue are caught. ----
 
-/** A sample of 100 bugs gives about the same score as all of them, in half the time. Shuffling ensures that every project is covered. */
+/**
+ * A sample of 100 bugs gives about the same score as all of them, in half the time. Shuffling ensures that every
+ * project is covered.
+ */
 const sample = others.toSorted((a, b) => hashOf(a) - hashOf(b)).slice(0, 100)
 const caught = perProject(() => new Map<MutantRaft, boolean>())
 

@@ -5,8 +5,8 @@ import { toy, type Reaction } from "../raft/toy.ts"
 import { Random } from "../../workshop/lib/random.ts"
 
 /**
- * Tiny protocols with the same interface as a Raft implementation; `protocols.ts` says what each one does. Their state counts and the
- * distances between states can be computed by hand. Their counters are stored in RaftNode fields.
+ * Tiny protocols with the same interface as a Raft implementation; `protocols.ts` says what each one does. Their state
+ * counts and the distances between states can be computed by hand. Their counters are stored in RaftNode fields.
  */
 
 function peers({ id, voters }: RaftNode): readonly ServerId[] {
@@ -31,7 +31,8 @@ export const brokenClocks = toy(({ commitIndex }, { type }) => {
 
 /** The first call of `initialNode` after a step throws a RangeError, so a crash makes `act` throw. */
 export function failingRestart({ initialNode, step }: Raft): Raft {
-  let [hasStepped, hasThrown] = [false, false]
+  let hasStepped = false
+  let hasThrown = false
   return {
     step: (node, event) => {
       hasStepped = true

@@ -53,9 +53,11 @@ function expectSamples(
 group("9a", "Randomness", () => {
   check("9a.1", [1], "the same seed gives the same stream", () => {
     for (const seed of [0, 1, 42, 2 ** 31, 2 ** 32, 2 ** 53 - 1]) {
-      const [one, other] = [project.createRandom(seed), project.createRandom(seed)]
+      const one = project.createRandom(seed)
+      const other = project.createRandom(seed)
       same(allOf(one), allOf(other), `two streams with seed ${seed}, one after the other`)
-      const [a, b] = [project.createRandom(seed), project.createRandom(seed)]
+      const a = project.createRandom(seed)
+      const b = project.createRandom(seed)
       many(20, (i) => {
         same(a.next(), b.next(), `two streams with seed ${seed}, used alternately: number ${i + 1}`)
       })
@@ -148,7 +150,8 @@ group("9a", "Randomness", () => {
     others.fork("clients")
     same(firstOf(others.fork("network")), expected, 'seed 3, fork("network") after two other forks')
     same(firstOf(others.fork("network")), expected, 'seed 3, fork("network") for the second time')
-    const [parent, drawnFrom] = [project.createRandom(3).fork("network"), project.createRandom(3).fork("network")]
+    const parent = project.createRandom(3).fork("network")
+    const drawnFrom = project.createRandom(3).fork("network")
     allOf(drawnFrom)
     const [nested, later] = [parent, drawnFrom].map((each) => firstOf(each.fork("n1>n2")))
     same(later, nested, 'seed 3, fork("network").fork("n1>n2"), after 40 draws from fork("network")')
@@ -157,7 +160,8 @@ group("9a", "Randomness", () => {
   check("9a.11", [4], "drawing from a fork does not affect other streams", () => {
     const root = project.createRandom(4)
     const before = firstOf(root)
-    const [a, b] = [root.fork("a"), root.fork("b")]
+    const a = root.fork("a")
+    const b = root.fork("b")
     const twin = root.fork("a")
     const ofB = many(20, () => {
       a.next()
@@ -189,9 +193,11 @@ group("9a", "Randomness", () => {
   check("9a.20", [4], "a fork of a fork differs from a single fork with the two names joined", () => {
     const root = project.createRandom(5)
     const streams: Record<string, Random> = { 'fork "a", fork "b"': root.fork("a").fork("b") }
-    for (const between of ["", "/", ".", ",", ":", ";", ">", "-", "_", "|", "#", " ", "\n", "\u0000"])
-      for (const name of [`a${between}b`, `${between}a${between}b`])
+    for (const between of ["", "/", ".", ",", ":", ";", ">", "-", "_", "|", "#", " ", "\n", "\u0000"]) {
+      for (const name of [`a${between}b`, `${between}a${between}b`]) {
         streams[`fork ${JSON.stringify(name)}`] = root.fork(name)
+      }
+    }
     unrelated(streams, "seed 5: a hundred numbers from each of these streams, in consecutive pairs")
   })
 
@@ -284,7 +290,8 @@ group("9a", "Randomness", () => {
 
   check("9a.19", [7], "an invalid distribution is rejected", () => {
     const random = project.createRandom(1)
-    const [nan, infinite] = [Number.NaN, Number.POSITIVE_INFINITY]
+    const nan = Number.NaN
+    const infinite = Number.POSITIVE_INFINITY
     const refused = (distribution: Distribution, ...words: readonly string[]): void => {
       refusesNaming(() => project.sample(distribution, random), words, `sample(${show(distribution)})`)
     }

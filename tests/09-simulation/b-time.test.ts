@@ -17,18 +17,22 @@ function shuffled(n: number): readonly number[] {
 }
 
 /**
- * Returns a function to call for each of the next `total` operations. It fails as soon as the clock is too far behind to finish in
- * time. The core allows a slow clock, which would otherwise use up the time limit in every run of the suite.
+ * Returns a function to call for each of the next `total` operations. It fails as soon as the clock is too far behind
+ * to finish in time. The core allows a slow clock, which would otherwise use up the time limit in every run of the
+ * suite.
  */
 function pacing(total: number, scenario: string): () => void {
-  const [start, limit] = [cpuTime(), settings().timeLimits.computing]
-  let [done, nextLook] = [0, 0]
+  const start = cpuTime()
+  const limit = settings().timeLimits.computing
+  let done = 0
+  let nextLook = 0
   return () => {
     done++
     if (performance.now() < nextLook) return // `cpuTime` is too slow to call every time
     nextLook = performance.now() + 20
-    if (cpuTime() - start > limit * (0.15 + done / total) && !settings().inspect)
+    if (cpuTime() - start > limit * (0.15 + done / total) && !settings().inspect) {
       fail("broken", "the clock is too slow", { scenario })
+    }
   }
 }
 
@@ -40,7 +44,8 @@ group("9b", "Time", () => {
   })
 
   check("9b.2", [8], "callbacks for the same time are called in the order they were scheduled", () => {
-    // Some times are as close as numbers can be, and some are huge, so no single number can hold both a time and an order.
+    // Some times are as close as numbers can be, and some are huge, so no single number can hold both a time and an
+    // order.
     const someTime = fc.constantFrom(0, 1, 2, 10, 0.3, 0.1 + 0.2, 2 ** 32, 1e15)
     forAll(fc.array(someTime, { maxLength: 40 }), (times) => {
       const callbacks = times.map((time, i) => [`c${i}`, time] as const)
@@ -65,20 +70,26 @@ group("9b", "Time", () => {
     const step = fc.record({ at: fc.nat({ max: 5 }), asks, cancels: fc.option(fc.nat({ max: 25 })) })
     forAll(fc.array(step, { maxLength: 12 }), (steps) => {
       const names = steps.flatMap(({ asks }, i) => [`c${i}`, ...asks.map((_, j) => `c${i}.${j}`)])
-      const [theirs, ours] = [new NotingClock(), new NotingClock(createClock())]
-      for (const clock of [theirs, ours])
-        for (const [i, { at, asks, cancels }] of steps.entries())
+      const theirs = new NotingClock()
+      const ours = new NotingClock(createClock())
+      for (const clock of [theirs, ours]) {
+        for (const [i, { at, asks, cancels }] of steps.entries()) {
           clock.at(at, `c${i}`, () => {
             for (const [j, delay] of asks.entries()) clock.at(at + delay, `c${i}.${j}`)
             if (cancels !== null) clock.cancel(names[cancels] ?? "nothing")
           })
+        }
+      }
       for (const until of [4, 20]) theirs.expectRun(until, Object.fromEntries(ours.run(until)))
     })
   })
 
   check("9b.5", [9], "within a callback, `now` is exactly the callback's scheduled time", () => {
     const clock = new NotingClock()
-    const [a, b, c, d] = [0.1 + 0.2, 1 / 3, 1e-9, 1e6 + 1 / 7]
+    const a = 0.1 + 0.2
+    const b = 1 / 3
+    const c = 1e-9
+    const d = 1e6 + 1 / 7
     clock.schedule({ a, b, c, d })
     clock.expectRun(2_000_000, { c, a, b, d })
   })
@@ -141,7 +152,8 @@ group("9b", "Time", () => {
     clock.expectRun(10, { a: 1, c: 2, e: 4 })
     const call = fc.record({ name: fc.constantFrom("f", "g"), at: fc.nat({ max: 2 }), isCancelled: fc.boolean() })
     forAll(fc.array(call), (calls) => {
-      const [shared, got] = [project.createClock(), new Array<string>()]
+      const shared = project.createClock()
+      const got = new Array<string>()
       const functions = { f: () => got.push(`f at ${shared.now}`), g: () => got.push(`g at ${shared.now}`) }
       const cancels = calls.map(({ name, at }) => shared.at(at, functions[name]))
       for (const [i, { isCancelled }] of calls.entries()) if (isCancelled) cancels[i]?.()
@@ -187,8 +199,9 @@ group("9b", "Time", () => {
     clock.expectRefusal("at", -1)
     clock.schedule({ a: 15, b: 20 })
     clock.expectRun(10, {})
-    for (const method of ["at", "run"] as const)
+    for (const method of ["at", "run"] as const) {
       for (const time of [9, 9.999, -1, NaN, -Infinity]) clock.expectRefusal(method, time)
+    }
     clock.at(16, "c", () => clock.expectRefusal("at", 15.5))
     clock.expectRun(30, { a: 15, c: 16, b: 20 })
   })
@@ -200,7 +213,9 @@ group("9b", "Time", () => {
       ["in reverse order", shuffled(n).map((_, i) => n - 1 - i)],
     ] as const) {
       const clock = project.createClock()
-      let [last, calls, wrong] = [-1, 0, 0]
+      let last = -1
+      let calls = 0
+      let wrong = 0
       let keepPace = pacing(n, `scheduling 100,000 callbacks ${label}`)
       for (const time of order) {
         keepPace()
@@ -224,7 +239,8 @@ group("9b", "Time", () => {
   check("9b.14", [13], "the clock stays fast when 100,000 callbacks are cancelled or schedule others", () => {
     const n = 100_000
     const clock = project.createClock()
-    let [calls, wrong] = [0, 0]
+    let calls = 0
+    let wrong = 0
     let keepPace = pacing(n, "scheduling 100,000 callbacks in random order")
     const cancels = shuffled(n).map((time) => {
       keepPace()

@@ -7,7 +7,8 @@ import { always, between, quantiles } from "./runs.ts"
 import { network, NotingNetwork } from "./noting-network.ts"
 
 /** Messages are equally likely to be fast or slow. The arrival time shows which. */
-const [fast, slow] = [10, 100]
+const fast = 10
+const slow = 100
 const fastOrSlow = quantiles([0, fast], [0.5, fast], [0.5, slow], [1, slow])
 
 /** How many times each of `n` messages arrives. They are sent far apart in time. */
@@ -26,7 +27,8 @@ function expectArrivals(
   const n = 5_000
   const times = arrivals(network(options), n)
   for (const [copies, name] of (["lost", "once", "twice"] as const).entries()) {
-    const [fraction, happened] = [expected[name], count(times, (each) => each === copies)]
+    const fraction = expected[name]
+    const happened = count(times, (each) => each === copies)
     const what = name === "lost" ? "are lost" : `arrive ${name}`
     if (fraction !== undefined) likely(happened, n, fraction, `${show(options)}: messages that ${what}`)
   }
@@ -44,8 +46,9 @@ function expectOnlyOneLink(link: Partial<Link>, arrivals: readonly number[]): vo
 group("9c", "The network", () => {
   check("9c.1", [14], "a message arrives after its link's latency", () => {
     const plain = network()
-    for (const now of [0, 3, 3, 10.5, 1e6])
+    for (const now of [0, 3, 3, 10.5, 1e6]) {
       same(plain.send("n1", "n2", now), [now + 5], `latency 5 ms, sent at ${now}: arrival times`)
+    }
     same(network({ latency: always(0) }).send("n1", "n2", 7), [7], "latency 0 ms, sent at 7: arrival times")
   })
 
@@ -92,11 +95,14 @@ group("9c", "The network", () => {
 
   check("9c.8", [17], "without `reorder`, no message overtakes another: the faster one is delayed", () => {
     const ordered = network({ latency: fastOrSlow })
-    let [last, held, late] = [0, 0, 0]
+    let last = 0
+    let held = 0
+    let late = 0
     for (let now = 0; now < 14_000; now += 7) {
       const [time = Number.NaN] = ordered.send("n1", "n2", now)
       const early = Math.max(last, now + fast)
-      const [isEarly, isLate] = [isNear(time, early), isNear(time, now + slow)]
+      const isEarly = isNear(time, early)
+      const isLate = isNear(time, now + slow)
       const scenario = `latency 10 or 100 ms, reorder 0; the previous message arrives at ${last}; one is sent at ${now}`
       holds(isEarly || isLate, scenario, `arrives at ${early} or ${now + slow}`, String(time))
       if (isLate) late++
@@ -169,7 +175,8 @@ group("9c", "The network", () => {
 
   check("9c.14", [18], "messages on one link do not affect another link", () => {
     const options = { latency: between(0, 100), loss: 0.2, duplicate: 0.2, reorder: 0.2 }
-    const [alone, busy] = [network(options), network(options)]
+    const alone = network(options)
+    const busy = network(options)
     const expected = many(100, (i) => alone.send("n1", "n2", i))
     many(10, (i) => busy.send("n3", "n1", i))
     const got = many(100, (i) => {
@@ -196,16 +203,15 @@ group("9c", "The network", () => {
 
   check("9c.16", [19], "a message sent in a cut direction never arrives; the other direction stays open", () => {
     const some = new NotingNetwork()
-    const [senders, receivers] = [
-      ["n1", "n2"],
-      ["n3", "n4"],
-    ]
+    const senders = ["n1", "n2"]
+    const receivers = ["n3", "n4"]
     const undo = some.cut(senders, receivers)
-    for (const from of senders)
+    for (const from of senders) {
       for (const to of receivers) {
         some.expectSend(from, to, "cut")
         some.expectSend(to, from, [5])
       }
+    }
     some.expectSend("n1", "n2", [5])
     some.expectSend("n2", "n1", [5])
     some.expectSend("n3", "n4", [5])
@@ -218,7 +224,8 @@ group("9c", "The network", () => {
 
   check("9c.17", [19], "cuts stack, and undoing a cut twice is the same as undoing it once", () => {
     const some = new NotingNetwork()
-    const [first, second] = [some.cut(["n1"], ["n2"]), some.cut(["n1"], ["n2", "n3"])]
+    const first = some.cut(["n1"], ["n2"])
+    const second = some.cut(["n1"], ["n2", "n3"])
     first()
     some.expectSend("n1", "n2", "cut")
     first()

@@ -13,7 +13,10 @@ export function likely(got: number, n: number, probability: number, scenario: st
   near(got, expected, tolerance, `${scenario}: how many of ${n}`)
 }
 
-/** Fails unless `numbers` are spread evenly between `from` and `to`, with about the same count in each eighth of the range. */
+/**
+ * Fails unless `numbers` are spread evenly between `from` and `to`, with about the same count in each eighth of the
+ * range.
+ */
 export function uniform(numbers: readonly number[], from: number, to: number, scenario: string): void {
   const odd = numbers.find((number) => !(number >= from - 1e-6 && number <= to + 1e-6))
   holds(odd === undefined, scenario, `${from} to ${to}`, String(odd))
@@ -42,7 +45,8 @@ export function about(got: number, expected: number, scenario: string): void {
 }
 
 function near(got: number, expected: number, tolerance: number, scenario: string): void {
-  const [least, most] = [Math.max(0, Math.ceil(expected - tolerance)), Math.floor(expected + tolerance)]
+  const least = Math.max(0, Math.ceil(expected - tolerance))
+  const most = Math.floor(expected + tolerance)
   const range = least >= most ? String(least) : `${least} to ${most}`
   holds(
     Math.abs(got - expected) <= tolerance,

@@ -19,8 +19,8 @@ const kinds = {
 } satisfies Readonly<Record<string, Kind>>
 
 /**
- * Without faults, n1 saves from 100 to 143. A note reaches it at 119, and its own is in flight until 162. So these times are:
- * before the save, twice during it, after it, and after the next save.
+ * Without faults, n1 saves from 100 to 143. A note reaches it at 119, and its own is in flight until 162. So these
+ * times are: before the save, twice during it, after it, and after the next save.
  */
 const moments = [60, 110, 131, 155, 265]
 
@@ -30,7 +30,9 @@ function choices(count: number, from = moments): readonly (readonly Millis[])[] 
   return from.flatMap((first, i) => choices(count - 1, from.slice(i + 1)).map((rest) => [first, ...rest]))
 }
 
-/** When two faults begin and end. In the last row, the save is due after the first has begun, and before the second has. */
+/**
+ * When two faults begin and end. In the last row, the save is due after the first has begun, and before the second has.
+ */
 const timesOfTwo = [...choices(4), [110, 155, 180, 265]]
 
 function describeFault(fault: Fault): string {
@@ -75,7 +77,8 @@ function compareWithModel(faults: readonly Fault[]): void {
     const before = `n1's finished steps so far: ${got.slice(0, i).join(", ") || "none"}`
     same(got[i] ?? "none", expected[i] ?? "none", `${scenario}\n${before}\nits next step`)
   }
-  const [terms, saves] = [steps.map(({ node }) => node.term), model.steps.map(({ term }) => term)]
+  const terms = steps.map(({ node }) => node.term)
+  const saves = model.steps.map(({ term }) => term)
   same(terms, saves, `${scenario}\nn1's finished steps: ${got.join(", ")}\nits term after each`)
   const arrivals = times(result, "n2", "RequestVoteResponse")
   same(arrivals.map(format), model.arrivals.map(format), `${scenario}\nwhen n1's notes reach n2`)
@@ -118,17 +121,19 @@ group("9e", "The run", () => {
   for (const [id, rule, what, kind] of [
     ["9e.61", 35, "a slow disk", kinds.slowDisk],
     ["9e.62", 36, "a drift", kinds.drift],
-  ] as const)
+  ] as const) {
     check(id, [rule], `${what} may begin and end during a save, a crash or another of its kind`, () => {
       compareAlone(kind)
       compareOverlapping(kind, kind)
       compareOverlapping(kind, kinds.crash)
       compareOverlapping(kinds.crash, kind)
     })
+  }
 
   check("9e.57", [34, 38], "each fault may begin or end during any other", () => {
-    for (const first of Object.values(kinds))
+    for (const first of Object.values(kinds)) {
       for (const second of Object.values(kinds)) compareOverlapping(first, second)
+    }
   })
 
   check("9e.58", [27, 33], "a client that waits for its entry gets its reply, unless the server crashes", () => {

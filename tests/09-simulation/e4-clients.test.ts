@@ -90,8 +90,9 @@ group("9e", "The run", () => {
       const label = `${scenario}; checking operations in order: ${show(operation)}, while the value is ${show(value)}`
       if (operation.type === "read") same(operation.result, value, `${label}: result`)
       if (operation.type === "cas") same(operation.done, operation.expected === value, `${label}: done`)
-      if (operation.type === "write" || (operation.type === "cas" && operation.done === true))
+      if (operation.type === "write" || (operation.type === "cas" && operation.done === true)) {
         values.set(operation.key, operation.value)
+      }
     }
   })
 
@@ -249,7 +250,8 @@ group("9e", "The run", () => {
       .toSorted((a, b) => a.returned - b.returned)
       .map(({ client, returned }) => `${client} at ${returned}`)
     same(got, answers, `${scenario}: the replies, compared with the trace's \`return\` lines`)
-    const [given, many] = [returns.length - answers.length, answers.length]
+    const given = returns.length - answers.length
+    const many = answers.length
     const both = "some abandoned requests, and many replies"
     holds(given > 3 && many > 20, scenario, both, `${given} and ${many}`)
     expectRun(

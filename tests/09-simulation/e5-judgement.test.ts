@@ -40,12 +40,10 @@ group("9e", "The run", () => {
     const faults = [crash("n1", 50, 5_000), crash("n2", 150, 1)]
     run({ node, servers: 2, timers: { heartbeat: 100 }, properties: [watch], faults, duration: 190 })
     const effects = [reset, { type: "send", message: note("n2", "n1", 1) }]
-    const [n1, old, leader, follower] = [
-      { id: "n1", role: "follower", currentTerm: 0 },
-      { id: "n2", role: "follower", currentTerm: 0 },
-      { id: "n2", role: "leader", currentTerm: 1 },
-      { id: "n2", role: "follower", currentTerm: 1 },
-    ]
+    const n1 = { id: "n1", role: "follower", currentTerm: 0 }
+    const old = { id: "n2", role: "follower", currentTerm: 0 }
+    const leader = { id: "n2", role: "leader", currentTerm: 1 }
+    const follower = { id: "n2", role: "follower", currentTerm: 1 }
     const expected = [
       { before: n1, after: n1, effects: [], nodes: [n1, old] },
       { before: old, after: leader, effects, nodes: [n1, leader], history: { leaders: { 1: "n2" } } },
@@ -91,8 +89,9 @@ group("9e", "The run", () => {
 
   check("9e.45", [46], "a step that throws, or whose effects make `serve` throw, ends the run", () => {
     const throwing = toy((self, { type }) => {
-      if (self.id === "n2" && type === "heartbeatTimeout" && stepsOf(self) === 2)
+      if (self.id === "n2" && type === "heartbeatTimeout" && stepsOf(self) === 2) {
         throw new TypeError("unexpected heartbeat")
+      }
       return undefined
     })
     const { violation, events } = run({ node: throwing, timers: { heartbeat: 100 } })

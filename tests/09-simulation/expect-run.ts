@@ -66,15 +66,18 @@ export function expectRun({ what, node }: Protocol, setup: Setup, expected: Expe
     ...(disk !== undefined && { disk: always(disk) }),
   })
   const scenario = `${what}\n${show(setup)}`
-  for (const event of [...events, "steps"] as const)
+  for (const event of [...events, "steps"] as const) {
     for (const [server, at] of Object.entries(expected[event] ?? {})) {
       const got = times(result, server, event === "steps" ? undefined : event).map(rounded)
       same(got, at, `${scenario}\n${server}: when it handled ${event}`)
     }
-  for (const [name, measure] of Object.entries(measures))
+  }
+  for (const [name, measure] of Object.entries(measures)) {
     if (name in expected) matches(measure(result), Reflect.get(expected, name), `${scenario}\n${name}`)
-  for (const [at, links] of Object.entries(expected.silentAt ?? {}))
+  }
+  for (const [at, links] of Object.entries(expected.silentAt ?? {})) {
     same(silentLinks(result, Number(at)), links, `${scenario}\nthe links on which nothing arrives at ${at}`)
+  }
 }
 
 function rounded(ms: Millis): Millis {

@@ -106,12 +106,14 @@ group("9f", "The trace", () => {
     const { events } = run(eventful)
     const steps = linesOf(events, "step")
     const sent = steps.flatMap((step) => step.sent.map((each) => ({ ...each, at: step.at })))
-    const [ids, numbers] = [sent.map(({ id }) => id), sent.map((_, i) => i + 1)]
+    const ids = sent.map(({ id }) => id)
+    const numbers = sent.map((_, i) => i + 1)
     same(ids, numbers, "the `id` of each message, in trace order")
     const never = sent.find(({ at, arrives }) => arrives.some((time) => time < at + 0.999 || time > at + 60))
     holds(never === undefined, "latency 1 to 30 ms", "all arrivals 1 to 60 ms after sending", show(never))
     const fraction = (times: number) => sent.filter(({ arrives }) => arrives.length === times).length / sent.length
-    const [none, two] = [fraction(0), fraction(2)]
+    const none = fraction(0)
+    const two = fraction(2)
     const scenario = "loss 0.2, duplicate 0.2, a partition for a sixth of the time"
     const usual = "about a quarter that never arrive, and a sixth that arrive twice"
     const isUsual = none > 0.1 && none < 0.5 && two > 0.08 && two < 0.25

@@ -1,17 +1,23 @@
-/** SPOILERS. Nemeses that are written differently from those of the solution, and must win too: see `workshop/tests/raft/simulation/hunt.e2e.test.ts`. */
+/**
+ * SPOILERS. Nemeses that are written differently from those of the solution, and must win too: see
+ * `workshop/tests/raft/simulation/hunt.e2e.test.ts`.
+ */
 
 import type { Message, ServerId } from "../../projects/03-planning/contract.ts"
 import type { CreateNemesis } from "../../projects/09-simulation/contract.ts"
 import type { Attack } from "../../projects/09-simulation/given/attack.ts"
 import type { TicketName } from "../../workshop/raft/link/ticket.ts"
 
-/** Loses messages instead of delaying them: a candidate reaches only n3, and only the votes that it grants get through. */
+/**
+ * Loses messages instead of delaying them: a candidate reaches only n3, and only the votes that it grants get through.
+ */
 const onlyTheThird: CreateNemesis =
   () =>
   ({ sent }) =>
     sent.map((message): Attack => {
-      if (message.type === "RequestVoteResponse" && message.voteGranted)
+      if (message.type === "RequestVoteResponse" && message.voteGranted) {
         return { kind: "crash", server: message.from, for: 0 }
+      }
       const getsThrough = message.type === "RequestVote" && message.to === "n3"
       return getsThrough ? { kind: "delay", message, by: 0 } : { kind: "drop", message }
     })
@@ -20,8 +26,9 @@ const onlyTheThird: CreateNemesis =
 const secondCandidate: CreateNemesis =
   () =>
   ({ event, after, sent }) => {
-    if (event.type === "RequestVote" && after.votedFor === event.from)
+    if (event.type === "RequestVote" && after.votedFor === event.from) {
       return [{ kind: "crash", server: after.id, for: 2 }]
+    }
     return sent.flatMap((message): readonly Attack[] => {
       if (message.type === "AppendEntries") return [{ kind: "drop", message }]
       return message.type === "RequestVote" ? [{ kind: "delay", message, by: 150 }] : []
@@ -30,7 +37,8 @@ const secondCandidate: CreateNemesis =
 
 /** Keeps one follower away for most of the run, and kills the leader just before the end. */
 const longAbsence: CreateNemesis = () => {
-  let [hasBegun, hasEnded] = [false, false]
+  let hasBegun = false
+  let hasEnded = false
   return ({ now, after, others: [away] }) => {
     if (after.role !== "leader" || !away || hasEnded) return []
     if (!hasBegun) {

@@ -20,7 +20,10 @@ export class NotingClock {
     same(clock.now, 0, "a new clock: the current time")
   }
 
-  /** Schedules a callback. @param does  what it does when it is called */
+  /**
+   * Schedules a callback.
+   * @param does  what it does when it is called
+   */
   at(time: Millis, name: string, does?: () => void): void {
     this.#note(`schedule ${name} at ${time}`)
     const cancel = this.#clock.at(time, () => {

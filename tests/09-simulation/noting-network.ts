@@ -33,7 +33,10 @@ export class NotingNetwork {
     }
   }
 
-  /** Sends a message at time 0. @param arrivals  empty if it must be lost, and `cut` if that direction must be cut */
+  /**
+   * Sends a message at time 0.
+   * @param arrivals  empty if it must be lost, and `cut` if that direction must be cut
+   */
   expectSend(from: string, to: string, arrivals: readonly Millis[] | "cut"): void {
     const scenario = `${this.#story.join("\n")}\nfrom ${from} to ${to}`
     same(this.#network.isCut(from, to), arrivals === "cut", `${scenario}: isCut`)

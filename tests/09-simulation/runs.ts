@@ -85,7 +85,7 @@ export const pause = (server: string, at: number, time: number): Fault => ({
   for: time,
 })
 
-// ---- Trace lines. -----------------------------------------------------------------------------------------------------
+// ---- Trace lines. ----
 
 const at = z.number()
 const name = z.string()

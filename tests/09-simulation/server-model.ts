@@ -2,7 +2,9 @@ import type { Fault, Millis } from "../../projects/09-simulation/contract.ts"
 import type { Protocol } from "./protocols.ts"
 import { note, reset, toy } from "./toys.ts"
 
-/** Rules 27 to 38 for one server of a tiny protocol, so that a check can work out what any combination of faults does. */
+/**
+ * Rules 27 to 38 for one server of a tiny protocol, so that a check can work out what any combination of faults does.
+ */
 
 export const talkers: Protocol = {
   what:
@@ -21,7 +23,10 @@ type Timer = "heartbeatTimeout" | "electionTimeout"
 type Event = Timer | "RequestVoteResponse"
 
 export class ServerModel {
-  /** When each of n1's steps is finished, and n1's term afterwards. Every save adds 1 to it, unless a crash loses that save. */
+  /**
+   * When each of n1's steps is finished, and n1's term afterwards. Every save adds 1 to it, unless a crash loses that
+   * save.
+   */
   readonly steps: { readonly at: Millis; readonly event: Event; readonly term: number }[] = []
   /** When n1's notes reach n2. */
   readonly arrivals: Millis[] = []

@@ -18,15 +18,19 @@ const stands = ({ event, after }: Seen): boolean => event.type === "electionTime
 const isElected = ({ before, after }: Seen): boolean => before.role !== "leader" && after.role === "leader"
 const lastTerm = ({ log }: RaftNode): number => log.entries.at(-1)?.term ?? 0
 
-// ---- A. ---------------------------------------------------------------------------------------------------------------
+// ---- A. ----
 
-/** The steps in which a server is asked for its vote, after it has voted for somebody else in that term and has restarted. */
+/**
+ * The steps in which a server is asked for its vote, after it has voted for somebody else in that term and has
+ * restarted.
+ */
 function askedAgain(run: readonly Happening[]): readonly Step[] {
   const votes = new Map<string, RaftNode>()
   const beforeRestart = new Map<string, RaftNode | undefined>()
   return run.filter((happening): happening is Step => {
-    if (happening.type === "begins" && happening.kind === "crash")
+    if (happening.type === "begins" && happening.kind === "crash") {
       beforeRestart.set(happening.server, votes.get(happening.server))
+    }
     if (happening.type !== "step") return false
     const { event, after } = happening.seen
     if (after.votedFor !== null && after.votedFor !== after.id) votes.set(after.id, after)
@@ -76,7 +80,7 @@ const a: Ticket = {
     "This Raft saves its vote for itself, but not a vote that it grants. A server that restarts can vote a second time in the same term, and then two candidates each have a majority. Figure 2 lists `votedFor` as persistent state.",
 }
 
-// ---- B. ---------------------------------------------------------------------------------------------------------------
+// ---- B. ----
 
 /** Whether a server refuses its vote although it has not given it to anybody. */
 const refusesOldLog = ({ event, after }: Pick<Seen, "event" | "after">): boolean =>
@@ -133,7 +137,7 @@ const b: Ticket = {
     "This Raft restarts its election timer when it refuses a vote. A server that cannot win, but always times out first, keeps the one that could win from ever standing. Nothing is lost, so no safety property notices. Figure 2 restarts the timer only for a vote that is granted.",
 }
 
-// ---- C. ---------------------------------------------------------------------------------------------------------------
+// ---- C. ----
 
 /** Whether a follower's log now ends with an entry from before its leader's term. */
 const takesOldEntry = ({ event, before, after }: Seen): boolean =>
@@ -154,7 +158,8 @@ const c: Ticket = {
       what: "a leader was elected with an entry that no other server had",
       hint: "The write must have been in some log, and not in all of them. When does only one server have an entry? How can you keep it that way?",
       find: firstStep((seen) => {
-        const [position, term] = [seen.after.log.entries.length - 1, lastTerm(seen.after)]
+        const position = seen.after.log.entries.length - 1
+        const term = lastTerm(seen.after)
         return isElected(seen) && term > 0 && seen.others.every(({ log }) => log.entries[position]?.term !== term)
       }),
     },

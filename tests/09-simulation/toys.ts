@@ -4,8 +4,8 @@ import { endOf, vote } from "../raft/build.ts"
 import * as base from "../raft/toy.ts"
 
 /**
- * Tiny protocols whose behaviour and timing can be worked out by hand. They count their steps in `nextIndex` (which is volatile), so
- * that every step changes something and gets a line in the trace.
+ * Tiny protocols whose behaviour and timing can be worked out by hand. They count their steps in `nextIndex` (which is
+ * volatile), so that every step changes something and gets a line in the trace.
  */
 
 /** With `save`, the step also changes persistent state by incrementing the term. */

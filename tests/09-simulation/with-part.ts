@@ -6,7 +6,8 @@ const parts = {
 }
 
 /**
- * Defines a check of the core, which runs our `timers.ts` and `disk.ts`, and the same check for a learner's own version of one of them.
+ * Defines a check of the core, which runs our `timers.ts` and `disk.ts`, and the same check for a learner's own version
+ * of one of them.
  * @param further  that part, and the id of its check
  */
 export function checkWithPart(

@@ -15,7 +15,10 @@ import {
   whyImpossible,
 } from "./reference.ts"
 
-/** A project's `step`. TypeScript checks method parameters less strictly, so declaring it as a method lets it accept fewer kinds of events. */
+/**
+ * A project's `step`. TypeScript checks method parameters less strictly, so declaring it as a method lets it accept
+ * fewer kinds of events.
+ */
 export interface Stepper {
   step(node: RaftNode, event: RaftEvent): Stepped<RaftNode, Effect>
 }
@@ -34,15 +37,18 @@ export function obeyFigure2(before: RaftNode, event: RaftEvent, after: RaftNode,
   throw new CheckFailure({ kind: "broken", summary: `this must be true of every step: ${rule}`, expected: rule, got })
 }
 
-/** Whether a check may give this event to this server. Only project 5's rules say what a whole step does if a term has two leaders. */
+/**
+ * Whether a check may give this event to this server. Only project 5's rules say what a whole step does if a term has
+ * two leaders.
+ */
 function isFair(server: RaftNode, event: RaftEvent): boolean {
   const why = whyImpossible(server, event)
   return why === null || (why === twoLeaders && settings().stage === 5)
 }
 
 /**
- * Tests servers in random states with one event of each kind, then with a sequence of these events, since a request may arrive again after
- * the server has changed. The seed also selects the range of indexes and terms.
+ * Tests servers in random states with one event of each kind, then with a sequence of these events, since a request may
+ * arrive again after the server has changed. The seed also selects the range of indexes and terms.
  * @param only  if given, only events of this type are tried
  */
 export function tryAnyStep(project: Stepper, first: number, count: number, only?: RaftEvent["type"]): void {
@@ -69,11 +75,14 @@ export function tryAnyStep(project: Stepper, first: number, count: number, only?
     const possible = events
       .filter(({ type }) => (only ? type === only : hasElections || !/^(electionTimeout|RequestVote.*)$/.test(type)))
       .map((event) => (hasElections || !("term" in event) ? event : { ...event, term: server.currentTerm }))
-      .filter(({ type }) => type !== "electionTimeout" || server.voters.includes(server.id)) // a non-voting server need not start an election
+      // A non-voting server need not start an election.
+      .filter(({ type }) => type !== "electionTimeout" || server.voters.includes(server.id))
       .map((event) => moved(event, place))
     for (const event of possible) step(node, event)
-    // Test sequences only on followers that have peers. On other servers, two events could commit different entries at the same index.
-    if (server.role === "follower" && server.voters.length > 1)
+    // Test sequences only on followers that have peers. On other servers, two events could commit different entries at
+    // the same index.
+    if (server.role === "follower" && server.voters.length > 1) {
       for (let count = 0, state = node; count < 12; count++) state = step(state, pick(possible, next))
+    }
   })
 }

@@ -25,8 +25,9 @@ export function servers(n: number): readonly ServerId[] {
 export const blankCommands: readonly Json[] = [null, false, 0, "", [], {}]
 
 /**
- * An entry whose command depends only on its index and term, as in any Raft cluster. In every hundred entries, those from 20 to 31 have
- * the blank commands, each twice in a row. So every long log has odd and equal commands, and short ones are easy to read.
+ * An entry whose command depends only on its index and term, as in any Raft cluster. In every hundred entries, those
+ * from 20 to 31 have the blank commands, each twice in a row. So every long log has odd and equal commands, and short
+ * ones are easy to read.
  */
 export function entryOf(index: Index, term: Term): Entry {
   const blank = index % 100 < 20 ? undefined : blankCommands[Math.floor((index % 100) / 2) - 10]
@@ -99,7 +100,7 @@ export function restarted({ id, voters, oldVoters, currentTerm, votedFor, log }:
   return server(id, { voters, oldVoters, currentTerm, votedFor, log })
 }
 
-// ---- Reading logs without using the project's own functions. -----------------------------------------------------------
+// ---- Reading logs without using the project's own functions. ----
 
 export { endOf, termIn }
 
@@ -108,7 +109,7 @@ export function commands(node: RaftNode): readonly unknown[] {
   return node.log.entries.map(({ command }) => command).filter((command) => command !== null)
 }
 
-// ---- Messages. ----------------------------------------------------------------------------------------------------------
+// ---- Messages. ----
 
 /** The AppendEntries that the leader `from` would send. */
 export function appendEntries(
@@ -156,7 +157,10 @@ export function sent<M>(effects: Effects<M>): readonly M[] {
   return messages
 }
 
-/** The messages of one type in `effects`. @param to  if given, only messages to that server */
+/**
+ * The messages of one type in `effects`.
+ * @param to  if given, only messages to that server
+ */
 export function sentOf<M extends Envelope, T extends M["type"]>(
   effects: Effects<M>,
   type: T,

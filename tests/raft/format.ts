@@ -14,7 +14,10 @@ export function formatLog(log: Log): string {
 /** Whether a server is one of the cluster of three that most checks use. */
 export const hasUsualVoters = ({ voters }: RaftNode): boolean => voters.join() === "n1,n2,n3"
 
-/** Describes a server. A field is left out only if it has its usual value, since any other may be the cause of a failure. */
+/**
+ * Describes a server. A field is left out only if it has its usual value, since any other may be the cause of a
+ * failure.
+ */
 export function formatNode(node: RaftNode): string {
   const { id, role, currentTerm, votedFor, log, commitIndex, lastApplied, leader } = node
   const { voters, oldVoters, votesGranted, nextIndex, matchIndex } = node
@@ -97,10 +100,13 @@ export function formatEventAt({ voters, oldVoters }: RaftNode, event: RaftEvent)
   return formatEvent(event) + (isStranger ? `; ${event.from} is not in its voters, ${formatIds(voters)}` : "")
 }
 
-/** Lists the parts that acted in a step, to help locate a bug or a missing rule. Those of earlier projects may be ours. */
+/**
+ * Lists the parts that acted in a step, to help locate a bug or a missing rule. Those of earlier projects may be ours.
+ */
 export function formatActed(because: unknown, event?: RaftEvent): string {
   if (!Array.isArray(because) || because.length === 0) return ""
-  const isHandled = !event || because.some((part) => String(part).endsWith(`.${event.type}`)) // a guard may have stopped it
+  // A guard may have stopped it.
+  const isHandled = !event || because.some((part) => String(part).endsWith(`.${event.type}`))
   const parts = `${because.slice(0, 12).join(", ")}${because.length > 12 ? ", …" : ""}`
   return `; these parts acted, in this order: ${parts}${isHandled ? "" : "; no handler did"}`
 }

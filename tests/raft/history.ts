@@ -5,8 +5,8 @@ import { meanings } from "../../workshop/raft/link/meanings.ts"
 import { brokenLaw, emptyHistory, figure3, inspect, lastDifference, remember, type Stepped } from "./reference.ts"
 
 /**
- * Records what a cluster has done so far. After each server's step, it checks the single-server laws and the properties in
- * Figure 3. It uses only states and effects.
+ * Records what a cluster has done so far. After each server's step, it checks the single-server laws and the properties
+ * in Figure 3. It uses only states and effects.
  */
 export class History {
   readonly #nodes = new Map<ServerId, RaftNode>()
@@ -30,9 +30,11 @@ export class History {
     const cluster = { before, after, effects: [], nodes: [...this.#nodes.values()], history: this.#history }
     obeyLaws(step)
     requireNone(inspect(figure3, cluster))
-    for (const effect of step.effects)
-      if (effect.type === "send" && effect.message.type === "AppendEntriesResponse")
+    for (const effect of step.effects) {
+      if (effect.type === "send" && effect.message.type === "AppendEntriesResponse") {
         this.#checkAcknowledgement(after, effect.message)
+      }
+    }
   }
 
   /** Checks that when a follower acknowledges entries, its log matches the leader's up to matchIndex. */

@@ -2,12 +2,14 @@ import { fail, inFull } from "#suite"
 import type { Envelope, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { History } from "./history.ts"
 
-/** The limit is high because a follower that is thousands of entries behind may refuse one message per missing entry. */
+/**
+ * The limit is high because a follower that is thousands of entries behind may refuse one message per missing entry.
+ */
 const maxDeliveries = 20_000
 
 /**
- * Servers and the messages in flight between them. A check controls them one event at a time: no message is delivered, lost
- * or duplicated unless the check says so. Subclasses define how a server handles an event.
+ * Servers and the messages in flight between them. A check controls them one event at a time: no message is delivered,
+ * lost or duplicated unless the check says so. Subclasses define how a server handles an event.
  */
 export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   readonly history = new History()
@@ -79,7 +81,10 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     return this.nodes.map((node) => this.describe(node)).join("\n")
   }
 
-  /** Delivers the message at position `at` in `inFlight`. @param keep  whether a copy stays in flight */
+  /**
+   * Delivers the message at position `at` in `inFlight`.
+   * @param keep  whether a copy stays in flight
+   */
   deliver(at = 0, { keep = false }: { readonly keep?: boolean } = {}): void {
     const message = this.inFlight[at]
     if (!message) return
@@ -120,7 +125,9 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     this.inFlight = []
   }
 
-  /** Partitions the network so that the given servers can reach only each other. With no arguments, heals the network. */
+  /**
+   * Partitions the network so that the given servers can reach only each other. With no arguments, heals the network.
+   */
   cut(...servers: readonly ServerId[]): void {
     this.note(() => (servers.length === 0 ? "the network heals" : `${servers.join(", ")} cut off from the rest`))
     this.#cut = servers
@@ -145,7 +152,10 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     })
   }
 
-  /** Makes a leader send up to `times` heartbeats, delivering all messages after each. Stops early if `isDone` is true for every server. */
+  /**
+   * Makes a leader send up to `times` heartbeats, delivering all messages after each. Stops early if `isDone` is true
+   * for every server.
+   */
   beat(id: ServerId, times = 8, isDone: (node: Node) => boolean = () => false): void {
     for (let round = 0; round < times; round++) {
       this.heartbeat(id)

@@ -43,7 +43,10 @@ const fields: Readonly<Record<string, (values: readonly string[]) => Partial<Raf
   matchIndex: (values) => ({ matchIndex: indexes(values) }),
 }
 
-/** The fields that a phrase describes. @param others  other valid phrases, to list in the error message */
+/**
+ * The fields that a phrase describes.
+ * @param others  other valid phrases, to list in the error message
+ */
 export function fieldOf([name, values]: Phrase, others: readonly string[] = []): Partial<RaftNode> {
   return fields[name]?.(values) ?? unreadable(name, [...Object.keys(fields), ...others].join(", "))
 }

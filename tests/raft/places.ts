@@ -15,7 +15,10 @@ export const places: readonly [Place, ...Place[]] = [
   { indexes: 2 ** 32 - 5, terms: 2 ** 32 - 3 },
 ]
 
-/** Adds the offsets to the indexes and terms in a log, server or event. Indexes and terms are recognized by their field names. */
+/**
+ * Adds the offsets to the indexes and terms in a log, server or event. Indexes and terms are recognized by their field
+ * names.
+ */
 export function moved<T extends object>(data: T, place: Place): T {
   return move(data, "", place) as T
 }

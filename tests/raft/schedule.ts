@@ -5,7 +5,10 @@ import type { Network } from "./network.ts"
 import { Cluster, inTerm, type Stepper } from "./stepped-cluster.ts"
 import { Random } from "../../workshop/lib/random.ts"
 
-/** How servers become leaders: through the project's own elections, or (before project 7) by being appointed by the suite. */
+/**
+ * How servers become leaders: through the project's own elections, or (before project 7) by being appointed by the
+ * suite.
+ */
 export type Elections = "project" | "decree"
 
 export interface Schedule {
@@ -74,8 +77,8 @@ export function runSchedules(
 export const formatSizes = (sizes: readonly number[]): string => new Intl.ListFormat("en-GB").format(sizes.map(String))
 
 /**
- * The state of a long-running cluster, used to test that Raft still works after a thousand terms and entries. A project written in another
- * language receives the whole log with each call, so it is given a shorter log.
+ * The state of a long-running cluster, used to test that Raft still works after a thousand terms and entries. A project
+ * written in another language receives the whole log with each call, so it is given a shorter log.
  */
 export function longHistory(most = 1_100) {
   const entries = settings().thoroughness < 1 ? 98 : most
@@ -85,8 +88,8 @@ export function longHistory(most = 1_100) {
 }
 
 /**
- * n3 is cut off for thousands of terms and commands. In the meantime, n1 and n2 take turns leading, with a new term for each
- * command. When n3 reconnects, it must receive all the commands.
+ * n3 is cut off for thousands of terms and commands. In the meantime, n1 and n2 take turns leading, with a new term for
+ * each command. When n3 reconnects, it must receive all the commands.
  */
 export function runForLong(project: Stepper, elections: Elections): Cluster {
   const voters = servers(3)
@@ -108,9 +111,9 @@ export function runForLong(project: Stepper, elections: Elections): Cluster {
 }
 
 /**
- * Proposes a command to the leader n1 (a follower removes extra entries only when another entry takes their place), then
- * sends heartbeats, without message loss, until all logs are equal. Fails if that never happens. The slowest correct leader moves
- * nextIndex by one with each heartbeat: back through its whole log, and forward again.
+ * Proposes a command to the leader n1 (a follower removes extra entries only when another entry takes their place),
+ * then sends heartbeats, without message loss, until all logs are equal. Fails if that never happens. The slowest
+ * correct leader moves nextIndex by one with each heartbeat: back through its whole log, and forward again.
  */
 export function makeLogsEqual(cluster: Cluster): void {
   cluster.propose("n1", "one more")
@@ -138,11 +141,13 @@ export interface Kind {
 }
 
 /**
- * Returns a function that runs one random event per call: messages are delayed, lost and duplicated, servers crash and are cut off,
- * and events of the given kinds happen. Each schedule has its own probabilities, since different mixes reveal different bugs.
+ * Returns a function that runs one random event per call: messages are delayed, lost and duplicated, servers crash and
+ * are cut off, and events of the given kinds happen. Each schedule has its own probabilities, since different mixes
+ * reveal different bugs.
  */
 export function eventsOf(cluster: AnyCluster, random: Random, kinds: readonly Kind[]): (step: number) => void {
-  const [loss, disorder] = [random.pick([0.02, 0.1, 0.25]), random.pick([0.1, 0.4])]
+  const loss = random.pick([0.02, 0.1, 0.25])
+  const disorder = random.pick([0.1, 0.4])
   const all: readonly Kind[] = [
     ...kinds,
     { chance: random.pick([2, 8]), happen: () => cluster.deliverAgain(random.below(random.chance(0.5) ? 8 : 80)) },
@@ -204,7 +209,8 @@ function byLog(a: RaftNode, b: RaftNode): number {
 }
 
 /**
- * Stops all faults, then makes each server time out in turn until there is a leader and `isDone` returns true. Fails if that never happens.
+ * Stops all faults, then makes each server time out in turn until there is a leader and `isDone` returns true. Fails if
+ * that never happens.
  * @param expected  a description of what `isDone` checks
  */
 export function recover(

@@ -8,8 +8,9 @@ import { differing, formatActed, formatEvent, formatNode } from "./format.ts"
 export type { Stepper }
 
 /**
- * A cluster for projects 5 to 7. `History` checks its properties after every step. Unlike project 11's clusters, it also compares
- * every step with Figure 2, which the chapters depart from, and it can handle terms for a project that does not yet.
+ * A cluster for projects 5 to 7. `History` checks its properties after every step. Unlike project 11's clusters, it
+ * also compares every step with Figure 2, which the chapters depart from, and it can handle terms for a project that
+ * does not yet.
  */
 export class Cluster extends Network<RaftNode, Message> {
   readonly #project: Stepper
@@ -87,7 +88,10 @@ export class Cluster extends Network<RaftNode, Message> {
     this.handle(message.to, message)
   }
 
-  /** Fails if a server's rules have not settled, that is, if an event that the server should ignore causes changes or effects. */
+  /**
+   * Fails if a server's rules have not settled, that is, if an event that the server should ignore causes changes or
+   * effects.
+   */
   requireNoWorkLeft(): void {
     for (const node of this.nodes) {
       const { state, effects } = this.#project.step(node, accepted("elsewhere", node.id, node.currentTerm, 0))

@@ -29,7 +29,10 @@ export function toy(
   }
 }
 
-/** Wraps a Raft so that `see` is called after every step, with the event and the server's state before and after the step. */
+/**
+ * Wraps a Raft so that `see` is called after every step, with the event and the server's state before and after the
+ * step.
+ */
 export function watched<R extends Raft>(
   raft: R,
   see: (event: RaftEvent, before: RaftNode, after: RaftNode) => void,

@@ -12,8 +12,8 @@ const rising = (from: Term, steps: readonly number[]): readonly Term[] => steps.
 export const logs = increments.map((steps) => rising(1, steps))
 
 /**
- * The logs of a follower and a leader, and the text of an AppendEntries with some of the leader's entries. `fits` is true if the follower
- * has the entry before the new ones.
+ * The logs of a follower and a leader, and the text of an AppendEntries with some of the leader's entries. `fits` is
+ * true if the follower has the entry before the new ones.
  */
 export const logPairs = fc
   .record({ shared: increments, led: increments, lagging: increments, prev: fc.nat(10), count: fc.nat(5) })

@@ -16,7 +16,10 @@ function formatCell(value: string | number): string {
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text
 }
 
-/** Reads a file in any encoding that a spreadsheet or an editor saves text in. @throws UsageError if it is missing, or not text */
+/**
+ * Reads a file in any encoding that a spreadsheet or an editor saves text in.
+ * @throws UsageError if it is missing, or not text
+ */
 export function readText(file: string): string {
   if (!existsSync(file) || !statSync(file).isFile()) throw new UsageError(`${file}: no such file`)
   const bytes = readFileSync(file)
@@ -26,7 +29,10 @@ export function readText(file: string): string {
   return text.replace(/\r\n?/g, "\n")
 }
 
-/** Commas, semicolons or tabs may separate the cells: the first line decides. @throws UsageError */
+/**
+ * Commas, semicolons or tabs may separate the cells: the first line decides.
+ * @throws UsageError
+ */
 export function parseCsv(file: string, text: string): readonly (readonly string[])[] {
   const [heading = ""] = text
     .replace(/"[^"]*"/g, "")

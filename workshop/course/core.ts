@@ -21,7 +21,10 @@ export function isFurther(spec: Pick<Spec, "rules">, { rules }: Pick<Checked, "r
   return spec.rules.some((rule) => rule.isFurther && rules.includes(rule.number))
 }
 
-/** A check is in the core if all of its rules are. If students choose one chapter, the one with the highest pass rate is the core. */
+/**
+ * A check is in the core if all of its rules are. If students choose one chapter, the one with the highest pass rate is
+ * the core.
+ */
 export function splitCore<C extends Checked>(
   spec: Pick<Spec, "rules" | "isChoice">,
   checks: readonly C[],

@@ -12,8 +12,8 @@ export interface Cites {
 type Rules = Pick<Spec, "rules">
 
 /**
- * The step of the spec after which a check can pass: that of its last rule, but none before its group begins. What a long check meets
- * depends on the learner's design, so it waits until its group ends.
+ * The step of the spec after which a check can pass: that of its last rule, but none before its group begins. What a
+ * long check meets depends on the learner's design, so it waits until its group ends.
  */
 export function stepOf({ rules }: Rules, check: Cites): number {
   const cited = rules.filter(({ number }) => check.rules.includes(number))
@@ -32,8 +32,8 @@ function stepsOfGroup({ rules }: Rules, group: string): readonly number[] {
 }
 
 /**
- * Sorts checks by step. Within a step, its own group comes first, and then the checks that had to wait for it. In both, the short
- * checks come before the long ones, whose failures are harder to read.
+ * Sorts checks by step. Within a step, its own group comes first, and then the checks that had to wait for it. In both,
+ * the short checks come before the long ones, whose failures are harder to read.
  * @param checks  sorted by id
  */
 export function inPageOrder<C extends Cites>(spec: Rules, checks: readonly C[]): readonly C[] {
@@ -47,7 +47,10 @@ export function inPageOrder<C extends Cites>(spec: Rules, checks: readonly C[]):
     .map(({ check }) => check)
 }
 
-/** If a check needs a later step than the one in which its group begins, returns the first of `others` that comes before that step. */
+/**
+ * If a check needs a later step than the one in which its group begins, returns the first of `others` that comes before
+ * that step.
+ */
 export function waitsFor<C extends Cites>(spec: Rules, check: Cites, others: readonly C[]): C | undefined {
   const step = stepOf(spec, check)
   if (step === firstStepOf(spec, groupOf(check))) return undefined
@@ -55,8 +58,9 @@ export function waitsFor<C extends Cites>(spec: Rules, check: Cites, others: rea
 }
 
 /**
- * The hints for the rules that a check has found broken. Those for its own group's rules come first, and then those for the last step,
- * since the rules of earlier steps have passed their own checks. For the same reason, the core's rules do not count beside an optional one.
+ * The hints for the rules that a check has found broken. Those for its own group's rules come first, and then those for
+ * the last step, since the rules of earlier steps have passed their own checks. For the same reason, the core's rules
+ * do not count beside an optional one.
  */
 export function hintsFor(
   { rules, hints }: Pick<Spec, "rules" | "hints">,

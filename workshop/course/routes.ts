@@ -6,8 +6,8 @@ import { stages, stagesOf, type Stage } from "./stages.ts"
 import { root, scratch } from "../lib/root.ts"
 
 /**
- * The orders in which a learner can take the projects. "Raft first" has elections second, so that the learner's own code elects a
- * leader early. Our code stands in for what comes later: see `run/stand-ins.ts`.
+ * The orders in which a learner can take the projects. "Raft first" has elections second, so that the learner's own
+ * code elects a leader early. Our code stands in for what comes later: see `run/stand-ins.ts`.
  */
 const orders = {
   whole: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11],

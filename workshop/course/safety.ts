@@ -1,6 +1,7 @@
 /**
- * The rules on which safety rests, and the checks that decide whether work keeps them: see ADR 38. Group `i` of each suite has the
- * bodies. These checks earn no points, but a project must pass all of them to get more than a part of its points.
+ * The rules on which safety rests, and the checks that decide whether work keeps them: see ADR 38. Group `i` of each
+ * suite has the bodies. These checks earn no points, but a project must pass all of them to get more than a part of its
+ * points.
  */
 
 export interface SafetyCheck {
@@ -185,6 +186,8 @@ export type SafetyId = keyof typeof safetyChecks
 
 export const isSafetyId = (id: string): id is SafetyId => Object.hasOwn(safetyChecks, id)
 
-/** Whether a failure shows a danger. After any other, the code is not written or does not get far enough to be judged. */
+/**
+ * Whether a failure shows a danger. After any other, the code is not written or does not get far enough to be judged.
+ */
 export const showsDanger = (id: string, failure: { readonly kind: string } | undefined): boolean =>
   isSafetyId(id) && failure?.kind === "broken"

@@ -43,7 +43,8 @@ export function parseStages(text: string): readonly Stage[] {
   const numbers = text.split(",").flatMap((part) => {
     const [first = "", last = first, ...more] = part.split("-")
     if (more.length > 0) throw new UsageError(`"${text}": expected projects such as 1-4 or 1,3,5-7`)
-    const [from, to] = [parseStage(first.trim()).n, parseStage(last.trim()).n]
+    const from = parseStage(first.trim()).n
+    const to = parseStage(last.trim()).n
     if (from > to) throw new UsageError(`"${text}": ${from} comes after ${to}`)
     return stages.filter(({ n }) => from <= n && n <= to)
   })

@@ -24,12 +24,17 @@ export function markBreak(question: BreakQuestion, answer: string, rafts: ExamRa
   return { ...marked, slips: [describeDoubt(answer, formatMoves(written.moves) || "no move")] }
 }
 
-/** An answer that does not win earns a point for each move by which it has come nearer, up to its first move that cannot be made. */
+/**
+ * An answer that does not win earns a point for each move by which it has come nearer, up to its first move that cannot
+ * be made.
+ */
 function markMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves, rafts: ExamRafts): Marked {
   const flaw = findItem(flaws, question.flaw)
-  const [puzzle, start] = [puzzleOf(flaw, rafts), positionOn(question, rafts)]
-  if (!wins(puzzle, start, parseMoves(question.solution)))
+  const puzzle = puzzleOf(flaw, rafts)
+  const start = positionOn(question, rafts)
+  if (!wins(puzzle, start, parseMoves(question.solution))) {
     throw new Error("the key's own answer does not win: the papers were made by another version of the workshop")
+  }
   const all = playUntilDecided(puzzle, start, moves.slice(0, unreadable?.at))
   const remarks = all.map((played) => ({ move: formatMove(played.move), text: describeMove(played, flaw, rafts) }))
   const legal = all.filter(({ failure }) => failure === null)
@@ -72,7 +77,8 @@ function describeMove(played: Played, { goal }: Flaw, { real }: ExamRafts): stri
 /** The game tells only what changes, and a follower that should replace an entry may change nothing. */
 function describeKept({ move, after, failure }: Played): readonly string[] {
   if (move.kind !== "copy" || failure) return []
-  const [leader, follower] = [nodeIn(after, move.server), nodeIn(after, move.other)]
+  const leader = nodeIn(after, move.server)
+  const follower = nodeIn(after, move.other)
   const kept = follower.log.entries.filter(({ term }, i) => term !== (leader.log.entries[i]?.term ?? term))
   if (leader.role !== "leader" || kept.length === 0) return []
   return [`${follower.id} has confirmed ${leader.id}'s log, but keeps its own ${entryNames(kept)}.`]
@@ -81,7 +87,10 @@ function describeKept({ move, after, failure }: Played): readonly string[] {
 const describeIfWins = (puzzle: Puzzle, start: Position, moves: readonly Move[]): string | undefined =>
   wins(puzzle, start, moves) ? "Without it, the answer wins." : undefined
 
-/** Helps a person to tell a slip from a misunderstanding: would the answer win without that move, or with one other server in it? */
+/**
+ * Helps a person to tell a slip from a misunderstanding: would the answer win without that move, or with one other
+ * server in it?
+ */
 function describeRepair(puzzle: Puzzle, start: Position, moves: readonly Move[], at: number): string | undefined {
   const without = describeIfWins(puzzle, start, moves.toSpliced(at, 1))
   const move = moves[at]

@@ -23,7 +23,8 @@ export function puzzleOf(flaw: Flaw, rafts: ExamRafts): Puzzle {
   }
 }
 
-// A search spends most of its time on the last moves, and few of those can lead to a win. These two leave out the others.
+// A search spends most of its time on the last moves, and few of those can lead to a win. These two leave out the
+// others.
 
 /** `elect` always takes a new term, so the second leader must collect its votes one by one. The first is its own. */
 function towardsTwoLeaders(position: Position, left: number): readonly Move[] {
@@ -35,8 +36,9 @@ function towardsTwoLeaders(position: Position, left: number): readonly Move[] {
 }
 
 /**
- * The last move elects a server without a saved write, or lets an old leader save one that the new leader lacks. An election just before
- * it is never needed: the two can be swapped, or a restart does as well. Nor is an election in single steps, or a follower's restart.
+ * The last move elects a server without a saved write, or lets an old leader save one that the new leader lacks. An
+ * election just before it is never needed: the two can be swapped, or a restart does as well. Nor is an election in
+ * single steps, or a follower's restart.
  */
 function towardsLostWrite(position: Position, left: number): readonly Move[] {
   const leaders = leadersIn(position).map(({ id }) => id)
@@ -72,7 +74,10 @@ export function wins(puzzle: Puzzle, start: Position, moves: readonly Move[]): b
   return last?.failure === null && puzzle.isWon(last.after)
 }
 
-/** Enough for a needless write and copy, but not for making all logs equal, after which the same moves win on every paper. */
+/**
+ * Enough for a needless write and copy, but not for making all logs equal, after which the same moves win on every
+ * paper.
+ */
 const spareMoves = 2
 
 /**
@@ -103,8 +108,9 @@ export function makeBreakQuestion(
     const found = solve(byPlan, start, { depth: plan.length })
     if (found.kind !== "win" || isEasyToGuess(puzzle, start, found.moves)) continue
     if (others.some((other) => wins(puzzle, other.start, found.moves))) continue
-    if (solve(puzzle, start, { depth: plan.length - 1 }).kind === "none")
+    if (solve(puzzle, start, { depth: plan.length - 1 }).kind === "none") {
       return { ...question, solution: formatMoves(found.moves), limit: plan.length + spareMoves }
+    }
   }
 }
 
@@ -112,7 +118,10 @@ const logsIn = ({ nodes }: Position): readonly string[] => nodes.map(({ log }) =
 
 const hasDifferentLogs = (position: Position): boolean => new Set(logsIn(position)).size >= 3
 
-/** A student who knows the plan, but picks the servers blindly or copies them from a neighbour, must fail nine times out of ten. */
+/**
+ * A student who knows the plan, but picks the servers blindly or copies them from a neighbour, must fail nine times out
+ * of ten.
+ */
 function isEasyToGuess(puzzle: Puzzle, start: Position, solution: readonly Move[]): boolean {
   const guesses = renamingsOf(formatMoves(solution), serverIds)
   return guesses.filter((moves) => wins(puzzle, start, moves)).length > guesses.length / 10

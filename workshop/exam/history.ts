@@ -29,8 +29,9 @@ export function randomHistory(raft: GameRaft, opening: readonly Tool[], random: 
       move.kind !== "write" || nodeIn(history.position, move.server).log.entries.length < longestLog
     history = withRandomMove(raft, history, tool, random, isUseful) ?? history
   }
-  for (const { id } of history.position.nodes)
+  for (const { id } of history.position.nodes) {
     history = withMove(raft, history, { kind: "restart", server: id }) ?? history
+  }
   return opening.reduce<History | null>((before, tool) => before && withRandomMove(raft, before, tool, random), history)
 }
 

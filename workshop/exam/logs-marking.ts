@@ -63,8 +63,9 @@ function markList(part: string, answer: string, { all, right, namesIn, describe 
 
 function describeChances(logs: Logs, id: string): string {
   const others = votersFor(logs, id).filter((voter) => voter !== id)
-  if (winnersIn(logs).includes(id))
+  if (winnersIn(logs).includes(id)) {
     return `${id} can win: its log is at least as up to date as those of ${formatList(others)}.`
+  }
   const refusing = serverIds.filter((voter) => voter !== id && !others.includes(voter))
   return `${id} cannot win: ${formatList(refusing)} have logs that are more up to date.`
 }

@@ -1,4 +1,7 @@
-/** "Who can win, and which entries are safe?" The answers follow from section 5.4.1 of the paper alone. No Raft is run to find them. */
+/**
+ * "Who can win, and which entries are safe?" The answers follow from section 5.4.1 of the paper alone. No Raft is run
+ * to find them.
+ */
 import type { ServerId } from "../../projects/03-planning/contract.ts"
 import type { Random } from "../lib/random.ts"
 import { serverIds } from "./history.ts"
@@ -19,7 +22,9 @@ const serversWith = (logs: Logs, isChosen: (log: Log) => boolean): readonly Serv
 
 const isMajority = (servers: readonly ServerId[]): boolean => 2 * servers.length > serverIds.length
 
-/** The servers that would vote for a candidate, including itself. Its term does not matter, since it can time out again. */
+/**
+ * The servers that would vote for a candidate, including itself. Its term does not matter, since it can time out again.
+ */
 export const votersFor = (logs: Logs, candidate: ServerId): readonly ServerId[] =>
   serversWith(logs, (log) => compare(logs[serverIds.indexOf(candidate)] ?? [], log) >= 0)
 
@@ -33,8 +38,9 @@ export type Fate =
   /** `rival` lacks the entry and can win now. As the leader, it can replace the entry everywhere. */
   | { readonly kind: "can be lost"; readonly rival: ServerId }
   /**
-   * `shield` is the entry itself or one after it. A majority has it, and every log without it is less up to date than one that ends
-   * with it. So the next leader has it. That leader can only bring the other logs nearer to its own, so the same holds ever after.
+   * `shield` is the entry itself or one after it. A majority has it, and every log without it is less up to date than
+   * one that ends with it. So the next leader has it. That leader can only bring the other logs nearer to its own, so
+   * the same holds ever after.
    */
   | { readonly kind: "safe"; readonly shield: string }
   /** Neither proof applies. No paper has such an entry. */
@@ -72,7 +78,10 @@ function hasLosingBranch(logs: Logs): boolean {
   return serversWith(logs, (log) => !isContinued(log)).some((id) => !isMajority(votersFor(logs, id)))
 }
 
-/** The safe entries are often just those with at least so many copies. So each number fits a third of the papers, and fails on the rest. */
+/**
+ * The safe entries are often just those with at least so many copies. So each number fits a third of the papers, and
+ * fails on the rest.
+ */
 const copyCounts = [3, 4, 5]
 
 function otherCountsMislead(logs: Logs, fitting: number): boolean {
@@ -86,11 +95,12 @@ function otherCountsMislead(logs: Logs, fitting: number): boolean {
 /** Letters that are hard to mistake for each other, or for a digit, in handwriting. */
 const letters = ["C", "F", "H", "K", "L", "M", "P", "R", "T", "W", "X", "Y"]
 
-const [lastLeaderTerm, longestLog] = [7, 7]
+const lastLeaderTerm = 7
+const longestLog = 7
 
 /**
- * In each term, a server that can win leads, adds entries, and gets a part of its log to some others. So these logs can really occur.
- * A paper may need thousands of tries, for which `randomHistory` is too slow.
+ * In each term, a server that can win leads, adds entries, and gets a part of its log to some others. So these logs can
+ * really occur. A paper may need thousands of tries, for which `randomHistory` is too slow.
  */
 function randomLogs(random: Random): Logs {
   let written = 0
@@ -105,14 +115,17 @@ function randomLogs(random: Random): Logs {
     const log = [...(logs[leader] ?? []), ...newEntries(term)].slice(0, longestLog)
     logs[leader] = log
     for (let left = random.below(4); left > 0; left--) {
-      const [follower, sent] = [random.below(logs.length), log.slice(0, 1 + random.below(longestLog))]
+      const follower = random.below(logs.length)
+      const sent = log.slice(0, 1 + random.below(longestLog))
       if (sent.some(({ command }) => !has(logs[follower] ?? [], command))) logs[follower] = sent
     }
   }
   return logs
 }
 
-/** Tries random logs until neither their lengths nor a fixed number of copies can take the place of reading the terms. */
+/**
+ * Tries random logs until neither their lengths nor a fixed number of copies can take the place of reading the terms.
+ */
 export function makeLogsQuestion(random: Random): LogsQuestion {
   const fitting = random.pick(copyCounts)
   for (;;) {

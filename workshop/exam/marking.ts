@@ -3,8 +3,16 @@ import { verdicts } from "./bank/changes/change.ts"
 import { markBreak } from "./break-marking.ts"
 import { markLogs } from "./logs-marking.ts"
 import { safeEntriesIn, winnersIn } from "./logs-question.ts"
-import { changesIn, fieldsOf, pointsField, pointsFor } from "./questions.ts"
-import type { Answers, ChangesQuestion, Marked, Question } from "./questions.ts"
+import {
+  changesIn,
+  fieldsOf,
+  pointsField,
+  pointsFor,
+  type Answers,
+  type ChangesQuestion,
+  type Marked,
+  type Question,
+} from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { describeDoubt, hasDoubtfulRemark, withoutRemarks } from "./written-answers.ts"
 
@@ -14,9 +22,11 @@ export function markQuestion(question: Question, number: number, answers: Answer
   const marked = markByProgram(question, written, rafts)
   const byHand = (answers[pointsField(number)] ?? "").trim()
   if (byHand === "") return marked
-  const [points, most] = [Number(byHand.replace(",", ".")), pointsFor[question.kind]]
-  if (!/^\d+([.,]\d+)?$/.test(byHand) || points > most)
+  const points = Number(byHand.replace(",", "."))
+  const most = pointsFor[question.kind]
+  if (!/^\d+([.,]\d+)?$/.test(byHand) || points > most) {
     return { ...marked, points: null, slips: [`“${byHand}” are not points: expected a number from 0 to ${most}.`] }
+  }
   const note =
     question.kind === "explain" ? [] : [{ text: "A person has looked at this answer, and given the points." }]
   return { points, remarks: [...marked.remarks, ...note], slips: [] }
@@ -39,7 +49,8 @@ function markByProgram(question: Question, written: readonly string[], rafts: Ex
 /** Guessing gets about one of the four right, so the first right answer earns nothing. */
 function markChanges(question: ChangesQuestion, written: readonly string[]): Marked {
   const parts = changesIn(question).map(({ verdict, why }, i) => {
-    const [part, text] = ["abcd".charAt(i), (written[i] ?? "").trim()]
+    const part = "abcd".charAt(i)
+    const text = (written[i] ?? "").trim()
     const word = withoutRemarks(text)
       .toLowerCase()
       .replace(/[^\p{L}]/gu, "")

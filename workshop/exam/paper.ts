@@ -1,4 +1,7 @@
-/** Decides what a whole class is asked, and makes each student's own questions. The same seed always gives the same papers. */
+/**
+ * Decides what a whole class is asked, and makes each student's own questions. The same seed always gives the same
+ * papers.
+ */
 import { createHash } from "node:crypto"
 import { Random } from "../lib/random.ts"
 import { UsageError } from "../lib/usage-error.ts"
@@ -30,8 +33,9 @@ export interface OwnQuestions {
 /** @throws UsageError for a topic that does not exist */
 export function parseTopics(text: string): readonly Topic[] {
   const names = text.split(/[\s,]+/).filter((name) => name !== "")
-  if (names.length === 0 || names.some((name) => !allTopics.some((topic) => topic === name)))
+  if (names.length === 0 || names.some((name) => !allTopics.some((topic) => topic === name))) {
     throw new UsageError(`--topics ${text}: expected one or more of ${formatList(allTopics)}, separated by commas`)
+  }
   return allTopics.filter((topic) => names.includes(topic))
 }
 
@@ -67,21 +71,26 @@ export function planExam(seed: string, { topics, questions, own = {} }: Choice):
     changes: [0, 1].map((before) => ({ kind: "changes", own: own.changes ?? [], among: onTopic(changes), before })),
   }
   const slots = order.flatMap((kind) => waiting[kind].shift() ?? [])
-  if (questions > slots.length + 1)
+  if (questions > slots.length + 1) {
     throw new UsageError(
       `--questions ${questions}: these topics${own.flaws ? " and your flaws" : ""} have at most ${slots.length + 1} questions`,
     )
+  }
   const needed = own.explanations ? 4 : own.changes ? slots.findIndex(({ kind }) => kind === "changes") + 1 : 1
-  if (questions < needed)
+  if (questions < needed) {
     throw new UsageError(
       `--questions ${questions}: expected at least ${needed}, or your own ${own.explanations ? "explanations" : "changes"} would not be asked`,
     )
+  }
   if (questions < 4) return slots.slice(0, questions)
   const explanation = own.explanations ? random.pick(own.explanations) : random.pick(onTopic(explanations)).id
   return [...slots.slice(0, questions - 1), { kind: "explain", explanation }]
 }
 
-/** Orders flaws so that wins in three and in four moves alternate, and each flaw is from another topic than the one before, if possible. */
+/**
+ * Orders flaws so that wins in three and in four moves alternate, and each flaw is from another topic than the one
+ * before, if possible.
+ */
 function inTurns(left: readonly Flaw[], before?: Flaw): readonly Flaw[] {
   const withPar = left.filter(({ plan }) => plan.length === (before?.plan.length === 3 ? 4 : 3))
   const flaw = withPar.find(({ topic }) => topic !== before?.topic) ?? withPar[0] ?? left[0]

@@ -5,7 +5,10 @@ import { changes } from "./bank/changes/index.ts"
 import { explanations } from "./bank/explanations.ts"
 import { findItem } from "./bank/topics.ts"
 
-/** Break a flawed Raft. `start` are the moves that lead to the position on the paper, and `solution` is one shortest win. */
+/**
+ * Break a flawed Raft. `start` are the moves that lead to the position on the paper, and `solution` is one shortest
+ * win.
+ */
 const breakQuestion = z.object({
   kind: z.literal("break"),
   flaw: z.string(),
@@ -25,7 +28,8 @@ const words = z.string().trim().min(1, "expected some text")
 const printed = (most: number) =>
   words.max(most, `expected at most ${most} characters, so that it fits the page: shorten it`)
 
-// A paper has our changes and explanations by their ids. It has a teacher's own in full, so that marking needs no other file.
+// A paper has our changes and explanations by their ids. It has a teacher's own in full, so that marking needs no other
+// file.
 export const ownChange = z.strictObject({ text: printed(250), verdict: z.enum(verdicts), why: words })
 export const ownExplanation = z.strictObject({
   text: printed(400),
@@ -69,7 +73,10 @@ const parts: Readonly<Record<Question["kind"], readonly string[]>> = {
   explain: [""],
 }
 
-/** The places in which a student answers, such as `1`, or `2a` and `2b`. @param number  the question's, from 1 */
+/**
+ * The places in which a student answers, such as `1`, or `2a` and `2b`.
+ * @param number  the question's, from 1
+ */
 export const fieldsOf = ({ kind }: Question, number: number): readonly string[] =>
   parts[kind].map((part) => `${number}${part}`)
 

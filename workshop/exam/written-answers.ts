@@ -25,7 +25,10 @@ const plainMove =
 export const withoutRemarks = (answer: string): string =>
   answer.replace(/(?<=\S\s*)\([^)]*\)/g, "").replace(consequence, "")
 
-/** A remark may be a part of the answer, as in "n1 (and n2)". Beside a right answer, it matters only if it offers a second one. */
+/**
+ * A remark may be a part of the answer, as in "n1 (and n2)". Beside a right answer, it matters only if it offers a
+ * second one.
+ */
 export function hasDoubtfulRemark(answer: string, isRight: boolean): boolean {
   const secondAnswer = /\?|\b(or|maybe|perhaps|possibly)\b|[(>→⇒]\s*(and )?(n?\d|[a-z]|unsafe|slow|harmless)\s*(\)|$)/i
   return withoutRemarks(answer) !== answer && (!isRight || secondAnswer.test(answer))

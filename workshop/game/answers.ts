@@ -39,7 +39,8 @@ export async function answer<Kind extends keyof Answers>(
   const level = findLevel(question.level)
   const playable = question.level === guide.id ? guide : level
   if (!playable) throw new Error(`There is no level “${question.level}”.`)
-  const [rafts, moves] = [await raftsOf(playable, load), parseMoves(question.moves)]
+  const rafts = await raftsOf(playable, load)
+  const moves = parseMoves(question.moves)
   const answers: { readonly [K in keyof Answers]: () => Answers[K] } = {
     game: () => playGame(playable, rafts, moves),
     hint: () => (level ? nextMove(level, rafts.flawed, moves) : { kind: "undo", keep: 0 }),

@@ -1,6 +1,6 @@
 /**
- * Finds the moments at which a flaw matters. A flawed and a correct Raft get the same state and the same input, and their
- * results are compared. Nothing here knows which flaw it is looking at.
+ * Finds the moments at which a flaw matters. A flawed and a correct Raft get the same state and the same input, and
+ * their results are compared. Nothing here knows which flaw it is looking at.
  */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { entryAt, lastIndexOf } from "../raft/scenes/replay.ts"
@@ -13,7 +13,10 @@ import { entryNames } from "../raft/scenes/replies.ts"
 export interface Difference {
   /** What the correct Raft does, as a clause. */
   readonly instead: string
-  /** `does`: its code takes another decision. `waits`: none of its code does what the flawed Raft does. `keeps`: the disk decides. */
+  /**
+   * `does`: its code takes another decision. `waits`: none of its code does what the flawed Raft does. `keeps`: the
+   * disk decides.
+   */
   readonly how: "does" | "waits" | "keeps"
 }
 
@@ -56,7 +59,8 @@ export function differenceIn(
 
 function otherReply(before: RaftNode, input: Input, flawed: Result, correct: Result): string | null {
   if (!("from" in input) || isReply(input)) return null
-  const [theirs, right] = [replyTo(input, flawed), replyTo(input, correct)]
+  const theirs = replyTo(input, flawed)
+  const right = replyTo(input, correct)
   if (!right || (theirs && isYes(theirs) === isYes(right) && theirs.term === right.term)) return null
   if (!theirs) return `${before.id} tells ${input.from} that it is in term ${right.term}`
   if (!isYes(right)) return describeRefusal(before, input)
@@ -65,12 +69,15 @@ function otherReply(before: RaftNode, input: Input, flawed: Result, correct: Res
 
 function otherState(before: RaftNode, input: Input, flawed: RaftNode, correct: RaftNode): string | null {
   const { id } = before
-  if (input.type === "RequestVoteResponse" && flawed.votesGranted.length > correct.votesGranted.length)
+  if (input.type === "RequestVoteResponse" && flawed.votesGranted.length > correct.votesGranted.length) {
     return describeUncounted(before, input)
-  if (flawed.oldVoters.length < correct.oldVoters.length)
+  }
+  if (flawed.oldVoters.length < correct.oldVoters.length) {
     return `${id} needs a majority of the old members as well as of the new ones, until the change is saved`
-  if (input.type === "AppendEntries" && lastIndexOf(flawed.log) < lastIndexOf(correct.log))
+  }
+  if (input.type === "AppendEntries" && lastIndexOf(flawed.log) < lastIndexOf(correct.log)) {
     return `${id} keeps ${entryNames(correct.log.entries.slice(lastIndexOf(flawed.log)))}`
+  }
   if (input.type !== "AppendEntriesResponse") return null
   const [believed = 0, confirmed = 0] = [flawed.matchIndex[input.from], correct.matchIndex[input.from]]
   const guessed = correct.log.entries.slice(confirmed, believed)
@@ -83,7 +90,8 @@ function otherState(before: RaftNode, input: Input, flawed: RaftNode, correct: R
 function otherPromise(flawed: Result, correct: Result): string | null {
   const index = flawed.state.commitIndex
   const entry = entryAt(correct.state.log, index)
-  if (entry && index > correct.state.commitIndex && correct.state.role === "leader")
+  if (entry && index > correct.state.commitIndex && correct.state.role === "leader") {
     return describeUnsaved(correct.state, index, entry)
+  }
   return answersIn(flawed) > answersIn(correct) ? describeWaiting(correct.state) : null
 }

@@ -83,7 +83,9 @@ export function remarksOnFlaw({ steps }: Played, real: GameRaft): (step: Step) =
   return (step) => (step === steps[first] ? [{ text, kind: "flaw" }] : [])
 }
 
-/** The same game in the lab's actions, with a note after each move. Messages that the game loses stay in flight there. */
+/**
+ * The same game in the lab's actions, with a note after each move. Messages that the game loses stay in flight there.
+ */
 export function sceneOf(level: Playable, rafts: Rafts, moves: readonly Move[]): Scene {
   const all = playAll(rafts.flawed, newPosition(rafts.flawed, level.servers), [...parseMoves(level.start), ...moves])
   const actions: string[] = []

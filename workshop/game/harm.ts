@@ -42,11 +42,12 @@ function twoLeaders(position: Position): Harm | null {
   for (const leader of leaders) {
     const { id, currentTerm } = leader
     const rival = leaders.find((each) => each.id !== id && each.currentTerm === currentTerm)
-    if (rival)
+    if (rival) {
       return {
         sentence: `${id} and ${rival.id} both lead term ${currentTerm}.`,
         marks: markRivals(leader, rival, currentTerm),
       }
+    }
   }
   return null
 }

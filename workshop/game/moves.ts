@@ -14,7 +14,9 @@ export type Move =
   | { readonly kind: "restart"; readonly server: ServerId }
   /** The election timer of `server` fires once. */
   | { readonly kind: "timeout"; readonly server: ServerId }
-  /** The request of the candidate `server` reaches `other`, and the reply comes back. It can do so any number of times. */
+  /**
+   * The request of the candidate `server` reaches `other`, and the reply comes back. It can do so any number of times.
+   */
   | { readonly kind: "ask"; readonly server: ServerId; readonly other: ServerId; readonly hold: Hold | null }
   /** The held message arrives, and its reply comes back. */
   | { readonly kind: "deliver" }

@@ -6,11 +6,20 @@ import { entryAt, lastIndexOf } from "../raft/scenes/replay.ts"
 import { isYes, type AnyMessage } from "../raft/scenes/scene.ts"
 import type { Failure, Played, Step } from "./play.ts"
 import { isReply, nodeIn, replyTo, writesIn, type Position } from "./position.ts"
-import { copiesOf, describeRefusal, describeUncounted, describeUnsaved, describeWaiting } from "./reasons.ts"
+import {
+  copiesOf,
+  describeRefusal,
+  describeUncounted,
+  describeUnsaved,
+  describeWaiting,
+  majorityOf,
+} from "./reasons.ts"
 import { describeMismatch, entryName, entryNames } from "../raft/scenes/replies.ts"
-import { majorityOf } from "./reasons.ts"
 
-/** The sentences on one step. @param earlier  the position before it */
+/**
+ * The sentences on one step.
+ * @param earlier  the position before it
+ */
 export function describeStep(step: Step, earlier: Position): readonly string[] {
   return [
     describeRestart(step),
@@ -35,8 +44,9 @@ function describeAnswer({ input, before, result }: Step): string | null {
   if (!("from" in input) || isReply(input)) return null
   const reply = replyTo(input, result)
   // Unlike entries, a read's question from an older term gets no refusal in our Raft. Either is correct.
-  if (!reply && input.type.startsWith("Confirm"))
+  if (!reply && input.type.startsWith("Confirm")) {
     return `${before.id} does not confirm: it is in term ${before.currentTerm}`
+  }
   if (!reply) return `${before.id} does not reply`
   if (!isYes(reply)) return result.state.currentTerm < before.currentTerm ? null : describeRefusal(before, input)
   if (input.type === "RequestVote") return `${before.id} votes for ${input.from}`
@@ -49,14 +59,16 @@ function describeRole({ input, before, result: { state } }: Step): string | null
   if (input.type === "restart") return null
   const stops = role !== "leader" && before.role === "leader" ? ", and stops leading" : ""
   if (currentTerm < before.currentTerm) return `${id} goes back to term ${currentTerm}${stops}`
-  if (role === "candidate" && currentTerm > before.currentTerm)
+  if (role === "candidate" && currentTerm > before.currentTerm) {
     return `${id} starts an election for term ${currentTerm}, and votes for itself`
+  }
   if (role === "leader" && before.role !== "leader") return `${id} has won the election, and leads term ${currentTerm}`
   if (stops !== "") return `${id} hears of term ${currentTerm}${stops}`
   if (role === "follower" && before.role === "candidate") return `${id} gives up its election`
   if (input.type !== "RequestVoteResponse" || !input.voteGranted) return null
-  if (votesGranted.length === before.votesGranted.length)
+  if (votesGranted.length === before.votesGranted.length) {
     return role === "leader" && input.term === currentTerm ? null : describeUncounted(before, input)
+  }
   const old = oldVoters.length === 0 ? "" : `, including a majority of the old ${oldVoters.length}`
   return `${id} counts ${votesGranted.length} votes, and needs ${majorityOf(state)} of ${voters.length}${old}`
 }
@@ -64,7 +76,8 @@ function describeRole({ input, before, result: { state } }: Step): string | null
 function describeLog({ before, result: { state } }: Step): string | null {
   const keys = ({ log }: RaftNode): readonly string[] => log.entries.map((entry) => JSON.stringify(entry))
   const kept = commonPrefixLength(keys(before), keys(state))
-  const [removed, added] = [entryNames(before.log.entries.slice(kept)), entryNames(state.log.entries.slice(kept))]
+  const removed = entryNames(before.log.entries.slice(kept))
+  const added = entryNames(state.log.entries.slice(kept))
   if (removed === "") return added === "" ? null : `${state.id} adds ${added} to its log`
   return added === "" ? `${state.id} deletes ${removed}` : `${state.id} replaces ${removed} with ${added}`
 }
@@ -103,8 +116,9 @@ function describeReads({ result: { state, effects }, after }: Step, earlier: Pos
 
 /** The sentences on the position after a move: what is held, and what a leader still waits for. */
 export function describeOutcome({ move, before, after, steps }: Played): readonly string[] {
-  if (after.held && !before.held)
+  if (after.held && !before.held) {
     return [`You hold back ${after.held.from}'s ${isReply(after.held) ? "reply" : "request"} to ${after.held.to}.`]
+  }
   const leader = "server" in move ? nodeIn(after, move.server) : steps.at(-1)?.result.state
   if (leader?.role !== "leader") return []
   if (move.kind === "read") return after.reads.at(-1)?.answer === null ? [`${describeWaiting(leader)}.`] : []
@@ -156,7 +170,10 @@ export function describeFailure(failure: Failure, after: Position): string {
   }
 }
 
-/** A few words for a message on its way. @param position  before it arrives */
+/**
+ * A few words for a message on its way.
+ * @param position  before it arrives
+ */
 export function formatMessage(message: AnyMessage, position: Position): string {
   switch (message.type) {
     case "RequestVote":

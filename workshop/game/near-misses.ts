@@ -60,15 +60,21 @@ function unsavedWriteLeftBehind(position: Position): string | null {
 }
 
 function differentEntries({ nodes, saved }: Position): string | null {
-  for (const one of nodes)
+  for (const one of nodes) {
     for (const [i, { command }] of one.log.entries.entries()) {
-      if (typeof command !== "string" || saved.some(({ index, entry }) => index === i + 1 && entry.command === command))
+      if (
+        typeof command !== "string" ||
+        saved.some(({ index, entry }) => index === i + 1 && entry.command === command)
+      ) {
         continue
+      }
       for (const other of nodes) {
         const theirs = entryAt(other.log, i + 1)?.command
-        if (typeof theirs === "string" && theirs !== command)
+        if (typeof theirs === "string" && theirs !== command) {
           return `${one.id} has ${command} as entry ${i + 1}, and ${other.id} has ${theirs}. That is no harm yet: no server treats ${command} as saved there.`
+        }
       }
     }
+  }
   return null
 }

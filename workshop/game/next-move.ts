@@ -24,7 +24,8 @@ export const puzzleOf = ({ tools, goal }: Level, raft: GameRaft): Puzzle => ({
 
 /** Following this advice always ends in a win, unless the level has none. */
 export function nextMove(level: Level, raft: GameRaft, moves: readonly Move[]): Advice {
-  const [puzzle, start] = [puzzleOf(level, raft), startOf(level, raft)]
+  const puzzle = puzzleOf(level, raft)
+  const start = startOf(level, raft)
   const positions = [start, ...playAll(raft, start, moves).map(({ after }) => after)]
   const here = positions.at(-1) ?? start
   const endings = endingsOf(
@@ -41,7 +42,10 @@ export function nextMove(level: Level, raft: GameRaft, moves: readonly Move[]): 
   return { kind: "undo", keep: Math.max(0, keep) }
 }
 
-/** The last moves of the level's solution, with the servers in any roles, shortest first. A search cannot see that far in time. */
+/**
+ * The last moves of the level's solution, with the servers in any roles, shortest first. A search cannot see that far
+ * in time.
+ */
 function endingsOf({ solution }: Level, servers: readonly string[]): readonly (readonly Move[])[] {
   const renamed = renamingsOf(solution ?? "", servers)
   return renamed.flatMap((line) => line.map((_, i) => line.slice(i))).toSorted((a, b) => a.length - b.length)

@@ -3,8 +3,19 @@ import type { Message, RaftNode, ServerId } from "../../projects/03-planning/con
 import type { Action } from "../../projects/08-testing/contract.ts"
 import { isSame, isYes } from "../raft/scenes/scene.ts"
 import { serversIn, type Hold, type Move } from "./moves.ts"
-import { isReply, messagesIn, nodeIn, replyTo, respond, withResult, writeName } from "./position.ts"
-import type { GameRaft, Input, Position, Result } from "./position.ts"
+import {
+  isReply,
+  messagesIn,
+  nodeIn,
+  replyTo,
+  respond,
+  withResult,
+  writeName,
+  type GameRaft,
+  type Input,
+  type Position,
+  type Result,
+} from "./position.ts"
 
 /** One of the lab's actions, and what it did. */
 export interface Step {
@@ -33,7 +44,9 @@ export interface Played {
   readonly move: Move
   readonly before: Position
   readonly steps: readonly Step[]
-  /** The position after the steps, even if the move failed. The game takes such a move back; a replay goes on from here. */
+  /**
+   * The position after the steps, even if the move failed. The game takes such a move back; a replay goes on from here.
+   */
   readonly after: Position
   readonly failure: Failure | null
 }
@@ -162,11 +175,14 @@ class Turn {
     return null
   }
 
-  /** The two talk until neither learns anything new, so the outcome does not depend on how a Raft batches its entries. */
+  /**
+   * The two talk until neither learns anything new, so the outcome does not depend on how a Raft batches its entries.
+   */
   #copy(server: ServerId, other: ServerId, hold: Hold | null): Failure | null {
     const isBetween = ({ from, to }: Message): boolean => [from, to].every((id) => id === server || id === other)
     for (let round = 0; this.#node(server).role === "leader" && this.steps.length < maxSteps; round++) {
-      const [before, stepsBefore] = [this.position, this.steps.length]
+      const before = this.position
+      const stepsBefore = this.steps.length
       const queue = this.#perform({ type: "heartbeat", server }, server, heartbeat).filter(isBetween)
       if (round === 0 && queue.length === 0) return { kind: "unknown to", server, other }
       for (const message of queue) {
@@ -220,10 +236,12 @@ class Turn {
     const isWaiting = (): boolean => this.position.reads.at(-1)?.answer === null
     const queue = this.#propose(server, `read ${reads.length + 1}`).filter(getsThrough)
     // While an earlier read waits, the leader repeats its question only with a heartbeat.
-    if (queue.length === 0 && reachable.length > 0 && isWaiting())
+    if (queue.length === 0 && reachable.length > 0 && isWaiting()) {
       queue.push(...this.#perform({ type: "heartbeat", server }, server, heartbeat).filter(getsThrough))
-    for (const message of queue)
+    }
+    for (const message of queue) {
       if (isWaiting() && this.steps.length < maxSteps) queue.push(...this.#deliver(message).filter(getsThrough))
+    }
     return null
   }
 

@@ -27,7 +27,9 @@ export interface GameRaft {
 export interface Saved {
   readonly index: Index
   readonly entry: Entry & { readonly command: string }
-  /** The first leader to apply it or, until there is one, the first server; and that server's term and role at the time. */
+  /**
+   * The first leader to apply it or, until there is one, the first server; and that server's term and role at the time.
+   */
   readonly by: ServerId
   readonly term: Term
   readonly byLeader: boolean
@@ -123,8 +125,8 @@ export function withResult(position: Position, before: RaftNode, result: Result)
 }
 
 /**
- * The entries that a step applies. A flawed Raft can also put an entry in the place of one that it has applied. It does not
- * apply that one, but it does treat it as saved, and the player sees it filled.
+ * The entries that a step applies. A flawed Raft can also put an entry in the place of one that it has applied. It does
+ * not apply that one, but it does treat it as saved, and the player sees it filled.
  */
 function filledIn(before: RaftNode, { state, effects }: Result): readonly { index: Index; entry: Entry }[] {
   const { base, entries } = state.log

@@ -7,7 +7,9 @@ import type { AnyMessage } from "../raft/scenes/scene.ts"
 /** The number of votes or copies that make a majority. */
 export const majorityOf = ({ voters }: RaftNode): number => Math.floor(voters.length / 2) + 1
 
-/** A clause such as `n2 refuses to vote: …`. `null` if `node` only lacks the entries before the new ones, as is usual. */
+/**
+ * A clause such as `n2 refuses to vote: …`. `null` if `node` only lacks the entries before the new ones, as is usual.
+ */
 export function describeRefusal(node: RaftNode, request: AnyMessage): string | null {
   const objection = objectionOf(node, request)
   switch (objection?.to) {
@@ -46,11 +48,13 @@ export function describeUnsaved(leader: RaftNode, index: Index, entry: Entry): s
   const servers = Object.keys(nextIndex).every((each) => voters.includes(each)) ? "servers" : "members"
   const start = `${id} does not call ${entryName(entry)} saved yet`
   const copies = copiesOf(leader, index)
-  if (copies < majorityOf(leader))
+  if (copies < majorityOf(leader)) {
     return `${start}: as far as it knows, only ${copies} of ${voters.length} ${servers} ${copies === 1 ? "has" : "have"} it`
+  }
   // Only a change of members is left as a reason, unless the Raft is a learner's.
-  if (entry.term === currentTerm)
+  if (entry.term === currentTerm) {
     return leader.oldVoters.length === 0 ? start : `${start}: it also needs a majority of the old members`
+  }
   return `${start}: a majority has it, but it is from an earlier term. It waits for an entry from term ${currentTerm} to reach a majority`
 }
 

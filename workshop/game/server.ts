@@ -63,7 +63,8 @@ async function answerOnServer({
   ...game
 }: z.infer<typeof gameQuestion>): Promise<ServerAnswers[keyof ServerAnswers]> {
   if (kind !== "yours" && kind !== "won") return await answer({ kind, ...game }, load)
-  const [level, moves] = [findLevel(game.level), parseMoves(game.moves)]
+  const level = findLevel(game.level)
+  const moves = parseMoves(game.moves)
   if (kind === "won") {
     if (level && playGame(level, await raftsOf(level, load), moves).harm) saveWin(level.id)
     return wonLevels()

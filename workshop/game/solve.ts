@@ -1,4 +1,6 @@
-/** Finds the shortest win by breadth-first search. It proves each par, gives hints, and tells how near an answer came. */
+/**
+ * Finds the shortest win by breadth-first search. It proves each par, gives hints, and tells how near an answer came.
+ */
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Move } from "./moves.ts"
 import { play } from "./play.ts"
@@ -53,7 +55,10 @@ export function solve({ raft: plain, movesIn, isWon }: Puzzle, start: Position, 
   return { kind: "none" }
 }
 
-/** A search meets few different states of a single server, in very many combinations. So each step is computed only once. */
+/**
+ * A search meets few different states of a single server, in very many combinations. So each step is computed only
+ * once.
+ */
 class RememberingRaft implements GameRaft {
   readonly #raft: GameRaft
   readonly #nodes = new Map<string, RaftNode>()

@@ -1,4 +1,6 @@
-/** A move as a page shows it: messages that travel, positions, and sentences. It is plain data, so a server can send it. */
+/**
+ * A move as a page shows it: messages that travel, positions, and sentences. It is plain data, so a server can send it.
+ */
 import type { Term } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
 import { requestOf } from "../raft/scenes/scene.ts"
@@ -83,8 +85,13 @@ export function tell(played: Played, remarks: (step: Step) => readonly Sentence[
 
 /** Says why a term goes up by more than 1. */
 function describeJump({ action, before }: Step, { move, before: start }: Played): readonly string[] {
-  if (action.type !== "timeout" || move.kind !== "elect" || nodeIn(start, before.id).currentTerm === before.currentTerm)
+  if (
+    action.type !== "timeout" ||
+    move.kind !== "elect" ||
+    nodeIn(start, before.id).currentTerm === before.currentTerm
+  ) {
     return []
+  }
   const ahead = move.voters.find((id) => nodeIn(start, id).currentTerm === before.currentTerm)
   return ahead === undefined
     ? []

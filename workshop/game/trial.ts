@@ -33,7 +33,8 @@ export function tryOn(raft: GameRaft, level: Playable, rafts: Rafts, moves: read
     // An error on the way to the level's first position counts for the first move.
     const at = Math.max(0, i - opening.length)
     if (failure?.kind === "throws") {
-      const [on, words] = [failure.server, "stops with an error"]
+      const on = failure.server
+      const words = "stops with an error"
       return [{ at, sentence: `${on} ${words}: ${failure.error}`, marks: [{ on, words }] }]
     }
     const harm = anyHarmIn(after)
@@ -44,12 +45,13 @@ export function tryOn(raft: GameRaft, level: Playable, rafts: Rafts, moves: read
 }
 
 function turningPointIn(all: readonly Played[], { flawed, real }: Rafts): TurningPoint | null {
-  for (const [at, { steps }] of all.entries())
+  for (const [at, { steps }] of all.entries()) {
     for (const step of steps) {
       const wrong = resultOn(flawed, step)
       // A learner's Raft may differ from ours in harmless ways. Those are not what saves it.
       const difference = differenceIn(step, wrong, resultOn(real, step)) && differenceIn(step, wrong, step.result)
       if (difference) return { ...difference, at, because: step.result.because }
     }
+  }
   return null
 }

@@ -23,20 +23,22 @@ export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Mov
   if (!level.decidedIn) return undecided("This level is not about the code of your `step`.")
   const { project, name } = level.decidedIn
   const code = await loadCode(raftForLearner({ raft: level.real }))
-  if (code.isOurs(project, name))
+  if (code.isOurs(project, name)) {
     return undecided(
       `You have not written \`${name}\` in project ${project} yet. Come back when you have: this game is in its address.`,
     )
+  }
   const unwritten: string[] = []
   const trial = runWithin(() => tryOn(noting(unwritten, code.raft), level, rafts, moves), timeLimit)?.value
   // A kit without solutions has nothing to put in place of the learner's later projects.
   if (unwritten[0] !== undefined) return undecided(`These moves need more of your Raft: ${unwritten[0]}`)
-  if (!trial)
+  if (!trial) {
     return {
       trial: null,
       outcome: "breaks",
       text: "Your Raft did not finish within two seconds. Is there an infinite loop?",
     }
+  }
   return { trial, ...judge(trial, project, name) }
 }
 

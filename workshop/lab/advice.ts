@@ -81,7 +81,8 @@ function adviseRead(leader: RaftNode, state: ClusterState): Advice | null {
           !reading.acks.includes(own === "to" ? each.from : each.to),
       )
     ]
-  const [answer, request] = [find("ConfirmResponse", "to"), find("Confirm", "from")]
+  const answer = find("ConfirmResponse", "to")
+  const request = find("Confirm", "from")
   if (answer) return adviseAnswer(answer, state)
   const situation = `A read waits at ${id}, which must first hear from a majority that it is still the leader.`
   return request
@@ -91,7 +92,8 @@ function adviseRead(leader: RaftNode, state: ClusterState): Advice | null {
 
 function adviseLeader(leader: RaftNode, state: ClusterState): Advice {
   const { id, log, commitIndex, currentTerm, matchIndex, voters } = leader
-  const [last, n] = [lastIndexOf(log), id.slice(1)]
+  const last = lastIndexOf(log)
+  const n = id.slice(1)
   const name = commandName(entryAt(log, last)?.command)
   if (last > 0 && commitIndex === last) {
     const read = adviseRead(leader, state)
@@ -114,12 +116,13 @@ function adviseLeader(leader: RaftNode, state: ClusterState): Advice {
   if (answer) return adviseAnswer(answer, state)
   const requests = current.filter(({ from, to }) => from === id && (matchIndex[to] ?? 0) < last)
   const request = requests.find((each) => "entries" in each && each.entries.length > 0) ?? requests.at(-1)
-  if (!request)
+  if (!request) {
     return {
       situation: `${id} has not heard from a majority.`,
       instruction: "Make it send a heartbeat.",
       action: `h${n}`,
     }
+  }
   const situation = `${name} is in ${id}'s log. One copy is not safe: ${id} could fail.`
   return { situation, instruction: `Deliver the message to ${request.to}.`, action: deliver(request, state) }
 }

@@ -37,7 +37,9 @@ const events: readonly CrossingEvent[] = [
 
 const stage = parseStage("2")
 
-/** No correct crossing has this many states. If there are more, the state probably contains a number that keeps growing. */
+/**
+ * No correct crossing has this many states. If there are more, the state probably contains a number that keeps growing.
+ */
 const maxStates = 2_000
 
 /** The time limit for exploring, in milliseconds of CPU time. */

@@ -104,7 +104,8 @@ class LiveCluster {
   #dataOf({ id, port, health, status }: ServerState, now: number): ServerData {
     const known = this.#periods.get(id) ?? []
     const { role = null, currentTerm: term = 0, lastIndex = 0, lastTerms = [], commitIndex = 0 } = status ?? {}
-    const [last, current] = [known.at(-1), { health, isCut: this.#isolated.has(id), role, term }]
+    const last = known.at(-1)
+    const current = { health, isCut: this.#isolated.has(id), role, term }
     const isSame = last && isDeepStrictEqual(last, { ...last, ...current })
     const all = isSame ? known : [...known, { since: now, ...current }]
     const periods = all.filter((_, i) => (all[i + 1]?.since ?? now) > now - historyLength)

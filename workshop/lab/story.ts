@@ -15,13 +15,14 @@ export interface Difference {
 }
 
 /**
- * Compares two replays up to the first action that differs. Every step must have the same visible result. A step with a note must
- * also agree in everything that the note may describe.
+ * Compares two replays up to the first action that differs. Every step must have the same visible result. A step with a
+ * note must also agree in everything that the note may describe.
  */
 export function firstDifference(story: Replay, replay: Replay, notes: readonly Note[] = []): Difference | null {
   const shared = commonPrefixLength(story.actions, replay.actions)
   for (const [at, now] of replay.states.slice(0, shared + 1).entries()) {
-    const [before, old] = [story.states[at - 1], story.states[at]]
+    const before = story.states[at - 1]
+    const old = story.states[at]
     if (!before || !old) continue
     if (visibleResult(old) !== visibleResult(now)) return { at, detail: null, before, old, now }
     const note = notes.find((each) => each.at === at)
@@ -39,8 +40,9 @@ export const notesBefore = (notes: readonly Note[], difference: Difference | nul
   notes.filter(({ at }) => at < (difference?.at ?? Infinity))
 
 /**
- * The visible result of an action: terms, roles, client commands, reads, and whether a server accepts a request. Correct implementations
- * may differ in everything else, such as the order of messages and fields, the value of `nextIndex`, or the use of blank entries.
+ * The visible result of an action: terms, roles, client commands, reads, and whether a server accepts a request.
+ * Correct implementations may differ in everything else, such as the order of messages and fields, the value of
+ * `nextIndex`, or the use of blank entries.
  */
 function visibleResult({ frame, nodes }: ClusterState): string {
   const { role, currentTerm, votedFor, log, commitIndex = 0 } = nodes.find(({ id }) => id === frame?.after?.id) ?? {}
@@ -67,7 +69,8 @@ function visibleResult({ frame, nodes }: ClusterState): string {
 
 function differingDetail(note: Note, old: ClusterState, now: ClusterState): string | null {
   for (const [i, node] of old.nodes.entries()) {
-    const [told, found] = [factsOf(node, note), factsOf(now.nodes[i] ?? node, note)]
+    const told = factsOf(node, note)
+    const found = factsOf(now.nodes[i] ?? node, note)
     const name = Object.keys(told).find((each) => JSON.stringify(told[each]) !== JSON.stringify(found[each]))
     if (name !== undefined) return `${node.id}'s ${name}`
   }
@@ -118,6 +121,7 @@ function overwrites(before: ClusterState | undefined, { frame }: ClusterState): 
   const log = before?.nodes.find(({ id }) => id === after?.id)?.log
   if (!after || !log) return false
   const index = Math.min(lastIndexOf(log), lastIndexOf(after.log))
-  const [was, now] = [entryAt(log, index), entryAt(after.log, index)]
+  const was = entryAt(log, index)
+  const now = entryAt(after.log, index)
   return was !== undefined && now !== undefined && was.term !== now.term
 }

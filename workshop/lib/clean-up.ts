@@ -1,4 +1,7 @@
-/** Registers a function that cleans up, for example by stopping a server. These functions run in reverse order of registration. */
+/**
+ * Registers a function that cleans up, for example by stopping a server. These functions run in reverse order of
+ * registration.
+ */
 export type After = (undo: () => unknown) => void
 
 const signals = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const

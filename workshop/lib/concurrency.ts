@@ -1,4 +1,7 @@
-/** Drains `list`, running `width` calls to `work` at a time. `work` may add items. Errors are rethrown once all workers finish. */
+/**
+ * Drains `list`, running `width` calls to `work` at a time. `work` may add items. Errors are rethrown once all workers
+ * finish.
+ */
 export async function inParallel<T>(list: T[], width: number, work: (item: T) => Promise<void>): Promise<void> {
   const worker = async (): Promise<void> => {
     for (let item = list.shift(); item !== undefined; item = list.shift()) await work(item)

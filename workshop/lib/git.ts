@@ -7,7 +7,8 @@ interface GitOptions {
 }
 
 /**
- * Runs git in a folder and returns its output. If this command was called from a git hook, the hook's repository is ignored.
+ * Runs git in a folder and returns its output. If this command was called from a git hook, the hook's repository is
+ * ignored.
  * @throws Error whose message ends with git's error message
  */
 export function git(cwd: string, args: readonly string[], { index, input }: GitOptions = {}): string {

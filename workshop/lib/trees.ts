@@ -4,7 +4,10 @@ import { join } from "node:path"
 import { writeFiles } from "./files.ts"
 import { root, scratch } from "./root.ts"
 
-/** Trees are temporary folders inside the repository. Code in a tree can import our packages and has its own `#NN-name` imports. */
+/**
+ * Trees are temporary folders inside the repository. Code in a tree can import our packages and has its own `#NN-name`
+ * imports.
+ */
 const trees = join(scratch, "trees")
 
 const made: string[] = []
@@ -28,8 +31,9 @@ export function removeTree(tree: string): void {
 
 /** Removes trees left behind by killed processes. */
 function removeOldTrees(): void {
-  for (const name of existsSync(trees) ? readdirSync(trees) : [])
+  for (const name of existsSync(trees) ? readdirSync(trees) : []) {
     if (!isRunning(Number(name.split("-").at(-1)))) removeTree(join(trees, name))
+  }
 }
 
 export function isRunning(pid: number): boolean {

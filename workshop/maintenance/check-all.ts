@@ -3,11 +3,15 @@ import { once } from "node:events"
 import { root } from "../lib/root.ts"
 import { bold, mark, red } from "../lib/text/style.ts"
 
-/** `npm run check`: runs all of these scripts, even after a failure, then prints the tail of each failed script's output and a table. */
+/**
+ * `npm run check`: runs all of these scripts, even after a failure, then prints the tail of each failed script's output
+ * and a table.
+ */
 const quick = ["tidy", "lint", "typecheck", "format:check"]
 /**
- * This keeps all cores busy for minutes, so it runs last and alone, and its output is shown live. Running the others beside
- * it at a low priority does not work: they get so little time that Vitest gives up waiting for its own workers to start.
+ * This keeps all cores busy for minutes, so it runs last and alone, and its output is shown live. Running the others
+ * beside it at a low priority does not work: they get so little time that Vitest gives up waiting for its own workers
+ * to start.
  */
 const slow = "verify"
 
@@ -31,7 +35,8 @@ async function run(script: string): Promise<Result> {
   const seconds = ((performance.now() - start) / 1000).toFixed(1)
   const line = `${code === 0 ? mark.pass : mark.fail} ${script.padEnd(16)}${seconds.padStart(7)} s\n`
   process.stdout.write(line)
-  const end = output.trimEnd().split("\n").slice(-60).join("\n") // enough for a failed test, or a table and its problems
+  // Enough for a failed test, or a table and its problems.
+  const end = output.trimEnd().split("\n").slice(-60).join("\n")
   return { passed: code === 0, line, report: `\n${bold(red(`npm run ${script} failed`))}\n${end}\n` }
 }
 

@@ -1,6 +1,7 @@
 /**
- * Checks share one copy of the learner's modules. If a module keeps state, one check can make another fail, and the message of that
- * one explains nothing. So the failed checks run once more, all in one process, but each on a new copy: see ADR 48.
+ * Checks share one copy of the learner's modules. If a module keeps state, one check can make another fail, and the
+ * message of that one explains nothing. So the failed checks run once more, all in one process, but each on a new copy:
+ * see ADR 48.
  */
 import { inPageOrder } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"

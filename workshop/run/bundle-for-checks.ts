@@ -1,7 +1,7 @@
 /**
- * Chooses the code that each check runs. A part is the optional exports of one file. Until it is finished, its own checks run it
- * as it stands, and all other checks use ours: see ADR 27. The checks of a core or a chapter use ours even after that, so that
- * beginning something else cannot turn them red: see ADR 34.
+ * Chooses the code that each check runs. A part is the optional exports of one file. Until it is finished, its own
+ * checks run it as it stands, and all other checks use ours: see ADR 27. The checks of a core or a chapter use ours
+ * even after that, so that beginning something else cannot turn them red: see ADR 34.
  */
 import { join } from "node:path"
 import { isFurther } from "../course/core.ts"
@@ -50,10 +50,12 @@ export async function bundleForChecks(
     const own = unfinished.filter(({ file }) => tested.some((part) => part.file === file))
     const untouched = own.filter(({ isUntouched }) => isUntouched)
     const ours = partsKeptOut(stage, parts, tested, rules).filter((file) => finished.includes(file))
-    if (untouched.length > 0) byCheck[id] = notWritten(stage, untouched, rules)
-    else if (own.length > 0 || ours.length > 0) {
+    if (untouched.length > 0) {
+      byCheck[id] = notWritten(stage, untouched, rules)
+    } else if (own.length > 0 || ours.length > 0) {
       const build = await bundle([...new Set(own.map(({ file }) => file))], ours)
-      // Chapters are independent by their spec. A core and its optional parts are not, so ours may be unable to stand in.
+      // Chapters are independent by their spec. A core and its optional parts are not, so ours may be unable to stand
+      // in.
       if (ours.length === 0 || readSpec(stage).isChoice) byCheck[id] = build
       else if ("module" in build) byCheck[id] = { ...build, mayNotFit: true }
     }

@@ -11,7 +11,10 @@ import { isStarted } from "./progress.ts"
 /** Contains `bridge.ts`, the pipe that it uses, and a folder of skeletons for each language. */
 const templates = "workshop/languages"
 
-/** The student's source file for a project. Returns `undefined` for TypeScript, or if the project is not available in `language`. */
+/**
+ * The student's source file for a project. Returns `undefined` for TypeScript, or if the project is not available in
+ * `language`.
+ */
 export function fileIn(language: string | undefined, stage: Stage): string | undefined {
   const begin = `${stage.name.slice(3).replaceAll("-", "_")}.`
   const file = filesIn(`${templates}/${language ?? "typescript"}`).find((path) => basename(path).startsWith(begin))
@@ -31,8 +34,9 @@ export function skeletonIn(language: string | undefined, stage: Stage): Skeleton
   const shipped = readSkeletons(path)
   if (language === undefined) return shipped
   const own = fileIn(language, stage)
-  if (own === undefined)
+  if (own === undefined) {
     throw new UsageError(`--language ${language}: not available for project ${stage.n}; see docs/learn/languages.md`)
+  }
   const given = `/** Given. This project is in ${language}: see ${own}. */\n`
   const forward = (names: readonly string[]): string => `${given}import { functionsIn } from "../${language}/bridge.ts"
 import type { Project } from "./contract.ts"
@@ -40,9 +44,11 @@ import type { Project } from "./contract.ts"
 export type * from "./contract.ts"
 export const { ${names.join(", ")} } = functionsIn<Project>("${basename(own).split(".")[0] ?? ""}")
 `
-  const [index, server] = [`${path}/index.ts`, `${path}/server.ts`]
+  const index = `${path}/index.ts`
+  const server = `${path}/server.ts`
   const files = { ...shipped, [own]: readFileSync(join(root, own.replace("projects", templates)), "utf8") }
-  // In projects 1 and 10, only the server is in the other language. In project 10, it is a standalone program that the suite starts.
+  // In projects 1 and 10, only the server is in the other language. In project 10, it is a standalone program that the
+  // suite starts.
   if (stage.n === 1) return { ...files, [server]: forward(["startServer"]) }
   if (stage.n === 10) return { ...files, [index]: given + (shipped[index] ?? "") }
   const [, contract = ""] = (shipped[`${path}/contract.ts`] ?? "").split("export interface Project")
@@ -59,7 +65,9 @@ export function addShared(language: string, tree = root): void {
   cpSync(join(root, templates, "pipe"), join(to, "pipe"), { recursive: true })
 }
 
-/** What replaces the first paragraph of a spec's first step, where that is about features, which only TypeScript has. */
+/**
+ * What replaces the first paragraph of a spec's first step, where that is about features, which only TypeScript has.
+ */
 export function firstStepIn(language: string, { n }: Stage): string | undefined {
   const [replicate, commit] = language === "go" ? ["replicate", "commit"] : ["step", "step"]
   const steps: Readonly<Record<number, string>> = {

@@ -9,7 +9,10 @@ import { root } from "../lib/root.ts"
 import { parseMutants, type Bug, type Variant } from "../suite/mutants.ts"
 import { editsIn, reference, type Edits, type CodeSource } from "./code-source.ts"
 
-/** A kit has no `bugs.diff` or `variants.diff`. Instead, it has pre-linked Rafts and mutant descriptions, keyed by stage name. */
+/**
+ * A kit has no `bugs.diff` or `variants.diff`. Instead, it has pre-linked Rafts and mutant descriptions, keyed by stage
+ * name.
+ */
 
 /** The name of the linked Raft with this mutant. */
 export function nameOf(stage: Stage, { id }: Bug | Variant): string {
@@ -40,8 +43,9 @@ interface Mutants {
 
 export function loadMutants(stage: Stage): Mutants {
   if (kit) {
-    if (sealedLink("raft") === undefined)
+    if (sealedLink("raft") === undefined) {
       throw new UsageError("this kit has no planted bugs: your instructor has them as part of the suites")
+    }
     return JSON.parse(sealedLink(stage.name) ?? '{ "bugs": [], "variants": [] }') as Mutants
   }
   const textOf = (...path: readonly string[]): string => readFileSync(join(root, ...path), "utf8")
@@ -54,7 +58,8 @@ export function loadMutants(stage: Stage): Mutants {
           replace: textOf(dirname(path), beside),
         })),
       )
-  const [bugs, variants] = [read("bugs"), read("variants")]
+  const bugs = read("bugs")
+  const variants = read("variants")
   const ids = [...bugs, ...variants].flatMap(({ id, aliases = [] }) => [id, ...aliases])
   const twice = ids.find((id, i) => ids.indexOf(id) !== i)
   if (twice !== undefined) throw new Error(`project ${stage.n} has two mutants named ${twice}`)
@@ -79,7 +84,9 @@ export function raftMutants(): readonly (Mutants & { readonly stage: Stage })[] 
   return raftStages.map((stage) => ({ stage, ...loadMutants(stage) }))
 }
 
-/** A correct Raft implementation with one variant per project. It differs from ours only where the spec leaves a choice. */
+/**
+ * A correct Raft implementation with one variant per project. It differs from ours only where the spec leaves a choice.
+ */
 export interface Mixture {
   readonly name: string
   readonly choices: readonly string[]
@@ -87,8 +94,8 @@ export interface Mixture {
 }
 
 /**
- * Returns enough mixtures to cover every variant. In projects 5 and 7, the variants written by someone else come last, so they are
- * combined with each other.
+ * Returns enough mixtures to cover every variant. In projects 5 and 7, the variants written by someone else come last,
+ * so they are combined with each other.
  */
 export function mixtures(): readonly Mixture[] {
   const all = raftMutants()

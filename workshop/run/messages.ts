@@ -56,7 +56,10 @@ export const isCaged = "permission" in process
 /** The first byte of a report. Anything before it is output from the project. */
 const mark = "\0"
 
-/** Included in every report. Without this secret, the project cannot forge a report, even though it can write to the same file. */
+/**
+ * Included in every report. Without this secret, the project cannot forge a report, even though it can write to the
+ * same file.
+ */
 const secret = randomUUID()
 const write = writeSync // a check may temporarily replace the original
 
@@ -64,12 +67,13 @@ const write = writeSync // a check may temporarily replace the original
 export function report(what: Report): void {
   // Avoid Buffer, because buffers share a memory pool that a project could read.
   const bytes = new TextEncoder().encode(`${mark}${secret}${JSON.stringify(what)}\n`)
-  for (let at = 0; at < bytes.length;)
+  for (let at = 0; at < bytes.length;) {
     try {
       at += write(1, bytes, at)
     } catch (error) {
       if (!hasCode(error, ["EAGAIN"])) throw error // the pipe is full: the parent has not read all of the output yet
     }
+  }
   bytes.fill(0)
 }
 
@@ -87,7 +91,8 @@ export function reportReader(
   /** Taken from the first report, which is sent before any project is loaded. */
   let known: string | undefined
   return (text) => {
-    const isWithin = unread !== "" && !text.includes("\n") // searching from the start for each chunk of a long report would take minutes
+    // Searching from the start for each chunk of a long report would take minutes.
+    const isWithin = unread !== "" && !text.includes("\n")
     unread += text
     if (isWithin) return unread.length < maxReportLength
     for (;;) {
@@ -120,8 +125,10 @@ function read(): void {
       else handle(request)
     })
     .on("close", () => {
-      if (isCaged) process.kill(process.pid, "SIGALRM") // a project can close the input, and SIGKILL would look like the system's doing
-      process.kill(process.platform === "win32" ? process.pid : -process.pid, "SIGKILL") // see `detached` in `suite-process.ts`
+      // A project can close the input, and SIGKILL would look like the system's doing.
+      if (isCaged) process.kill(process.pid, "SIGALRM")
+      // See `detached` in `suite-process.ts`.
+      process.kill(process.platform === "win32" ? process.pid : -process.pid, "SIGKILL")
     })
 }
 

@@ -34,7 +34,10 @@ export function splitOutcome({ stage, checks }: Outcome): CoreAndFurther<CheckOu
 /** Whether every core check that ran has passed and no optional part is implemented incorrectly. */
 export const passes = (outcome: Outcome): boolean => failuresOf(outcome).length === 0
 
-/** The failures that make a run fail. Optional parts may be unwritten, and a student's core function may break its optional rules. */
+/**
+ * The failures that make a run fail. Optional parts may be unwritten, and a student's core function may break its
+ * optional rules.
+ */
 export function failuresOf(outcome: Outcome): readonly CheckOutcome[] {
   const { core, further } = splitOutcome(outcome)
   return [
@@ -49,8 +52,9 @@ export function isDue({ stage, subject }: Outcome, { rules }: CheckOutcome): boo
 }
 
 /**
- * The failure to fix next. The core comes first, in the order of its page, since code that is right so far also fails the checks of
- * later steps. Optional parts can be written in any order, so of those, one that has been begun comes first.
+ * The failure to fix next. The core comes first, in the order of its page, since code that is right so far also fails
+ * the checks of later steps. Optional parts can be written in any order, so of those, one that has been begun comes
+ * first.
  */
 export function nextToFix(outcome: Outcome): CheckOutcome | undefined {
   const { core, further } = splitOutcome(outcome)
@@ -78,8 +82,9 @@ export function nextToFix(outcome: Outcome): CheckOutcome | undefined {
 export const isFromKernel = ({ at }: Failure): boolean => /^\S*given\/kernel\.ts:\d+$/.test(at ?? "")
 
 /**
- * The rules that a failure is about. Usually they are the check's. Some mistakes fail whichever check runs first, and break none of its
- * rules. And a check that compares every step with all the rules ends its message with those that were broken.
+ * The rules that a failure is about. Usually they are the check's. Some mistakes fail whichever check runs first, and
+ * break none of its rules. And a check that compares every step with all the rules ends its message with those that
+ * were broken.
  */
 export function brokenRules(
   { stage, checks }: Pick<Outcome, "stage" | "checks">,
@@ -92,8 +97,9 @@ export function brokenRules(
     const others = checks.filter((other) => other.id !== check.id && groupOf(other) === groupOf(check))
     if (others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "shape")) return []
   }
-  if (failure?.kind === "mutated")
+  if (failure?.kind === "mutated") {
     return readSpec(stage).rules.flatMap(({ number, text }) => (/^(Pure|Plain data)/.test(text) ? [number] : []))
+  }
   const named = new RegExp(`\\((?:project ${stage.n}, )?(rules? \\d[^()]*)\\)$`)
   const found = [failure?.expected, failure?.scenario].flatMap((text) => named.exec(text ?? "")?.[1] ?? [])
   return found[0] === undefined ? rules : rulesIn(found[0])
@@ -140,13 +146,12 @@ export function toJson(outcome: Outcome) {
   }))
   const passed = tests.filter(({ status }) => status === "passed")
   return {
-    ...{ stage: outcome.stage.n, subject: asStored(outcome.subject) },
-    ...{
-      passed: passed.length,
-      failed: tests.length - passed.length,
-      points: pointsOf(passed),
-      maxPoints: pointsOf(tests),
-    },
+    stage: outcome.stage.n,
+    subject: asStored(outcome.subject),
+    passed: passed.length,
+    failed: tests.length - passed.length,
+    points: pointsOf(passed),
+    maxPoints: pointsOf(tests),
     tests,
   }
 }

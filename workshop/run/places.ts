@@ -1,6 +1,7 @@
 /**
- * Finds the line of a learner's code to point at, as `file:line`. A skeleton says beside each function which rules it is for, and
- * the learner's function has the same name. This reads lines and not syntax, so that it works in every language.
+ * Finds the line of a learner's code to point at, as `file:line`. A skeleton says beside each function which rules it
+ * is for, and the learner's function has the same name. This reads lines and not syntax, so that it works in every
+ * language.
  */
 import { languageOf, ownFileOf, ownFiles, placeOf } from "../course/project-files.ts"
 import { groupOf } from "../course/core.ts"
@@ -83,7 +84,10 @@ function suspectsOf(outcome: Outcome, check: CheckOutcome): readonly Task[] {
   return [first, ...rest.filter(isRival)]
 }
 
-/** Where the code threw, or the stub that it reached, or the function for the broken rule. Failing that, a file or the folder. */
+/**
+ * Where the code threw, or the stub that it reached, or the function for the broken rule. Failing that, a file or the
+ * folder.
+ */
 export function placeToFix(outcome: Outcome, check: CheckOutcome): string {
   const { stage } = outcome
   const { at = "", kind, summary = "" } = check.failure ?? {}
@@ -102,7 +106,10 @@ export function placeToFix(outcome: Outcome, check: CheckOutcome): string {
   return line?.place ?? lines.find(({ file }) => file === task?.file)?.file ?? `${placeOf(stage)}/`
 }
 
-/** What looks like state that outlives a call: a `let`, an object that starts empty or comes from `new`, or a static field. */
+/**
+ * What looks like state that outlives a call: a `let`, an object that starts empty or comes from `new`, or a static
+ * field.
+ */
 const stateful = [
   /^(?:export )?(?:let|var) (\w+)/,
   /^\s+global (\w+)/, // Python

@@ -8,7 +8,10 @@ import { changedFiles } from "../course/skeletons.ts"
 import { parseStage, stages, type Stage, formatProjects } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
 
-/** Whether the core has passed with the project's files as they are. Work on other projects and optional parts does not change that. */
+/**
+ * Whether the core has passed with the project's files as they are. Work on other projects and optional parts does not
+ * change that.
+ */
 export function isDone(stage: Stage): boolean {
   return passingWork(stage).some(({ kind }) => kind === "core")
 }
@@ -24,7 +27,10 @@ export function isStarted(stage: Stage, tree?: string): boolean {
   return changedFiles(stage, tree).length > 0
 }
 
-/** Thrown if the student has not started the given stages, so only our code would run. Exits with 1, since the usage was correct. */
+/**
+ * Thrown if the student has not started the given stages, so only our code would run. Exits with 1, since the usage was
+ * correct.
+ */
 export class NothingWritten extends UsageError {
   override readonly exitCode = 1
 
@@ -36,7 +42,10 @@ export class NothingWritten extends UsageError {
   }
 }
 
-/** Whether there is something to do in a project that has been started: its core, or an optional part that has been begun. */
+/**
+ * Whether there is something to do in a project that has been started: its core, or an optional part that has been
+ * begun.
+ */
 function isInProgress(stage: Stage): boolean {
   if (!isStarted(stage)) return false
   const result = savedResult(stage)
@@ -51,7 +60,10 @@ export function currentStage(): Stage | undefined {
   return latest && isInProgress(latest) ? latest : stageAfter(latest)
 }
 
-/** What follows a project that is done: a later one that is in progress, or else the next on the route, or else one that was skipped. */
+/**
+ * What follows a project that is done: a later one that is in progress, or else the next on the route, or else one that
+ * was skipped.
+ */
 export function stageAfter(done: Stage | undefined): Stage | undefined {
   const route = stagesOnRoute()
   const later = done ? route.slice(route.indexOf(done) + 1) : route

@@ -1,6 +1,7 @@
 /**
- * What is done stays done. A project that a learner has finished must not fail because they begin one that comes later on their route, or
- * an optional part of an earlier one. So our code stands in for such work until it passes its own checks: see ADR 34.
+ * What is done stays done. A project that a learner has finished must not fail because they begin one that comes later
+ * on their route, or an optional part of an earlier one. So our code stands in for such work until it passes its own
+ * checks: see ADR 34.
  */
 import { importedStages, languageOf } from "../course/project-files.ts"
 import { stagesOnRoute } from "../course/routes.ts"

@@ -27,11 +27,12 @@ export async function workIn(
     return checks.length === 0 ? [] : [{ kind, name, ignored, checks: checks.map(({ id }) => id) }]
   }
   const core = all.filter((check) => !isFurther(spec, check))
-  if (spec.isChoice)
+  if (spec.isChoice) {
     return [...new Set(core.map(groupOf))].flatMap((chapter) => {
       const checks = core.filter((check) => groupOf(check) === chapter)
       return work("core", chapter, checks, ({ group }) => group === chapter)
     })
+  }
   const optional = parts.flatMap((part) => {
     const checks = all.filter(({ rules }) => rules.some((rule) => part.rules.includes(rule)))
     return work("part", part.file, checks, (other) => other === part)

@@ -1,4 +1,7 @@
-/** The two comparisons behind `same` and `matches`. Neither cares about prototypes, the order of keys, or keys whose value is undefined. */
+/**
+ * The two comparisons behind `same` and `matches`. Neither cares about prototypes, the order of keys, or keys whose
+ * value is undefined.
+ */
 import { isDeepStrictEqual, types } from "node:util"
 import { showOnOneLine } from "./show.ts"
 
@@ -29,12 +32,16 @@ const own = (value: object, key: string): unknown => (Object.hasOwn(value, key) 
 const hasOtherKeys = (got: object, expected: object): boolean =>
   Object.keys(got).some((key) => own(expected, key) === undefined && own(got, key) !== undefined)
 
-/** Compares anything but two objects with fields, for which it returns undefined. @param each  compares two items of arrays */
+/**
+ * Compares anything but two objects with fields, for which it returns undefined.
+ * @param each  compares two items of arrays
+ */
 function compareWhole(got: unknown, expected: unknown, each: (got: unknown, expected: unknown) => boolean) {
   if (got === expected || Object.is(got, expected)) return true
   if (!isObject(got) || !isObject(expected)) return false
-  if (Array.isArray(got) && Array.isArray(expected))
+  if (Array.isArray(got) && Array.isArray(expected)) {
     return got.length === expected.length && expected.findIndex((item, i) => !each(got[i], item)) === -1
+  }
   if (Array.isArray(got) || Array.isArray(expected)) return false
   if (types.isUint8Array(got) && types.isUint8Array(expected)) return Buffer.compare(got, expected) === 0
   if (types.isUint8Array(got) || types.isUint8Array(expected)) return false
@@ -48,7 +55,10 @@ export function isEqual(got: unknown, expected: unknown): boolean {
   return Object.keys(expected).every((key) => isEqual(own(got, key), own(expected, key)))
 }
 
-/** Whether `got` has all the data in `pattern`. @param field  the name of the field that holds them */
+/**
+ * Whether `got` has all the data in `pattern`.
+ * @param field  the name of the field that holds them
+ */
 export function isMatch(got: unknown, pattern: unknown, field = ""): boolean {
   if (pattern instanceof Exact) return isEqual(got, pattern.value)
   if (payloads.has(field)) return isEqual(got, pattern)
@@ -59,19 +69,25 @@ export function isMatch(got: unknown, pattern: unknown, field = ""): boolean {
   return Object.keys(pattern).every((key) => isMatch(Reflect.get(got, key), own(pattern, key), isRecord ? "" : key))
 }
 
-/** The keys that lead to the first place where two values differ. @param field  as in `isMatch` */
+/**
+ * The keys that lead to the first place where two values differ.
+ * @param field  as in `isMatch`
+ */
 export function firstDifference(got: unknown, wanted: unknown, isPattern: boolean, field = ""): readonly string[] {
   if (wanted instanceof Exact) return firstDifference(got, wanted.value, false)
   if (!isObject(got) || !isObject(wanted) || Array.isArray(got) !== Array.isArray(wanted)) return []
   if ([got, wanted].some((each) => hasNoFields(each) || types.isUint8Array(each))) return []
-  const [isLoose, isRecord] = [isPattern && !payloads.has(field), records.has(field)]
+  const isLoose = isPattern && !payloads.has(field)
+  const isRecord = records.has(field)
   const allowsMore = isLoose && !isRecord && !Array.isArray(wanted)
   for (const key of new Set([...Object.keys(wanted), ...(allowsMore ? [] : Object.keys(got))])) {
     const part: unknown = allowsMore ? Reflect.get(got, key) : own(got, key)
-    const [expected, name] = [own(wanted, key), isRecord ? "" : key]
+    const expected = own(wanted, key)
+    const name = isRecord ? "" : key
     if (Array.isArray(wanted) && key in wanted !== key in got) return [key]
-    if (isLoose ? !isMatch(part, expected, name) : !isEqual(part, expected))
+    if (isLoose ? !isMatch(part, expected, name) : !isEqual(part, expected)) {
       return [key, ...firstDifference(part, expected, isLoose, name)]
+    }
   }
   return []
 }

@@ -9,7 +9,10 @@ import { settings } from "./settings.ts"
 /** The port on which debuggers look for Node. */
 const usualPort = 9229
 
-/** Blocks until a debugger has attached, unless an editor has started this process with one. `announce` is given its address. */
+/**
+ * Blocks until a debugger has attached, unless an editor has started this process with one. `announce` is given its
+ * address.
+ */
 export async function waitForDebugger(announce: (url: string) => void): Promise<void> {
   const inspector = await import("node:inspector")
   if (inspector.url() !== undefined) return
@@ -32,8 +35,9 @@ export async function stopInOwnCode(): Promise<void> {
   })
   session.post("Debugger.enable") // a session in the same thread answers at once
   const bundles = dirname(settings().module) + sep
-  for (const script of scripts)
+  for (const script of scripts) {
     if (script.url.startsWith("file:") && fileURLToPath(script.url).startsWith(bundles)) breakIn(session, script)
+  }
 }
 
 function breakIn(session: Session, { url, scriptId, endLine }: Debugger.ScriptParsedEventDataType): void {
@@ -46,11 +50,14 @@ function breakIn(session: Session, { url, scriptId, endLine }: Debugger.ScriptPa
     const file = entry.originalSource.startsWith("file:") ? fileURLToPath(entry.originalSource) : ""
     return file.startsWith(folder) && !file.startsWith(`${folder}given${sep}`)
   }
-  for (let lineNumber = 0; lineNumber <= endLine; lineNumber++)
-    if (isOwn(lineNumber))
+  for (let lineNumber = 0; lineNumber <= endLine; lineNumber++) {
+    if (isOwn(lineNumber)) {
       session.post("Debugger.setBreakpoint", { location: { scriptId, lineNumber } }, (error, set) => {
         // A breakpoint on a line without code moves on, perhaps to another file.
-        if (!error && !isOwn(set.actualLocation.lineNumber))
+        if (!error && !isOwn(set.actualLocation.lineNumber)) {
           session.post("Debugger.removeBreakpoint", { breakpointId: set.breakpointId })
+        }
       })
+    }
+  }
 }

@@ -1,4 +1,7 @@
-/** Describes two values so that the first line of each shows where they differ. A small screen has room for only two lines. */
+/**
+ * Describes two values so that the first line of each shows where they differ. A small screen has room for only two
+ * lines.
+ */
 import { inspect, types } from "node:util"
 import { firstDifference, unmarked } from "./compare.ts"
 import { showOnOneLine } from "./show.ts"
@@ -16,9 +19,11 @@ export function describeDifference(
   isPattern: boolean,
 ): readonly [expected: string, got: string] {
   const values = [unmarked(wanted), got] as const
-  const [expected, actual] = [showOnOneLine(values[0]), showOnOneLine(got)]
-  if (Math.max(expected.length, actual.length) <= room.whole || [expected, actual].includes("[]"))
+  const expected = showOnOneLine(values[0])
+  const actual = showOnOneLine(got)
+  if (Math.max(expected.length, actual.length) <= room.whole || [expected, actual].includes("[]")) {
     return [expected, actual]
+  }
   let parts: readonly unknown[] = values
   let path = ""
   for (const key of firstDifference(got, wanted, isPattern)) {

@@ -1,7 +1,8 @@
 /**
- * Recursively freezes plain data, so that mutating an argument throws on the offending line. Buffers and sockets are not frozen.
- * It stops at parts that are already frozen, since a state shares most of them with the previous one. It does look inside a frozen
- * `value`, because a project may return a state on which it has called `Object.freeze`, which freezes only one level.
+ * Recursively freezes plain data, so that mutating an argument throws on the offending line. Buffers and sockets are
+ * not frozen. It stops at parts that are already frozen, since a state shares most of them with the previous one. It
+ * does look inside a frozen `value`, because a project may return a state on which it has called `Object.freeze`, which
+ * freezes only one level.
  */
 export function deepFreeze<T>(value: T): T {
   if (typeof value !== "object" || value === null || !isPlain(value)) return value

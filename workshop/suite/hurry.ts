@@ -3,10 +3,12 @@ import { setTimeout as sleep } from "node:timers/promises"
 import type { After } from "../lib/clean-up.ts"
 
 /**
- * Until the check ends, a new timer of less than `limit` milliseconds fires after one millisecond. A check can then see what
- * happens after a second without waiting for one. Code in another process, or code that reads the clock, is not hurried.
+ * Until the check ends, a new timer of less than `limit` milliseconds fires after one millisecond. A check can then see
+ * what happens after a second without waiting for one. Code in another process, or code that reads the clock, is not
+ * hurried.
  *
- * Replacing `setTimeout` would miss a socket's own timer, and is impossible in `grade`'s cage. A hook sees every timer before it starts.
+ * Replacing `setTimeout` would miss a socket's own timer, and is impossible in `grade`'s cage. A hook sees every timer
+ * before it starts.
  * @returns a function that waits for the given milliseconds, in real time
  */
 export function hurryTimers(after: After, limit: number): (milliseconds: number) => Promise<void> {

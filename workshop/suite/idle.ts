@@ -1,6 +1,6 @@
 /**
- * Detects whether anything is pending in this process. If a server and its clients all run in this process and nothing is pending, no
- * reply will ever arrive.
+ * Detects whether anything is pending in this process. If a server and its clients all run in this process and nothing
+ * is pending, no reply will ever arrive.
  */
 import { Socket } from "node:net"
 

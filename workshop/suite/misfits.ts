@@ -1,4 +1,7 @@
-/** Failures for values that are not what the contract describes. Each names the function, what came back and what must come back. */
+/**
+ * Failures for values that are not what the contract describes. Each names the function, what came back and what must
+ * come back.
+ */
 import { types } from "node:util"
 import { clip } from "../lib/text/style.ts"
 import type { Failure } from "./protocol.ts"
@@ -14,7 +17,10 @@ const verbs: Readonly<Record<Origin, readonly [did: string, must: string]>> = {
   property: ["is", "be"],
 }
 
-/** @returns undefined if `value` has the shape. The members of an object with methods, and a promise's result, are not examined */
+/**
+ * @returns undefined if `value` has the shape. The members of an object with methods, and a promise's result, are not
+ *   examined
+ */
 export function shapeFailure(name: string, origin: Origin, value: unknown, shape: Shape): Failure | undefined {
   const misfit = misfitOf(value, shape)
   if (!misfit) return undefined
@@ -45,7 +51,8 @@ function fits(value: unknown, shape: Shape): boolean {
     case "promise":
       return types.isPromise(value)
     case "object": {
-      const builtIn = Array.isArray(value) ? [] : typeof value === "function" ? Function.prototype : {} // `push`, `apply`
+      // `push`, `apply`.
+      const builtIn = Array.isArray(value) ? [] : typeof value === "function" ? Function.prototype : {}
       return (
         Object(value) === value && Object.keys(shape.members).some((key) => key in Object(value) && !(key in builtIn))
       )

@@ -66,7 +66,10 @@ interface Draft extends Variant {
   limitsMark?: NonNullable<Bug["limitsMark"]>
 }
 
-/** Parses `bugs.diff` and `variants.diff`; see docs/contributing/projects.md. `swap` handles `<< FILE` lines, which replace a whole file. */
+/**
+ * Parses `bugs.diff` and `variants.diff`; see docs/contributing/projects.md. `swap` handles `<< FILE` lines, which
+ * replace a whole file.
+ */
 export function parseMutants(text: string, where: string, swap?: Swap): readonly Bug[] {
   const mutants: Draft[] = []
   for (const [i, line] of text.split("\n").entries()) {
@@ -83,16 +86,25 @@ export function parseMutants(text: string, where: string, swap?: Swap): readonly
     if (id !== undefined && what !== undefined) {
       const breaks = rules === "" ? [] : rules.split(",").map(Number)
       mutants.push({ id, what, why: "", breaks, edit: [blank(file)], line: i + 1 })
-    } else if (line === "") continue
-    else if (!mutant || !edit) throw new Error(`${where}:${i + 1}: expected "name [rules] what it does"`)
-    else if (/^# unsafe with \d+ servers$/.test(line)) mutant.unsafe = Number(line.split(" ")[3])
-    else if (reason !== undefined) mutant.limitsMark = reason
-    else if (line.startsWith("# also known as ")) mutant.aliases = line.slice(16).split(", ")
-    else if (line.startsWith("# ")) mutant.why = `${mutant.why} ${line.slice(2)}`.trim()
-    else if (line.startsWith("@@ ")) mutant.edit.push(blank(line.slice(3)))
-    else if (swap && line.startsWith("<< ")) Object.assign(edit, swap(edit.file, line.slice(3)))
-    else if (!/^[-+ ]/.test(line)) throw new Error(`${where}:${i + 1}: expected a line with - or +`)
-    else {
+    } else if (line === "") {
+      continue
+    } else if (!mutant || !edit) {
+      throw new Error(`${where}:${i + 1}: expected "name [rules] what it does"`)
+    } else if (/^# unsafe with \d+ servers$/.test(line)) {
+      mutant.unsafe = Number(line.split(" ")[3])
+    } else if (reason !== undefined) {
+      mutant.limitsMark = reason
+    } else if (line.startsWith("# also known as ")) {
+      mutant.aliases = line.slice(16).split(", ")
+    } else if (line.startsWith("# ")) {
+      mutant.why = `${mutant.why} ${line.slice(2)}`.trim()
+    } else if (line.startsWith("@@ ")) {
+      mutant.edit.push(blank(line.slice(3)))
+    } else if (swap && line.startsWith("<< ")) {
+      Object.assign(edit, swap(edit.file, line.slice(3)))
+    } else if (!/^[-+ ]/.test(line)) {
+      throw new Error(`${where}:${i + 1}: expected a line with - or +`)
+    } else {
       if (!line.startsWith("+")) edit.find += `${line.slice(1)}\n`
       if (!line.startsWith("-")) edit.replace += `${line.slice(1)}\n`
     }

@@ -1,4 +1,6 @@
-/** A contract's types, in a form that can be checked at run time and put into words. Data is described by zod schemas. */
+/**
+ * A contract's types, in a form that can be checked at run time and put into words. Data is described by zod schemas.
+ */
 import * as z from "zod"
 
 export type Shape = z.ZodType | FunctionShape | PromiseShape | ObjectShape | ClassShape
@@ -21,7 +23,10 @@ export interface ObjectShape {
   /** What messages call the object, as in `server.close`. */
   readonly name: string
   readonly members: Members
-  /** Whether its methods' errors reach the caller as they are, not as failures. Needed if the caller is not just a check. */
+  /**
+   * Whether its methods' errors reach the caller as they are, not as failures. Needed if the caller is not just a
+   * check.
+   */
   readonly keepsErrors: boolean
 }
 
@@ -35,8 +40,8 @@ export const anything = z.unknown()
 
 /**
  * A function.
- * @param how  `sampled` is for functions that are called a million times. Only the first result in each check is examined, and the
- *   last one if the check fails
+ * @param how  `sampled` is for functions that are called a million times. Only the first result in each check is
+ *   examined, and the last one if the check fails
  */
 export function returns(result: Shape, how?: "sampled"): FunctionShape {
   return { kind: "function", result, isSampled: how === "sampled" }
@@ -113,7 +118,9 @@ export interface Misfit {
 export function findMisfit(data: unknown, whole: z.ZodType): Misfit | undefined {
   const [issue] = whole.safeParse(data).error?.issues ?? []
   if (!issue) return undefined
-  let [path, value, schema]: [string, unknown, z.core.$ZodType] = ["", data, whole]
+  let path = ""
+  let value: unknown = data
+  let schema: z.core.$ZodType = whole
   for (const key of issue.path) {
     const part = partOf(schema, value, key)
     if (!part) break
@@ -126,8 +133,9 @@ export function findMisfit(data: unknown, whole: z.ZodType): Misfit | undefined 
 
 /** The schema for `value[key]`. */
 function partOf(schema: z.core.$ZodType, value: unknown, key: PropertyKey): z.core.$ZodType | undefined {
-  if (schema instanceof z.ZodNullable || schema instanceof z.ZodOptional || schema instanceof z.ZodLazy)
+  if (schema instanceof z.ZodNullable || schema instanceof z.ZodOptional || schema instanceof z.ZodLazy) {
     return partOf(schema.unwrap(), value, key)
+  }
   if (schema instanceof z.ZodArray) return schema.element
   if (schema instanceof z.ZodRecord) return schema.valueType
   if (!(schema instanceof z.ZodDiscriminatedUnion)) return fieldOf(schema, key)

@@ -25,7 +25,10 @@ export function countLateWait(): void {
   if (usedTime() === undefined) timeouts().waits++
 }
 
-/** Whether correct code may have been interrupted in this process. If so, the surrounding code may be in an invalid state. */
+/**
+ * Whether correct code may have been interrupted in this process. If so, the surrounding code may be in an invalid
+ * state.
+ */
 export const interrupted = { ever: false }
 
 /** No rule says how fast most code must be. So if its calls keep returning, it gets this many times the limit. */
@@ -72,7 +75,10 @@ const maxStretch = 50
 /** Once `body` has used this fraction of the usual limit, it is considered to have timed out. */
 const nearly = 0.9
 
-/** Runs `body` for at most `usual` ms of CPU time. Returns null on a timeout. On a busy machine, `body` may run more than once. */
+/**
+ * Runs `body` for at most `usual` ms of CPU time. Returns null on a timeout. On a busy machine, `body` may run more
+ * than once.
+ */
 export function runWithin<T>(body: () => T, usual: number): { readonly value: T } | null {
   if (usedTime() !== undefined) return runUntil({ breakOnSigint: true }, usual, body) // the parent interrupts it
   for (let time = usual; time <= maxStretch * usual;) {

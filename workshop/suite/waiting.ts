@@ -28,7 +28,10 @@ export async function until(what: string, condition: () => boolean): Promise<voi
 
 const pauses = new Set<() => void>()
 
-/** Resolves when `begin` calls its argument. Once the check has ended, it never resolves, so that loops in the check stop. */
+/**
+ * Resolves when `begin` calls its argument. Once the check has ended, it never resolves, so that loops in the check
+ * stop.
+ */
 async function pause<T>(begin: (resume: () => void) => T, end: (begun: T) => void): Promise<void> {
   let undo: () => void = () => undefined
   await new Promise<void>((resolve) => {
@@ -59,10 +62,16 @@ export async function turn(): Promise<void> {
 /** In milliseconds. */
 const tick = 10
 
-/** How long to wait without pending I/O: at least 200 ms, since Linux may delay acknowledgements for that long (tcp(7), TCP_QUICKACK). */
+/**
+ * How long to wait without pending I/O: at least 200 ms, since Linux may delay acknowledgements for that long (tcp(7),
+ * TCP_QUICKACK).
+ */
 const silenceIn = (waiting: number): number => Math.max(200, waiting / 20)
 
-/** Waits for `promise` until a deadline. Time is counted in event loop turns, so the deadline is later on a busy machine. */
+/**
+ * Waits for `promise` until a deadline. Time is counted in event loop turns, so the deadline is later on a busy
+ * machine.
+ */
 export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<never>, timeFactor = 1): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const { timeLimits: patience } = settings()
@@ -71,7 +80,8 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
     ? Infinity
     : timeFactor * (timeouts().waits > 0 ? Math.min(patience.waiting, 1000) : patience.waiting)
   const deadline = new Promise<never>((_, reject) => {
-    let [waited, silent] = [0, 0]
+    let waited = 0
+    let silent = 0
     const start = usedTime() ?? 0
     const isLate = (): boolean => waited >= most && (usedTime() ?? Infinity) - start >= most
     timer = every(tick, () => {

@@ -6,7 +6,10 @@ export function cpuTime(): number {
   return (user + system) / 1000
 }
 
-/** An infinite loop in a callback blocks all timers, so the parent kills a suite's process if it stops sending heartbeats. */
+/**
+ * An infinite loop in a callback blocks all timers, so the parent kills a suite's process if it stops sending
+ * heartbeats.
+ */
 
 let notifyParent: (callLimit: number | null) => void = () => undefined
 let callLimit: number | null = null
@@ -39,17 +42,24 @@ export function keepAlive(): void {
 
 let used: number | undefined
 
-/** During grading, the parent keeps the time. This is how much this process has used, in milliseconds; otherwise `undefined`. */
+/**
+ * During grading, the parent keeps the time. This is how much this process has used, in milliseconds; otherwise
+ * `undefined`.
+ */
 export const usedTime = (): number | undefined => used
 
 export function setUsedTime(milliseconds: number): void {
   used = milliseconds
 }
 
-/** Runs our own slow work, which must not count as the project's. On Windows, loading a large package can block for many seconds. */
+/**
+ * Runs our own slow work, which must not count as the project's. On Windows, loading a large package can block for many
+ * seconds.
+ */
 export async function ourOwn<T>(work: () => Promise<T>): Promise<T> {
   notifyParent((callLimit = 120_000))
-  const pending = setInterval(() => undefined, 60_000) // under Vitest, an import waits for another process, which looks idle
+  // Under Vitest, an import waits for another process, which looks idle.
+  const pending = setInterval(() => undefined, 60_000)
   try {
     return await work()
   } finally {

@@ -1,4 +1,7 @@
-/** Decides which checks must catch a planted bug. A learner who passes the core is told "done", so a bug in a core rule must fail the core. */
+/**
+ * Decides which checks must catch a planted bug. A learner who passes the core is told "done", so a bug in a core rule
+ * must fail the core.
+ */
 import { furtherRules, isFurther } from "../course/core.ts"
 import { isSafetyId } from "../course/safety.ts"
 import type { Spec } from "../course/spec.ts"
@@ -13,10 +16,11 @@ export interface PlantedBug extends Bug {
 }
 
 /**
- * A bug that breaks a core rule needs a core check that cites such a rule. Any other bug needs a check that cites one of its rules.
- * If the core is one chapter, the check must be in that rule's chapter. A bug may name rules of several chapters, but only the
- * chapter that contains it can catch it, because a chapter's checks run no code from the others (see `cores.ts`).
- * A safety check does not count, since it has no points to lose, except for a bug that only its generated runs reach.
+ * A bug that breaks a core rule needs a core check that cites such a rule. Any other bug needs a check that cites one
+ * of its rules. If the core is one chapter, the check must be in that rule's chapter. A bug may name rules of several
+ * chapters, but only the chapter that contains it can catch it, because a chapter's checks run no code from the others
+ * (see `cores.ts`). A safety check does not count, since it has no points to lose, except for a bug that only its
+ * generated runs reach.
  */
 export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "isChoice">): PlantedBug {
   const further = furtherRules(spec)

@@ -1,4 +1,7 @@
-/** Proves what a spec promises: that the core, or any one chapter, can be finished without anything else, and then stays finished. */
+/**
+ * Proves what a spec promises: that the core, or any one chapter, can be finished without anything else, and then stays
+ * finished.
+ */
 import { join } from "node:path"
 import { groupOf, splitCore } from "../course/core.ts"
 import { sourcesIn, writeFiles } from "../lib/files.ts"
@@ -37,7 +40,10 @@ export function checksOfCore({ stage, chapter = "" }: Core, all: readonly CheckI
   return splitCore(readSpec(stage), hoped).core
 }
 
-/** A route changes only which projects are ours, so on all but the first, one check of each group shows as much as all of them. */
+/**
+ * A route changes only which projects are ours, so on all but the first, one check of each group shows as much as all
+ * of them.
+ */
 export function checksOnRoute(core: Core & { readonly route: Route }, all: readonly CheckInfo[]): readonly CheckInfo[] {
   const checks = checksOfCore(core, all)
   if (core.route === "whole") return checks
@@ -45,8 +51,9 @@ export function checksOnRoute(core: Core & { readonly route: Route }, all: reado
 }
 
 /**
- * The code of a student who has written this core exactly as we did, and has then spoiled everything that they may go on to: the
- * other chapters, every optional part, and the projects that come later on the route. So one run covers every pair of these.
+ * The code of a student who has written this core exactly as we did, and has then spoiled everything that they may go
+ * on to: the other chapters, every optional part, and the projects that come later on the route. So one run covers
+ * every pair of these.
  */
 export async function coreAmongBrokenWork(core: Core & { readonly route: Route }): Promise<CodeSource> {
   const route = stagesOnRoute(core.route)
@@ -68,7 +75,9 @@ export const copyOf = (file: string): string => `ours-${file}`
 const broken = `const fail = () => { throw new Error("other work, which is half written, was used") }
 const broken = new Proxy(function () {}, { get: fail, apply: fail, construct: fail })\n`
 
-/** Creates a tree in which each file re-exports what `choose` says from a copy of ours and from a copy of the skeleton. */
+/**
+ * Creates a tree in which each file re-exports what `choose` says from a copy of ours and from a copy of the skeleton.
+ */
 export async function makeStudentTree(choose: (stage: Stage, promised: Promised) => Version): Promise<string> {
   const tree = makeTree("student")
   writeFiles(tree, Object.entries(readSkeletons()))
@@ -82,7 +91,9 @@ export async function makeStudentTree(choose: (stage: Stage, promised: Promised)
         place,
         ours.map((file) => [file, solutionFile(stage, file) ?? ""] as const),
       ) // with the helpers
-    } else if (versions.every(({ version }) => version === "skeleton")) continue
+    } else if (versions.every(({ version }) => version === "skeleton")) {
+      continue
+    }
     for (const file of new Set(stubs.map(({ file }) => file))) {
       const named = (wanted: Version): readonly string[] =>
         versions.filter((each) => each.file === file && each.version === wanted).map(({ name }) => name)

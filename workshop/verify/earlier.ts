@@ -20,8 +20,8 @@ export function earlierVariants(stage: Stage): readonly Variant[] {
 }
 
 /**
- * The checks that use `step` and start no servers. Several variants of project 5 cannot be combined. To save time, they run
- * only the two chapters that depend on it most, unless `full` is set.
+ * The checks that use `step` and start no servers. Several variants of project 5 cannot be combined. To save time, they
+ * run only the two chapters that depend on it most, unless `full` is set.
  */
 export function checksOnEarlier(
   variants: readonly Variant[],

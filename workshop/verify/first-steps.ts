@@ -1,6 +1,6 @@
 /**
- * Proves that each "First step" in a spec turns green the checks that it names, and that the failure it announces comes next.
- * `tests/first-steps.diff` has the code.
+ * Proves that each "First step" in a spec turns green the checks that it names, and that the failure it announces comes
+ * next. `tests/first-steps.diff` has the code.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"

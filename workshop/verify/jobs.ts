@@ -89,7 +89,10 @@ export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource>
   }
 }
 
-/** Combines non-overlapping variants, since each takes as long as twenty planted bugs. If a group fails, its variants are rerun singly. */
+/**
+ * Combines non-overlapping variants, since each takes as long as twenty planted bugs. If a group fails, its variants
+ * are rerun singly.
+ */
 function combine(stage: Stage, variants: readonly Variant[]): readonly (readonly Variant[])[] {
   const groups: Variant[][] = []
   for (const variant of variants) {
@@ -111,7 +114,10 @@ function canCombine(stage: Stage, variants: readonly Variant[]): boolean {
   }
 }
 
-/** Creates a tree with the skeletons. Each gets a comment, since the checks of an untouched optional part would not run at all. */
+/**
+ * Creates a tree with the skeletons. Each gets a comment, since the checks of an untouched optional part would not run
+ * at all.
+ */
 export function makeSkeletonTree(): string {
   const tree = makeTree("skeletons")
   const touched = (path: string, text: string): string => (path.endsWith(".ts") ? `${text}// touched\n` : text)

@@ -36,7 +36,8 @@ type Checks = readonly CheckOutcome[]
 export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVerdict {
   const own = [...results].filter(([job]) => job.stage === stage)
   const checksOf = (kind: "reference" | "skeleton"): Checks => own.find(([job]) => job.kind === kind)?.[1] ?? []
-  const [reference, skeleton] = [checksOf("reference"), checksOf("skeleton")]
+  const reference = checksOf("reference")
+  const skeleton = checksOf("skeleton")
   const bugs = own.flatMap(([job, checks]) =>
     job.kind === "bug" ? [{ ...job.bug, survival: whySurvived(checks, job.bug) }] : [],
   )
@@ -100,12 +101,15 @@ export function findCatchers(stage: Stage, results: ReadonlyMap<Job, Checks>): C
   return caughtBy
 }
 
-/** Explains why a bug survived. Returns `undefined` if one of the checks that must catch it had a `convincing` failure. */
+/**
+ * Explains why a bug survived. Returns `undefined` if one of the checks that must catch it had a `convincing` failure.
+ */
 export function whySurvived(checks: Checks, { isCatcher, catcher }: PlantedBug): string | undefined {
   const failed = convincingFailures(checks)
   if (failed.some(isCatcher)) return undefined
-  if (failed.length > 0)
+  if (failed.length > 0) {
     return `survives: none of the failing checks (${failed.map(({ id }) => id).join(", ")}) is a ${catcher}`
+  }
   const other = checks.find(({ failure }) => failure)
   if (other?.failure?.kind === "load") return `cannot be run: ${other.failure.summary}`
   return `survives: no ${catcher} fails${other ? ` except ${other.id}, which is inconclusive: ${other.failure?.summary ?? ""}` : ""}`
@@ -120,9 +124,11 @@ export function harnessProblems(name: string, checks: Checks): readonly string[]
 /** Returns one line per failure reason, with the first affected check and the number of others. */
 function failuresIn(name: string, checks: Checks): readonly string[] {
   const reasons = new Map<string, string[]>()
-  for (const { id, failure } of checks)
-    if (failure && failure.kind !== "harness")
+  for (const { id, failure } of checks) {
+    if (failure && failure.kind !== "harness") {
       reasons.set(failure.summary, [...(reasons.get(failure.summary) ?? []), id])
+    }
+  }
   return [...reasons].map(([reason, [first = "", ...others]]) => {
     const more = others.length > 0 ? ` and ${others.length} more` : ""
     return `${name}: ${first}${more}: ${reason}`
@@ -159,8 +165,9 @@ export function ruleProblems(
     if (!id.startsWith(`${group.split(" ")[0] ?? ""}.`)) problems.push(`check ${id} is in group "${group}"`)
   }
   for (const { title, rules } of spec.hints ?? []) {
-    if (rules.length === 0 || rules.some((rule) => !numbers.includes(rule)))
+    if (rules.length === 0 || rules.some((rule) => !numbers.includes(rule))) {
       problems.push(`the hint "${title}" must name rules of the spec, as in: Hint 2 (rules 7 to 9): …`)
+    }
   }
   for (const { id, breaks } of bugs) {
     const unknown = breaks.filter((rule) => !numbers.includes(rule))

@@ -1,6 +1,6 @@
 /**
- * Proves that the safety checks limit the marks of the right planted bugs, and of no others. A project's mark is limited if any of its
- * safety checks fails: see `classroom/grade/safety.ts`.
+ * Proves that the safety checks limit the marks of the right planted bugs, and of no others. A project's mark is
+ * limited if any of its safety checks fails: see `classroom/grade/safety.ts`.
  */
 import { isSafetyId, showsDanger } from "../course/safety.ts"
 import type { Bug } from "../suite/mutants.ts"
@@ -12,10 +12,11 @@ export function safetyProblem({ id, unsafe, limitsMark }: Bug, checks: readonly 
   if (own.length === 0) return undefined // only projects 4 to 7 have them
   const danger = own.find((check) => showsDanger(check.id, check.failure))
   const failed = danger ?? own.find(({ failure }) => failure)
-  if (unsafe !== undefined || limitsMark?.startsWith("endangers data") === true)
+  if (unsafe !== undefined || limitsMark?.startsWith("endangers data") === true) {
     return danger
       ? undefined
       : `${id} endangers data, but no safety check finds that: give one a situation that shows it`
+  }
   if (!failed) return limitsMark && `${id} passes the safety checks: remove its line "# ${limitsMark}"`
   if (!danger && limitsMark !== undefined) return undefined
   const mark = danger ? "endangers data" : "too broken to be judged safe"

@@ -1,9 +1,10 @@
 /**
- * Proves that a page and its suite agree on the order. For each step of a core, our solution is cut back to what the page has asked for
- * before that step. All earlier checks must pass, and the step itself must have one that fails. So the first failure that a learner sees
- * needs nothing from further down the page.
+ * Proves that a page and its suite agree on the order. For each step of a core, our solution is cut back to what the
+ * page has asked for before that step. All earlier checks must pass, and the step itself must have one that fails. So
+ * the first failure that a learner sees needs nothing from further down the page.
  *
- * An export goes back to its skeleton if all its rules come later. `tests/steps.diff` takes away the rest, last step first.
+ * An export goes back to its skeleton if all its rules come later. `tests/steps.diff` takes away the rest, last step
+ * first.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"

@@ -79,8 +79,9 @@ export async function serve(
 
 /** @returns the address for a browser */
 async function listenAt(server: Server, { port, listen = "127.0.0.1" }: Place, preferredPort: number): Promise<string> {
-  if (port !== undefined && !(await isFree(port)))
+  if (port !== undefined && !(await isFree(port))) {
     throw new UsageError(`--port ${port}: port not available; choose another or omit --port`)
+  }
   server.listen(port ?? ((await isFree(preferredPort)) ? preferredPort : 0), listen)
   await once(server, "listening").catch((error: unknown) => {
     throw new UsageError(
@@ -99,16 +100,18 @@ const writeHead = (response: ServerResponse, status: number, type = "text/plain"
   })
 
 /**
- * Returns the reason to refuse a request, unless it comes from one of this server's pages. Pages on other sites can send requests to
- * this server, even using their own host name, but they cannot forge these headers. Any port is accepted, since forwarding may change it.
+ * Returns the reason to refuse a request, unless it comes from one of this server's pages. Pages on other sites can
+ * send requests to this server, even using their own host name, but they cannot forge these headers. Any port is
+ * accepted, since forwarding may change it.
  */
 function refusalOf({ headers }: IncomingMessage, allowed: readonly string[]): string | undefined {
   const { host = "", origin = `http://${host}` } = headers
   const isAllowed = (address: string): boolean => allowed.some((each) => nameIn(each) === nameIn(address))
   const name = nameIn(host)
   // Another site can make its own name point to this machine. It cannot do that with a numeric address.
-  if (name !== "localhost" && isIP(name.replace(/^\[|\]$/g, "")) === 0 && !isAllowed(host))
+  if (name !== "localhost" && isIP(name.replace(/^\[|\]$/g, "")) === 0 && !isAllowed(host)) {
     return `This page is not served as ${name}. If you forward its port there, run the command again with --allow-host ${name}`
+  }
   const isForeign = headers["sec-fetch-site"] === "cross-site" && headers["sec-fetch-mode"] !== "navigate"
   if (!isForeign && (origin.replace(/^https?:\/\//, "") === host || isAllowed(origin))) return undefined
   return `Only this server's own page may send requests. If ${origin} is that page, run the command again with --allow-host ${nameIn(origin)}`

@@ -22,7 +22,10 @@ function render(part: Part): string {
 /** For SVG and Markdown, which are built as text. For HTML, use `html`. */
 export const escape = (text: string): string => text.replace(/[&<>"']/g, (each) => `&#${each.charCodeAt(0)};`)
 
-/** Formats a whole page. @param head  its styles, and whatever else belongs in the head */
+/**
+ * Formats a whole page.
+ * @param head  its styles, and whatever else belongs in the head
+ */
 export const formatDocument = (title: string, head: Markup, body: Part, rootClass = ""): string =>
   html`<!doctype html>
     <html lang="en" class="${rootClass}">
@@ -38,12 +41,18 @@ export const formatDocument = (title: string, head: Markup, body: Part, rootClas
       </body>
     </html>`.text
 
-/** The middle of a page's header. @param above  a small line over the title, which says where one is */
+/**
+ * The middle of a page's header.
+ * @param above  a small line over the title, which says where one is
+ */
 export const titleView = (title: string, above: string): Markup =>
   html`<b class="course">Raft, in eleven projects</b>
     <h1 tabindex="-1"><small>${above}</small> ${title}</h1>`
 
-/** Turns a picture's file into part of a page with `drawing.css`. As an image, it could not use the page's font or theme. */
+/**
+ * Turns a picture's file into part of a page with `drawing.css`. As an image, it could not use the page's font or
+ * theme.
+ */
 export const inlinePicture = (file: string, description: string): string =>
   file
     .replace(/<(style|title)>[^]*?<\/\1>|\n/g, "")

@@ -9,7 +9,10 @@ export interface PageChoice extends Place {
   readonly open: boolean
 }
 
-/** Starts a page's server, prints its address, and runs until Ctrl-C. @param open  whether to open a browser */
+/**
+ * Starts a page's server, prints its address, and runs until Ctrl-C.
+ * @param open  whether to open a browser
+ */
 export async function servePage(
   open: boolean,
   start: (after: After) => Promise<{ readonly address: string; readonly heading: string; readonly help?: string }>,

@@ -2,7 +2,8 @@ import { encode } from "#01-kv-server"
 import type { Command, RespValue } from "../contract.ts"
 
 /**
- * Maps each command to its number of words (a negative value is a minimum) and the positions of its first and last keys.
+ * Maps each command to its number of words (a negative value is a minimum) and the positions of its first and last
+ * keys.
  */
 const commands: Readonly<Record<string, readonly [arity: number, firstKey: number, lastKey: number]>> = {
   ping: [-1, 0, 0],
@@ -87,12 +88,17 @@ export class Handshake {
     return this.encoder(reply)
   }
 
-  /** The same, for a reply that is not ready yet (project 10). By then, a later command may have chosen another version. */
+  /**
+   * The same, for a reply that is not ready yet (project 10). By then, a later command may have chosen another version.
+   */
   get encoder(): (reply: RespValue) => Uint8Array {
     return this.#protocol === 3 ? encodeAs3 : encode
   }
 
-  /** Clients send a whole transaction without waiting for replies, so refuse every command in it rather than execute them individually. */
+  /**
+   * Clients send a whole transaction without waiting for replies, so refuse every command in it rather than execute
+   * them individually.
+   */
   #refuse(word: string): Uint8Array {
     this.#isRefused = word !== "EXEC" && word !== "DISCARD"
     return encode(error("ERR MULTI is not supported: commands are ignored until EXEC or DISCARD"))
@@ -117,8 +123,9 @@ export class Handshake {
 
   /** `HELLO [version [AUTH user password] [SETNAME name]]` */
   #hello(version: string, args: readonly string[]): Uint8Array {
-    if (version !== "" && version !== "2" && version !== "3")
+    if (version !== "" && version !== "2" && version !== "3") {
       return encode(error("NOPROTO unsupported protocol version: use 2 or 3"))
+    }
     const [option, name] = args.slice(keyword(args[1]) === "AUTH" ? 4 : 1)
     const named = keyword(option) === "SETNAME" ? this.#setName(name) : ok
     if (named !== ok) return encode(named)
@@ -166,7 +173,9 @@ const redisVersion = "7.0.0"
 /** An argument in upper case, for comparing. It is cut short, because it may be a long value. */
 const keyword = (arg = ""): string => arg.slice(0, 40).toUpperCase()
 
-/** Quotes the subcommand as the client sent it. In upper case, some bytes turn into characters that cannot be sent back. */
+/**
+ * Quotes the subcommand as the client sent it. In upper case, some bytes turn into characters that cannot be sent back.
+ */
 const unknown = (command: string, [typed = ""]: readonly string[]): RespValue =>
   error(`ERR unknown subcommand '${command} ${typed.slice(0, 40)}'`)
 
@@ -174,7 +183,8 @@ const lookUp = (name: string) => (Object.hasOwn(commands, name) ? commands[name]
 
 /** Replies to `COMMAND`. */
 function describe(what: string, args: readonly string[]): RespValue {
-  const [all, words] = [Object.keys(commands), args.slice(1)]
+  const all = Object.keys(commands)
+  const words = args.slice(1)
   if (args.length === 0 || what === "INFO") return array((words.length === 0 ? all : words).map(infoOf))
   if (what === "COUNT") return integer(all.length)
   if (what === "LIST") return array(all.map(bulk))
@@ -187,7 +197,8 @@ function infoOf(typed: string): RespValue {
   const found = lookUp(name)
   if (!found) return nothing
   const [arity, first, last] = found
-  const [flags, step] = [array([]), first === 0 ? 0 : 1]
+  const flags = array([])
+  const step = first === 0 ? 0 : 1
   return array([bulk(name), integer(arity), flags, integer(first), integer(last), integer(step)])
 }
 
@@ -196,8 +207,9 @@ function keysOf(words: readonly string[]): RespValue {
   if (!found) return error("ERR Invalid command specified")
   const [arity, first, last] = found
   if (first === 0) return error("ERR The command has no key arguments")
-  if (arity < 0 ? words.length < -arity : words.length !== arity)
+  if (arity < 0 ? words.length < -arity : words.length !== arity) {
     return error("ERR Invalid number of arguments specified for command")
+  }
   return array(words.slice(first, last < 0 ? undefined : last + 1).map(bulk))
 }
 

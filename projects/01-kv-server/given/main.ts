@@ -1,4 +1,6 @@
-/** Given: runs your server (`--serve`) or your client in a terminal. `npx workshop cli` runs this file on our client. */
+/**
+ * Given: runs your server (`--serve`) or your client in a terminal. `npx workshop cli` runs this file on our client.
+ */
 import { connect, startServer, type Client, type RespValue } from "#01-kv-server"
 import { createInterface } from "node:readline/promises"
 import { parseArgs } from "node:util"
@@ -25,7 +27,8 @@ async function open(host: string, port: number): Promise<Connection> {
 }
 
 /**
- * Sends a command and prints the reply. In projects 10 and 11, a server may reply `MOVED` with the address of the one to ask instead.
+ * Sends a command and prints the reply. In projects 10 and 11, a server may reply `MOVED` with the address of the one
+ * to ask instead.
  * @returns the connection to the server that gave the final reply
  */
 async function send(connection: Connection, words: readonly string[], redirects = 5): Promise<Connection> {
@@ -119,8 +122,9 @@ try {
     },
   })
   const port = Number(values.port)
-  if (!Number.isInteger(port) || port < 0 || port > 65_535)
+  if (!Number.isInteger(port) || port < 0 || port > 65_535) {
     throw new TypeError(`--port ${values.port}: expected a port between 0 and 65535`)
+  }
   if (values.serve) await serve(values.host, port)
   else await (words.length > 0 ? sendOne(values.host, port, words) : repl(values.host, port))
 } catch (error) {

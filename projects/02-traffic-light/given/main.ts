@@ -21,8 +21,9 @@ try {
   const [host = "", hardwarePort = ""] = values.hardware.split(":")
   const hardware = { host, port: toPort("--hardware", hardwarePort) }
   const speed = Number(values.speed)
-  if (!(speed > 0 && speed <= 1000))
+  if (!(speed > 0 && speed <= 1000)) {
     throw new Error(`--speed ${values.speed}: expected a number greater than 0 and at most 1000`)
+  }
   const clock: Clock = {
     every: (milliseconds, callback) => {
       const timer = setInterval(callback, milliseconds / speed)

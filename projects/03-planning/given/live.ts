@@ -134,7 +134,8 @@ class LiveServer {
     const { state, effects, because } = raft.step(this.#node, event)
     const { role, currentTerm, votedFor, leader, log } = this.#node
     this.#node = state
-    // Save the state before sending anything that depends on it (Figure 2: updated on stable storage before responding).
+    // Save the state before sending anything that depends on it (Figure 2: updated on stable storage before
+    // responding).
     if (state.currentTerm !== currentTerm || state.votedFor !== votedFor || state.log !== log) disk.save(state)
     const from = "from" in event ? ` from ${event.from}` : ""
     this.#history.push(`${event.type}${from}: ${because.join(", ") || "nothing to do"}`)
@@ -229,8 +230,9 @@ export function eventCommands(handle: (event: RaftEvent) => readonly Effect[]): 
         if (words.length === 0) return "missing command; for example: propose set x 1"
         for (const effect of handle({ type: "propose", command: words.join(" ") })) {
           if (effect.type === "accepted") return `accepted: index ${String(effect.index)}, term ${String(effect.term)}`
-          if (effect.type === "refused")
+          if (effect.type === "refused") {
             return effect.leader === null ? "refused: no leader is known" : `refused: ${effect.leader} is the leader`
+          }
         }
         return "neither accepted nor refused: step must return one of these effects"
       },

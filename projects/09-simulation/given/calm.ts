@@ -1,10 +1,16 @@
 import type { Millis } from "../contract.ts"
 import { Broken } from "./broken.ts"
 
-/** The threshold for a message storm, in which most messages are triggered by other messages rather than by clients or timers. */
+/**
+ * The threshold for a message storm, in which most messages are triggered by other messages rather than by clients or
+ * timers.
+ */
 const storm = 10_000
 
-/** Given. Checks that servers stop sending messages when there are no external events (project 5). Otherwise a run might never end. */
+/**
+ * Given. Checks that servers stop sending messages when there are no external events (project 5). Otherwise a run might
+ * never end.
+ */
 export class CalmJudge {
   #inFlight = 0
   #now: Millis = 0

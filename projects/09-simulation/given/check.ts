@@ -44,7 +44,8 @@ function wrongWith(distribution: Distribution): string | null {
 function wrongWithPoints(points: readonly (readonly [fraction: number, ms: Millis])[]): string | null {
   if (points[0]?.[0] !== 0) return "points must start with the fraction 0"
   if (points.at(-1)?.[0] !== 1) return "points must end with the fraction 1"
-  let [fractionBefore, msBefore] = [0, 0]
+  let fractionBefore = 0
+  let msBefore = 0
   for (const [fraction, ms] of points) {
     if (!isTime(ms)) return "the times in points must be non-negative numbers"
     if (!(fraction >= fractionBefore && ms >= msBefore)) return "the fractions and times in points must never decrease"
@@ -53,7 +54,9 @@ function wrongWithPoints(points: readonly (readonly [fraction: number, ms: Milli
   return null
 }
 
-/** Rejects a distribution that always yields 0, because the simulation could then loop forever without time advancing. */
+/**
+ * Rejects a distribution that always yields 0, because the simulation could then loop forever without time advancing.
+ */
 export function requireLasting(name: string, distribution: Distribution): void {
   requireDistribution(name, distribution)
   if (longest(distribution) === 0) throw new RangeError(`${name} must not always be 0`)

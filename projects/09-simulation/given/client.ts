@@ -109,11 +109,13 @@ export class Client {
       case "refused":
         this.#leader = answer.leader
         // Two non-leaders may redirect clients to each other, so only the first redirect is followed immediately.
-        if (answer.leader !== null && pending.refusals++ === 0) this.#send(pending)
-        else
+        if (answer.leader !== null && pending.refusals++ === 0) {
+          this.#send(pending)
+        } else {
           this.#later(sample(beforeNextTry, this.#world.random), () => {
             if (this.#pending === pending) this.#send(pending)
           })
+        }
     }
   }
 

@@ -8,7 +8,10 @@ import type { Attack, Seen, ServerAttack } from "./attack.ts"
 export interface HuntOptions extends Pick<SimulateOptions, "seed" | "servers" | "properties"> {
   readonly raft: Raft
   readonly nemesis: CreateNemesis
-  /** Is called with every event of the trace. Formatting them would take as long as the run, and few runs are ever looked at. */
+  /**
+   * Is called with every event of the trace. Formatting them would take as long as the run, and few runs are ever
+   * looked at.
+   */
   readonly onEvent?: (event: TraceEvent) => void
 }
 

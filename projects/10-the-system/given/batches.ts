@@ -1,14 +1,18 @@
 import { lastIndex } from "#04-the-log"
 import type { Effect, Feature, Json, Propose, RaftNode } from "../../03-planning/contract.ts"
 
-/** A `propose` that brings further commands with it. Other features see only the first, and their decision holds for all. */
+/**
+ * A `propose` that brings further commands with it. Other features see only the first, and their decision holds for
+ * all.
+ */
 export interface ProposeMore extends Propose {
   readonly more?: readonly Json[]
 }
 
 /**
- * Given. Follows project 5's handler, which has appended or refused the first command. The others are appended together, because each
- * append copies the log. The rules run afterwards, so all the new entries are sent in one message.
+ * Given. Follows project 5's handler, which has appended or refused the first command. The others are appended
+ * together, because each append copies the log. The rules run afterwards, so all the new entries are sent in one
+ * message.
  */
 export const batches: Feature<RaftNode, ProposeMore, Effect> = {
   name: "batches",

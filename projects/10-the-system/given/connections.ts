@@ -1,4 +1,6 @@
-/** Given: a client's connections to the servers. It sends a command once, and says what became of it. It never retries. */
+/**
+ * Given: a client's connections to the servers. It sends a command once, and says what became of it. It never retries.
+ */
 import { connect } from "#01-kv-server"
 import type { Address } from "../../03-planning/contract.ts"
 import type { RespValue } from "../contract.ts"
@@ -7,7 +9,10 @@ import { error as errorReply } from "./error-reply.ts"
 type Connection = Awaited<ReturnType<typeof connect>>
 
 export type Sent =
-  /** The server replied, perhaps with an error such as `MOVED`. A command that cannot be encoded also gets an error reply. */
+  /**
+   * The server replied, perhaps with an error such as `MOVED`. A command that cannot be encoded also gets an error
+   * reply.
+   */
   | { readonly type: "reply"; readonly reply: RespValue }
   /** No server is listening at the address, or `close` has been called. Nothing was sent. */
   | { readonly type: "not-sent"; readonly why: string }
@@ -51,9 +56,11 @@ export class Connections {
       isConnected = true
       return { type: "reply", reply: await before(until, open.command(...words)) }
     } catch (error) {
-      // A word is not a byte string (project 1, rule 3). No server would be sent it, so there is no point in trying another.
-      if (isConnected && error instanceof RangeError)
+      // A word is not a byte string (project 1, rule 3). No server would be sent it, so there is no point in trying
+      // another.
+      if (isConnected && error instanceof RangeError) {
         return { type: "reply", reply: errorReply(`ERR ${error.message}`) }
+      }
       void this.#drop(name) // a late reply must not be taken for the next command's
       const why = `${name}: ${error instanceof Error ? error.message : String(error)}`
       const isSent = isConnected && !(error instanceof Error && error.name === "NotConnected")
@@ -71,7 +78,8 @@ export class Connections {
     const connection = this.#open.get(name)
     this.#open.delete(name)
     if (!connection) return
-    // An attempt to connect cannot be cancelled, and may take minutes to fail. If it succeeds after all, it is closed then.
+    // An attempt to connect cannot be cancelled, and may take minutes to fail. If it succeeds after all, it is closed
+    // then.
     const closed = connection.then((open) => open.close())
     await before(Date.now() + 1_000, closed).catch(() => undefined)
   }

@@ -17,15 +17,18 @@ import { makeFolder, naming, syncFolder } from "./internal/sync-folder.ts"
 import { isLock } from "./lock.ts"
 
 export interface Listeners {
-  /** Called after each sync. A long write is split into parts, each followed by a sync, so other work can run between the parts. */
+  /**
+   * Called after each sync. A long write is split into parts, each followed by a sync, so other work can run between
+   * the parts.
+   */
   readonly onSync?: (() => void) | undefined
   /** Called when `truncate` removes bytes from the end of a file. */
   readonly onDrop?: (name: string, bytes: number) => void
 }
 
 /**
- * Given. Opens a folder on a real disk, and creates it if it is missing. The calls are synchronous, which is faster than using
- * promises.
+ * Given. Opens a folder on a real disk, and creates it if it is missing. The calls are synchronous, which is faster
+ * than using promises.
  */
 export function openFolder(path: string, { onSync, onDrop }: Listeners = {}): Folder {
   try {

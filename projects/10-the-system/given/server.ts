@@ -15,8 +15,9 @@ await runServer(usage, {}, (options) => {
 /** `startServer` keeps a journal that is there (rule 42), so whoever expects an empty store would get the old one. */
 function requireNoJournal({ data, id }: ServerOptions): void {
   const file = join(data, `${id}.journal`)
-  if (existsSync(file) && statSync(file).size > 0)
+  if (existsSync(file) && statSync(file).size > 0) {
     throw new Error(
       `--new is only for the first start, and ${file} has been used. To go on with it, start ${id} without --new. For a new cluster, give all servers another --data`,
     )
+  }
 }

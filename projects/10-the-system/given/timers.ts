@@ -61,7 +61,10 @@ export class Timers {
     this.#checking = undefined
   }
 
-  /** The time since the last check. The next check subtracts it even from a newly started timer, so `#draw` adds it to compensate. */
+  /**
+   * The time since the last check. The next check subtracts it even from a newly started timer, so `#draw` adds it to
+   * compensate.
+   */
   get #sinceCheck(): number {
     return Math.min(performance.now() - this.#lastCheck, 2 * often)
   }

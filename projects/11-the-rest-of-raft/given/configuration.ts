@@ -13,8 +13,8 @@ interface Found {
 }
 
 /**
- * Returns the last configuration at or before `upTo`, along with its index. If the configuration comes from the snapshot, the index
- * is the log's base.
+ * Returns the last configuration at or before `upTo`, along with its index. If the configuration comes from the
+ * snapshot, the index is the log's base.
  */
 export function configurationAt(
   { log, snapshot }: Pick<FullNode, "log" | "snapshot">,

@@ -19,7 +19,10 @@ export interface Refusal {
   readonly refusedIndex: Index
 }
 
-/** For a guard, which sees events of every type. @returns `undefined` unless the event refuses an AppendEntries */
+/**
+ * For a guard, which sees events of every type.
+ * @returns `undefined` unless the event refuses an AppendEntries
+ */
 export function refusalIn(event: Typed): Refusal | undefined {
   return isRefusal(event) ? { from: event.from, refusedIndex: event.refusedIndex ?? 0 } : undefined
 }

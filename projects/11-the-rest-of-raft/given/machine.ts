@@ -12,7 +12,10 @@ export const fullMachine: StateMachine<MachineState, RespValue | null> = {
   apply: (state, command: Json) => (isConfiguration(command) ? { state, result: null } : machine.apply(state, command)),
 }
 
-/** A snapshot is written and read in one go, and `KEYS` searches in one go. Beyond these limits, that would take too long. */
+/**
+ * A snapshot is written and read in one go, and `KEYS` searches in one go. Beyond these limits, that would take too
+ * long.
+ */
 export const limits: Limits = { maxState: 25_000_000, maxKeys: 25_000 }
 
 /** Returns the state as a snapshot's `data`. */
@@ -46,7 +49,10 @@ export function isRead(request: Request): boolean {
   return request.type === "plain" && readers.has(request.command.name.toUpperCase())
 }
 
-/** Returns the order that a request stands for, or null if it is a client's. The console sends `RAFT members` and `RAFT transfer`. */
+/**
+ * Returns the order that a request stands for, or null if it is a client's. The console sends `RAFT members` and
+ * `RAFT transfer`.
+ */
 export function orderIn(request: Request): Order | null {
   if (request.type !== "plain" || request.command.name !== "RAFT") return null
   const [what, ...servers] = request.command.args

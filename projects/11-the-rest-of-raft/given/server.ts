@@ -21,8 +21,9 @@ const more = {
 
 await runServer(usage, more, async (options, typed) => {
   const { join, moved, restore, backup, voters, lease, "secret-file": file, "compact-at": compactAt } = typed
-  if (typeof compactAt === "string" && !/^[1-9]\d{0,8}$/.test(compactAt))
+  if (typeof compactAt === "string" && !/^[1-9]\d{0,8}$/.test(compactAt)) {
     throw new UsageError(`--compact-at ${compactAt}: expected a positive number of entries`)
+  }
   requireEffect({ ...typed, new: options.isNew })
   if (typeof backup === "string") {
     await backUp(code, options, backup)
@@ -39,19 +40,23 @@ await runServer(usage, more, async (options, typed) => {
   })
 })
 
-/** Refuses an option that would be ignored next to the others. `openOwnDisk` refuses those that do not fit the folder. */
+/**
+ * Refuses an option that would be ignored next to the others. `openOwnDisk` refuses those that do not fit the folder.
+ */
 function requireEffect(flags: Flags["more"]): void {
   const passed = (...names: readonly string[]): readonly string[] =>
     names.filter((name) => (flags[name] ?? false) !== false).map((name) => `--${name}`)
   const modes = passed("new", "join", "moved", "restore", "backup")
   if (modes.length > 1) throw new UsageError(`${modes.join(" and ")} exclude each other: pass only one`)
-  if (passed("voters").length > 0 && !modes.includes("--new"))
+  if (passed("voters").length > 0 && !modes.includes("--new")) {
     throw new UsageError(
       "--voters is only for the first start, with --new. Leave it out, and change the voters with RAFT members",
     )
+  }
   const settings = passed("lease", "secret-file", "compact-at")
-  if (modes.includes("--backup") && settings.length > 0)
+  if (modes.includes("--backup") && settings.length > 0) {
     throw new UsageError(`--backup starts no server: leave out ${settings.join(" and ")}`)
+  }
 }
 
 /** The secret is read from a file because anyone on the machine can see a command line. */

@@ -2,9 +2,9 @@ import { machine } from "#10-the-system"
 import type { Command, MachineState } from "../../10-the-system/contract.ts"
 
 /**
- * Given. Measures a store, whatever its structure. A state never changes, and a new state shares most of its parts with the
- * one before. So each function here looks only at what differs from the value that it measured last, and measuring after a
- * write costs less than the write.
+ * Given. Measures a store, whatever its structure. A state never changes, and a new state shares most of its parts with
+ * the one before. So each function here looks only at what differs from the value that it measured last, and measuring
+ * after a write costs less than the write.
  */
 
 /** Returns the length of a value as JSON, in characters. */
@@ -24,8 +24,8 @@ export function keysIn(store: unknown): number {
 }
 
 /**
- * Whether a command is a `KEYS` that may need more than `maxState` comparisons. Whatever follows the first `*` of its pattern may be
- * tried at every position of every key.
+ * Whether a command is a `KEYS` that may need more than `maxState` comparisons. Whatever follows the first `*` of its
+ * pattern may be tried at every position of every key.
  */
 export function isSlowSearch(state: MachineState, { name, args }: Command, maxState: number): boolean {
   const [pattern = ""] = args
@@ -49,7 +49,8 @@ function measure(
   const own = (value: unknown, parts: readonly unknown[] | null): number =>
     parts ? ofContainer(parts.length) : value === undefined ? 0 : ofPlain(value)
   const growth = (before: unknown, after: unknown): number => {
-    const [old, parts] = [partsOf(before), partsOf(after)]
+    const old = partsOf(before)
+    const parts = partsOf(after)
     let sum = own(after, parts) - own(before, old)
     const count = Math.max(old?.length ?? 0, parts?.length ?? 0)
     for (let i = 0; i < count; i++) if (old?.[i] !== parts?.[i]) sum += growth(old?.[i], parts?.[i])

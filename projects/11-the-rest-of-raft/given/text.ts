@@ -3,8 +3,8 @@ import type { Entry } from "../../03-planning/contract.ts"
 const texts = new WeakMap<Entry, string>()
 
 /**
- * Returns an entry as JSON. The result is cached, because an entry never changes and is both written to disk and sent to
- * every follower.
+ * Returns an entry as JSON. The result is cached, because an entry never changes and is both written to disk and sent
+ * to every follower.
  */
 export function entryText(entry: Entry): string {
   const known = texts.get(entry)

@@ -1,4 +1,5 @@
-// Checks on whole clusters: the Figure 3 properties always hold, and the cluster recovers once messages get through again.
+// Checks on whole clusters: the Figure 3 properties always hold, and the cluster recovers once messages get through
+// again.
 
 import { isDeepStrictEqual } from "node:util"
 import { lastIndex } from "#04-the-log"

@@ -1,5 +1,6 @@
-// What Figure 2 requires of a server for each event. `laws.ts` says what no step may do; this file says only what a step must
-// do. The suites for projects 5 to 7 also check every step against these rules, so this file must not depend on those projects.
+// What Figure 2 requires of a server for each event. `laws.ts` says what no step may do; this file says only what a
+// step must do. The suites for projects 5 to 7 also check every step against these rules, so this file must not depend
+// on those projects.
 
 import { isDeepStrictEqual as same } from "node:util"
 import type {
@@ -55,8 +56,9 @@ export type Rules = Readonly<Record<string, (step: Observed) => boolean>>
 export const replicationRules: Rules = {
   "a leader appends commands; a follower copies the leader's log (5: 3, 10)": ({ now, event, after, wins, merged }) => {
     const { entries } = now.log
-    if (now.role === "leader" && event?.type === "propose")
+    if (now.role === "leader" && event?.type === "propose") {
       return sameEntries(after.log.entries, [...entries, { term: now.currentTerm, command: event.command }])
+    }
     const own = wins && sameEntries(after.log.entries, [...entries, { term: after.currentTerm, command: null }])
     return own || sameEntries(after.log.entries, merged ?? entries)
   },
@@ -164,7 +166,8 @@ export const electionRules: Rules = {
   "roles: candidate on a timeout, leader on a majority, follower on a leader's message (7: 10, 15, 19)": (step) => {
     const { now, event, after, startsElection, wins, fromLeader } = step
     const refused = event?.type === "RequestVoteResponse" && !event.voteGranted
-    if (refused && now.role === "candidate" && after.role === "follower") return true // a candidate may give up after a refusal
+    // A candidate may give up after a refusal.
+    if (refused && now.role === "candidate" && after.role === "follower") return true
     if (startsElection && after.votesGranted.length > 1) return false // votes from an earlier term
     if (now.role === "leader" || wins) return after.role === "leader"
     return after.role === (fromLeader ? "follower" : startsElection ? "candidate" : now.role)
@@ -177,7 +180,8 @@ export const electionRules: Rules = {
     const answers = sent(messages, "RequestVoteResponse")
     if (answers.some(({ voteGranted }) => voteGranted !== grants)) return false
     if (request && !same(receivers(messages, "RequestVoteResponse"), [request.from])) return false
-    if (fromLeader && now.votedFor === null && after.votedFor === fromLeader.from) return true // voting for an already elected leader is harmless
+    // Voting for an already elected leader is harmless.
+    if (fromLeader && now.votedFor === null && after.votedFor === fromLeader.from) return true
     return after.votedFor === (startsElection ? after.id : grants ? request.from : now.votedFor)
   },
 
@@ -267,7 +271,8 @@ function forEachFollower(holds: (progress: Progress, step: Observed) => boolean)
     if (after.role !== "leader") return true
     return peersIn(after.matchIndex, after).every(([peer, match]) => {
       const tried = sent(messages, "AppendEntries").filter(({ to }) => to === peer)
-      const [old, next] = [now.nextIndex[peer] ?? 0, after.nextIndex[peer] ?? 0]
+      const old = now.nextIndex[peer] ?? 0
+      const next = after.nextIndex[peer] ?? 0
       return holds({ old, next, match, tried, reply: reply?.from === peer ? reply : null }, step)
     })
   }

@@ -30,7 +30,10 @@ export function logOf(terms: readonly Term[], gone: Index = 0): Log {
 
 const logs = termLists(3).flatMap((terms) => [0, ...terms].map((_, gone) => ({ terms, log: logOf(terms, gone) })))
 
-/** Figure 2, AppendEntries receiver, steps 2 to 4: returns the resulting entries, or `null` if the message does not match the log. */
+/**
+ * Figure 2, AppendEntries receiver, steps 2 to 4: returns the resulting entries, or `null` if the message does not
+ * match the log.
+ */
 export function merge(log: Log, prevIndex: Index, prevTerm: Term, news: readonly Entry[]): readonly Entry[] | null {
   const { base, entries } = log
   const at = prevIndex - base.index
@@ -53,12 +56,14 @@ const reading: Check = {
     forAll(logs, ({ terms, log }) => {
       const { base, entries } = log
       assert.deepEqual([project.lastIndex(log), project.lastTerm(log)], [terms.length, terms.at(-1) ?? 0])
-      for (const [index, term] of [0, ...terms, null, null].entries())
+      for (const [index, term] of [0, ...terms, null, null].entries()) {
         assert.equal(project.termAt(log, index), index < base.index ? null : term)
+      }
       for (let i = 0; i <= entries.length; i++) {
         assert.deepEqual(project.entriesFrom(log, base.index + 1 + i), entries.slice(i))
-        for (const max of [0, 1, 9])
+        for (const max of [0, 1, 9]) {
           assert.deepEqual(project.entriesFrom(log, base.index + 1 + i, max), entries.slice(i, i + max))
+        }
       }
     })
   },
@@ -68,8 +73,9 @@ const leading: Check = {
   name: "a command is appended as one entry, and terms never decrease",
   run: ({ log: project }) => {
     forAll(logs, ({ terms, log }) => {
-      for (const command of commands)
+      for (const command of commands) {
         assert.deepEqual(project.appendNewCommand(log, 3, command).entries, [...log.entries, { term: 3, command }])
+      }
       const older = (terms.at(-1) ?? 0) - 1
       assert.throws(() => project.appendNewCommand(log, older, "x"), /term/)
     })

@@ -17,8 +17,9 @@ export const hasWorkLeft = (server: RaftNode): boolean =>
 /** Returns the reason why a server in this state never receives this event, or `null` if it can. */
 export function whyImpossible(server: RaftNode, event: RaftEvent): string | null {
   const { role, currentTerm, log } = server
-  if (role === "candidate" && termAt(log, lastIndex(log)) === currentTerm)
+  if (role === "candidate" && termAt(log, lastIndex(log)) === currentTerm) {
     return "a candidate has an entry from its own term"
+  }
   switch (event.type) {
     case "AppendEntries":
       return whyNotSent(server, event)

@@ -1,4 +1,5 @@
-// Project 6's `serve`: each client gets its answer, regardless of which commands are pending and which entries are applied.
+// Project 6's `serve`: each client gets its answer, regardless of which commands are pending and which entries are
+// applied.
 
 import assert from "node:assert/strict"
 import type { Json } from "../../../projects/03-planning/contract.ts"
@@ -13,7 +14,9 @@ const machine: StateMachine<readonly Json[], number> = {
   apply: (state, command) => ({ state: [...state, command], result: state.length + 1 }),
 }
 
-/** The values that identify the clients for entries 1 to 3. Any value is allowed, and values are compared by identity. */
+/**
+ * The values that identify the clients for entries 1 to 3. Any value is allowed, and values are compared by identity.
+ */
 const clients = [0, "", Symbol("a connection")] as const
 type Client = (typeof clients)[number]
 
@@ -26,7 +29,8 @@ const serving: Check = {
       let service: Service<readonly Json[], Client> = consensus.startService(machine)
       let waiting: readonly Waiting<Client>[] = []
       for (const [i, proposal] of clients.slice(0, proposed.length).entries()) {
-        const [index, term] = [i + 1, proposed[i] ?? 0]
+        const index = i + 1
+        const term = proposed[i] ?? 0
         if (entries[i]?.term === term && entries[i].command === null) continue // no client proposed that entry
         const served = consensus.serve(machine, service, [{ type: "accepted", index, term }], proposal)
         assert.deepEqual(served.answers, [])
@@ -40,7 +44,8 @@ const serving: Check = {
         service = served.service
         if (entry.command !== null) commands = [...commands, entry.command]
         assert.deepEqual(service.machine, commands)
-        // Terms in a log never decrease, so an entry from a later term also overwrites any subsequent entry from an earlier term.
+        // Terms in a log never decrease, so an entry from a later term also overwrites any subsequent entry from an
+        // earlier term.
         const isDecided = ({ index, term }: Waiting<Client>) => index === at || (index > at && term < entry.term)
         const answers = waiting.filter(isDecided).map(({ index, term, proposal }): Answer<Client, number> => {
           const isOwn = index === at && term === entry.term
@@ -65,8 +70,9 @@ const refusing: Check = {
     const refused = { type: "refused", leader: "n2" } as const
     const served = consensus.serve(machine, service, [refused], "")
     assert.deepEqual(served, { service, answers: [{ ...refused, proposal: "" }] })
-    for (const effect of [refused, { type: "accepted", index: 2, term: 1 } as const])
+    for (const effect of [refused, { type: "accepted", index: 2, term: 1 } as const]) {
       assert.throws(() => consensus.serve(machine, service, [effect]), /proposal/)
+    }
   },
 }
 

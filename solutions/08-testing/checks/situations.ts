@@ -41,7 +41,8 @@ function someServer(terms: readonly Term[], commitIndex: number, next: Random): 
   )
   const oldVoters = pick([[], [], ["n1", "n4", "n5"]], next) // non-empty during a membership change (section 6)
   const picked = pick(["follower", "candidate", "leader"] as const, next)
-  const role = picked === "candidate" && terms.includes(term) ? "follower" : picked // it has heard from this term's leader
+  // It has heard from this term's leader.
+  const role = picked === "candidate" && terms.includes(term) ? "follower" : picked
   const another = () => pick([null, "n2", "n3"], next)
   const peers = new Set([...voters, ...oldVoters, "n9"].filter((id) => id !== "n1"))
   const matches = [...peers].map((peer) => [peer, upTo(terms.length, next)] as const)
@@ -78,7 +79,8 @@ function someEvents(
   const prevLogTerm = theirs[prevLogIndex - 1] ?? 0
   const entries = entriesOf(theirs).slice(prevLogIndex, prevLogIndex + pick([0, 1, 9], next))
   const leaderCommit = Math.max(0, theirs.length - upTo(2, next))
-  const [leading, standing] = [envelope(), envelope()]
+  const leading = envelope()
+  const standing = envelope()
   const from = role === "follower" && leading.term === term ? (leader ?? leading.from) : leading.from
   const lastLogTerm = Math.min(pick([mine.at(-1) ?? 1, 1, 2, 3], next), standing.term - 1)
   return [
@@ -117,8 +119,9 @@ const generated: Situation[] = []
 export function situations(count: number): readonly Situation[] {
   while (generated.length < count) {
     const { server, events } = someSituation(seeded)
-    if (!hasWorkLeft(server))
+    if (!hasWorkLeft(server)) {
       generated.push(freeze({ server, events: events.filter((each) => !whyImpossible(server, each)) }))
+    }
   }
   return generated.slice(0, count)
 }

@@ -1,4 +1,5 @@
-// Projects 5 to 7: servers with small, random states receive one event of every kind, and every step must obey Figure 2.
+// Projects 5 to 7: servers with small, random states receive one event of every kind, and every step must obey Figure
+// 2.
 
 import assert from "node:assert/strict"
 import { compose } from "#03-planning"
@@ -37,8 +38,9 @@ const campaigns: Check = {
       const { set, effects = [] } = election.campaign(server)
       return { state: { ...server, ...set }, effects, because: [] }
     }, electionRules)
-    for (const { server } of situations(50))
+    for (const { server } of situations(50)) {
       if (server.role !== "leader" && server.voters.length > 1) campaign(server, { type: "electionTimeout" })
+    }
   },
 }
 

@@ -26,12 +26,15 @@ export class Judge {
     return violation
   }
 
-  /** Returns the violation in the state after a server's transition, if any. Assumes that the previous state had none. */
+  /**
+   * Returns the violation in the state after a server's transition, if any. Assumes that the previous state had none.
+   */
   state(row: Int32Array, number: number): Violation | null {
     const moment = this.#moment(row, number)
     if (this.#awaited.size > 0) {
-      for (const property of this.#ofStates)
+      for (const property of this.#ofStates) {
         if (property.kind === "sometimes" && property.happens(moment)) this.#awaited.delete(property)
+      }
     }
     return inspect(this.#ofStates, moment)
   }

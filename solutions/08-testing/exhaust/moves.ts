@@ -10,7 +10,10 @@ import { insert } from "./symmetry.ts"
 export interface Visitor {
   /** Called for each transition in a longer move, with the resulting row. */
   passing(row: Int32Array, transition: number): boolean
-  /** Called when a move ends. `transition` is its only transition, or -1 if it has none or they were reported to `passing`. */
+  /**
+   * Called when a move ends. `transition` is its only transition, or -1 if it has none or they were reported to
+   * `passing`.
+   */
   arrived(row: Int32Array, transition: number): boolean
 }
 
@@ -102,7 +105,8 @@ function remove(row: Int32Array, place: number): void {
 }
 
 /**
- * Inserts a number into the sorted range beginning at `start`, unless already present. Returns false if there is no room.
+ * Inserts a number into the sorted range beginning at `start`, unless already present. Returns false if there is no
+ * room.
  */
 function add(row: Int32Array, start: number, number: number): boolean {
   let end = start

@@ -13,7 +13,8 @@ export function normal(value: unknown, names: ReadonlyMap<string, string>): unkn
   }
   const keys = Object.keys(value).map((old) => ({ old, now: names.get(old) ?? old }))
   const sorted: Record<string, unknown> = {}
-  for (const { old, now } of keys.sort((a, b) => (a.now < b.now ? -1 : 1)))
+  for (const { old, now } of keys.sort((a, b) => (a.now < b.now ? -1 : 1))) {
     sorted[now] = normal(Reflect.get(value, old), names)
+  }
   return sorted
 }

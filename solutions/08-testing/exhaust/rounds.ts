@@ -4,12 +4,14 @@ import { at } from "./arena.ts"
 import type { Moves, Visitor } from "./moves.ts"
 import { command, type Space } from "./space.ts"
 
-/** The maximum number of deliveries per round. If a leader and a follower need more, they continue in the next round. */
+/**
+ * The maximum number of deliveries per round. If a leader and a follower need more, they continue in the next round.
+ */
 const most = 100
 
 /**
- * Coarse-grained moves: a whole election, or a whole exchange between a leader and some followers. No message is in flight
- * between moves: any message that does not arrive in its round is lost.
+ * Coarse-grained moves: a whole election, or a whole exchange between a leader and some followers. No message is in
+ * flight between moves: any message that does not arrive in its round is lost.
  */
 export class Rounds implements Moves {
   readonly #space: Space

@@ -99,7 +99,10 @@ export class Space {
     return Int32Array.of(...nodes, this.historyId(emptyHistory), crashes, ...Array<number>(messages).fill(0))
   }
 
-  /** Applies a server's transition to a row, ignoring its messages. Returns false if it is a crash and no crashes are left. */
+  /**
+   * Applies a server's transition to a row, ignoring its messages. Returns false if it is a crash and no crashes are
+   * left.
+   */
   take(row: Int32Array, server: number, transition: number): boolean {
     const { action, after } = this.transition(transition)
     const { history, crashes } = this
@@ -112,7 +115,10 @@ export class Space {
     return true
   }
 
-  /** The transitions that a server in state `node` can make without a message, excluding any that exceed the bounds or do nothing. */
+  /**
+   * The transitions that a server in state `node` can make without a message, excluding any that exceed the bounds or
+   * do nothing.
+   */
   local(node: number): readonly number[] {
     return (this.#locals[node] ??= this.#localTransitions(node))
   }
@@ -161,7 +167,8 @@ export class Space {
   #note(id: number, action: Transition["action"], state: RaftNode, effects: readonly Effect[]): number {
     const sent = effects.flatMap((effect) => (effect.type === "send" ? [this.messageId(effect.message)] : []))
     const after = this.nodeId(state)
-    const [was, is] = [this.nodes.value(id), this.nodes.value(after)]
+    const was = this.nodes.value(id)
+    const is = this.nodes.value(after)
     const moment = { before: was, after: is, effects, nodes: [is], history: emptyHistory }
     return (
       this.transitions.push({

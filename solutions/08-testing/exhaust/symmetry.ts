@@ -43,7 +43,9 @@ class Renaming {
     this.#from = Int32Array.from(ids, (id) => names.indexOf(id))
   }
 
-  /** Compares the server states in the renamed row with those in another row. This is enough to tell most rows apart. */
+  /**
+   * Compares the server states in the renamed row with those in another row. This is enough to tell most rows apart.
+   */
   compare(row: Int32Array, other: Int32Array): number {
     for (let i = 0; i < this.#from.length; i++) {
       const difference = this.#node(at(row, at(this.#from, i))) - at(other, i)

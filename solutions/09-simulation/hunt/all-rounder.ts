@@ -1,7 +1,7 @@
 /**
- * A nemesis that knows no bug. Each run draws a few habits, such as "crash every server that has just voted", and keeps to them.
- * Most bugs need the same rare thing to happen several times, and a run that does a little of everything seldom repeats
- * anything. This is swarm testing (Groce and others, 2012: https://doi.org/10.1145/2338965.2336763).
+ * A nemesis that knows no bug. Each run draws a few habits, such as "crash every server that has just voted", and keeps
+ * to them. Most bugs need the same rare thing to happen several times, and a run that does a little of everything
+ * seldom repeats anything. This is swarm testing (Groce and others, 2012: https://doi.org/10.1145/2338965.2336763).
  */
 
 import type { Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
@@ -54,7 +54,8 @@ function atTurningPoints(random: Dice): Nemesis {
   return (seen) => {
     const point = turningPointOf(seen)
     if (point === undefined || !random.chance(habits[point].often)) return []
-    const [server, { way, time }] = [seen.after.id, habits[point]]
+    const server = seen.after.id
+    const { way, time } = habits[point]
     const isolate: Attack = { kind: "isolate", server, for: time }
     const crash: Attack = { kind: "crash", server, for: way === "blink" ? 1 : time }
     return way === "isolate" ? [isolate] : way === "crash" ? [crash] : [isolate, crash]
@@ -91,8 +92,8 @@ function onLinks(random: Dice): Nemesis {
 }
 
 /**
- * Makes recovery as hard as Raft allows: as many servers as possible stay down, so every one that is left is needed. Some of those
- * have fallen behind, and some have fast clocks.
+ * Makes recovery as hard as Raft allows: as many servers as possible stay down, so every one that is left is needed.
+ * Some of those have fallen behind, and some have fast clocks.
  */
 function lastBlow(random: Dice): Nemesis {
   let from = random.chance(0.5) ? attackTime - 800 * random.next() : Infinity

@@ -35,7 +35,10 @@ export class Attacker {
     }
   }
 
-  /** Returns when a message arrives. @param usual  when it would have arrived */
+  /**
+   * Returns when a message arrives.
+   * @param usual  when it would have arrived
+   */
   arrivals(attacks: readonly Attack[], message: Message, usual: readonly Millis[]): readonly Millis[] {
     const own = attacks.filter((attack) => "message" in attack && attack.message === message)
     if (own.length === 0) return usual
@@ -47,7 +50,10 @@ export class Attacker {
     return usual.flatMap((time) => lags.map((lag) => time + lag)).filter((time) => time < attackTime)
   }
 
-  /** An attack that overlaps one of its kind only makes that one last longer. Clocks would otherwise get faster and faster. */
+  /**
+   * An attack that overlaps one of its kind only makes that one last longer. Clocks would otherwise get faster and
+   * faster.
+   */
   #begin(attack: ServerAttack): void {
     const { clock, trace } = this.#parts
     const key = `${attack.kind} ${attack.server}`

@@ -1,4 +1,7 @@
-/** A short simulation whose faults come from a nemesis: a function that watches every step, and strikes at the right moment. */
+/**
+ * A short simulation whose faults come from a nemesis: a function that watches every step, and strikes at the right
+ * moment.
+ */
 
 import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import { attackTime, type Nemesis, type Seen } from "../../../projects/09-simulation/given/attack.ts"
@@ -14,7 +17,10 @@ import { Cluster, type Parts, type Reroute } from "../simulated-cluster.ts"
 import { Attacker } from "./attacker.ts"
 import { awaitRecovery } from "./recovery.ts"
 
-/** A correct server takes a few hundred steps in a hunt. An exchange that never ends could take millions, with few messages in flight. */
+/**
+ * A correct server takes a few hundred steps in a hunt. An exchange that never ends could take millions, with few
+ * messages in flight.
+ */
 const maxStepsEach = 15_000
 
 export function hunt(options: HuntOptions): Hunted {
@@ -84,11 +90,12 @@ class Hunt {
 
   #meddle({ incoming: { event }, before, stepped }: Did): Reroute | undefined {
     const { now, nodes, down } = this.#state()
-    if (this.#parts.tally.steps >= maxStepsEach * nodes.length)
+    if (this.#parts.tally.steps >= maxStepsEach * nodes.length) {
       throw new Broken(
         "Messages die down",
         `the servers have taken ${String(this.#parts.tally.steps)} steps, and keep going`,
       )
+    }
     const sent = []
     for (const effect of stepped.effects) if (effect.type === "send") sent.push(effect.message)
     const others = nodes.filter(({ id }) => id !== before.id)

@@ -1,4 +1,7 @@
-/** Raft promises progress as long as a majority is up and connected (section 2). These are the things that must then happen. */
+/**
+ * Raft promises progress as long as a majority is up and connected (section 2). These are the things that must then
+ * happen.
+ */
 
 import type { Millis, Workload } from "../../../projects/09-simulation/contract.ts"
 import { Broken } from "../../../projects/09-simulation/given/broken.ts"
@@ -6,8 +9,8 @@ import type { Clients } from "../clients.ts"
 import type { Cluster, Parts } from "../simulated-cluster.ts"
 
 /**
- * How long replication may take. A correct leader may go back one entry with each heartbeat and then send one with each, and a
- * hunt has fewer than a hundred entries.
+ * How long replication may take. A correct leader may go back one entry with each heartbeat and then send one with
+ * each, and a hunt has fewer than a hundred entries.
  */
 const catchUp: Millis = 15_000
 
@@ -16,7 +19,10 @@ const peace: Millis = 320
 
 const although = "although a majority is up and connected"
 
-/** Runs the clock until the cluster is well again. @throws Broken if that takes too long */
+/**
+ * Runs the clock until the cluster is well again.
+ * @throws Broken if that takes too long
+ */
 export function awaitRecovery(parts: Parts, cluster: Cluster, clients: Clients): void {
   awaitLeader(parts)
   awaitReply(parts, clients)
@@ -25,7 +31,8 @@ export function awaitRecovery(parts: Parts, cluster: Cluster, clients: Clients):
 }
 
 function awaitLeader(parts: Parts): void {
-  const [since, { recovery }] = [parts.clock.now, parts.settings]
+  const since = parts.clock.now
+  const { recovery } = parts.settings
   if (happensWithin(parts, recovery, () => parts.tally.hadLeaderSince(since))) return
   throw new Broken("Recovery", `no leader for ${String(recovery)} ms, ${although}`)
 }
@@ -52,7 +59,8 @@ function awaitReply(parts: Parts, clients: Clients): void {
 
 function awaitPeace(parts: Parts, { servers }: Cluster): void {
   const { clock, settings } = parts
-  let [terms, since] = [-1, clock.now]
+  let terms = -1
+  let since = clock.now
   const hasLasted = (): boolean => {
     const sum = servers.reduce((total, { node }) => total + node.currentTerm, 0)
     if (sum !== terms) [terms, since] = [sum, clock.now]
@@ -63,8 +71,8 @@ function awaitPeace(parts: Parts, { servers }: Cluster): void {
 }
 
 /**
- * The measure is what the leader knows to be committed. A leader that was elected after the last request may know less than its
- * predecessor did, and cannot commit more until another request comes (section 5.4.2).
+ * The measure is what the leader knows to be committed. A leader that was elected after the last request may know less
+ * than its predecessor did, and cannot commit more until another request comes (section 5.4.2).
  */
 function awaitFollowers(parts: Parts, { servers }: Cluster): void {
   const findLag = (): string | undefined => {

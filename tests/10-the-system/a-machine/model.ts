@@ -1,4 +1,6 @@
-/** Sends random requests to the machine under test, and compares its replies and its sessions with what the rules say. */
+/**
+ * Sends random requests to the machine under test, and compares its replies and its sessions with what the rules say.
+ */
 import { holds, matches, same, show } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { MachineState, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
@@ -48,14 +50,21 @@ export class ComparedMachine {
     const { sequence = 0, line: last = "", reply = null } = this.#sessions.get(name) ?? {}
     const line = random.pick(lines)
     const kind = random.pick(["open", "plain", "new", "new", "new", "same", "same", "lower", "gone", "other"])
-    if (kind === "open") this.#openAndCompare()
-    else if (kind === "plain") this.#expect(plain(line), brief(line), this.#store.do(command(line)))
-    else if (kind === "other") this.#expect(name, `an entry with the command ${show(name)}`, error("ERR"))
-    else if (kind === "gone") this.#once(random.pick([this.#evicted, String(this.#opened + 1)]), 1, line)
-    else if (kind === "same" && sequence > 0)
+    if (kind === "open") {
+      this.#openAndCompare()
+    } else if (kind === "plain") {
+      this.#expect(plain(line), brief(line), this.#store.do(command(line)))
+    } else if (kind === "other") {
+      this.#expect(name, `an entry with the command ${show(name)}`, error("ERR"))
+    } else if (kind === "gone") {
+      this.#once(random.pick([this.#evicted, String(this.#opened + 1)]), 1, line)
+    } else if (kind === "same" && sequence > 0) {
       this.#once(name, sequence, reply === null ? last : random.pick([last, line]))
-    else if (kind === "lower" && sequence > 1) this.#once(name, random.pick([1, sequence - 1]), line)
-    else this.#once(name, sequence + random.pick(steps), line)
+    } else if (kind === "lower" && sequence > 1) {
+      this.#once(name, random.pick([1, sequence - 1]), line)
+    } else {
+      this.#once(name, sequence + random.pick(steps), line)
+    }
     this.#compare(name)
   }
 
@@ -110,7 +119,8 @@ export class ComparedMachine {
   #compare(name: string): void {
     const { applied, opened, sessions } = this.#machine.state
     matches({ applied, opened }, { applied: this.#history.length, opened: this.#opened }, this.#scenario("the state"))
-    const [got, known] = [sessions[name], this.#sessions.get(name)]
+    const got = sessions[name]
+    const known = this.#sessions.get(name)
     const scenario = this.#scenario(`session ${name} in the state`)
     if (!got || !known) return same(got !== undefined, known !== undefined, `${scenario}: whether it exists`)
     same(got.sequence, known.sequence, `${scenario}: its \`sequence\``)

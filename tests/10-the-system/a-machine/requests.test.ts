@@ -15,10 +15,12 @@ group("10a", "The machine, with sessions", () => {
     asks("SESSION ONCE 7 12 DEL a B c D e F", once("7", 12, "DEL a B c D e F"))
     asks("SESSION ONCE  12 ", once("", 12, ""))
     asks("SESSION ONCE 7 12 SESSION OPEN", once("7", 12, "SESSION OPEN"))
-    for (const number of [1, 10, 2 ** 32 + 1, 999_999_999_999_999])
+    for (const number of [1, 10, 2 ** 32 + 1, 999_999_999_999_999]) {
       asks(`SESSION ONCE 7 ${number} GET k`, once("7", number, "GET k"))
-    for (const line of ["SET SESSION OPEN", "GET k", "whatever", "SESSIONS OPEN", "OPEN", "ONCE 7 12 GET k"])
+    }
+    for (const line of ["SET SESSION OPEN", "GET k", "whatever", "SESSIONS OPEN", "OPEN", "ONCE 7 12 GET k"]) {
       asks(line, plain(line))
+    }
     const bytes = { name: "set", args: ["", "\u00ff\r\n", " a b "] }
     matches(project.toRequest(bytes), { type: "plain", command: bytes }, `the command ${show(bytes)}`)
     const wrapped = { name: "SESSION", args: ["ONCE", "7", "12", bytes.name, ...bytes.args] }

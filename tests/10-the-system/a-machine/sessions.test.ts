@@ -45,10 +45,8 @@ function brokenRequests(): readonly Json[] {
     "SET k 1",
     ["SET", "k", "1"],
   ]
-  const [asPlain, asOnce] = [
-    { type: "plain", command: set },
-    { type: "once", session: "1", sequence: 1, command: set },
-  ]
+  const asPlain = { type: "plain", command: set }
+  const asOnce = { type: "once", session: "1", sequence: 1, command: set }
   return [
     ...[asPlain, asOnce].flatMap((whole) => broken(whole, "command", ...commands)),
     ...broken(asOnce, "type", "twice", "ONCE", ["once"]),
@@ -131,8 +129,9 @@ group("10a", "The machine, with sessions", () => {
         machine.answers(once("1", sequence, "ECHO other"), reply, `${show(command)}; ECHO other, with the same number`)
       }
     }
-    for (const request of [plain(""), once("1", sequence + 1, "")])
+    for (const request of [plain(""), once("1", sequence + 1, "")]) {
       requireReply(machine.do(request), error("ERR unknown command"), show(request))
+    }
   })
 
   check("10a.26", [1, 3], "a command reaches project 1's `apply` unchanged, whatever bytes it contains", () => {
@@ -148,7 +147,8 @@ group("10a", "The machine, with sessions", () => {
       }),
     ]
     for (const [i, request] of ways.entries()) {
-      const [key, value] = [` Key ${i}`, " Value\xff "]
+      const key = ` Key ${i}`
+      const value = " Value\xff "
       machine.answers(request("set", key, value), ok, `set ${show(key)} ${show(value)}`)
       machine.answers(request("Get", key), bulk(value), `Get ${show(key)}`)
       matches(machine.do(request(" GET", key)), { type: "error" }, "a command whose name starts with a space")
@@ -171,8 +171,9 @@ group("10a", "The machine, with sessions", () => {
 
   check("10a.8", [6], "a command in an unknown session is rejected", () => {
     const machine = inSession()
-    for (const name of ["2", "0", "", "01", "x"])
+    for (const name of ["2", "0", "", "01", "x"]) {
       refuses(machine, once(name, 1, "INCR n"), "NOSESSION", `session 1 is open; a command in session ${show(name)}`)
+    }
     machine.answers(plain("GET n"), { type: "null" }, "GET n")
   })
 
@@ -224,8 +225,9 @@ group("10a", "The machine, with sessions", () => {
   check("10a.11", [8], "an entry that is not a request gets an error reply and changes nothing", () => {
     const machine = inSession()
     machine.do(plain("SET k v"))
-    for (const json of [null, "SET k 1", "open", 7, true, [], ["SET", "k", "1"], {}, ...brokenRequests()])
+    for (const json of [null, "SET k 1", "open", 7, true, [], ["SET", "k", "1"], {}, ...brokenRequests()]) {
       refuses(machine, json, "ERR", `an entry with the command ${show(json)}`)
+    }
     machine.answers(plain("GET k"), bulk("v"), "GET k afterwards")
   })
 
@@ -236,7 +238,8 @@ group("10a", "The machine, with sessions", () => {
       if (i % 11 === 0) return open
       return i % 3 === 0 ? plain(line) : once(String(1 + (i % 9)), 1 + (i >> 3), line)
     })
-    const [one, other] = [new Machine(), new Machine()]
+    const one = new Machine()
+    const other = new Machine()
     for (const [i, request] of requests.entries()) {
       const replies: readonly RespValue[] = [one.do(request), other.do(request)]
       same(replies[0], replies[1], `the same ${i + 1} requests on two machines: the last reply from each`)
@@ -265,7 +268,8 @@ group("10a", "The machine, with sessions", () => {
   }
 
   check("10a.17", [45], "a long reply is not stored; its command is rerun", () => {
-    const [x, y] = ["x".repeat(750), "y".repeat(750)]
+    const x = "x".repeat(750)
+    const y = "y".repeat(750)
     const keys = Array.from({ length: 150 }, (_, i) => String(1e9 + i))
     const cases: readonly (readonly [what: string, before: readonly string[], read: string, reply: RespValue])[] = [
       ["GET of 1,500 bytes", [`SET k ${x}${y}`], "GET k", bulk(x + y)],
@@ -292,7 +296,8 @@ group("10a", "The machine, with sessions", () => {
 
   check("10a.20", [45], "a command that is rerun sees the current store, and does not change it", () => {
     const machine = inSession()
-    const [x, y] = ["x".repeat(1_500), "y".repeat(1_500)]
+    const x = "x".repeat(1_500)
+    const y = "y".repeat(1_500)
     for (const request of [plain(`SET k ${x}`), once("1", 1, "GET k"), plain(`SET k ${y}`)]) machine.do(request)
     const scenario = "session 1, number 1: GET k, with a long reply; another client sets k; number 1 again"
     machine.answers(once("1", 1, "GET k"), bulk(y), scenario)

@@ -7,7 +7,9 @@ import { brokenRule, figure2 } from "../../raft/reference.ts"
 import { addresses, Machine, project, sampled } from "../project.ts"
 import { formatReply, jsonOf } from "./rows.ts"
 
-/** One replica under test. After each input, its outputs and its state are compared with what rules 12 to 20 require. */
+/**
+ * One replica under test. After each input, its outputs and its state are compared with what rules 12 to 20 require.
+ */
 export class ModelledReplica {
   replica: Replica<string>
   readonly #machine = new Machine()
@@ -29,7 +31,9 @@ export class ModelledReplica {
       same(replica.node, before, `${scenario}\nthe node, which must not change`)
       const others = outputs.filter(({ type }) => type !== "reply")
       same(others, [], `${scenario}\nthe outputs that are not replies`)
-    } else requireStep(before, input, handled, scenario)
+    } else {
+      requireStep(before, input, handled, scenario)
+    }
     const due = [...this.#take(input, before), ...this.#apply(before, replica.node)]
     same(repliesIn(outputs), due.map(formatReply).toSorted(), `${scenario}\nthe replies`)
     same(replica.service.machine, this.#machine.state, `${scenario}\nthe machine, after all the committed entries`)
@@ -95,8 +99,9 @@ export function requireSave(before: RaftNode, { replica, outputs }: Handled<stri
   const label = `${scenario}\noutputs: ${outputs.map(({ type }) => type).join(", ")}`
   const saves = outputs.filter(({ type }) => type === "save").length
   same(saves, isNew ? 1 : 0, `${label}\nthe number of saves; the term, vote or log has ${isNew ? "" : "not "}changed`)
-  if (isNew)
+  if (isNew) {
     matches(outputs[0], { type: "save", before: exactly(before), after: exactly(after) }, `${label}\nthe first output`)
+  }
 }
 
 /** Requires that the node, the messages and the timer are those of one step of Raft. */
@@ -108,17 +113,20 @@ function requireStep(
 ): void {
   const event: RaftEvent = input.type === "request" ? { type: "propose", command: jsonOf(input.request) } : input
   const effects: Effect[] = outputs.filter((output) => output.type === "send" || output.type === "resetElectionTimer")
-  if (event.type === "propose")
+  if (event.type === "propose") {
     effects.push(
       before.role === "leader"
         ? { type: "accepted", index: endOf(after.log), term: after.currentTerm }
         : { type: "refused", leader: before.leader },
     )
+  }
   const isBroken = (node: RaftNode) => brokenRule(figure2, node, event, after, effects)
   let broken = isBroken(before)
   // Rule 50 is optional, so a refusal may reach `step` with either matchIndex.
-  if (broken !== null && event.type === "AppendEntriesResponse" && !event.success)
+  if (broken !== null && event.type === "AppendEntriesResponse" && !event.success) {
     broken = isBroken({ ...before, matchIndex: { ...before.matchIndex, [event.from]: 0 } })
-  if (broken !== null)
+  }
+  if (broken !== null) {
     holds(false, scenario, `the node and outputs of one step, in which ${broken}`, show({ node: after, outputs }))
+  }
 }

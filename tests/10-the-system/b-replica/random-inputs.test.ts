@@ -28,8 +28,9 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
         const before = all.get(run.nextServer())
         if (!before) continue
         const batch = new Batch(before)
-        for (let left = run.random.below(7); left > 0; left--)
+        for (let left = run.random.below(7); left > 0; left--) {
           batch.add(run.inputFor(batch.replica, batch.inputs.at(-1)?.type === "request" ? 0.5 : 0))
+        }
         const together = batch.handleTogether()
         all.set(before.node.id, together.replica)
         run.carryOut(together.outputs)
@@ -50,7 +51,8 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
       "n3 leads 8: SET n 5 (commit 1)",
     ]
     const pairs = kinds.flatMap((first) => kinds.filter((each) => each !== first).map((second) => [first, second]))
-    // A leader's log is cut back, and it is elected again. Its old clients wait inside the log, at its end, and beyond it.
+    // A leader's log is cut back, and it is elected again. Its old clients wait inside the log, at its end, and beyond
+    // it.
     const history = [
       "v: INCR n and x: GET n and y: open and z: INCR n",
       "AppendEntries, from n3, term 6, prevLog 2/2, entries 6",
@@ -59,8 +61,9 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
     ]
     let before = project.startReplica<string>(serverOf("leader, log 1 2"))
     for (const texts of history) {
-      for (const text of texts.split(" and "))
+      for (const text of texts.split(" and ")) {
         before = project.handle(addresses, before, inputOf(text, before.node)).replica
+      }
       for (const pair of pairs) {
         const batch = new Batch(before)
         for (const text of pair.flatMap((kind) => kind.split(" and "))) {
@@ -85,7 +88,9 @@ function followsModel(first: number, count: number, hasSessions: boolean): void 
   })
 }
 
-/** Chooses inputs for a cluster of one, three or five servers. Messages are lost and reordered, and leaders are cut off. */
+/**
+ * Chooses inputs for a cluster of one, three or five servers. Messages are lost and reordered, and leaders are cut off.
+ */
 class Run {
   readonly random: Random
   readonly ids: readonly ServerId[]
@@ -129,9 +134,11 @@ class Run {
   }
 
   carryOut(outputs: readonly Output<string>[]): void {
-    for (const message of sent(outputs))
-      if (![message.from, message.to].includes(this.#cutOff ?? "") && this.random.chance(0.95))
+    for (const message of sent(outputs)) {
+      if (![message.from, message.to].includes(this.#cutOff ?? "") && this.random.chance(0.95)) {
         this.#inFlight.push(message)
+      }
+    }
   }
 
   #request(): Input<string> {
@@ -191,8 +198,9 @@ function compare(
     "the messages": ({ outputs }) => sent(outputs).filter(({ type }) => !mayJoin || type !== "AppendEntries"),
     "whether the timer is restarted": ({ outputs }) => outputs.some(({ type }) => type === "resetElectionTimer"),
   }
-  for (const [what, of] of Object.entries(aspects))
+  for (const [what, of] of Object.entries(aspects)) {
     same(of(together), of(alone), `${scenario}\n${what}, compared with calling handle for each input`)
+  }
   const { currentTerm, log } = together.replica.node
   for (const { term, to, prevLogIndex, entries } of sentOf(together.outputs, "AppendEntries")) {
     const own = log.entries.slice(prevLogIndex, prevLogIndex + entries.length)

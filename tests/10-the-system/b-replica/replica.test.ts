@@ -184,8 +184,9 @@ group("10b", "The replica", () => {
       for (const input of [...requests, { type: "giveUp", client } as const, accepted("n2", "n1", 1, clients.length)]) {
         const handled = project.handle(addresses, replica, input)
         replica = handled.replica
-        for (const each of handled.outputs)
+        for (const each of handled.outputs) {
           if (each.type === "reply") replies.push(`${clients.indexOf(each.client) + 1}: ${each.reply.type}`)
+        }
       }
       const expected = clients.map((_, i) => `${i + 1}: ${i === gone ? "error" : "integer"}`)
       const scenario = `the clients ${show(clients)} each send INCR n; number ${gone + 1} gives up; all is committed`
@@ -204,8 +205,9 @@ group("10b", "The replica", () => {
     const replies = outputs.filter((output) => output.type === "reply")
     const scenario = `${count} clients are waiting for INCR n, and one message commits all their entries`
     same(replies.length, count, `${scenario}: the number of replies`)
-    for (const { client, reply } of replies)
+    for (const { client, reply } of replies) {
       matches(reply, integer(client), `${scenario}: the reply to client ${client}`)
+    }
   })
 
   check("10b.12", [18], "followers apply the same entries and do not reply to clients", () => {
@@ -274,10 +276,11 @@ group("10b", "The replica", () => {
         for (let i = 0; i < requests; i++) n1.ask("a", plain("INCR n"))
         for (let beat = 0; beat < 20; beat++) {
           let messages = sent(n1.handle({ type: "heartbeatTimeout" }))
-          for (let round = 0; round < 20; round++)
+          for (let round = 0; round < 20; round++) {
             messages = messages.flatMap((each) =>
               each.to === "n3" ? [] : sent((each.to === "n1" ? n1 : n2).handle(each)),
             )
+          }
         }
       }
       exchange(new Server(server("n2")), 5)
@@ -303,7 +306,8 @@ group("10b", "The replica", () => {
     const request = { type: "request", client: "a", request: plain("INCR n") } as const
     const lead = project.handle(addresses, project.startReplica<string>(leader("n1")), request)
     // Project 5 may keep a new entry for the next heartbeat.
-    if (lead.replica.node.nextIndex["n2"] === 2)
+    if (lead.replica.node.nextIndex["n2"] === 2) {
       same(getEntries(lead.outputs), ["n2", "n3"], "Raft sends a new request at once: the servers that get it")
+    }
   })
 })

@@ -14,13 +14,14 @@ import { once, open, plain } from "../project.ts"
  *       leader | a: SET k v then b: INCR n | no replies
  *              | success 2                 | a OK, b 1
  *
- * - `a: SET k v` is a request from client a. `a: open` opens a session; `a: 1.2 INCR n` is command number 2 in session 1. `a gives
- *   up`. `n2 leads 3: SET k v; open (commit 1)` is a message from n2, the leader of term 3, with these requests at the start of its
- *   log, or after the given entry: `(commit 5, after 4/2)`. Other inputs are as in `tests/raft/rows.ts`. `then` separates
- *   inputs; those joined by `and` arrive together.
- * - In a result, `a OK, b 1, c "v", d null` lists all replies since the previous cell; order matters only with `in order`. Errors are named
- *   by their first word. `a waits`: client a has no reply yet. `saved`: each batch of inputs has one save, before any other output.
- *   `appended SET k v; open`: the new commands in the log. Server fields are as in `tests/raft/rows.ts`.
+ * - `a: SET k v` is a request from client a. `a: open` opens a session; `a: 1.2 INCR n` is command number 2 in
+ *   session 1. `a gives up`. `n2 leads 3: SET k v; open (commit 1)` is a message from n2, the leader of term 3, with
+ *   these requests at the start of its log, or after the given entry: `(commit 5, after 4/2)`. Other inputs are as in
+ *   `tests/raft/rows.ts`. `then` separates inputs; those joined by `and` arrive together.
+ * - In a result, `a OK, b 1, c "v", d null` lists all replies since the previous cell; order matters only with
+ *   `in order`. Errors are named by their first word. `a waits`: client a has no reply yet. `saved`: each batch of
+ *   inputs has one save, before any other output. `appended SET k v; open`: the new commands in the log. Server fields
+ *   are as in `tests/raft/rows.ts`.
  */
 export const replicaRows = (start: (text: string) => RowServer) =>
   checksOf(
@@ -66,7 +67,8 @@ interface Seen {
 }
 
 function handleCell(server: RowServer, cell: string): Seen {
-  const [{ length }, old] = [server.replies, { node: server.node, machine: server.machine }]
+  const { length } = server.replies
+  const old = { node: server.node, machine: server.machine }
   const batches = cell.split(" then ").map((batch) => {
     const before = server.node
     const outputs = server.take(batch.split(" and ").filter((input) => input !== ""))
@@ -80,8 +82,9 @@ function checkResult(seen: Seen, expected: string, scenario: string): void {
   const answers = phrases.filter((phrase) => /^\S (?!waits$)/.test(phrase))
   const got = seen.replies.map(formatReply)
   const isOrdered = phrases.includes("in order")
-  if (answers.length > 0 || phrases.includes("no replies"))
+  if (answers.length > 0 || phrases.includes("no replies")) {
     same(isOrdered ? got : got.toSorted(), isOrdered ? answers : answers.toSorted(), `${scenario}\nthe replies`)
+  }
   for (const phrase of phrases) if (!answers.includes(phrase)) claim(seen, phrase, scenario)
 }
 
@@ -89,25 +92,28 @@ function claim({ server, old, batches }: Seen, phrase: string, scenario: string)
   const [name = "", ...words] = phrase.split(" ")
   const state = server.node
   if (phrase === "in order" || phrase === "no replies") return
-  if (phrase === "saved") for (const batch of batches) requireSaved(batch, scenario)
-  else if (phrase === "not saved")
+  if (phrase === "saved") {
+    for (const batch of batches) requireSaved(batch, scenario)
+  } else if (phrase === "not saved") {
     same(
       batches.map(savesIn),
       batches.map(() => 0),
       `${scenario}\nthe number of saves`,
     )
-  else if (phrase === "same machine") same(server.machine, old.machine, `${scenario}\nthe machine`)
-  else if (name === "appended") {
+  } else if (phrase === "same machine") {
+    same(server.machine, old.machine, `${scenario}\nthe machine`)
+  } else if (name === "appended") {
     const appended = state.log.entries.slice(old.node.log.entries.length).map(({ command }) => command)
     matches(appended, words.join(" ").split("; ").map(requestOf), `${scenario}\nthe new commands in the log`)
   } else if (words[0] === "waits") {
     const replies = server.replies.filter(({ client }) => client === name)
     same(replies, [], `${scenario}\nthe replies to ${name}`)
-  } else
+  } else {
     for (const field of phrasesOf(phrase)) {
       const [what, got, wanted] = claimOf(field, { before: old.node, state, effects: [], scenario })
       matches(got, wanted, `${scenario}\n${what}`)
     }
+  }
 }
 
 const savesIn = ({ outputs }: Seen["batches"][number]): number => outputs.filter(({ type }) => type === "save").length

@@ -69,9 +69,13 @@ function requireHarmless(node: RaftNode | null, right: RaftNode, scenario: strin
   if (node && !isRestored(node, right)) holds(false, scenario, "an error", `a different node: ${show(partsOf(node))}`)
 }
 
-/** Calls `body` for each line of the save that changes everything. `open` opens the journal with another line in its place. */
+/**
+ * Calls `body` for each line of the save that changes everything. `open` opens the journal with another line in its
+ * place.
+ */
 function forEachLine(body: (line: string, open: (other: string) => [RaftNode | null, string]) => void): void {
-  const [start, lines] = [linesOf(textAfter(11)).length, linesOf(textAfter(12))]
+  const start = linesOf(textAfter(11)).length
+  const lines = linesOf(textAfter(12))
   const next = textOf(linesOf(textAfter(13)).slice(lines.length))
   for (const [at, line] of lines.entries()) {
     if (at < start) continue
@@ -125,12 +129,13 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
       const line = lines[at] ?? ""
       const broken = ["#".repeat(12) + line.slice(12), line.slice(0, line.length / 2), "\0".repeat(line.length), ""]
       const padded = parse(line) === undefined ? [] : [`\0${line}`, `${line}\0`, line + line]
-      for (const other of [...broken, ...padded, "null", "true", '"text"', "[true]", '{"other":true}'])
+      for (const other of [...broken, ...padded, "null", "true", '"text"', "[true]", '{"other":true}']) {
         for (const torn of ["", line.slice(0, 5)]) {
           const scenario = `line ${at + 1} of ${lines.length} is replaced by ${show(other)}${torn && "; a torn line is at the end"}`
           const node = openDamaged(textOf(lines.with(at, other)) + torn, [at + 1, at + 1], scenario)
           holds(node === null, scenario, "an error", "none")
         }
+      }
     }
     const scenario = "the file is not a journal, and has no line ending"
     requireHarmless(openDamaged("some other file", null, scenario), server("n1", { voters }), scenario)
@@ -143,11 +148,12 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
         const [node, scenario] = open(JSON.stringify(value))
         if (!(node && missing !== undefined && omits(missing, node))) requireHarmless(node, after, scenario)
       }
-      for (const { 0: number, index } of line.matchAll(/\b\d+\b/g))
+      for (const { 0: number, index } of line.matchAll(/\b\d+\b/g)) {
         for (const other of [`"${number}"`, "-2", "1.5", "null"]) {
           const [node, scenario] = open(line.slice(0, index) + other + line.slice(index + number.length))
           requireHarmless(node, after, scenario)
         }
+      }
     })
   })
 

@@ -32,7 +32,9 @@ export function partsOf(node: RaftNode): readonly object[] {
 export const isRestored = (got: RaftNode, saved: RaftNode): boolean =>
   isDeepStrictEqual(partsOf(got), partsOf(restarted(saved)))
 
-/** Rules 22 to 25 promise nothing about zeros in the file, which take a checksum, or about its name, which is rule 48. */
+/**
+ * Rules 22 to 25 promise nothing about zeros in the file, which take a checksum, or about its name, which is rule 48.
+ */
 const lostEnd: Hazards = { zeros: false, names: false }
 
 /** @param states  successive states of one server, starting with that of a new one */

@@ -100,8 +100,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const waiting = await test.wire(first)
     waiting.send(request("INCR", "n"))
     const second = await until("another leader", async () => {
-      for (const id of test.ids.filter((each) => each !== first))
+      for (const id of test.ids.filter((each) => each !== first)) {
         if ((await status(test, id)).role === "leader") return id
+      }
       return undefined
     })
     same((await status(test, first)).role, "leader", "the paused server still believes it is the leader")

@@ -3,8 +3,8 @@ import { check, group, holds, same, turns } from "#suite"
 import { WatchedEngine } from "./watched-engine.ts"
 
 /**
- * Some checks must act before a deadline passes. If a busy machine makes them late, they pass without having seen anything.
- * So they are repeated with twice the `patience` until they are in time, four times in all at most.
+ * Some checks must act before a deadline passes. If a busy machine makes them late, they pass without having seen
+ * anything. So they are repeated with twice the `patience` until they are in time, four times in all at most.
  *
  * @param attempt  throws if the engine is wrong, and otherwise returns whether it was in time
  */
@@ -16,13 +16,17 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   check("10d.28", [31], "a request is given up when its own `patience` has run out", async ({ after }) => {
     await untilInTime(60, async (patience) => {
       const watched = new WatchedEngine(after, { patience })
-      const [askedAt, waited] = [new Map<string, number>(), new Map<string, number>()]
+      const askedAt = new Map<string, number>()
+      const waited = new Map<string, number>()
       watched.onEvent = (event) => {
         const [, name] = /^handle giveUp (.+)$/.exec(event) ?? []
         if (name !== undefined) waited.set(name, performance.now() - (askedAt.get(name) ?? 0))
       }
       watched.actions.push(`the timeout is ${patience} ms`)
-      /** Timers fire in order, however busy the machine is. So the engine's timer fires before the one that is started here. */
+      /**
+       * Timers fire in order, however busy the machine is. So the engine's timer fires before the one that is started
+       * here.
+       */
       const ask = async (name: string, delay: number): Promise<void> => {
         await wait(delay)
         askedAt.set(name, performance.now())
@@ -41,7 +45,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
           got,
         )
       }
-      // In time means: a deadline of half the `patience` shows as too early, and one that `slow-b` restarted as too late.
+      // In time means: a deadline of half the `patience` shows as too early, and one that `slow-b` restarted as too
+      // late.
       const start = performance.now()
       const hasEndedBy = (share: number) => () => performance.now() - start < patience * share
       const [wouldSeeEarly, wouldSeeLate] = await Promise.all([

@@ -41,7 +41,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   )
 
   check("10d.24", [26], "an input that arrives while outputs are being executed is queued too", async ({ after }) => {
-    for (const trigger of ["save 0 to 1", "send m1", "reply a OK"])
+    for (const trigger of ["save 0 to 1", "send m1", "reply a OK"]) {
       for (const add of ["put", "request"] as const) {
         const watched = new WatchedEngine(after)
         watched.onEvent = (event) => {
@@ -53,6 +53,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         watched.request("a")
         await watched.settle()
       }
+    }
   })
 
   check("10d.25", [20, 26, 43], "the engine executes every output, in the order given", async ({ after }) => {
@@ -92,7 +93,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         for (let i = 1; i <= requests; i++) watched.request(`r${i}`)
         for (let i = 1; i <= puts; i++) watched.put(`m${i}`, types[i % 3])
         if (isPaused) watched.resume()
-        let [inThisTurn, most, ticks] = [0, 0, 0]
+        let inThisTurn = 0
+        let most = 0
+        let ticks = 0
         watched.onEvent = (_, input) => {
           if (input?.type !== "request") return
           most = Math.max(most, ++inThisTurn)
@@ -200,7 +203,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         // What is thrown need not be an instance of Error.
         const error: Error =
           trigger === "handle b" ? { name: "Odd", message: "no luck" } : new Error("the disk is full")
-        let [saved, done] = [watched.engine.node, 0]
+        let saved = watched.engine.node
+        let done = 0
         let shown = saved
         watched.onEvent = (event) => {
           if (event.startsWith(trigger) && done === 0) {

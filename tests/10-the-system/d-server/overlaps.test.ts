@@ -57,8 +57,9 @@ const beforeGivingUp: Situation = async (after, interrupt) => {
 /** Interrupts every situation, resumes the engines, and gives each another input. */
 async function interruptAll(after: After, interrupt: (watched: WatchedEngine) => void): Promise<WatchedEngine[]> {
   const engines: WatchedEngine[] = []
-  for (const situation of [betweenOutputs, betweenBatches, whileBusy, beforeGivingUp])
+  for (const situation of [betweenOutputs, betweenBatches, whileBusy, beforeGivingUp]) {
     engines.push(await situation(after, interrupt))
+  }
   await settle(engines)
   for (const watched of engines) {
     watched.resume()

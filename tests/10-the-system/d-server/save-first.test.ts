@@ -12,7 +12,8 @@ type Packet = Message | Ping
 
 /** Starts n1, and connects to it as n2. */
 async function startPair(after: After, election: Timing["election"]) {
-  const [cluster, disk] = [await layOut(2), new Disk()]
+  const cluster = await layOut(2)
+  const disk = new Disk()
   const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
   const server = await startFirst(after, { cluster, timing: { election } }, disk.open())
   const sender = await RawSender.open(after, portOf(cluster, "n1"))

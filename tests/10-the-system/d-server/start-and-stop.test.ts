@@ -61,8 +61,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       await fails(`it is new, and the folder's \`${call}\` throws`, [], disk)
     }
     await wait(40) // an election timer that still runs would save a vote
-    for (const { scenario, disk, changes } of left)
+    for (const { scenario, disk, changes } of left) {
       same(disk.changes - changes, 0, `${scenario}: the writes to the journal after it has failed`)
+    }
   })
 
   check("10d.39", [46], "if a part fails to start, startWith says why and closes the others", async ({ after }) => {
@@ -94,7 +95,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   check("10d.43", [28, 43], "the last of five servers, alone, saves its terms and does not lead", async ({ after }) => {
-    const [cluster, disk] = [await layOut(5), new Disk()]
+    const cluster = await layOut(5)
+    const disk = new Disk()
     const { commands } = await startFirst(after, { cluster, id: "n5", timing: { election: [5, 10] } }, disk.open())
     const { currentTerm, role } = await until("n5 to start three elections", async () => {
       const now = statusShape.parse(JSON.parse((await commands.status?.run([])) ?? ""))

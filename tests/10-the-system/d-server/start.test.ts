@@ -22,8 +22,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       const cluster = await layOut(3)
       const { commands } = await startFirst(after, { cluster, timing: never })
       const wire = await Wire.open(cluster.n1?.client.port ?? 0, after)
-      for (const line of ["GET k", "KEYS *", "EXISTS k", "SESSION OPEN"])
+      for (const line of ["GET k", "KEYS *", "EXISTS k", "SESSION OPEN"]) {
         begins(await wire.ask(...line.split(" ")), "-CLUSTERDOWN ", `no leader is known; ${line}`)
+      }
       await commands.pause?.run([])
       const state = (await commands.state?.run([])) ?? ""
       const replies: readonly (readonly [readonly string[], string])[] = [
@@ -92,8 +93,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const torn = readFileSync(journal, "utf8") + '{"currentTerm":' // as if the first server were still writing
     writeFileSync(journal, torn)
     const scenario = "startServer, while n1 is running in the same folder on different ports"
-    for (const isNew of [true, false])
+    for (const isNew of [true, false]) {
       await rejects(startFirst(after, { cluster: await layOut(3), data, isNew }), "Error", [], scenario)
+    }
     const now = readFileSync(journal, "utf8")
     holds(now === torn, scenario, "an unchanged journal", show(now.slice(-80)))
     await startFirst(after, { cluster: await layOut(3), data, id: "n2" }) // its journal is another file
@@ -187,13 +189,15 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   check("10d.36", [27, 29], "startWith uses the parts that it is given", async ({ after }) => {
     const cluster = await layOut(2)
-    const [n1, n2] = [await startParts(after, cluster, "n1"), await startParts(after, cluster, "n2")]
+    const n1 = await startParts(after, cluster, "n1")
+    const n2 = await startParts(after, cluster, "n2")
     await until("a message from n1 to reach n2's `receive`, through the given codec", () => {
       n1.send({ type: "Note", from: "n1", to: "n2" })
       return n2.calls.includes("receive Note from n1") || undefined
     })
     const port = cluster.n1?.client.port ?? 0
-    const [a, b] = [await Wire.open(port, after), await Wire.open(port, after)]
+    const a = await Wire.open(port, after)
+    const b = await Wire.open(port, after)
     const numbers = [await a.ask("WHO"), await a.ask("WHO"), await b.ask("WHO")]
     const scenario = "`parts.ask` replies with its `connection`; two commands on one connection, then one on another"
     const isRight = numbers.every((each) => /^:\d/.test(each)) && numbers[0] === numbers[1] && numbers[0] !== numbers[2]

@@ -16,9 +16,10 @@ interface Put {
 export type CounterOutput = Output<Ticket, Counter["node"], string>
 
 /**
- * The engine under test, with stand-ins for everything around it. The stand-in replica saves each batch, sends a message for each
- * of Raft's inputs, and replies OK to each request, unless its name begins with `slow`. What the engine must never do is noted
- * as it happens, and reported by `verify`: throwing in a callback would only look like a broken disk.
+ * The engine under test, with stand-ins for everything around it. The stand-in replica saves each batch, sends a
+ * message for each of Raft's inputs, and replies OK to each request, unless its name begins with `slow`. What the
+ * engine must never do is noted as it happens, and reported by `verify`: throwing in a callback would only look like a
+ * broken disk.
  */
 export class WatchedEngine {
   /** What the check has done, for messages. */
@@ -41,7 +42,10 @@ export class WatchedEngine {
   #isInCall = false
   #calls = 0
   #problem: readonly [expected: string, got: string] | undefined
-  /** The inputs that have not reached `handleAll` yet. `isEarly`: it did not arrive while the engine was executing outputs. */
+  /**
+   * The inputs that have not reached `handleAll` yet. `isEarly`: it did not arrive while the engine was executing
+   * outputs.
+   */
   readonly #queuedPuts: { readonly name: string; readonly isEarly: boolean }[] = []
   readonly #queuedRequests: string[] = []
   #depth = 0
@@ -163,8 +167,9 @@ export class WatchedEngine {
 
   #checkTimers(): void {
     const state = (isOn: boolean): string => `options.timers to be ${isOn ? "running" : "stopped"}`
-    if (this.#areTimersOn !== (this.#state === "running"))
+    if (this.#areTimersOn !== (this.#state === "running")) {
       this.#problem ??= [`${state(!this.#areTimersOn)} after \`${this.actions.at(-1)}\``, "the opposite"]
+    }
   }
 
   #note(event: string): void {
@@ -180,10 +185,12 @@ export class WatchedEngine {
   #handleAll(replica: Counter, inputs: readonly (Put | ClientInput)[]) {
     if (inputs.length === 0) return { replica, outputs: [] }
     if (this.#state !== "running") this.#problem ??= [`no input for a ${this.#state} replica`, "a call of handleAll"]
-    if (this.#isInCall)
+    if (this.#isInCall) {
       this.#problem ??= ["the input to be queued", `a call of handleAll inside \`${this.actions.at(-1)}\``]
-    if (replica.node.calls !== this.#calls)
+    }
+    if (replica.node.calls !== this.#calls) {
       this.#problem ??= ["handleAll to get the replica that it returned last", "an older one"]
+    }
     const outputs = inputs.flatMap((input) => this.#handle(input))
     const node = { calls: ++this.#calls }
     return {
@@ -196,11 +203,13 @@ export class WatchedEngine {
     if (input.type === "giveUp") return this.#giveUp(input)
     const name = input.type !== "request" ? input.name : "command" in input.request ? input.request.command.name : ""
     const [first] = this.#queuedPuts
-    if (input.type === "request" && first?.isEarly)
+    if (input.type === "request" && first?.isEarly) {
       this.#problem ??= [`${first.name}, which was put, before the waiting requests`, `request ${name} first`]
+    }
     const next = input.type === "request" ? this.#queuedRequests.shift() : this.#queuedPuts.shift()?.name
-    if (next === undefined || name !== next)
+    if (next === undefined || name !== next) {
       this.#problem ??= [`handleAll to get ${next ?? "nothing"} next`, `${input.type} ${name}`]
+    }
     this.handled.push(name)
     this.onEvent(`handle ${name}`, input)
     if (input.type !== "request") return [{ type: "send", message: name }]
@@ -222,7 +231,9 @@ export class WatchedEngine {
   }
 }
 
-/** Lets the event loop run until the engines have stopped working, and then verifies them. It counts turns, not time. */
+/**
+ * Lets the event loop run until the engines have stopped working, and then verifies them. It counts turns, not time.
+ */
 export async function settle(all: readonly WatchedEngine[]): Promise<void> {
   const progress = (): number => all.reduce((sum, { handled, executed }) => sum + handled.length + executed.length, 0)
   for (const each of all) each.actions.push("the event loop runs")
@@ -236,7 +247,9 @@ export async function settle(all: readonly WatchedEngine[]): Promise<void> {
 
 export const types = ["message", "electionTimeout", "heartbeatTimeout"] as const
 
-/** `run` lets the event loop run. `inputs` are a message or timeout, a request that gets a reply, and one that does not. */
+/**
+ * `run` lets the event loop run. `inputs` are a message or timeout, a request that gets a reply, and one that does not.
+ */
 type Action = "inputs" | "put" | "request" | "pause" | "resume" | "close" | "run"
 
 /** All sequences of that many actions. */
@@ -262,9 +275,11 @@ export async function tryAll(after: After, all: readonly (readonly Action[])[]):
     left: [...actions, "run", "resume"] satisfies Action[],
   }))
   for (; runs.length > 0; runs = runs.filter(({ left }) => left.length > 0)) {
-    for (const { watched, left } of runs)
-      for (let action = left.shift(); action !== undefined && action !== "run"; action = left.shift())
+    for (const { watched, left } of runs) {
+      for (let action = left.shift(); action !== undefined && action !== "run"; action = left.shift()) {
         act(watched, action)
+      }
+    }
     await settle(runs.map(({ watched }) => watched))
   }
 }

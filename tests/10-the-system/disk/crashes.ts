@@ -16,7 +16,7 @@ export class Crashes<S extends Vote> {
     })
   }
 
-  // ---- Building blocks. ------------------------------------------------------------------------------------------------
+  // ---- Building blocks. ----
 
   disk(files: Files = new Map()): Disk {
     return new Disk(files, this.#store.hazards)
@@ -53,15 +53,19 @@ export class Crashes<S extends Vote> {
     return disk.durable
   }
 
-  /** Yields every disk state that can result if the power fails before one of the changes made by `body`, or after the last one. */
+  /**
+   * Yields every disk state that can result if the power fails before one of the changes made by `body`, or after the
+   * last one.
+   */
   *crashes(files: Files, body: (disk: Disk) => void): Generator<Outcome> {
     const seen = new Set<string>()
-    for (const { disk, before } of this.#stopped(files, body))
+    for (const { disk, before } of this.#stopped(files, body)) {
       for (const { files, what } of disk.outcomes()) {
         const key = [...files].map(([name, bytes]) => `${name} ${Buffer.from(bytes).toString("base64")}`).join()
         if (!seen.has(key)) yield { files, what: `the power fails ${before}: ${what}` }
         seen.add(key)
       }
+    }
   }
 
   /** Returns a function that opens the disk and saves one state. */
@@ -76,13 +80,14 @@ export class Crashes<S extends Vote> {
     for (const save of this.#some(some)) {
       const files = this.filesAfter(save.count)
       for (const [name, old] of this.filesAfter(save.count - 1)) {
-        const [bytes, { length }] = [files.get(name), old]
+        const bytes = files.get(name)
+        const { length } = old
         if (bytes && Buffer.compare(old, bytes.subarray(0, length)) === 0) yield { ...save, files, name, bytes, length }
       }
     }
   }
 
-  // ---- Scenarios. ------------------------------------------------------------------------------------------------------
+  // ---- Scenarios. ----
 
   /** One process saves all states. After each save, it is killed, or the power fails. */
   afterEachSave(how: "killed" | "the power fails", copy = (state: S): S => state): void {
@@ -114,38 +119,45 @@ export class Crashes<S extends Vote> {
 
   /** The power fails while an empty folder is opened. */
   crashInFirstOpen(): void {
-    for (const { files, what } of this.crashes(new Map(), this.#store.open))
+    for (const { files, what } of this.crashes(new Map(), this.#store.open)) {
       this.#goOn(files, this.#store.states.slice(0, 1), 0, `an empty folder is opened; ${what}`)
+    }
   }
 
   /** The power fails during a save. */
   crashInSave(): void {
-    for (const { before, after, files, what } of this.#crashedSaves())
+    for (const { before, after, files, what } of this.#crashedSaves()) {
       this.#reopen(this.disk(files), [before, after], what)
+    }
   }
 
   /** The power fails during a save, and the next process saves the following states. */
   saveAfterCrash(): void {
-    for (const { before, after, count, files, what } of this.#crashedSaves())
+    for (const { before, after, count, files, what } of this.#crashedSaves()) {
       this.#goOn(files, [before, after], count - 1, what)
+    }
   }
 
   /** The power fails during one of the given saves, and again while the next process opens the folder. */
   crashInRecovery(some: readonly number[]): void {
-    for (const { before, after, files, what } of this.#crashedSaves(some))
-      for (const again of this.crashes(files, this.#store.open))
+    for (const { before, after, files, what } of this.#crashedSaves(some)) {
+      for (const again of this.crashes(files, this.#store.open)) {
         this.#reopen(this.disk(again.files), [before, after], `${what}; while reopening, ${again.what}`)
+      }
+    }
   }
 
   /** Each of the given saves is cut off at every byte. */
   cutAtEveryByte(some: readonly number[]): void {
-    for (const { before, after, count, files, name, bytes, length } of this.appendedFiles(some))
-      for (let size = length; size < bytes.length; size++)
+    for (const { before, after, count, files, name, bytes, length } of this.appendedFiles(some)) {
+      for (let size = length; size < bytes.length; size++) {
         for (const rest of this.#store.hazards.zeros ? ["nothing", "zeros"] : ["nothing"]) {
           const left = rest === "zeros" ? Uint8Array.from(bytes).fill(0, size) : bytes.subarray(0, size)
           const scenario = `${formatSaves(count)}; ${size - length} of the last save's ${bytes.length - length} bytes are on disk, followed by ${rest}`
           this.canContinue(this.disk(new Map([...files, [name, left]])), [before, after], scenario)
         }
+      }
+    }
   }
 
   /** Twelve processes in a row save the states that `next` returns, until the power fails. */
@@ -186,7 +198,10 @@ export class Crashes<S extends Vote> {
     return disk
   }
 
-  /** A process is killed, with the power still on. What the next one reads, and what it saves, must survive a power failure. */
+  /**
+   * A process is killed, with the power still on. What the next one reads, and what it saves, must survive a power
+   * failure.
+   */
   killThenCrash(): void {
     const check = (files: Files, body: (disk: Disk) => void, allowed: readonly S[], what: string): void => {
       for (const { disk, before } of this.#stopped(files, body)) {
@@ -198,11 +213,15 @@ export class Crashes<S extends Vote> {
       }
     }
     check(new Map(), this.#store.open, this.#store.states.slice(0, 1), "an empty folder is opened")
-    for (const { before, after, count } of this.saves)
+    for (const { before, after, count } of this.saves) {
       check(this.filesAfter(count - 1), this.saveOn(before, after), [before, after], `save ${count} of the sequence`)
+    }
   }
 
-  /** Each change that a save makes fails once. @param thrown  called after a save has thrown */
+  /**
+   * Each change that a save makes fails once.
+   * @param thrown  called after a save has thrown
+   */
   failInSave(thrown?: (opened: Opened<S>, save: Save<S>, scenario: string) => void): void {
     for (const save of this.saves) {
       const { before, after, count } = save
@@ -228,11 +247,11 @@ export class Crashes<S extends Vote> {
 
   /** After a crash in one of the given saves, each call that opening makes fails once. */
   failInOpen(some: readonly number[]): void {
-    for (const { before, after, files, what } of this.#crashedSaves(some))
+    for (const { before, after, files, what } of this.#crashedSaves(some)) {
       for (const [field, call] of [
         ["failReadAt", "call of `list` or `read`"],
         ["failAt", "change to the folder"],
-      ] as const)
+      ] as const) {
         for (let fails = 0; ; fails++) {
           const disk = this.disk(files)
           disk[field] = fails
@@ -242,6 +261,8 @@ export class Crashes<S extends Vote> {
           if (opened) this.checkRestored(opened.saved, [before, after], scenario)
           this.#saveLater(disk, opened ?? this.#reopen(disk, [before, after], `${scenario}; reopened`), scenario)
         }
+      }
+    }
   }
 
   /** Opens the disk, and fails unless a state in `allowed` is restored. */
@@ -274,7 +295,10 @@ export class Crashes<S extends Vote> {
     }
   }
 
-  /** Runs `body` repeatedly, stopping it before its first disk change, then before its second, and so on, until it runs to completion. */
+  /**
+   * Runs `body` repeatedly, stopping it before its first disk change, then before its second, and so on, until it runs
+   * to completion.
+   */
   *#stopped(files: Files, body: (disk: Disk) => void): Generator<{ disk: Disk; before: string }> {
     for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
       const disk = this.disk(files)
@@ -287,11 +311,19 @@ export class Crashes<S extends Vote> {
     }
   }
 
-  /** For every possible crash during the given saves (default: all), yields the save and the files that the crash leaves. */
+  /**
+   * For every possible crash during the given saves (default: all), yields the save and the files that the crash
+   * leaves.
+   */
   *#crashedSaves(some?: readonly number[]) {
-    for (const save of this.#some(some))
-      for (const { files, what } of this.crashes(this.filesAfter(save.count - 1), this.saveOn(save.before, save.after)))
+    for (const save of this.#some(some)) {
+      for (const { files, what } of this.crashes(
+        this.filesAfter(save.count - 1),
+        this.saveOn(save.before, save.after),
+      )) {
         yield { ...save, files, what: `save ${save.count} of the sequence; ${what}` }
+      }
+    }
   }
 
   #some(counts?: readonly number[]): readonly Save<S>[] {

@@ -18,7 +18,10 @@ export interface Hazards {
   readonly names: boolean
 }
 
-/** A file's successive contents since its last sync, from the version on disk to the current one. Renames do not affect it. */
+/**
+ * A file's successive contents since its last sync, from the version on disk to the current one. Renames do not affect
+ * it.
+ */
 interface Inode {
   states: readonly Uint8Array[]
 }
@@ -29,7 +32,8 @@ const nothing = new Uint8Array()
 
 /**
  * An in-memory folder that loses unsynced data, as a disk does when the power fails. It may lose recent changes to
- * any file (or just part of a change) and recent changes to file names. A check can stop a process just before any change.
+ * any file (or just part of a change) and recent changes to file names. A check can stop a process just before any
+ * change.
  */
 export class Disk {
   /** The number of changes made and bytes written so far. */
@@ -141,8 +145,9 @@ export class Disk {
   *outcomes(): Generator<Outcome> {
     for (const [at, names] of this.#names.entries()) {
       const lost = this.#names.length - 1 - at
-      for (const outcome of combinations([...names], this.#hazards))
+      for (const outcome of combinations([...names], this.#hazards)) {
         yield { ...outcome, what: [...formatLostNames(lost), ...outcome.what].join(", ") || "all writes survive" }
+      }
     }
   }
 
@@ -260,12 +265,14 @@ function* combinations(
     return
   }
   const [name, inode] = first
-  for (const others of combinations(rest, hazards))
-    for (const { bytes, what } of crashStates(inode, hazards))
+  for (const others of combinations(rest, hazards)) {
+    for (const { bytes, what } of crashStates(inode, hazards)) {
       yield {
         files: new Map([[name, bytes], ...others.files]),
         what: [...(what === "" ? [] : [`${name}: ${what}`]), ...others.what],
       }
+    }
+  }
 }
 
 function* crashStates(

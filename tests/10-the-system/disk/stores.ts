@@ -31,7 +31,10 @@ export interface Store<S> {
   readonly hazards: Hazards
 }
 
-/** Runs `body` until it ends or the disk loses power. @returns when it stopped, for messages */
+/**
+ * Runs `body` until it ends or the disk loses power.
+ * @returns when it stopped, for messages
+ */
 export function until(disk: Disk, body: () => void): string {
   try {
     body()
@@ -105,7 +108,8 @@ function watched<S extends { readonly log: Log }>(before: S, after: S) {
       if (typeof key === "string" && /^\d/.test(key)) looks++
       return Reflect.get(target, key)
     }
-    return Object.freeze({ base, entries: new Proxy(entries, { get }) }) // frozen, so that the suite does not look inside
+    // Frozen, so that the suite does not look inside.
+    return Object.freeze({ base, entries: new Proxy(entries, { get }) })
   }
   const log = watch(before.log)
   return {

@@ -21,8 +21,8 @@ import { bulk, integer, ok } from "../project.ts"
 import { ScriptedServer, Wire } from "../sockets/resp.ts"
 
 /**
- * Sends 300 requests with the shortest possible pauses. A busy machine delays them as much as the client under test, so a
- * client that backs off makes only a few attempts meanwhile.
+ * Sends 300 requests with the shortest possible pauses. A busy machine delays them as much as the client under test, so
+ * a client that backs off makes only a few attempts meanwhile.
  */
 async function sendMany(after: After): Promise<void> {
   const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
@@ -211,19 +211,21 @@ group("10e", "The client", () => {
     [35, 38],
     "NOSESSION causes OutcomeUnknown; the next command opens a new session",
     async ({ after }) => {
-      let [name, attempts] = [0, 0]
+      let name = 0
+      let attempts = 0
       const server = await ScriptedServer.start(after, (words) => {
         if (words[1] === "OPEN") return ++attempts % 2 === 1 ? "-UNKNOWN not in time\r\n" : `$1\r\n${++name}\r\n`
         return Number(words[2]) <= 2 ? "-NOSESSION forgotten\r\n" : ":1\r\n"
       })
       const it = client(after, { addresses: [server.address] })
-      for (const evicted of ["session 1", "session 1, and then session 2,"])
+      for (const evicted of ["session 1", "session 1, and then session 2,"]) {
         await rejects(
           it.command("INCR", "n"),
           "OutcomeUnknown",
           [],
           `${evicted} was evicted; INCR n; every other SESSION OPEN gets UNKNOWN`,
         )
+      }
       matches(await increment(it), integer(1), "the next INCR n")
       same(name, 3, "how many sessions were opened")
     },

@@ -24,7 +24,10 @@ import { ScriptedServer, type Script } from "../sockets/resp.ts"
 
 const nowhere = async () => ({ host: "127.0.0.1", port: await freePort() })
 
-/** Fails unless different commands have one session and increasing numbers, and no command is sent again after a later one. */
+/**
+ * Fails unless different commands have one session and increasing numbers, and no command is sent again after a later
+ * one.
+ */
 function requireNumbers(sent: readonly string[], scenario: string): void {
   const told = `${scenario}\nthe commands sent:\n${sent.join("\n")}`
   const distinct = sent.filter((line, i) => line !== sent[i - 1]).map((line) => line.split(" "))
@@ -220,7 +223,8 @@ group("10e", "The client", () => {
         const outcomes = await Promise.all(["a", "b", "c", "d"].map((key) => outcomeOf(it.command("INCR", key))))
         same(outcomes, ["a result", "OutcomeUnknown", "a result", "a result"], scenario)
         const sent = commands(server)
-        const [early, late] = [sent.slice(0, -2), sent.slice(-2)]
+        const early = sent.slice(0, -2)
+        const late = sent.slice(-2)
         for (const part of [early, late]) requireNumbers(part, scenario)
         const sessions = new Set(sent.map((line) => line.split(" ")[2]))
         same(sessions.size, 2, `${scenario}\nthe commands sent:\n${sent.join("\n")}\nthe number of sessions`)

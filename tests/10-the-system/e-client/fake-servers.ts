@@ -15,7 +15,10 @@ export const everyCommand = ["SET a 1", "GET a", "EXISTS a", "KEYS *", "DEL a", 
 
 export const increment = (it: ClusterClient) => awaiting("the reply to INCR n", it.command("INCR", "n"))
 
-/** The name of the error that a command has rejected with. Like `rejects`, it also accepts the name of the error's class. */
+/**
+ * The name of the error that a command has rejected with. Like `rejects`, it also accepts the name of the error's
+ * class.
+ */
 export function nameOf(error: unknown): string {
   if (error instanceof CheckFailure || !(error instanceof Error)) throw error
   return error.name === "Error" ? error.constructor.name.replace(/\d+$/, "") : error.name
@@ -58,9 +61,9 @@ export const failures = [
 ] as const
 
 /**
- * On a busy machine, a short `patience` may run out before a scenario has reached its point. `attempt` then returns what
- * happened instead, and is repeated with twice the patience. Otherwise it returns null. The check fails at 1.6 seconds, or later
- * if this process has missed many ticks of a timer, which shows that it was held up.
+ * On a busy machine, a short `patience` may run out before a scenario has reached its point. `attempt` then returns
+ * what happened instead, and is repeated with twice the patience. Otherwise it returns null. The check fails at 1.6
+ * seconds, or later if this process has missed many ticks of a timer, which shows that it was held up.
  */
 export async function withEnoughPatience(
   scenario: string,

@@ -25,7 +25,10 @@ const stages = [
 
 type Stage = (typeof stages)[number]
 
-/** Sends INCR a and lets it reach the stage. Afterwards the server works again. @param before  commands that go first, and succeed */
+/**
+ * Sends INCR a and lets it reach the stage. Afterwards the server works again.
+ * @param before  commands that go first, and succeed
+ */
 async function reach(after: After, time: VirtualTime, { isOpening, answer }: Stage, before: readonly string[] = []) {
   const working = withSessions(() => ":1\r\n")
   let isReached = false
@@ -72,7 +75,7 @@ async function reach(after: After, time: VirtualTime, { isOpening, answer }: Sta
 group("10e", "The client", { timeFactor: 3 }, () => {
   check("10e.35", [34, 35, 37], "a command waits for its turn, whatever the one before it is doing", ({ after }) =>
     inVirtualTime(after, async (time) => {
-      for (const stage of stages)
+      for (const stage of stages) {
         for (const before of stage.isOpening ? [[]] : [[], ["z"]]) {
           const { server, send, finish } = await reach(after, time, stage, before)
           send("b")
@@ -83,6 +86,7 @@ group("10e", "The client", { timeFactor: 3 }, () => {
           const order = sent.filter((key, i) => key !== sent[i - 1])
           same(order, keys, `${scenario}\nthe keys that the server received, without immediate repeats`)
         }
+      }
     }),
   )
 

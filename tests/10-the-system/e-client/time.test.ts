@@ -29,9 +29,13 @@ interface Timed {
   readonly attempts: readonly number[]
 }
 
-/** Runs `INCR key` for at most five seconds or a hundred attempts. @param count  returns the number of attempts so far */
+/**
+ * Runs `INCR key` for at most five seconds or a hundred attempts.
+ * @param count  returns the number of attempts so far
+ */
 async function timed(time: VirtualTime, it: ClusterClient, key: string, count = (): number => 0): Promise<Timed> {
-  const [start, earlier] = [time.now, count()]
+  const start = time.now
+  const earlier = count()
   const attempts: number[] = []
   let hasEnded = false
   const outcome = outcomeOf(it.command("INCR", key))
@@ -102,8 +106,9 @@ group("10e", "The client", () => {
           holds(isOnTime, scenario, "a rejection after about 1,200 ms", `${outcome} after ${end} ms`)
           if (count) requireGrowingPauses(result, scenario, pauses)
         }
-        for (const { name, server } of failing)
+        for (const { name, server } of failing) {
           await run(`it always gets ${name}`, at(server), () => commands(server).length)
+        }
         await run("no server is listening", { addresses: [dead] }, () => connections.count)
         await run("it never gets a reply", at(silent))
         await run("the server always redirects to itself", at(circle))
@@ -111,7 +116,8 @@ group("10e", "The client", () => {
         const plain = { ...at(...lost), once: false }
         await run("once: false; three servers reply CLUSTERDOWN", plain, () => lost[0].asked.length, 3)
 
-        const [opening, opensAt] = [withSessions(() => noLeader), time.now + 700]
+        const opening = withSessions(() => noLeader)
+        const opensAt = time.now + 700
         const late = await ScriptedServer.start(after, (words) => (time.now < opensAt ? noLeader : opening(words)))
         await run("the session is opened after 700 ms; the command always gets CLUSTERDOWN", at(late))
 
@@ -209,7 +215,8 @@ group("10e", "The client", () => {
   )
 
   check("10e.28", [34], "the default `patience` is ten seconds", async ({ after }) => {
-    const [date, precise] = [Date.now, performance.now.bind(performance)]
+    const date = Date.now
+    const precise = performance.now.bind(performance)
     after(() => {
       Date.now = date
       performance.now = precise
@@ -217,7 +224,10 @@ group("10e", "The client", () => {
     let ahead = 0
     Date.now = () => date() + ahead
     performance.now = () => precise() + ahead
-    /** The clocks jump ahead during the first attempt, and the third succeeds. A client that uses only timers does not notice. */
+    /**
+     * The clocks jump ahead during the first attempt, and the third succeeds. A client that uses only timers does not
+     * notice.
+     */
     const outcomeAfter = async (jump: number, options: Pick<ClusterClientOptions, "patience">): Promise<string> => {
       const next = inTurn(noLeader, noLeader, ":1\r\n")
       const server: ScriptedServer = await startLeader(after, (words) => {

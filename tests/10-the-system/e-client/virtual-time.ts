@@ -1,6 +1,7 @@
 /**
- * Runs a client and its scripted servers on real sockets, but in virtual time. The clocks stand still, and no timer fires, while
- * a connection is being made or bytes are on their way. So every pause and deadline is measured exactly, however busy the machine is.
+ * Runs a client and its scripted servers on real sockets, but in virtual time. The clocks stand still, and no timer
+ * fires, while a connection is being made or bytes are on their way. So every pause and deadline is measured exactly,
+ * however busy the machine is.
  */
 import { createHook } from "node:async_hooks"
 import { Socket } from "node:net"
@@ -41,7 +42,8 @@ export class VirtualTime {
   })
 
   constructor() {
-    const [date, precise] = [Date.now(), Math.round(performance.now())]
+    const date = Date.now()
+    const precise = Math.round(performance.now())
     Date.now = () => date + this.now
     performance.now = () => precise + this.now
     this.#hook.enable()

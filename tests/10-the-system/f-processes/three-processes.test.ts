@@ -93,7 +93,10 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
 
 const except = (cluster: LocalCluster, id: string): readonly string[] => cluster.ids.filter((each) => each !== id)
 
-/** Sends a command to the leader among the given servers. Retries if the leader changes, which can happen on a busy machine. */
+/**
+ * Sends a command to the leader among the given servers. Retries if the leader changes, which can happen on a busy
+ * machine.
+ */
 function askLeader(after: After, cluster: LocalCluster, words: readonly string[], among = cluster.ids) {
   return until(`the leader to reply to ${words.join(" ")}`, async () => {
     const leader = await leaderOf(cluster, among)

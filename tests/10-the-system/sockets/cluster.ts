@@ -11,8 +11,8 @@ import { project } from "../project.ts"
 import { Wire } from "./resp.ts"
 
 /**
- * An in-memory folder, if available. Saves are faster there than on disk, and files still outlive the process that wrote them.
- * If TMPDIR is set, it is used instead, because it may be the only writable folder.
+ * An in-memory folder, if available. Saves are faster there than on disk, and files still outlive the process that
+ * wrote them. If TMPDIR is set, it is used instead, because it may be the only writable folder.
  */
 const parent = process.env.TMPDIR === undefined && existsSync("/dev/shm") ? "/dev/shm" : tmpdir()
 
@@ -59,8 +59,8 @@ export async function startOnDisks(after: After, timing: Partial<Timing> = calm)
 }
 
 /**
- * A cluster of real servers in this process. It is the only cluster with real sockets and timers, so it tests the code that connects
- * a replica to them. A check cannot choose the order of events in it.
+ * A cluster of real servers in this process. It is the only cluster with real sockets and timers, so it tests the code
+ * that connects a replica to them. A check cannot choose the order of events in it.
  */
 export class TestCluster {
   readonly cluster: Cluster

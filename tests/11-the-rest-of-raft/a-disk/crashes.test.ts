@@ -31,7 +31,8 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     const base = { index: 1, term: 1 }
     const snapshot = { ...before.snapshot, lastIncludedIndex: 1, lastIncludedTerm: 1 }
     const saved = (data: string): Saved => ({ ...before, log: logBehind(base), snapshot: { ...snapshot, data } })
-    const [long, short] = [saved("long ".repeat(400)), saved("short")]
+    const long = saved("long ".repeat(400))
+    const short = saved("short")
     for (const { files, what } of crashes.crashes(crashes.filesAfter(2), crashes.saveOn(before, long))) {
       const disk = new Disk(files)
       const storage = openOn(disk)
@@ -66,13 +67,15 @@ function randomNext(random: Random, { currentTerm, votedFor, log, snapshot }: Sa
   const vote = term > currentTerm || votedFor === null ? random.pick([null, "n1", "n2", "n3"]) : votedFor
   if (entries.length > 2 && random.chance(0.2)) {
     const count = 1 + random.below(entries.length)
-    const [index, baseTerm] = [base.index + count, entries[count - 1]?.term ?? 0]
+    const index = base.index + count
+    const baseTerm = entries[count - 1]?.term ?? 0
     const data = random.pick([`up to ${index}`, snapshot.data]) // entries need not change the machine
     const place = { lastIncludedIndex: index, lastIncludedTerm: baseTerm, data }
     const rest = { base: { index, term: baseTerm }, entries: entries.slice(count) }
     return { currentTerm: term, votedFor: vote, log: rest, snapshot: { ...snapshot, ...place } }
   }
-  // Only a later leader replaces entries, so an index and a term always stand for the same entry. Its term may be known already.
+  // Only a later leader replaces entries, so an index and a term always stand for the same entry. Its term may be known
+  // already.
   const isReplaced = term > (entries.at(-1)?.term ?? term) && random.chance(0.4)
   const kept = entries.slice(0, isReplaced ? random.below(entries.length + 1) : entries.length)
   const command = () => random.pick([null, `Zoë ${random.next()}`])

@@ -9,24 +9,28 @@ const stride = (length: number): number => (length > 300 ? 4 : 1)
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
   check("11a.18", [5], "if a byte written by an earlier save has changed, the storage refuses to open", () => {
-    for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([2, 6, 10]))
+    for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([2, 6, 10])) {
       for (let at = 0; at < length; at += stride(length)) {
         const damaged = changed(bytes, at, [0x01, 0x80, 0xff][at % 3] ?? 1)
         const scenario = `${formatSaves(count)}; byte ${at} of ${name} (size ${length} before the last save) has changed`
         refusesOr(new Map([...files, [name, damaged]]), [after], name, scenario)
       }
+    }
   })
 
   check("11a.19", [5], "if bytes from an earlier save are overwritten, the storage refuses to open", () => {
-    for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([6, 10, 13]))
-      for (const size of [12, 64, length])
-        for (let at = 0; at + size <= length; at += size)
+    for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([6, 10, 13])) {
+      for (const size of [12, 64, length]) {
+        for (let at = 0; at + size <= length; at += size) {
           for (const fill of [0, 35]) {
             const damaged = Uint8Array.from(bytes).fill(fill, at, at + size)
             const place = `bytes ${at} to ${at + size} of ${name} (size ${length} before the last save)`
             const scenario = `${formatSaves(count)}; ${place} are all ${fill}`
             refusesOr(new Map([...files, [name, damaged]]), [after], name, scenario)
           }
+        }
+      }
+    }
   })
 
   check(
@@ -54,8 +58,9 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
           const refuses = (damaged: Uint8Array, what: string) =>
             refusesOr(new Map([...disk.files, [name, damaged]]), [saved], name, `${scenario}, ${what}`)
           refuses(changed(bytes, at, 0x40), "a bit has changed")
-          if (at + 32 < (ends.at(-1)?.length ?? 0))
+          if (at + 32 < (ends.at(-1)?.length ?? 0)) {
             refuses(Uint8Array.from(bytes).fill(0, at, at + 32), "32 bytes are 0")
+          }
         }
       }
     },
@@ -64,17 +69,18 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   check("11a.20", [5], "if a byte of the last save has changed, that save is discarded or opening fails", () => {
     for (const { before, after, count } of crashes.saves.filter(({ count }) => [1, 5, 7, 8].includes(count))) {
       const now = crashes.filesAfter(count)
-      for (const [name, bytes] of now)
+      for (const [name, bytes] of now) {
         for (let at = 0; at < bytes.length; at += stride(bytes.length)) {
           const scenario = `${formatSaves(count)}; byte ${at} of ${bytes.length} in ${name} has changed`
           refusesOr(new Map([...now, [name, changed(bytes, at, 0x81)]]), [before, after], name, scenario)
         }
+      }
     }
   })
 
   check("11a.27", [5], "if two bytes of an earlier save have changed places, the storage refuses to open", () => {
     const messages: string[] = []
-    for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([6]))
+    for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([6])) {
       for (let at = 0; at + 1 < length; at += 17) {
         const damaged = Uint8Array.from(bytes)
         damaged.subarray(at, at + 2).reverse()
@@ -82,6 +88,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         const message = refusesOr(new Map([...files, [name, damaged]]), [after], name, scenario)
         if (message !== null) messages.push(message)
       }
+    }
     const scenario = "five saves are damaged, one at a time"
     holds(new Set(messages).size !== 1, scenario, "errors that say where the damage is", `always ${messages[0]}`)
   })
@@ -89,13 +96,14 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   check("11a.28", [5], "a storage that refuses to open does not tidy up after a crash either", () => {
     for (const { before, after, count } of crashes.saves.filter(({ count }) => [6, 7].includes(count))) {
       const old = crashes.filesAfter(count - 1)
-      for (const { files, what } of crashes.crashes(old, crashes.saveOn(before, after)))
+      for (const { files, what } of crashes.crashes(old, crashes.saveOn(before, after))) {
         for (const [name, bytes] of files) {
           const synced = old.get(name)
           if (!synced || synced.length <= 20 || Buffer.compare(synced, bytes.subarray(0, synced.length)) !== 0) continue
           const scenario = `save ${count} of the sequence; ${what}; byte 20 of ${name} has changed`
           refusesOr(new Map([...files, [name, changed(bytes, 20, 1)]]), [before, after], name, scenario)
         }
+      }
     }
   })
 })

@@ -14,22 +14,24 @@ export interface Crashed {
 }
 
 /**
- * Delivers the batches to n1 and crashes it at each point in the last batch: before every disk change and between any two outputs.
- * After each crash, n1 restarts from every state the crash could have left on disk.
+ * Delivers the batches to n1 and crashes it at each point in the last batch: before every disk change and between any
+ * two outputs. After each crash, n1 restarts from every state the crash could have left on disk.
  */
 export function* everyCrash(
   options: DiskClusterOptions,
   earlier: readonly (readonly FullInput<string>[])[],
   batch: readonly FullInput<string>[],
 ): Generator<Crashed> {
-  for (const where of ["before a change to the disk", "between two outputs"] as const)
-    for (let count = 0, isOver = false; !isOver; count++)
+  for (const where of ["before a change to the disk", "between two outputs"] as const) {
+    for (let count = 0, isOver = false; !isOver; count++) {
       for (let outcome = 0, outcomes = 1; outcome < outcomes; outcome++) {
         const crash = crashOnce(options, earlier, batch, { where, count, outcome })
         isOver = crash.isOver
         outcomes = crash.outcomes
         yield crash
       }
+    }
+  }
 }
 
 interface CrashPoint {

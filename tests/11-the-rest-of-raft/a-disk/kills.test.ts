@@ -12,8 +12,9 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       for (const [from, to, what] of [
         [after, next, "the next state is saved"],
         [before, after, "the same state is saved again"],
-      ] as const)
+      ] as const) {
         refuses(() => storage.save(from, to), "Error", [], `${scenario}; ${what}`)
+      }
     })
   })
 

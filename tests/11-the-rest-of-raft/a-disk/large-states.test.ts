@@ -11,7 +11,8 @@ const base = { index: 9, term: 1 }
 function saveSnapshot(data: string) {
   const disk = new Disk()
   const storage = openOn(disk)
-  const [before, after] = [storage.saved, withSnapshot(storage.saved, base, data, 1)]
+  const before = storage.saved
+  const after = withSnapshot(storage.saved, base, data, 1)
   storage.save(before, after)
   return { disk, storage, before, after, scenario: `a snapshot of ${data.length} characters is saved` }
 }
@@ -26,7 +27,8 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
         const disk = new Disk()
         const storage = openOn(disk)
-        const [before, after] = [storage.saved, withSnapshot(storage.saved, base, data)]
+        const before = storage.saved
+        const after = withSnapshot(storage.saved, base, data)
         disk.crashAt = disk.changes + crashAt
         const when = until(disk, () => {
           storage.save(before, after)
@@ -34,12 +36,13 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         })
         const scenario = `a snapshot of ${data.length} characters is saved; the power fails ${when}`
         crashes.checkRestored(crashes.restoredFrom(disk.durable), isDone ? [after] : [before, after], scenario)
-        if (!isDone)
+        if (!isDone) {
           crashes.checkRestored(
             crashes.restoredFrom(disk.namesOnly),
             [before, after],
             `${scenario}; new names survive, unsynced data does not`,
           )
+        }
       }
       // Lengths at which a snapshot may exactly fill its last part, or just spill into another.
       for (const length of [6 * mebibyte, mebibyte + 1]) {
@@ -55,17 +58,19 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
 
   check("11a.33", [65], "the size of a part is in bytes, not in characters", () => {
     const { disk, scenario } = saveSnapshot("☃".repeat(1_600_000))
-    const [expected, got] = ["at most about 4 MiB written between syncs", `${disk.mostUnsynced} bytes`]
+    const expected = "at most about 4 MiB written between syncs"
+    const got = `${disk.mostUnsynced} bytes`
     holds(disk.mostUnsynced <= 4.5 * mebibyte, `${scenario}, each of three bytes in UTF-8`, expected, got)
   })
 
   check("11a.29", [5], "damage anywhere in a large snapshot is noticed", () => {
     const { disk, before, after, scenario } = saveSnapshot("x".repeat(1.1 * mebibyte))
-    for (const [name, bytes] of disk.durable)
+    for (const [name, bytes] of disk.durable) {
       for (const at of [Math.floor(bytes.length / 2), bytes.length - 1_000, bytes.length - 1].filter((at) => at >= 0)) {
         const files = new Map([...disk.durable, [name, changed(bytes, at, 1)]])
         refusesOr(files, [before, after], name, `${scenario}; byte ${at} of ${bytes.length} in ${name} has changed`)
       }
+    }
   })
 
   check("11a.24", [2, 65], "a long snapshot is restored, even if a part ends in the middle of an emoji", () => {

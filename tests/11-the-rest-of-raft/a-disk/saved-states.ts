@@ -21,7 +21,9 @@ export function openFrom(folder: Folder, voters: readonly ServerId[] = servers(3
 
 const known = new Map<string, Entry>()
 
-/** Returns the entry with the given index and term. It is always the same object, since a server does not copy entries. */
+/**
+ * Returns the entry with the given index and term. It is always the same object, since a server does not copy entries.
+ */
 function entry(index: Index, term: Term): Entry {
   const name = `${index}.${term}`
   const found = known.get(name) ?? { term, command: `é=${index}.${term}` }

@@ -26,7 +26,7 @@ group("11a", "The disk", () => {
   })
 
   check("11a.2", [1], "the state in the folder takes precedence over the given voters", () => {
-    for (const voters of [servers(3), []])
+    for (const voters of [servers(3), []]) {
       for (const change of [{ currentTerm: 1 }, { votedFor: "n1" }]) {
         const disk = new Disk()
         const storage = openOn(disk, voters)
@@ -36,6 +36,7 @@ group("11a", "The disk", () => {
         crashes.checkRestored(openOn(new Disk(disk.durable), ["n8", "n9"]).saved, [after], `${scenario} after a crash`)
         crashes.checkRestored(openOn(disk, ["n8", "n9"]).saved, [after], scenario)
       }
+    }
   })
 
   check("11a.3", [2], "the term, vote, log and snapshot are restored after each save", () => {

@@ -7,7 +7,10 @@ import { savedAs } from "../rows/starts.ts"
 
 /** Measures how quickly a leader finds the first entry at which a follower's log differs. */
 
-/** Counts how many times a follower with a different log refuses a new leader's entries before accepting them. Checks each refusal and retry. */
+/**
+ * Counts how many times a follower with a different log refuses a new leader's entries before accepting them. Checks
+ * each refusal and retry.
+ */
 export function refusals(mine: readonly Term[], theirs: readonly Term[]): number {
   const saved = {
     n1: savedAs({ currentTerm: 99, log: logOf(...mine) }),

@@ -10,8 +10,9 @@ export function checkBacktracking(step: FullStepped): void {
   const isCurrent = event.type === "AppendEntriesResponse" && event.term === before.currentTerm
   if (!isCurrent || !event.conflict || before.role !== "leader") return
   // Chapter 7 may find any other refusal stale.
-  if (event.refusedIndex === undefined || event.refusedIndex + 1 === before.nextIndex[event.from])
+  if (event.refusedIndex === undefined || event.refusedIndex + 1 === before.nextIndex[event.from]) {
     checkAttempt(step, event.from, event.conflict)
+  }
 }
 
 function checkConflict({ before: { id, log }, effects }: FullStepped, { prevLogIndex }: AppendEntries): void {
@@ -39,9 +40,10 @@ function checkAttempt({ before, effects }: FullStepped, peer: ServerId, { term, 
   // Otherwise, the refusal is a late one, or the follower needs the snapshot.
   if (start >= (nextIndex[peer] ?? 0) || start <= Math.max(matchIndex[peer] ?? 0, log.base.index)) return
   const [attempt] = sentOf(effects, "AppendEntries", peer)
-  if (attempt?.prevLogIndex !== start - 1)
+  if (attempt?.prevLogIndex !== start - 1) {
     broken(
       `After ${format({ term, index })}, the next attempt has prevLogIndex ${start - 1} (rule 9)`,
       attempt ? `${id} sends prevLogIndex ${attempt.prevLogIndex} to ${peer}` : `${id} sends nothing to ${peer}`,
     )
+  }
 }

@@ -5,7 +5,10 @@ import { endOf, sentOf, termIn } from "../../raft/build.ts"
 import { broken } from "../../raft/history.ts"
 import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
 
-/** Chapter 3's rules, as conditions on a single step. They hold in every row, schedule and walk that includes the chapter. */
+/**
+ * Chapter 3's rules, as conditions on a single step. They hold in every row, schedule and walk that includes the
+ * chapter.
+ */
 
 /** The start of a snapshot, which a follower has collected. */
 interface Collected {
@@ -23,7 +26,10 @@ interface Known {
   readonly positions: ReadonlyMap<ServerId, Position>
 }
 
-/** What the rules say about a state. The chapter's own fields are not read. A server that has just started has no record. */
+/**
+ * What the rules say about a state. The chapter's own fields are not read. A server that has just started has no
+ * record.
+ */
 const known = new WeakMap<FullNode, Known>()
 const atStart: Known = { collected: [null], positions: new Map() }
 
@@ -56,19 +62,22 @@ function checkReceiver(step: FullStepped, part: InstallSnapshot, was: Known["col
   const { from, term, lastIncludedIndex, offset } = part
   if (before.role === "leader" && term === before.currentTerm) return was // a term has only one leader
   const reply = sentOf(effects, "InstallSnapshotResponse", from).at(-1)
-  if (reply?.term !== after.currentTerm || reply.lastIncludedIndex !== lastIncludedIndex)
+  if (reply?.term !== after.currentTerm || reply.lastIncludedIndex !== lastIncludedIndex) {
     return broken(
       "Every part gets a reply, with the server's term and the part's lastIncludedIndex (rules 16 and 17)",
       `${after.id} sends no such reply to ${from}`,
     )
-  const [isOld, isCommitted] = [term < before.currentTerm, lastIncludedIndex <= before.commitIndex]
+  }
+  const isOld = term < before.currentTerm
+  const isCommitted = lastIncludedIndex <= before.commitIndex
   const isReset = effects.some(({ type }) => type === "resetElectionTimer")
   const expected = isOld ? [before.role, before.leader, false] : ["follower", from, true]
   same([after.role, after.leader, isReset], expected, "its role, its leader, and whether its timer restarts (rule 16)")
   if (isOld || isCommitted || !reply.installed) {
     const isRestored = effects.some(({ type }) => type === "restore")
-    if (isRestored || after.commitIndex !== before.commitIndex || !isEqual(after.log, before.log))
+    if (isRestored || after.commitIndex !== before.commitIndex || !isEqual(after.log, before.log)) {
       broken(whyUnchanged(isOld, isCommitted), "it changes the log, `commitIndex` or the machine")
+    }
   }
   if (isOld || isCommitted) {
     same(reply.installed, !isOld, "whether the reply says `installed` (rules 15 and 16)")
@@ -77,11 +86,12 @@ function checkReceiver(step: FullStepped, part: InstallSnapshot, was: Known["col
   const all = was.flatMap((collected) => outcomesOf(part, collected))
   const got = reply.installed ? "installed" : reply.received
   const fitting = all.filter(({ says }) => says === got)
-  if (fitting.length === 0)
+  if (fitting.length === 0) {
     broken(
       `The reply says ${[...new Set(all.map(({ says }) => formatReply(says)))].join(" or ")} (rules 13 and 17)`,
       `${after.id} answers the part at offset ${offset} with ${formatReply(got)}`,
     )
+  }
   if (!reply.installed) return [...new Set(fitting.map(({ collected }) => collected))]
   checkInstalled(step, part, fitting[0]?.collected?.data)
   return [null]
@@ -132,11 +142,12 @@ function checkInstalled({ before, after, effects }: FullStepped, part: InstallSn
 function checkMatchIndex({ before, event, after }: FullStepped, installed: Index): void {
   if (after.role !== "leader" || !("from" in event)) return
   const [was = 0, now = was] = [before.matchIndex[event.from], after.matchIndex[event.from]]
-  if (now < was || now > Math.max(was, installed))
+  if (now < was || now > Math.max(was, installed)) {
     broken(
       "A reply raises matchIndex only if it says `installed`, and only to its own lastIncludedIndex (rules 12 and 17)",
       `${after.id}'s matchIndex for ${event.from} goes from ${was} to ${now}`,
     )
+  }
 }
 
 const needs = ({ role, nextIndex, log }: FullNode, peer: ServerId): boolean =>
@@ -147,8 +158,9 @@ function checkSender(step: FullStepped, was: Known["positions"]): Known["positio
   const { before, after, effects } = step
   const parts = sentOf(effects, "InstallSnapshot")
   if (after.role !== "leader" || after.log.base.index === 0) {
-    if (parts.length > 0 && (before.role !== "leader" || before.currentTerm !== after.currentTerm))
+    if (parts.length > 0 && (before.role !== "leader" || before.currentTerm !== after.currentTerm)) {
       broken("Only a leader sends its snapshot (rule 12)", `${after.id} sends a part`)
+    }
     return atStart.positions
   }
   const isSame = after.currentTerm === before.currentTerm && after.log.base.index === before.log.base.index
@@ -173,8 +185,9 @@ function checkTransfer(step: FullStepped, peer: ServerId, position: Position | u
     broken(`${peer} is sent ${format(expected)}: ${why}`, `${after.id} sends ${format(offsets)} to ${peer}`)
   }
   if (reply?.installed && typeof position === "number" && peer in after.nextIndex) {
-    if ((after.matchIndex[peer] ?? 0) < index || needs(after, peer))
+    if ((after.matchIndex[peer] ?? 0) < index || needs(after, peer)) {
       broken(`matchIndex for ${peer} is at least ${index}, and nextIndex is above that (rule 12)`, "they are not")
+    }
     expect([], "it has installed the snapshot (rule 12)")
     return undefined
   }
@@ -186,8 +199,9 @@ function checkTransfer(step: FullStepped, peer: ServerId, position: Position | u
   }
   const isDue = event.type === "heartbeatTimeout" && needs(before, peer)
   if (position === undefined && !reply && (isDue || offsets.length > 0)) {
-    if (offsets.length === 0 || offsets.some((offset) => offset > 0))
+    if (offsets.length === 0 || offsets.some((offset) => offset > 0)) {
       expect([0], "the transfer starts (rules 12 and 17)")
+    }
   }
   // A late `installed` may count, and may make the leader start again.
   if (isReply && event.installed) return offsets.at(-1) ?? (position === undefined ? undefined : "open")

@@ -25,8 +25,9 @@ group("11c", "Sending a snapshot", () => {
 
   check("11c.27", [12], "the parts have at most maxPart characters and together make up the snapshot", () => {
     same(project.maxPart, maxPart, "maxPart")
-    for (const length of [0, 1, maxPart - 1, maxPart, maxPart + 1, 2 * maxPart, 2.5 * maxPart])
+    for (const length of [0, 1, maxPart - 1, maxPart, maxPart + 1, 2 * maxPart, 2.5 * maxPart]) {
       rowWith(["snapshots"])(`log (5/3) 4 4, snapshotLength ${length}, elected | n2 has 0 then n2 collects | `)
+    }
   })
 
   rowsWith(["snapshots"])(`

@@ -43,9 +43,10 @@ interface Process {
 }
 
 /**
- * A cluster of complete servers, each with a replica and a disk that loses unsynced data in a crash. In `FullCluster`, a step is
- * atomic. Here, outputs are executed in order, and a server can crash between any two of them, or during a save. Every state that
- * another server or a client could observe is checked against the invariants that hold for every cluster.
+ * A cluster of complete servers, each with a replica and a disk that loses unsynced data in a crash. In `FullCluster`,
+ * a step is atomic. Here, outputs are executed in order, and a server can crash between any two of them, or during a
+ * save. Every state that another server or a client could observe is checked against the invariants that hold for every
+ * cluster.
  */
 export class DiskCluster extends Network<FullNode, FullMessage> {
   onReply: (client: string, reply: RespValue) => void = () => undefined
@@ -118,7 +119,10 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     return this.#up.has(id)
   }
 
-  /** Starts a server from its disk. @param crashAt  the power fails again just before the disk change with this number */
+  /**
+   * Starts a server from its disk.
+   * @param crashAt  the power fails again just before the disk change with this number
+   */
   boot(id: ServerId, crashAt = Number.POSITIVE_INFINITY): void {
     const disk = new Disk(this.#down.get(id))
     disk.crashAt = crashAt

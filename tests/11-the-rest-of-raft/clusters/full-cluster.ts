@@ -28,8 +28,8 @@ export interface ClusterOptions {
 }
 
 /**
- * A cluster that runs only project 11's `step`, with the suite's own state machines, so that chapters 2 to 7 are tested without a
- * replica or a storage. After every step, it checks the invariants that hold for any set of chapters.
+ * A cluster that runs only project 11's `step`, with the suite's own state machines, so that chapters 2 to 7 are tested
+ * without a replica or a storage. After every step, it checks the invariants that hold for any set of chapters.
  */
 export class FullCluster extends Network<FullNode, FullMessage> {
   readonly machines = new Machines()
@@ -142,13 +142,18 @@ export function timeOutFirst(cluster: FullCluster | DiskCluster, id: ServerId): 
 
 type HistoryEffect = Stepped["effects"][number]
 
-/** Checks that each proposal gets one reply, other events get none, and an accepted command is in the leader's log (project 5). */
+/**
+ * Checks that each proposal gets one reply, other events get none, and an accepted command is in the leader's log
+ * (project 5).
+ */
 function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly FullEffect[]): void {
   const answers = effects.filter((effect) => effect.type === "accepted" || effect.type === "refused")
   same(answers.length, event.type === "propose" ? 1 : 0, "the number of replies to proposals")
-  for (const answer of answers)
-    if (event.type === "propose" && answer.type === "accepted")
+  for (const answer of answers) {
+    if (event.type === "propose" && answer.type === "accepted") {
       same(entryAt(log, answer.index)?.command, event.command, `entry ${answer.index}, which was accepted`)
+    }
+  }
 }
 
 /** Converts an effect for `History`, which checks projects 5 to 7. Drops effects that those projects do not have. */

@@ -13,14 +13,17 @@ import { broken } from "../../raft/history.ts"
 import { isConfiguration } from "../rows/configurations.ts"
 
 /**
- * The state machines of a cluster's servers. Each machine is a list of the commands applied to it, so a check can tell which entries
- * a snapshot contains or a read has seen.
+ * The state machines of a cluster's servers. Each machine is a list of the commands applied to it, so a check can tell
+ * which entries a snapshot contains or a read has seen.
  */
 export class Machines {
   readonly #applied = new Map<ServerId, readonly Json[]>()
   /** The committed commands, in order. `History` checks that they are the same on all servers. */
   readonly #commands: Json[] = []
-  /** The commands in each snapshot, keyed by `data`. Each snapshot's `data` is unique, so mixing parts of two snapshots is detected. */
+  /**
+   * The commands in each snapshot, keyed by `data`. Each snapshot's `data` is unique, so mixing parts of two snapshots
+   * is detected.
+   */
   readonly #snapshots = new Map<string, readonly Json[]>()
   /** For each read, the highest commitIndex of any server when the read arrived. */
   readonly #reads = new Map<number, Index>()
@@ -67,11 +70,12 @@ export class Machines {
     for (const effect of effects) this.#effect(after, effect)
     if (after.snapshot !== before.snapshot) this.#contents(after.id, after.snapshot)
     checkSnapshot(before, after)
-    if (this.#applied.get(after.id)?.length !== after.lastApplied)
+    if (this.#applied.get(after.id)?.length !== after.lastApplied) {
       broken(
         "The state machine matches lastApplied (section 7)",
         `${after.id} has lastApplied ${after.lastApplied}, but its machine has ${this.#applied.get(after.id)?.length} entries`,
       )
+    }
   }
 
   #effect(node: FullNode, effect: FullEffect): void {
@@ -112,11 +116,12 @@ export class Machines {
     const commands = this.#contents(id, snapshot)
     const { configuration, lastIncludedIndex } = snapshot
     const last = commands.findLast(isConfiguration)
-    if (last && !isDeepStrictEqual(votersOf(last), votersOf(configuration)))
+    if (last && !isDeepStrictEqual(votersOf(last), votersOf(configuration))) {
       broken(
         "A snapshot has the configuration that was in force after its last entry (section 7)",
         `${id} restored a snapshot up to ${lastIncludedIndex} with ${show(configuration)}; the last configuration up to that index is ${show(last)}`,
       )
+    }
     this.#applied.set(id, commands)
   }
 
@@ -132,18 +137,19 @@ export class Machines {
   }
 
   #end(id: ServerId, read: number, how: "readable" | "notReadable"): void {
-    if (this.readResults.has(read) || !this.#reads.has(read))
+    if (this.readResults.has(read) || !this.#reads.has(read)) {
       broken(
         "Every read is answered once",
         `${id} replies to read ${read}, which ${this.readResults.has(read) ? "already had a reply" : "was never sent to it"}`,
       )
+    }
     this.readResults.set(read, how)
   }
 }
 
 /**
- * A string of the given length that is unique to `name` and has no repeated parts. It includes non-ASCII characters, so it has more
- * bytes than characters.
+ * A string of the given length that is unique to `name` and has no repeated parts. It includes non-ASCII characters, so
+ * it has more bytes than characters.
  */
 export function textOf(name: string, length: number): string {
   if (lastText.name !== name || lastText.text.length !== length) lastText = { name, text: newText(name, length) }
@@ -197,14 +203,16 @@ export function checkPart({ data, configuration, ...place }: Snapshot, message: 
 /** Checks that the log starts where the snapshot ends, and that this point never moves backwards. */
 function checkSnapshot(before: FullNode, { id, log, snapshot }: FullNode): void {
   const { lastIncludedIndex: index, lastIncludedTerm: term } = snapshot
-  if (log.base.index !== index || log.base.term !== term)
+  if (log.base.index !== index || log.base.term !== term) {
     broken(
       "The log begins where the snapshot ends (section 7)",
       `${id} has a snapshot up to (${index}, ${term}), and a log that starts after (${log.base.index}, ${log.base.term})`,
     )
-  if (index < before.snapshot.lastIncludedIndex)
+  }
+  if (index < before.snapshot.lastIncludedIndex) {
     broken(
       "A snapshot is never replaced by an older one (section 7)",
       `${id} went from a snapshot up to ${before.snapshot.lastIncludedIndex} to one up to ${index}`,
     )
+  }
 }

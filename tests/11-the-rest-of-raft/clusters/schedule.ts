@@ -50,8 +50,9 @@ export const schedules = checksOf(
 )
 
 /**
- * Drives a cluster through a random schedule, with all the faults from projects 5 to 7. In addition, logs are compacted,
- * the membership changes, clients read and leaders hand over. Then all faults end, and the cluster must recover.
+ * Drives a cluster through a random schedule, with all the faults from projects 5 to 7. In addition, logs are
+ * compacted, the membership changes, clients read and leaders hand over. Then all faults end, and the cluster must
+ * recover.
  */
 export function runFullSchedule(schedule: FullSchedule): void {
   const { seed, voters, spare = 0, steps, chapters = project.chapters, snapshotLength = 60 } = schedule
@@ -85,8 +86,9 @@ function savedAtStart(
 }
 
 /**
- * The servers' saved states after many terms and commands. The last server was down the whole time. Without chapter 2, it refuses
- * one message for each entry. With thousands of entries, correct code would then come close to the time limit.
+ * The servers' saved states after many terms and commands. The last server was down the whole time. Without chapter 2,
+ * it refuses one message for each entry. With thousands of entries, correct code would then come close to the time
+ * limit.
  */
 function savedAfterLongHistory(
   voters: readonly ServerId[],
@@ -128,8 +130,9 @@ function propose(cluster: FullCluster, random: Random, command: Json): void {
 
 function compact(cluster: FullCluster, random: Random): void {
   const { id, lastApplied, log } = cluster.node(random.pick(cluster.ids))
-  if (lastApplied > log.base.index)
+  if (lastApplied > log.base.index) {
     cluster.compact(id, lastApplied - random.below(Math.min(3, lastApplied - log.base.index)))
+  }
 }
 
 function someVoters({ ids }: FullCluster, random: Random): readonly ServerId[] {
@@ -148,13 +151,15 @@ function isDone(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]
     // Project 5 may go back by only one entry for each heartbeat. Those rounds do not count.
     const guesses = Object.values(cluster.node(id).nextIndex).reduce((sum, next) => sum + next, 0)
     if (guesses < lowest) [lowest, rounds] = [guesses, rounds + 1]
-    // The leader may be about to leave the cluster, so that another must be elected. A transfer may also still be pending.
+    // The leader may be about to leave the cluster, so that another must be elected. A transfer may also still be
+    // pending.
     if (cluster.node(id).role !== "leader") return false
     if (round === 0 && !acceptsProposal(cluster, id)) cluster.handle(id, { type: "electionTimeout" })
     cluster.beat(id, 1)
     const isChanging = chapters.includes("membership") && cluster.node(id).oldVoters.length > 0
-    if (!isChanging && haveVotersCaughtUp(cluster, cluster.node(id)))
+    if (!isChanging && haveVotersCaughtUp(cluster, cluster.node(id))) {
       return !chapters.includes("reads") || answersRead(cluster, id)
+    }
   }
   return false
 }

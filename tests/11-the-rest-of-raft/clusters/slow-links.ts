@@ -11,8 +11,12 @@ import { sent, servers } from "../../raft/build.ts"
 import { createClock } from "../../raft/reference.ts"
 import { project, stepWith } from "../project.ts"
 
-/** As on real servers: the milliseconds between heartbeats, and how many messages wait for a peer before the oldest is dropped. */
-const [heartbeat, maxQueue] = [50, 1_000]
+/**
+ * As on real servers: the milliseconds between heartbeats, and how many messages wait for a peer before the oldest is
+ * dropped.
+ */
+const heartbeat = 50
+const maxQueue = 1_000
 /** In milliseconds. */
 const latency = 2
 /** About the length of a message without entries or data. */
@@ -26,13 +30,16 @@ const payloadOf = (message: FullMessage): number =>
   "entries" in message ? sizeOf(message.entries) : "data" in message ? message.data.length : 0
 
 /**
- * A cluster in simulated time, for measuring waste. Each server has one link, which brings it one message after another at a limited
- * speed. Only a check starts an election.
+ * A cluster in simulated time, for measuring waste. Each server has one link, which brings it one message after another
+ * at a limited speed. Only a check starts an election.
  */
 export class SlowLinks {
   /** In characters a second. */
   speed = 10_000_000
-  /** The further delay of each copy of a message that arrives, in milliseconds: none if it is lost, two if it is duplicated. */
+  /**
+   * The further delay of each copy of a message that arrives, in milliseconds: none if it is lost, two if it is
+   * duplicated.
+   */
   copies: (message: FullMessage) => readonly number[] = () => [0]
   readonly #clock = createClock()
   readonly #step: FullStep
@@ -86,7 +93,10 @@ export class SlowLinks {
     this.#linkTo(id).isHeld = true
   }
 
-  /** Fails unless `isDone` holds in about the time that the link needs, and the server is sent at most twice what it lacks, plus one batch. */
+  /**
+   * Fails unless `isDone` holds in about the time that the link needs, and the server is sent at most twice what it
+   * lacks, plus one batch.
+   */
   catchUp(id: ServerId, lacks: number, scenario: string, isDone: () => boolean): void {
     const link = this.#linkTo(id)
     const most = 2 * lacks + 65_536
@@ -124,8 +134,9 @@ export class SlowLinks {
   }
 
   #beat(): void {
-    for (const { id, role } of this.#nodes.values())
+    for (const { id, role } of this.#nodes.values()) {
       if (role === "leader") this.handle(id, { type: "heartbeatTimeout" })
+    }
     this.#after(heartbeat, () => this.#beat())
   }
 

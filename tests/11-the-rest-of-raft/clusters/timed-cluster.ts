@@ -13,9 +13,9 @@ const drift = 0.1
 const heartbeat = 40
 
 /**
- * Drives a `FullCluster` by simulated time, because a lease is safe only if timers fire when they are due. Every server's timers
- * run on its own clock, whose rate varies by up to `drift`. Leaders are cut off, replaced and told to transfer leadership while
- * they receive a constant stream of reads.
+ * Drives a `FullCluster` by simulated time, because a lease is safe only if timers fire when they are due. Every
+ * server's timers run on its own clock, whose rate varies by up to `drift`. Leaders are cut off, replaced and told to
+ * transfer leadership while they receive a constant stream of reads.
  */
 export class TimedCluster {
   readonly cluster: FullCluster
@@ -170,7 +170,10 @@ export class TimedCluster {
     else this.#crash(this.#random.pick(this.cluster.ids))
   }
 
-  /** Transfers leadership, usually to the slow server, which would otherwise rarely lead because fast servers time out first. */
+  /**
+   * Transfers leadership, usually to the slow server, which would otherwise rarely lead because fast servers time out
+   * first.
+   */
   #handOver(leader: ServerId): void {
     const to = this.#random.chance(0.8) ? this.#slow : this.#random.pick(this.cluster.ids)
     this.#handle(leader, { type: "transferLeadership", to })

@@ -72,7 +72,7 @@ group("11d", "Every kind of change", () => {
 
   check("11d.47", [21, 22, 23, 24, 25], "any list of voters can be replaced by any other", () => {
     const lists = ["n1", "n2", "n1 n2", "n2 n3", "n1 n2 n3", "n3 n4 n5", "n5 n4 n3 n2 n1"].map((ids) => ids.split(" "))
-    for (const from of lists.filter(([first]) => first === "n1"))
+    for (const from of lists.filter(([first]) => first === "n1")) {
       for (const voters of lists) {
         const cluster = led(["membership"], 5, { voters: from })
         cluster.handle("n1", { type: "changeMembership", voters })
@@ -86,6 +86,7 @@ group("11d", "Every kind of change", () => {
         const late = servers(5).filter((id) => !isDone(id))
         if (late.length > 0) same(late, [], `${cluster.story()}\nnew voters that have not committed the next command`)
       }
+    }
   })
 
   check("11d.48", [18, 19], "the latest configuration is found wherever it is in a long message or log", () => {

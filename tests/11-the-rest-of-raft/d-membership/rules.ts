@@ -13,18 +13,22 @@ interface Waiting {
   readonly upTo: Index
 }
 
-/** What the rules say about a state. The chapter's own fields are not read. A server that has just started has no record. */
+/**
+ * What the rules say about a state. The chapter's own fields are not read. A server that has just started has no
+ * record.
+ */
 const known = new WeakMap<FullNode, { readonly latest: Found; readonly waiting: Waiting | undefined }>()
 
 export function checkMembership(step: FullStepped): void {
   const { before, after, effects } = step
   const { latest: was, waiting: waited } = known.get(before) ?? { latest: configurationUpTo(before) }
   const latest = after.log === before.log ? was : configurationUpTo(after)
-  if (format(after) !== format(latest.configuration))
+  if (format(after) !== format(latest.configuration)) {
     broken(
       "The latest configuration in the log, or else the snapshot's, is in effect (rules 18 and 19)",
       `${after.id} uses ${format(after)}, but its latest configuration is ${format(latest.configuration)}`,
     )
+  }
   const request = requestIn(step, was, waited)
   const left = checkAppended(step, was, request.waiting)
   const isGivenUp = left !== undefined && after.role !== "leader"
@@ -38,9 +42,11 @@ export function checkMembership(step: FullStepped): void {
   const allowed = [...membersOf(before), ...membersOf(after), ...(waited?.voters ?? []), ...(waiting?.voters ?? [])]
   // Chapter 3 knows nothing of members, so it may still answer a removed server's reply with the next part.
   const answered = step.event.type === "InstallSnapshotResponse" ? step.event.from : null
-  for (const { type, to } of sent(effects))
-    if ((type === "AppendEntries" || (type === "InstallSnapshot" && to !== answered)) && !allowed.includes(to))
+  for (const { type, to } of sent(effects)) {
+    if ((type === "AppendEntries" || (type === "InstallSnapshot" && to !== answered)) && !allowed.includes(to)) {
       broken("A leader sends its log only to present and future voters (rule 25)", `${after.id} sends ${type} to ${to}`)
+    }
+  }
   known.set(after, { latest, waiting })
 }
 
@@ -92,23 +98,27 @@ const lagging = ({ id, voters, matchIndex }: FullNode, waiting: Waiting, old = v
 function checkAppended(step: FullStepped, was: Found, change: Waiting | undefined): Waiting | undefined {
   const { before, event, after } = step
   if (event.type === "AppendEntries" || event.type === "InstallSnapshot") return change
-  let [last, waiting] = [was, change]
+  let last = was
+  let waiting = change
   for (let index = endOf(before.log) + 1; index <= endOf(after.log); index++) {
     const command = entryAt(after.log, index)?.command ?? null
     if (!isConfiguration(command)) continue
     const what = `${after.id} appends ${format(command)}`
     const { voters, oldVoters } = last.configuration
     if (oldVoters.length > 0) {
-      if (last.index > after.commitIndex)
+      if (last.index > after.commitIndex) {
         broken(`Nothing follows the joint configuration until entry ${last.index} is committed (rule 23)`, what)
-      if (format(command) !== format({ voters, oldVoters: [] }))
+      }
+      if (format(command) !== format({ voters, oldVoters: [] })) {
         broken(`When entry ${last.index} is committed, voters ${list(voters)} alone follow (rule 23)`, what)
+      }
     } else {
-      if (!waiting)
+      if (!waiting) {
         return broken(
           "Only a change that was allowed to start, and is still waiting, is appended (rules 20 and 21)",
           what,
         )
+      }
       const joint = format({ voters: waiting.voters, oldVoters: voters })
       if (format(command) !== joint) broken(`The joint configuration is ${joint} (rule 21)`, what)
       const late = lagging(after, waiting, voters)
@@ -127,26 +137,32 @@ function checkLeader({ before, event, after }: FullStepped, latest: Found, waiti
   const isRemoved = isCommitted && oldVoters.length === 0 && !voters.includes(id)
   const hasLed = before.role === "leader" && before.currentTerm === after.currentTerm
   if (role !== "leader") {
-    if (hasLed && !isRemoved && event.type !== "electionTimeout")
+    if (hasLed && !isRemoved && event.type !== "electionTimeout") {
       broken("A leader leads until a configuration without it is committed (rule 24)", `${id} steps down`)
+    }
     return
   }
-  if (isRemoved && event.type === "heartbeatTimeout" && latest.index <= before.commitIndex)
+  if (isRemoved && event.type === "heartbeatTimeout" && latest.index <= before.commitIndex) {
     broken("A leader steps down when a configuration without it is committed (rule 24)", `${id} still leads`)
-  if (waiting && lagging(after, waiting).length === 0)
+  }
+  if (waiting && lagging(after, waiting).length === 0) {
     broken(
       `The joint configuration is appended as soon as the new servers have entry ${waiting.upTo} (rule 21)`,
       `${id} does not append it`,
     )
-  if (isCommitted && oldVoters.length > 0 && hasCommittedOwnEntry(after))
+  }
+  if (isCommitted && oldVoters.length > 0 && hasCommittedOwnEntry(after)) {
     broken("When the joint configuration is committed, the new one follows (rule 23)", `${id} does not append it`)
+  }
   const added = Object.keys(nextIndex).find((each) => !(each in before.nextIndex) && (after.matchIndex[each] ?? 0) > 0)
-  if (hasLed && added !== undefined)
+  if (hasLed && added !== undefined) {
     broken(`${added} has acknowledged nothing yet (rules 21 and 25)`, `${id} has a matchIndex above 0 for it`)
+  }
   const followers = list([...membersOf(after), ...(waiting?.voters ?? [])].filter((each) => each !== id))
   const tracked = list(Object.keys(nextIndex))
-  if (tracked !== followers)
+  if (tracked !== followers) {
     broken(`The leader keeps track of ${followers} (rule 25)`, `${id} has a nextIndex for ${tracked}`)
+  }
 }
 
 function checkElection({ before, event, after, effects }: FullStepped, latest: Found): void {
@@ -158,16 +174,18 @@ function checkElection({ before, event, after, effects }: FullStepped, latest: F
   const open = [latest]
   for (let last = latest; last.index > commitIndex;) open.push((last = configurationUpTo(before, last.index - 1)))
   const at = open.findIndex(({ configuration }) => membersOf(configuration).includes(id))
-  if (stands && at === -1)
+  if (stands && at === -1) {
     broken(
       "A server that is not a voter never starts an election (rule 27)",
       `${id} starts one, with ${format(before)}`,
     )
-  if (!stands && event.type === "electionTimeout" && (at === 0 || at === 1))
+  }
+  if (!stands && event.type === "electionTimeout" && (at === 0 || at === 1)) {
     broken(
       at === 0
         ? "A voter starts elections, even if its configuration is not committed (rule 27)"
         : "A server starts elections until it knows that its removal is committed (rule 28)",
       `${id} starts none, with ${format(before)}`,
     )
+  }
 }

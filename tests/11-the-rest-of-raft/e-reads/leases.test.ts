@@ -76,7 +76,7 @@ group("11e", "Leases", () => {
   `)
 
   check("11e.39", [35], "a lease ends early enough before the shortest timeout to allow for clock drift", () => {
-    for (const shortest of [150, 100, 333, 1_000, 60_000])
+    for (const shortest of [150, 100, 333, 1_000, 60_000]) {
       for (const drift of [0.1, 0, 0.001, 0.05, 0.2, 1.5]) {
         const lease = project.leaseFor(shortest, drift)
         const most = shortest / (1 + drift)
@@ -85,6 +85,7 @@ group("11e", "Leases", () => {
         // No real clock is that fast, so a lease may be as short as it likes.
         if (drift < 1) holds(lease >= most / 2 - 1e-9, scenario, `at least ${(most / 2).toFixed(2)}`, String(lease))
       }
+    }
   })
 
   check("11e.40", [30, 35], "with drifting clocks and changing leaders, no read is stale", { timeFactor: 5 }, () => {

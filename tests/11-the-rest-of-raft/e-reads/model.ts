@@ -110,12 +110,15 @@ export class ReadsModel {
       const isLeased = this.#isLeased(event.now) && (isServed || !this.#isLeaseOptional()) && !isAlone(before)
       this.#waiting.push({ ...event, needs: isLeased ? "no round" : "the next round" })
     }
-    if (event.type === "ConfirmResponse" && event.term === before.currentTerm && event.round === this.#round?.number)
+    if (event.type === "ConfirmResponse" && event.term === before.currentTerm && event.round === this.#round?.number) {
       this.#round.confirmedBy.add(event.from)
+    }
     if (this.#round && isMajority(after, this.#round.confirmedBy)) this.#endRound()
-    if (after.role === "leader") this.#followRounds(taken)
-    else if (before.role !== "leader")
+    if (after.role === "leader") {
+      this.#followRounds(taken)
+    } else if (before.role !== "leader") {
       this.#walk.require(sentOf(effects, "Confirm").length === 0, "no Confirm: only a leader sends them (rule 31)")
+    }
     if (before.voters !== after.voters || before.oldVoters !== after.oldVoters) this.#mayHaveEnded = true
     if (event.type === "transferLeadership" && this.#transfer === "none") this.#transfer = "requested"
     if (sentOf(effects, "TimeoutNow").length > 0) this.#transfer = "told"

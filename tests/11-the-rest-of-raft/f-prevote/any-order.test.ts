@@ -40,7 +40,8 @@ group("11f", "Events in any order", { timeFactor: 3 }, () => {
   })
 
   check("11f.71", [42, 43, 44, 46], "anything else may begin or end during a transfer", () => {
-    for (const name of ["transfer", "slowTransfer"] as const)
+    for (const name of ["transfer", "slowTransfer"] as const) {
       overlaps(name, (walk) => void walk.models.push(new TransferModel(walk)))
+    }
   })
 })

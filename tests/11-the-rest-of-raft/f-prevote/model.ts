@@ -6,7 +6,10 @@ import { isMajority, mayStand, oneOf, peersOf, someVoters, type Taken, type Walk
 
 /** Chapter 6, as seen from outside one server. */
 
-/** Makes a random move. @param transfers  how likely the events of a transfer are */
+/**
+ * Makes a random move.
+ * @param transfers  how likely the events of a transfer are
+ */
 export function moveInElections(walk: Walk, random: Random, transfers: number): void {
   const { role, currentTerm: term, log } = walk.node
   const [leads, follows] = role === "leader" ? [1, 0] : [0, 1]
@@ -14,7 +17,8 @@ export function moveInElections(walk: Walk, random: Random, transfers: number): 
   const from = `from ${random.pick([...peersOf(walk.node), ...Object.keys(walk.node.nextIndex), walk.name("n5")])}`
   const anyTerm = term + random.pick([-1, 0, 0, 0, 0, 0, 1, 2])
   const leadersTerm = anyTerm === term && walk.hasLed ? term - 1 : anyTerm
-  const [longer, newer] = [random.below(3) - 1, random.pick([-1, 0, 0, 1])]
+  const longer = random.below(3) - 1
+  const newer = random.pick([-1, 0, 0, 1])
   // No length makes up for an older term.
   const lastIndex = endOf(log) + (longer > 0 && newer < 0 ? 1e12 : longer)
   const lastTerm = lastTermOf(walk.node) + newer
@@ -100,8 +104,9 @@ export class PreVoteModel {
       this.#grants = countOf()
     }
     if (event.type === "electionTimeout" && before.role !== "leader" && mayStand(before)) this.#ask(taken)
-    if (event.type === "PreVoteResponse" && event.voteGranted && isCurrent)
+    if (event.type === "PreVoteResponse" && event.voteGranted && isCurrent) {
       for (const some of Object.values(this.#grants)) if (some.size > 0) some.add(event.from)
+    }
     if (event.type !== "TimeoutNow") this.#stand(taken)
     if (after.currentTerm !== before.currentTerm) this.#grants = countOf()
     // A server that has won its last election after all, or has voted for another, may give up its pre-vote.
@@ -117,11 +122,13 @@ export class PreVoteModel {
     const isIgnored =
       effects.length === 0 && isSame && after.votedFor === before.votedFor && after.leader === before.leader
     const hears = before.role === "leader" || (this.#hears === "open" ? isIgnored : this.#hears)
-    if (hears && !("leadershipTransfer" in event))
+    if (hears && !("leadershipTransfer" in event)) {
       walk.require(isIgnored, "no reaction: n1 leads, or hears from a leader (rules 36 and 37)")
-    else if (event.type === "PreVote") this.#requireReply(taken, event)
-    else if (event.type === "RequestVote" && event.term >= before.currentTerm)
+    } else if (event.type === "PreVote") {
+      this.#requireReply(taken, event)
+    } else if (event.type === "RequestVote" && event.term >= before.currentTerm) {
       walk.require(sentOf(effects, "RequestVoteResponse").length > 0, "a reply (rules 36 and 37)")
+    }
   }
 
   #requireReply(taken: Taken, { from, term, proposedTerm, lastLogIndex, lastLogTerm }: PreVote): void {
@@ -167,11 +174,12 @@ export class PreVoteModel {
     const { before, event, after } = taken
     const { certain, possible } = this.#grants
     const hasStood = after.currentTerm > Math.max(before.currentTerm, "term" in event ? event.term : 0)
-    if (hasStood)
+    if (hasStood) {
       this.#walk.require(
         isMajority(before, possible),
         "no election: no majority has granted its pre-vote (rules 38 and 40)",
       )
+    }
     if (hasStood || isMajority(before, certain)) requireElection(this.#walk, taken, before.currentTerm, false, 38)
   }
 
@@ -183,13 +191,15 @@ export class PreVoteModel {
       this.#replies = countOf("n1")
       this.#isFirstPeriod = true
     } else if (event.type === "electionTimeout") {
-      if (isMajority(before, certain))
+      if (isMajority(before, certain)) {
         walk.require(after.role === "leader", "n1 still leads: a majority has replied (rule 41)")
-      if (!isMajority(before, possible) && !this.#isFirstPeriod)
+      }
+      if (!isMajority(before, possible) && !this.#isFirstPeriod) {
         walk.require(
           after.role === "follower",
           "n1 steps down: no majority has replied since the last timeout (rule 41)",
         )
+      }
       if (after.role !== "leader") walk.require(after.leader === null, "n1 knows of no leader now (rule 41)")
       this.#replies = countOf("n1")
       this.#isFirstPeriod = false
@@ -236,18 +246,24 @@ export class TransferModel {
           "a transfer starts, with resetElectionTimer (rules 42 and 46)",
         )
         this.#transfer = { to: event.to, isTold: false }
-      } else walk.require(isDeclined && effects.length === 1, "`declined` with a reason, and nothing else (rule 42)")
-    } else if (was && after.role !== "leader") walk.require(reasons.length <= 1, "at most one `declined` (rule 46)")
-    else if (was && event.type === "electionTimeout") {
+      } else {
+        walk.require(isDeclined && effects.length === 1, "`declined` with a reason, and nothing else (rule 42)")
+      }
+    } else if (was && after.role !== "leader") {
+      walk.require(reasons.length <= 1, "at most one `declined` (rule 46)")
+    } else if (was && event.type === "electionTimeout") {
       walk.require(isDeclined, `the transfer to ${was.to} ends, with \`declined\` and a reason (rule 46)`)
       this.#transfer = null
-    } else walk.require(reasons.length === 0, "no `declined`: no transfer ends in this step (rule 46)")
+    } else {
+      walk.require(reasons.length === 0, "no `declined`: no transfer ends in this step (rule 46)")
+    }
     this.#tell(taken)
     if (event.type === "proposeAll") this.#propose(taken, event.commands.length)
-    if (event.type === "TimeoutNow" && event.term >= before.currentTerm && mayStand(before))
+    if (event.type === "TimeoutNow" && event.term >= before.currentTerm && mayStand(before)) {
       requireElection(walk, taken, event.term, true, 45)
-    else if (event.type === "TimeoutNow") walk.require(effects.length === 0, "no reaction (rule 45)")
-    else {
+    } else if (event.type === "TimeoutNow") {
+      walk.require(effects.length === 0, "no reaction (rule 45)")
+    } else {
       const isFlagged = sentOf(effects, "RequestVote").some((each) => each.leadershipTransfer === true)
       walk.require(!isFlagged, "no leadershipTransfer without a TimeoutNow (rule 45)")
     }
@@ -262,9 +278,11 @@ export class TransferModel {
     if (!transfer) return walk.require(told.length === 0, "no TimeoutNow: no transfer is in progress (rules 43 and 46)")
     const { to, isTold } = transfer
     const hasAll = Math.max(before.matchIndex[to] ?? 0, after.matchIndex[to] ?? 0) >= endOf(before.log)
-    if (isTold) walk.require(told.length === 0, `no second TimeoutNow (rule 43)`)
-    else if (!hasAll) walk.require(told.length === 0, `no TimeoutNow: ${to} lacks entries (rule 43)`)
-    else if (
+    if (isTold) {
+      walk.require(told.length === 0, `no second TimeoutNow (rule 43)`)
+    } else if (!hasAll) {
+      walk.require(told.length === 0, `no TimeoutNow: ${to} lacks entries (rule 43)`)
+    } else if (
       told.length > 0 ||
       (event.type === "heartbeatTimeout" && after.role === "leader" && canSucceed(before, to))
     ) {
@@ -274,13 +292,14 @@ export class TransferModel {
     }
     if (after.role !== "leader" || event.type === "transferLeadership" || told.length > 0) return
     walk.require(!isReset(taken), "the election timer keeps running during a transfer (rule 46)")
-    if (event.type === "heartbeatTimeout")
+    if (event.type === "heartbeatTimeout") {
       walk.require(
         peersOf(after).every(
           (id) => sentOf(effects, "AppendEntries", id).length > 0 || (after.nextIndex[id] ?? 0) <= after.log.base.index,
         ),
         "heartbeats to all servers, as without a transfer (rule 44)",
       )
+    }
   }
 
   #propose({ before, after, effects }: Taken, count: number): void {

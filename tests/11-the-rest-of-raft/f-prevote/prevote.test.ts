@@ -138,7 +138,8 @@ group("11f", "Pre-vote", () => {
     forAll(
       fc.tuple(logs, logs),
       ([mine, theirs]) => {
-        const [ours, their] = [mine.at(-1) ?? 0, theirs.at(-1) ?? 0]
+        const ours = mine.at(-1) ?? 0
+        const their = theirs.at(-1) ?? 0
         const isUpToDate = their > ours || (their === ours && theirs.length >= mine.length)
         const server = `currentTerm 99, log ${mine.join(" ")}, voters n1 n2 n3, undisturbed`
         rowWith(["prevote"])(`${server} | PreVote, lastLog ${lastOf(theirs)} | would ${isUpToDate ? "vote" : "refuse"}`)

@@ -1,4 +1,7 @@
-/** A leader can keep every safety rule and still drown a follower. These checks compare what is sent with what is lacking. */
+/**
+ * A leader can keep every safety rule and still drown a follower. These checks compare what is sent with what is
+ * lacking.
+ */
 import { check, group } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -7,13 +10,16 @@ import { fatesOfReplies, sizeOf, SlowLinks } from "../clusters/slow-links.ts"
 
 const commands = (count: number, length = 20_000): readonly string[] => Array<string>(count).fill("x".repeat(length))
 
-/** Tries a situation with and without chapter 2, on a slow link and on a fast one. `prepare` leaves n3 or a new server behind. */
+/**
+ * Tries a situation with and without chapter 2, on a slow link and on a fast one. `prepare` leaves n3 or a new server
+ * behind.
+ */
 function measure(
   story: string,
   prepare: (chapters: readonly Chapter[]) => SlowLinks,
   { leader = "n1", id = "n3", copies = (): readonly number[] => [0] }: Measured = {},
 ): void {
-  for (const chapters of [["flow"], ["flow", "backtracking"]] as const)
+  for (const chapters of [["flow"], ["flow", "backtracking"]] as const) {
     for (const speed of [500_000, 20_000_000]) {
       const cluster = Object.assign(prepare(chapters), { speed, copies })
       const lacking = () =>
@@ -21,6 +27,7 @@ function measure(
       const scenario = `with the chapters ${chapters.join(" and ")}: ${story}`
       cluster.catchUp(id, sizeOf(lacking()), scenario, () => lacking().length === 0)
     }
+  }
 }
 
 interface Measured {
@@ -94,7 +101,8 @@ group("11g", "Waste", { timeFactor: 5 }, () => {
   })
 
   check("11g.55", rules, "replies that are duplicated or late waste little", () => {
-    for (const [fate, copies] of Object.entries(fatesOfReplies()))
+    for (const [fate, copies] of Object.entries(fatesOfReplies())) {
       measure(`${absence}; ${fate}`, (chapters) => absent(chapters, commands(12, 100_000)), { copies })
+    }
   })
 })

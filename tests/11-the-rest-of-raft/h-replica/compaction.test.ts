@@ -50,13 +50,15 @@ class Watch {
   }
 
   handle(server: Server, what: string, inputs: readonly FullInput<string>[]): void {
-    const [before, wasDue] = [server.node.log.base.index, held(server) >= this.#compactAt]
+    const before = server.node.log.base.index
+    const wasDue = held(server) >= this.#compactAt
     server.handle(...inputs)
     const { log, lastApplied, snapshot } = server.node
     this.note(`${what}: lastApplied is ${lastApplied}, and the log starts after ${log.base.index}`)
     const scenario = this.#story.join("\n")
-    if (log.base.index === before)
+    if (log.base.index === before) {
       return holds(!wasDue, scenario, "compaction, immediately or with the next inputs", "none")
+    }
     this.#compare(snapshot.data, log.base.index, "the machine in the snapshot")
     this.#compare(JSON.stringify(server.machine), lastApplied, "the machine")
     if (inputs.some((input) => input.type === "InstallSnapshot" && input.done)) return
@@ -156,7 +158,9 @@ const places = {
   "being added": { voters: servers(2) },
 }
 
-/** n1 leads with compactAt 8, and has a snapshot of `length` characters, up to entry 10. n2 acknowledges every entry. */
+/**
+ * n1 leads with compactAt 8, and has a snapshot of `length` characters, up to entry 10. n2 acknowledges every entry.
+ */
 class Leader {
   readonly #n1: Server
   readonly #story: string[]
@@ -200,7 +204,8 @@ class Leader {
   keepsWhatN3Lacks(): this {
     const { log, matchIndex } = this.gets(1, "heartbeatTimeout").#n1.node
     const match = matchIndex["n3"] ?? 0
-    const [expected, got] = [`n1 keeps the entries after ${match}`, `its log starts after ${log.base.index}`]
+    const expected = `n1 keeps the entries after ${match}`
+    const got = `its log starts after ${log.base.index}`
     holds(log.base.index <= match, this.#story.join("\n"), expected, got)
     return this
   }

@@ -114,7 +114,8 @@ group("11h", "Limits", () => {
   check("11h.74", [66], "the limits apply when an entry is applied, on the leader and on followers alike", () => {
     const limits = { maxState: JSON.stringify(alone().machine.store).length + 500, maxKeys: 1 }
     const lines = [`SET one ${long}`, `SET two ${long}`, "DEL one", `SET two ${long}`, "SET k v", "open", "1.1 KEYS *"]
-    const [n1, follower] = [leader3({ limits }), new Server("n1", { limits })]
+    const n1 = leader3({ limits })
+    const follower = new Server("n1", { limits })
     for (const line of lines) n1.take([`a: ${line}`])
     n1.take(["success all"])
     const scenario = `room for one long value, maxKeys 1; committed together: ${lines.join("; ").replaceAll(long, "…")}`
@@ -126,8 +127,17 @@ group("11h", "Limits", () => {
 
   check("11h.39", [66], "KEYS is refused while the store has too many keys", () => {
     const n1 = alone({ chapters: ["reads"], limits: { maxKeys: 1 } })
-    for (const input of ["o: open", "a: SET j v", "b: KEYS *", "c: SET k v", "d: keys j", "e: 1.1 KEYS *", "f: DEL j"])
+    for (const input of [
+      "o: open",
+      "a: SET j v",
+      "b: KEYS *",
+      "c: SET k v",
+      "d: keys j",
+      "e: 1.1 KEYS *",
+      "f: DEL j",
+    ]) {
       n1.take([input, "heartbeatTimeout"])
+    }
     n1.take(["g: KEYS *", "heartbeatTimeout"])
     const scenario = "maxKeys 1; SET j v, KEYS *, SET k v, keys j, KEYS * in a session, DEL j, KEYS *"
     same(n1.answers.slice(1), ["a OK", "b [j]", "c OK", "d ERR", "e ERR", "f 1", "g [k]"], scenario)
@@ -136,7 +146,8 @@ group("11h", "Limits", () => {
   check("11h.88", [66], "KEYS is refused if the keys and the pattern are both long", () => {
     const maxState = JSON.stringify(alone().machine.store).length + 2_000
     const n1 = alone({ chapters: ["reads"], limits: { maxState } })
-    const [key, end] = ["k".repeat(1_000), "b".repeat(Math.ceil(maxState / 1_000) + 1)]
+    const key = "k".repeat(1_000)
+    const end = "b".repeat(Math.ceil(maxState / 1_000) + 1)
     const inputs = ["o: open", `a: SET j ${key}`, `b: KEYS *${end}`, "c: DEL j", `d: SET ${key} v`]
     inputs.push(`e: KEYS *${end}`, `f: 1.1 keys *${end}`, `g: KEYS ${end}*`)
     for (const input of inputs) n1.take([input, "heartbeatTimeout"])

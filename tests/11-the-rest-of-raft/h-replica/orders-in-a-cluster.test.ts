@@ -6,8 +6,9 @@ import { project } from "../project.ts"
 import { Server, type ServerOptions } from "./replicas.ts"
 
 /**
- * Replicas with all chapters, and a network that delivers every message between those that are up. Unlike `DiskCluster`, it needs
- * no storage, checks rule 51 in every batch (see `Server`), and lets a server come back without the log that it acknowledged.
+ * Replicas with all chapters, and a network that delivers every message between those that are up. Unlike
+ * `DiskCluster`, it needs no storage, checks rule 51 in every batch (see `Server`), and lets a server come back without
+ * the log that it acknowledged.
  */
 class Cluster {
   readonly up = new Map<ServerId, Server>()
@@ -30,7 +31,10 @@ class Cluster {
     return server
   }
 
-  /** Delivers the messages that have been sent so far. @returns whether there were any */
+  /**
+   * Delivers the messages that have been sent so far.
+   * @returns whether there were any
+   */
   deliver(): boolean {
     const messages = [...this.up.values()].flatMap(({ sent }) => sent.splice(0))
     for (const message of messages) this.up.get(message.to)?.handle(message)
@@ -45,7 +49,10 @@ class Cluster {
     }
   }
 
-  /** Gives a server an order, and lets 20 heartbeats pass. @returns the only reply, or `ERR` if that is an error */
+  /**
+   * Gives a server an order, and lets 20 heartbeats pass.
+   * @returns the only reply, or `ERR` if that is an error
+   */
   order(line: string, server = this.n1): string {
     const { length } = server.replies
     server.ask("operator", plain(`RAFT ${line}`))
@@ -89,8 +96,9 @@ group("11h", "An operator's orders", () => {
 
   check("11h.41", [67], "an order that Raft would decline, or that names a stranger, is refused in its reply", () => {
     const cluster = new Cluster(3)
-    for (const line of ["transfer ghost", "transfer n1", "transfer n4", "members n1 n2 n2", "members n1 n2 n3 ghost"])
+    for (const line of ["transfer ghost", "transfer n1", "transfer n4", "members n1 n2 n2", "members n1 n2 n3 ghost"]) {
       cluster.refuses(line, "n1 leads n1, n2 and n3")
+    }
     cluster.refuses("members n1 n2", "n2 is a follower", cluster.up.get("n2"))
   })
 
@@ -176,7 +184,8 @@ group("11h", "Followers that are behind", () => {
     () => {
       const cluster = withLongSnapshot()
       const n3 = cluster.start("n3")
-      // With smaller parts, the log may reach ten times `compactAt` first, and then the leader need not wait any longer.
+      // With smaller parts, the log may reach ten times `compactAt` first, and then the leader need not wait any
+      // longer.
       const hasWaitedEnough = (): boolean => cluster.n1.node.lastApplied - cluster.n1.node.log.base.index >= 76
       for (let round = 0; round < 60 && n3.node.lastApplied === 0; round++) {
         if (hasWaitedEnough()) return

@@ -31,8 +31,9 @@ class Leader {
 
   /** Lets heartbeats pass. The given servers acknowledge everything after each. */
   beats(count: number, ids: string): this {
-    for (let i = 0; i < count; i++)
+    for (let i = 0; i < count; i++) {
       for (const input of ["heartbeatTimeout", `success all, from ${ids}`]) this.n1.take([input])
+    }
     this.#story.push(`${count} heartbeats, acknowledged by ${ids}`)
     return this
   }
@@ -72,8 +73,9 @@ group("11h", "An operator's orders", () => {
       .beats(2, "n2 n3")
       .hasTold()
     waiting().gets(1, "success all, from n3").beats(2, "n2").replies("a bulk string").hasTold("n3")
-    for (const message of ["success false", "ConfirmResponse", "received 10"])
+    for (const message of ["success false", "ConfirmResponse", "received 10"]) {
       waiting().gets(1, `${message}, from n3`).beats(2, "n2").replies("a bulk string")
+    }
     waiting().gets(5, "minimumElectionTimeout", "electionTimeout", "success all").replies("not yet")
     const change = () => new Leader().order("members n1 n3").beats(8, "n2").replies("not yet")
     change().beats(3, "n2").replies("ERR").hasConfigurations(0)
@@ -89,13 +91,15 @@ group("11h", "An operator's orders", () => {
   })
 
   check("11h.86", [67], "a server that only sends requests does not count as responding", () => {
-    for (const request of ["PreVote, from n3, term 2", "RequestVote, from n3, term 1"])
+    for (const request of ["PreVote, from n3, term 2", "RequestVote, from n3, term 1"]) {
       new Leader().order("members n1 n3").gets(12, "heartbeatTimeout", "success all, from n2", request).replies("ERR")
+    }
   })
 
   check("11h.66", [67], "an order is refused if Raft would decline it by the time it can be carried out", () => {
-    for (const line of ["members", "members n2 n2"])
+    for (const line of ["members", "members n2 n2"]) {
       new Leader().order(line).beats(12, "n2 n3").replies("ERR").hasTold()
+    }
     const deposed = new Leader().order("transfer n3").gets(1, "heartbeatTimeout", "success false, from n3, term 2")
     deposed.gets(12, "heartbeatTimeout").replies("ERR")
     const transfers = new Leader().order("transfer n3").beats(2, "n2 n3").replies("a bulk string")
@@ -214,7 +218,8 @@ group("11h", "An operator's orders", () => {
 function runOrder(random: Random): void {
   const some = (chance: number) => servers(5).filter(() => random.chance(chance))
   const count = random.pick([3, 4, 4, 5])
-  const [voters, missing] = [servers(count), random.chance(0.2) ? random.pick(["n2", "n3", "n5"]) : null]
+  const voters = servers(count)
+  const missing = random.chance(0.2) ? random.pick(["n2", "n3", "n5"]) : null
   const leader = new Leader(count, Object.fromEntries(Object.entries(addresses).filter(([id]) => id !== missing)))
   leader.gets(1, "a: INCR n", "b: INCR n", "c: INCR n")
   const state = random.pick(["calm", "calm", "adding", "adding", "joint", "transfer"] as const)

@@ -5,7 +5,10 @@ import { stepWith } from "../project.ts"
 import type { Server } from "./replicas.ts"
 import { leader3 } from "./rows.ts"
 
-/** Rules 53 and 61. Several connections read and increment one counter, so each reply shows when its request took effect. */
+/**
+ * Rules 53 and 61. Several connections read and increment one counter, so each reply shows when its request took
+ * effect.
+ */
 
 /** Connections 0 and 1 have a session. This one only reads, and its `get` is the only command in lower case. */
 const reader = 2
@@ -48,7 +51,8 @@ class Pipelines {
 
   #request(connection: number | null, name: string, hasTime: boolean): void {
     if (this.#random.chance(0.25)) this.endBatch()
-    const [client, isWrite] = [`#${++this.#count}`, name === "INCR"]
+    const client = `#${++this.#count}`
+    const isWrite = name === "INCR"
     const hasSession = connection !== null && connection !== reader && this.#random.chance(isWrite ? 0.4 : 0.05)
     const line = `${hasSession ? `${connection + 1}.${this.#count} ` : ""}${name} n`
     this.#asked.push({ client, connection, isWrite, after: this.#n1.replies.length })
@@ -103,7 +107,7 @@ class Pipelines {
       this.#require(value >= 0, `a number for ${each.client}`, all)
       return { ...each, at, value }
     })
-    for (const [i, later] of results.entries())
+    for (const [i, later] of results.entries()) {
       for (const earlier of results.slice(0, i)) {
         const wasAnswered = earlier.at < later.after
         if (!wasAnswered && (later.connection === null || later.connection !== earlier.connection)) continue
@@ -111,6 +115,7 @@ class Pipelines {
         const expected = `${later.client} takes effect after ${earlier.client}, which ${why}`
         this.#require(later.value >= earlier.value + Number(later.isWrite), expected, all)
       }
+    }
   }
 
   #require(isTrue: boolean, expected: string, got: string): void {
@@ -120,13 +125,16 @@ class Pipelines {
 
 type Move = () => void
 
-/** Plays each way in which a request could overtake another, with random moves in between, and some random moves alone. */
+/**
+ * Plays each way in which a request could overtake another, with random moves in between, and some random moves alone.
+ */
 export function runPipelines(random: Random, lease: number | null): void {
   const n1 = new Pipelines(random, lease)
   const read = (connection: number | null, hasTime?: boolean) => () => n1.read(connection, hasTime)
   const write = (connection: number | null) => () => n1.write(connection)
   const commit = (count?: number) => () => n1.commit(count)
-  const [confirm, endBatch] = [() => n1.confirm(), () => n1.endBatch()]
+  const confirm = () => n1.confirm()
+  const endBatch = () => n1.endBatch()
   const others = [...[0, 1, reader, null].map((each) => read(each)), ...[0, 1, null].map(write), commit(1), confirm]
   const ways = (a: number, b: number): readonly (readonly Move[])[] => [
     // A read overtakes a write, which may be far back in the log, or be followed by other inputs.

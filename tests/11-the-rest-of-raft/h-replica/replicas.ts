@@ -71,8 +71,8 @@ export class Server {
   }
 
   /**
-   * Handles inputs that arrive together, written as in project 10's `b-replica/rows.ts`. After `n2 follows`, n2 has n1's log
-   * and has confirmed that n1 is the leader.
+   * Handles inputs that arrive together, written as in project 10's `b-replica/rows.ts`. After `n2 follows`, n2 has
+   * n1's log and has confirmed that n1 is the leader.
    */
   take(inputs: readonly string[]): readonly FullOutput<string>[] {
     if (inputs[0] !== "n2 follows") return this.handle(...inputs.flatMap((text) => this.#inputsOf(text)))
@@ -80,7 +80,9 @@ export class Server {
     return [...beat(), ...beat(), ...beat()]
   }
 
-  /** A read may have a time: `a: GET k (at 1050)`, and any request may have a connection: `a: GET k (at 1050) (on 1)`. */
+  /**
+   * A read may have a time: `a: GET k (at 1050)`, and any request may have a connection: `a: GET k (at 1050) (on 1)`.
+   */
   #inputsOf(text: string): readonly FullInput<string>[] {
     const [, request = text, now, on] = /^(.+?)(?: \(at (\d+)\))?(?: \(on (\d+)\))?$/.exec(text) ?? []
     const input = clientInput(request, this.node)
@@ -130,8 +132,9 @@ function requireSave(
       .map(({ type }) => type)
       .join(", ")
   const scenario = `${before.id} handles a batch: ${types(inputs)}`
-  if (saves === 0)
+  if (saves === 0) {
     return same(savedOf(after), savedOf(before), `${scenario}\nthere is no save, so by rule 51 this is unchanged`)
+  }
   const expected = isUnchanged ? "no save, as nothing has changed (rule 51)" : "one save, as the first output (rule 51)"
   if (isUnchanged || !save) return holds(false, scenario, expected, types(outputs))
   same(savedOf(save.before), savedOf(before), `${scenario}\n\`before\` in the save (rule 51)`)

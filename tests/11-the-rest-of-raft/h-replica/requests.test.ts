@@ -104,7 +104,7 @@ group("11h", "Requests, as in project 10", () => {
   check("11h.62", [52, 53], "any value can identify a client, and two that look alike are different clients", () => {
     const clients: readonly unknown[] = [0, "", false, "0", { id: 1 }, { id: 1 }, () => 1]
     const options = { ...roomy, step: stepWith(["reads"]), cluster: addresses, compactAt: 1_000 }
-    for (const line of ["INCR n", "GET n"])
+    for (const line of ["INCR n", "GET n"]) {
       for (const gone of [0, 4]) {
         const inputs: readonly FullInput<unknown>[] = [
           ...clients.map((client) => ({ type: "request" as const, client, request: plain(line) })),
@@ -127,6 +127,7 @@ group("11h", "Requests, as in project 10", () => {
         const rest = [...clients.keys()].filter((i) => i !== gone)
         same(places(second), rest, `${scenario}; the others reply, and n1 steps down: those that get a reply now`)
       }
+    }
   })
 
   check("11h.63", [51, 52, 53], "more than a thousand requests can arrive and wait together", { timeFactor: 3 }, () => {

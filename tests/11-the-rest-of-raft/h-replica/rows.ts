@@ -8,7 +8,10 @@ import { stepWith } from "../project.ts"
 import { alone, Server } from "./replicas.ts"
 import { savedAs } from "../rows/starts.ts"
 
-/** Parses a row's first cell: `n1` (a new server), `leads` (of three servers) or `alone`, optionally with `compactAt 4`, `lease 100`, or `voters` and `oldVoters`. */
+/**
+ * Parses a row's first cell: `n1` (a new server), `leads` (of three servers) or `alone`, optionally with `compactAt 4`,
+ * `lease 100`, or `voters` and `oldVoters`.
+ */
 export const startWith = (chapters: readonly Chapter[]) => (text: string) => {
   const given = new Map(phrasesOf(text))
   const number = (name: string) => (given.has(name) ? natural(given.get(name)?.[0]) : undefined)
@@ -33,7 +36,10 @@ export function snapshotOf(donor: Server, lastIncludedTerm: number): InstallSnap
   return { type: "InstallSnapshot", from: "n2", to: "n1", term: 2, ...which, offset: 0, data, done: true }
 }
 
-/** Returns a single server that has handled `requests` and compacted part of its log, along with the machine in its snapshot. */
+/**
+ * Returns a single server that has handled `requests` and compacted part of its log, along with the machine in its
+ * snapshot.
+ */
 export function compactedAfter(requests: readonly Request[]): {
   readonly donor: Server
   readonly machine: Server["machine"]
@@ -45,10 +51,11 @@ export function compactedAfter(requests: readonly Request[]): {
     machines.push(donor.machine)
   }
   const machine = machines[donor.node.snapshot.lastIncludedIndex]
-  if (donor.node.snapshot.lastIncludedIndex === 0 || !machine)
+  if (donor.node.snapshot.lastIncludedIndex === 0 || !machine) {
     return fail("broken", "a log with 4 or more applied entries is not compacted (compactAt 4)", {
       scenario: `${requests.length} requests to a single server`,
     })
+  }
   return { donor, machine }
 }
 

@@ -16,7 +16,8 @@ group("11h", "The replica", () => {
         const had = n1.node.lastApplied - base + 1
         n1.ask(String(i), plain("INCR n"))
         const { log, lastApplied, snapshot } = n1.node
-        const [left, label] = [lastApplied - log.base.index, `compactAt ${compactAt}, ${i} requests`]
+        const left = lastApplied - log.base.index
+        const label = `compactAt ${compactAt}, ${i} requests`
         same(snapshot.lastIncludedIndex, log.base.index, `${label}: where the snapshot ends and the log starts`)
         // A replica may compact with the next inputs.
         holds(left <= compactAt, label, `at most ${compactAt} applied entries in the log`, String(left))
@@ -36,8 +37,9 @@ group("11h", "The replica", () => {
     const follower = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
     for (let commit = 0; commit <= 34; commit++) {
       follower.take([`n2 leads 1: ${requests.join("; ")} (commit ${commit})`])
-      if (commit === 3)
+      if (commit === 3) {
         same(follower.node.log.base.index, 0, "40 entries, 3 committed, compactAt 8: where its log starts")
+      }
     }
     const { log, lastApplied } = follower.node
     const left = lastApplied - log.base.index
@@ -95,8 +97,10 @@ group("11h", "The replica", () => {
   check("11h.26", [56], "a client whose entry is part of the snapshot gets UNKNOWN; others keep waiting", () => {
     const { donor } = compactedAfter(inSession)
     const index = donor.node.snapshot.lastIncludedIndex
-    const [next, clients] = [String(index + 1), Array.from({ length: index + 2 }, (_, i) => String(i + 1))]
-    const [gone, kept] = [leader3({ chapters: ["snapshots"] }), leader3({ chapters: ["snapshots"] })]
+    const next = String(index + 1)
+    const clients = Array.from({ length: index + 2 }, (_, i) => String(i + 1))
+    const gone = leader3({ chapters: ["snapshots"] })
+    const kept = leader3({ chapters: ["snapshots"] })
     for (const server of [gone, kept]) server.take(clients.map((client) => `${client}: INCR other`))
     gone.handle(snapshotOf(donor, 2))
     const unknown = clients.slice(0, index).map((client) => `${client} UNKNOWN`)
@@ -119,7 +123,8 @@ group("11h", "The replica", () => {
     const index = donor.node.snapshot.lastIncludedIndex
     const clients = Array.from({ length: index + 3 }, (_, i) => String(i + 1))
     const past = clients.slice(0, index)
-    const [all, some] = [leader3({ chapters: ["snapshots"] }), leader3({ chapters: ["snapshots"] })]
+    const all = leader3({ chapters: ["snapshots"] })
+    const some = leader3({ chapters: ["snapshots"] })
     all.take(past.map((client) => `${client}: INCR n`))
     all.handle(snapshotOf(donor, 1))
     const unknown = past.map((client) => `${client} UNKNOWN`)
@@ -157,7 +162,8 @@ function runTwins(random: Random): void {
     const mine = inFlight.filter(({ to }) => to === id).slice(0, 1 + random.below(6))
     inFlight = inFlight.filter((message) => !mine.includes(message))
     const inputs: FullInput<string>[] = [...mine]
-    // At most one read, because reads that arrive together may be confirmed together, while the twin would confirm them separately.
+    // At most one read, because reads that arrive together may be confirmed together, while the twin would confirm them
+    // separately.
     for (let more = random.below(4); more > 0; more--) inputs.push(randomInput(random, `${i}.${more}`, more === 1))
     const before = new Map([batched, single].map(({ sent }) => [sent, sent.length]))
     const together = batched.handle(...inputs)

@@ -79,8 +79,9 @@ export class CountingClients {
     const value = reply.type === "null" ? 0 : Number("value" in reply ? reply.value : Number.NaN)
     const what = `${client} ${kind === "count" ? "increments" : "reads"} the counter; before that, a client had seen ${floor}; by now, ${this.begun} increments have started`
     const isOnce = kind === "read" || (value > floor && !this.#numbers.has(value))
-    if (!(value >= floor && value <= this.begun && isOnce))
+    if (!(value >= floor && value <= this.begun && isOnce)) {
       return wrong(what, "a valid count that no other client received", reply)
+    }
     if (kind === "count") this.#numbers.add(value)
     this.seen = Math.max(this.seen, value)
   }

@@ -59,8 +59,9 @@ interface FaultRates {
 
 /** Delivers one server's pending messages, or injects a fault. */
 function act(cluster: DiskCluster, counting: CountingClients, random: Random, rates: FaultRates): void {
-  for (const id of cluster.down)
+  for (const id of cluster.down) {
     if (random.chance(0.15)) cluster.boot(id, random.chance(0.2) ? random.below(3) : undefined)
+  }
   if (cluster.up.length === 0) return
   const leading = cluster.nodes.filter(({ role }) => role === "leader").map(({ id }) => id)
   const id = leading.length > 0 && random.chance(0.4) ? random.pick(leading) : random.pick(cluster.up)
@@ -80,8 +81,9 @@ function act(cluster: DiskCluster, counting: CountingClients, random: Random, ra
     const some = cluster.ids.filter(() => random.chance(0.7))
     inputs.push({ type: "changeMembership", voters: some.length > 0 ? some : cluster.ids })
   }
-  if (isLeading && random.below(200) < rates.changes)
+  if (isLeading && random.below(200) < rates.changes) {
     inputs.push({ type: "transferLeadership", to: random.pick(cluster.ids) })
+  }
   if (inputs.length > 0) cluster.handle(id, ...inputs)
 }
 

@@ -10,7 +10,10 @@ import type { DiskClusterOptions } from "../clusters/disk-cluster.ts"
 
 const three: DiskClusterOptions = { chapters: [], voters: servers(3) }
 
-/** After each crash, as after any step, the cluster compares the server's state with what other servers could have observed. */
+/**
+ * After each crash, as after any step, the cluster compares the server's state with what other servers could have
+ * observed.
+ */
 const survives = (...batch: readonly FullMessage[]) => Array.from(everyCrash(three, [], batch))
 
 group("11i", "Everything at once", () => {

@@ -112,7 +112,8 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
   check("11i.37", [62], "a server does not start on a folder without a log, or on another's", async ({ after }) => {
     const cluster = await start(after, {}, 2)
     await cluster.stopAll()
-    const [n1, n2] = [join(cluster.data, "n1"), join(cluster.data, "n2")]
+    const n1 = join(cluster.data, "n1")
+    const n2 = join(cluster.data, "n2")
     const files = project.openFolder(n1)
     for (const name of files.list()) files.remove(name)
     await rejects(cluster.start("n1"), "Error", [n1, "--join"], "n1's log is deleted, but not its folder")
@@ -142,8 +143,9 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await set("2")
     await cluster.stop("n1")
     rmSync(join(cluster.data, "n1", logEndName)) // as if it had crashed
-    for (const [name, size] of sizes)
+    for (const [name, size] of sizes) {
       if (files.list().includes(name) && files.read(name).length > size + 3) files.truncate(name, size + 3)
+    }
     await cluster.start("n1")
     await cluster.leader()
     const said = lines.filter((line) => line.includes("dropped"))

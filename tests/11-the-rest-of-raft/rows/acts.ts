@@ -30,12 +30,14 @@ export function happen(scene: Scene, cell: string): void {
   const [, rounds = "1", text = cell] = /^(\d+)x: (.+)$/.exec(cell) ?? []
   scene.before = scene.cluster.nodes
   scene.effects = []
-  for (let round = 0; round < natural(rounds); round++)
+  for (let round = 0; round < natural(rounds); round++) {
     for (const each of text.split(" then ").filter((it) => it !== "")) {
       const [, times = "1", id = "n1", what = ""] = /^(?:(\d+)x )?(?:(n\d|all) )?(.+)$/.exec(each) ?? []
-      for (let time = 0; time < natural(times); time++)
+      for (let time = 0; time < natural(times); time++) {
         for (const one of id === "all" ? scene.cluster.ids : [id]) handle(scene, one, what)
+      }
     }
+  }
 }
 
 function handle(scene: Scene, id: ServerId, text: string): void {
@@ -134,9 +136,11 @@ function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly Ful
     if (message?.type === "InstallSnapshot") return effects
     if (message?.type !== "AppendEntries") continue
     const { prevLogIndex, entries } = message
-    if (prevLogIndex > end)
+    if (prevLogIndex > end) {
       effects.push(...cluster.handle("n1", { ...rejected(id, "n1", currentTerm), refusedIndex: prevLogIndex }))
-    else return [...effects, ...cluster.handle("n1", accepted(id, "n1", currentTerm, prevLogIndex + entries.length))]
+    } else {
+      return [...effects, ...cluster.handle("n1", accepted(id, "n1", currentTerm, prevLogIndex + entries.length))]
+    }
   }
   return fail("broken", `${id} has n1's log up to ${end}, but never receives the entries after that`, {
     scenario: cluster.story(),

@@ -9,7 +9,9 @@ import { configurationsIn } from "./configurations.ts"
 import { fieldsOf } from "./notation.ts"
 import { isOld } from "./format.ts"
 
-/** Checks one of a row's expectations: a phrase from `claims`, a sent message, or anything `tests/raft/rows.ts` allows. */
+/**
+ * Checks one of a row's expectations: a phrase from `claims`, a sent message, or anything `tests/raft/rows.ts` allows.
+ */
 
 export function claim(scene: Scene, [name, values]: Phrase): void {
   if (name === "") return
@@ -89,8 +91,9 @@ const isUnchanged = ({ effects }: Pick<Subject, "effects">, before: FullNode, af
 const answersPreVote =
   (voteGranted: boolean): Check =>
   ({ effects, last, old, state }) => {
-    if (!isUnchanged({ effects }, old, state))
+    if (!isUnchanged({ effects }, old, state)) {
       return ["what it does apart from replying", { effects, state: figure2(state) }, "nothing: it only replies"]
+    }
     const { from = "", proposedTerm = 0 } = last?.type === "PreVote" ? last : {}
     const answer = { to: from, term: state.currentTerm, proposedTerm, voteGranted }
     return ["the reply", sentOf(effects, "PreVoteResponse").slice(-1), [answer]]
@@ -102,7 +105,8 @@ const leads =
   ({ state: { role, currentTerm } }) => {
     const isTrue = (role === "leader") === expected && currentTerm === 1
     const wanted = expected ? "it is still the leader in term 1" : "it steps down, and its term stays 1"
-    // If another handler has already made n1 a follower, project 7's handler may start an election in response to the same event.
+    // If another handler has already made n1 a follower, project 7's handler may start an election in response to the
+    // same event.
     const hasStood = !expected && role === "candidate" && currentTerm === 2
     const why = hasStood ? ": after it stepped down, project 7's `electionTimeout` handler saw the same event" : ""
     return fact("its role", isTrue, wanted, `a ${role} in term ${currentTerm}${why}`)
@@ -167,8 +171,9 @@ const claims: Readonly<Record<string, Check>> = {
   /** Holds for every AppendEntries to the server. After a heartbeatTimeout, there must be one. */
   prevLogIndex: (place, values) => {
     const [id] = values
-    if (place.last?.type === "heartbeatTimeout" && sentOf(place.effects, "AppendEntries", id).length === 0)
+    if (place.last?.type === "heartbeatTimeout" && sentOf(place.effects, "AppendEntries", id).length === 0) {
       return [`the AppendEntries to ${id}`, [], "at least one"]
+    }
     const of = (appends: readonly AppendEntries[]) => appends.map(({ prevLogIndex }) => prevLogIndex)
     return measure("prevLogIndex in the messages to", of)(place, values)
   },
@@ -188,7 +193,8 @@ const claims: Readonly<Record<string, Check>> = {
     return fact("conflicts in its replies", isTrue, `index ${indexes}, term ${term}`, got)
   },
 
-  // ---- Chapter 3. `snapshot 4/1 voters n1 n2`: the last entry in the server's snapshot, and optionally its configuration.
+  // ---- Chapter 3. `snapshot 4/1 voters n1 n2`: the last entry in the server's snapshot, and optionally its
+  // configuration.
   snapshot: ({ cluster, state: { snapshot } }, [place = "", ...words]) => {
     const [lastIncludedIndex, lastIncludedTerm] = place.split("/").map(natural)
     const { voters, oldVoters } = fieldsOf(words, cluster)

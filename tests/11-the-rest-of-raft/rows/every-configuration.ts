@@ -3,10 +3,11 @@ import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Configuration } from "../../../projects/11-the-rest-of-raft/contract.ts"
 
 /**
- * Every chapter must work while the membership changes. So a row that does not name its voters runs again in each kind of
- * configuration that cannot change its outcome, and random schedules start in different kinds.
+ * Every chapter must work while the membership changes. So a row that does not name its voters runs again in each kind
+ * of configuration that cannot change its outcome, and random schedules start in different kinds.
  *
- * The configuration is in the servers' first snapshot. Without chapter 4, it stays in effect, so no chapter depends on that one.
+ * The configuration is in the servers' first snapshot. Without chapter 4, it stays in effect, so no chapter depends on
+ * that one.
  */
 export interface Kind {
   readonly name: string
@@ -20,7 +21,10 @@ export interface Kind {
 const onlyFollows = (row: string): boolean =>
   !/\b(leads|elect|elected|flowing|asking|timeout|electionTimeout|TimeoutNow)\b/.test(row)
 
-/** Only n1 counts, and it counts itself, so a list with only n1 always agrees. (A successor would have to be in both lists.) */
+/**
+ * Only n1 counts, and it counts itself, so a list with only n1 always agrees. (A successor would have to be in both
+ * lists.)
+ */
 const onlyN1Counts = (row: string): boolean =>
   !/\b(n[2-9]|all) (elect|timeout|electionTimeout|TimeoutNow)\b|transferLeadership|\b(leads|servers) 1/.test(row)
 
@@ -42,7 +46,10 @@ const kinds: readonly Kind[] = [
 
 const only = (voters: readonly ServerId[]): Configuration => ({ voters, oldVoters: [] })
 
-/** Runs a row again in each kind of configuration that fits. @param row  its first cell and its events, without the results */
+/**
+ * Runs a row again in each kind of configuration that fits.
+ * @param row  its first cell and its events, without the results
+ */
 export function inOtherKinds(row: string, run: (kind: Kind) => void): void {
   if (/\b(voters|oldVoters|configured)\b/.test(row)) return
   for (const kind of kinds.filter(({ fits }) => fits(row))) {

@@ -22,7 +22,8 @@ export function isOld<E extends FullEvent>(event: E): event is E & RaftEvent {
 }
 
 export function formatFullNode(node: FullNode): string {
-  const voters = hasUsualVoters(node) ? `, voters ${node.voters.join(" ")}` : "" // they can change, so they are always shown
+  // They can change, so they are always shown.
+  const voters = hasUsualVoters(node) ? `, voters ${node.voters.join(" ")}` : ""
   const peers = node.role === "leader" ? Object.keys(node.nextIndex).filter((peer) => isFlowing(node, peer)) : []
   const flowing = peers.length > 0 ? `, flowing: ${peers.join(" ")}` : ""
   return `${formatNode(node)}${voters}${flowing}${node.heard ? ", hears from a leader" : ""}`

@@ -94,7 +94,10 @@ function newEvents(words: Words): Readonly<Record<string, () => FullEvent | unde
   }
 }
 
-/** `InstallSnapshot 7/4`: a whole snapshot; `InstallSnapshot 7/4 0-100`: the first 100 of its 300 characters; `0-0 of 0`: an empty one. */
+/**
+ * `InstallSnapshot 7/4`: a whole snapshot; `InstallSnapshot 7/4 0-100`: the first 100 of its 300 characters;
+ * `0-0 of 0`: an empty one.
+ */
 function partOf({ values: [place = "3/1", part = "0-300", , length = "300"], given, from, node, cluster }: Words) {
   const [lastIncludedIndex, lastIncludedTerm] = positionOf(place)
   const [offset = 0, end = 0] = part.split("-").map(natural)
@@ -105,7 +108,9 @@ function partOf({ values: [place = "3/1", part = "0-300", , length = "300"], giv
   return { lastIncludedIndex, lastIncludedTerm, configuration, offset, data: data.slice(offset, end), done }
 }
 
-/** A leader's snapshot has the receiver's joint configuration, or else three voters, which a new server is not among. */
+/**
+ * A leader's snapshot has the receiver's joint configuration, or else three voters, which a new server is not among.
+ */
 function usualConfiguration({ snapshot: { configuration } }: FullNode): Configuration {
   if (configuration.oldVoters.length > 0) return configuration
   return { voters: configuration.voters.length > 0 ? servers(3) : servers(4).slice(1), oldVoters: [] }
@@ -124,7 +129,9 @@ function conflictOf(text: string): Conflict {
   return { index: natural(index), term: term === "null" ? null : natural(term) }
 }
 
-/** The fields of an expected message or effect: `to n2 n3 term 5 lastLog 4/2`. A field without a value must be absent. */
+/**
+ * The fields of an expected message or effect: `to n2 n3 term 5 lastLog 4/2`. A field without a value must be absent.
+ */
 export function fieldsOf(
   words: readonly string[],
   cluster: Pick<Context, "rounds">,

@@ -8,8 +8,8 @@ import { savedAs } from "./starts.ts"
 import { Walk, type Taken } from "../walks/walk.ts"
 
 /**
- * The things that take time on a leader, each as a list of stages. A check lets each begin and end between any two stages of
- * another, while a model follows the steps. A random walk reaches most of these orders too rarely (ADR 35).
+ * The things that take time on a leader, each as a list of stages. A check lets each begin and end between any two
+ * stages of another, while a model follows the steps. A random walk reaches most of these orders too rarely (ADR 35).
  */
 
 /** The other servers. They reply only when they are told to, and only to what n1 has really sent. */
@@ -72,9 +72,10 @@ class Followers {
   #replyUntil(id: ServerId, isDone: () => boolean): void {
     const walk = this.#walk
     const isFollower = (): boolean => walk.node.role === "leader" && id in walk.node.nextIndex
-    for (let tries = 0; tries < 30 && isFollower() && !isDone(); tries++)
+    for (let tries = 0; tries < 30 && isFollower() && !isDone(); tries++) {
       if (this.#logs.has(id)) this.reply(id)
       else walk.handle({ type: "heartbeatTimeout" })
+    }
   }
 }
 
@@ -102,7 +103,8 @@ const transferTo = (to: ServerId): Activity => ({
   },
 })
 
-const [snapshotData, longCommand] = ["x".repeat(maxPart + 1), "x".repeat(70_000)]
+const snapshotData = "x".repeat(maxPart + 1)
+const longCommand = "x".repeat(70_000)
 
 /** At first n1 leads n1 to n4. n2 and n4 lack only its last entry, and n3 has an empty log. */
 const activities = {
@@ -156,7 +158,7 @@ const activities = {
 } satisfies Readonly<Record<string, Activity>>
 
 /** All ways to cut a list into two parts that are not empty. */
-const cutsOf = <T>(list: readonly T[]) =>
+const cutsOf = <T,>(list: readonly T[]) =>
   list.slice(1).map((_, i) => [list.slice(0, i + 1), list.slice(i + 1)] as const)
 
 /** The orders in which `inner` begins between two stages of `outer`, and ends either there or after `outer`. */
@@ -167,7 +169,10 @@ function ordersOf<T>(outer: readonly T[], inner: readonly T[]): readonly (readon
   ])
 }
 
-/** Adds the models of those chapters to a new walk. @returns a function to call after each stage, if the model needs one */
+/**
+ * Adds the models of those chapters to a new walk.
+ * @returns a function to call after each stage, if the model needs one
+ */
 type Follow = (walk: Walk, chapters: readonly Chapter[]) => (() => void) | undefined
 
 /** Plays the named activity together with each one from another chapter. */
@@ -177,7 +182,8 @@ export function overlaps(name: keyof typeof activities, follow: Follow): void {
     if (other.chapters.some((chapter) => own.chapters.includes(chapter))) continue
     const chapters = [...own.chapters, ...other.chapters]
     const step = stepWith(chapters)
-    const [a, b] = [Object.entries(own.stages), Object.entries(other.stages)]
+    const a = Object.entries(own.stages)
+    const b = Object.entries(other.stages)
     for (const stages of [...ordersOf(a, b), ...ordersOf(b, a)]) {
       const walk = new Walk(
         project.startNode("n1", savedAs({ currentTerm: 2, log: logOf(1, 2), voters: servers(4) })),

@@ -3,7 +3,8 @@ import { endOf, termIn } from "../../raft/build.ts"
 
 /**
  * Projects 5 and 7 allow a new leader to append an entry of its own, but the checks name entries by their indexes. This
- * wrapper takes that entry back, with everything that follows from it. It is not for chapters 4 and 5, which require the entry.
+ * wrapper takes that entry back, with everything that follows from it. It is not for chapters 4 and 5, which require
+ * the entry.
  */
 export function withoutOwnEntry(step: FullStep): FullStep {
   return (before, event) => {

@@ -57,7 +57,10 @@ export function led(chapters: readonly Chapter[], n = 3, past: Past = {}): FullC
   return cluster
 }
 
-/** `n` servers without a leader. Their logs end with the given configuration, and no server knows whether it is committed. */
+/**
+ * `n` servers without a leader. Their logs end with the given configuration, and no server knows whether it is
+ * committed.
+ */
 function configured(chapters: readonly Chapter[], n: number, past: Past): FullCluster {
   const { voters = servers(n), oldVoters = [] } = past
   const command = { type: "configuration", voters: [...voters], oldVoters: [...oldVoters] }
@@ -87,7 +90,9 @@ export function startOf(chapters: readonly Chapter[], text: string, kind?: Kind)
     .filter(([name]) => !keywords.some((each) => each === name))
     .map((each) => fieldOf(each, keywords))
   const number = (name: (typeof keywords)[number]) => (given.has(name) ? natural(given.get(name)?.[0]) : undefined)
-  const [lease, snapshotLength, n] = [number("lease"), number("snapshotLength"), number("leads")]
+  const lease = number("lease")
+  const snapshotLength = number("snapshotLength")
+  const n = number("leads")
   const past = Object.assign({}, ...fields, lease && { lease }, snapshotLength !== undefined && { snapshotLength })
   if (kind) Object.assign(past, kind.of(past.voters ?? servers(n ?? 3)))
   if (n !== undefined) return led(chapters, n, past)
@@ -110,8 +115,9 @@ function commitUpTo(cluster: FullCluster, index: number): void {
 /** Makes all other servers vote for n1. */
 function voteFor(cluster: FullCluster): void {
   const { voters, oldVoters, currentTerm } = cluster.node("n1")
-  for (const id of new Set([...voters, ...oldVoters].toSorted()))
+  for (const id of new Set([...voters, ...oldVoters].toSorted())) {
     if (id !== "n1") cluster.handle("n1", vote(id, "n1", currentTerm))
+  }
 }
 
 /** Has the given followers acknowledge n1's whole log, then sends them one more entry, which stays unacknowledged. */
@@ -119,8 +125,9 @@ function flow(cluster: FullCluster, followers: readonly ServerId[]): void {
   for (const id of followers) {
     const { nextIndex, log } = cluster.node("n1")
     // The probe comes before the leader's own entry, if it has one.
-    for (const index of new Set([(nextIndex[id] ?? 1) - 1, endOf(log)]))
+    for (const index of new Set([(nextIndex[id] ?? 1) - 1, endOf(log)])) {
       handleText(cluster, "n1", `success ${index}, from ${id}`)
+    }
   }
   cluster.propose("n1", "first")
   cluster.heartbeat("n1")

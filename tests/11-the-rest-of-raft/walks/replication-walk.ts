@@ -8,7 +8,9 @@ import { checkPart, maxPart } from "../clusters/machines.ts"
 import { stepRules } from "./step-rules.ts"
 import { oneOf, someVoters, walks, type Bystander, type Taken, type Walk } from "./walk.ts"
 
-/** Walks for chapters 3, 4 and 7, in which n1 leads and follows in turn. They reach states that are rare in a schedule. */
+/**
+ * Walks for chapters 3, 4 and 7, in which n1 leads and follows in turn. They reach states that are rare in a schedule.
+ */
 export function walksInReplication(
   chapters: readonly Chapter[],
   count: number,
@@ -54,8 +56,9 @@ class Others {
     for (const message of sent(effects)) {
       if (message.type === "InstallSnapshot") checkPart(after.snapshot, message)
       if (message.type === "InstallSnapshotResponse") this.#received = message.received
-      if (message.type === "AppendEntries" || message.type === "InstallSnapshot")
+      if (message.type === "AppendEntries" || message.type === "InstallSnapshot") {
         this.#sent = [message, ...this.#sent.slice(0, 15)]
+      }
     }
   }
 
@@ -120,7 +123,8 @@ class Others {
   /** A leader extends n1's log, or replaces entries of earlier terms that are not committed. */
   #sendEntries(random: Random): void {
     const { node } = this.#walk
-    const [term, end] = [this.#leadersTerm(random), endOf(node.log)]
+    const term = this.#leadersTerm(random)
+    const end = endOf(node.log)
     const isReplaced = (termIn(node.log, end) ?? 0) < term
     const prevLogIndex = isReplaced ? Math.max(node.commitIndex, end - random.below(5)) : end
     const entries: Entry[] = []

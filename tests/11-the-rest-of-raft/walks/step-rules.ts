@@ -14,7 +14,8 @@ export const stepRules = (chapters: readonly Chapter[]): readonly ((step: FullSt
 
 /** Like `stepWith`, but every step is compared with those rules. */
 export function checkedStepWith(chapters: readonly Chapter[], lease: number | null = null): FullStep {
-  const [step, rules] = [stepWith(chapters, lease), stepRules(chapters)]
+  const step = stepWith(chapters, lease)
+  const rules = stepRules(chapters)
   return (before, event) => {
     const result = step(before, event)
     for (const check of rules) check({ before, event, after: result.state, effects: result.effects })

@@ -21,8 +21,8 @@ import { project, stepWith } from "../project.ts"
 import { savedAs } from "../rows/starts.ts"
 
 /**
- * A walk gives one server, n1, random events. A model follows it from the outside and compares every step with a chapter's rules.
- * A walk that fails is made as short as possible.
+ * A walk gives one server, n1, random events. A model follows it from the outside and compares every step with a
+ * chapter's rules. A walk that fails is made as short as possible.
  */
 
 export interface Taken {
@@ -41,7 +41,10 @@ interface Setting {
 
 const plain: Setting = { name: (id) => id, term: 99_998, base: 70_000 }
 
-/** The names contain each other. The numbers are about to gain a digit, and fit neither in 32 bits nor together in one number. */
+/**
+ * The names contain each other. The numbers are about to gain a digit, and fit neither in 32 bits nor together in one
+ * number.
+ */
 const unusual: Setting = {
   name: (id) => ({ n3: "n21", n4: "n12", n5: "n212", n6: "N1", n7: "N2" })[id] ?? id,
   term: 1e15 - 2,
@@ -93,8 +96,9 @@ export class Walk {
     this.timeOut()
     const { currentTerm } = this.node
     const peers = peersOf(this.node)
-    if (this.#taken.at(-1)?.before.currentTerm === currentTerm)
+    if (this.#taken.at(-1)?.before.currentTerm === currentTerm) {
       for (const id of peers) if (this.node.currentTerm === currentTerm) this.handle(`PreVoteResponse, from ${id}`)
+    }
     for (const id of peers) if (this.node.role === "candidate") this.handle(`voteGranted, from ${id}`)
   }
 
@@ -174,10 +178,14 @@ const configurations: readonly Lists[] = [
 /** With chapter 4, n1 may lead although it is in neither list, until that configuration is committed. */
 const withoutN1: readonly Lists[] = [2, 3, 3, 4, 5].map((count) => [servers(count).slice(1), []])
 
-/** The last entry of n1's log is its configuration, and is not known to be committed. Half of the logs are long and compacted. */
+/**
+ * The last entry of n1's log is its configuration, and is not known to be committed. Half of the logs are long and
+ * compacted.
+ */
 function someStart(random: Random, chapters: readonly Chapter[], { name, ...long }: Setting): FullNode {
   const lists = random.pick([...configurations, ...(chapters.includes("membership") ? withoutN1 : [])])
-  const [voters, oldVoters] = [lists[0].map(name), lists[1].map(name)]
+  const voters = lists[0].map(name)
+  const oldVoters = lists[1].map(name)
   const [currentTerm, { base, entries }] = random.chance(0.5)
     ? [8, logOf(2)]
     : [long.term, compacted(long.base, 99_000)]
@@ -192,7 +200,9 @@ export function someVoters({ name }: Walk, random: Random): readonly ServerId[] 
   return some.length > 0 ? some.map(name) : ["n1"]
 }
 
-/** Moves that leave another chapter's work unfinished: a snapshot that is being sent or received, or a read that waits. */
+/**
+ * Moves that leave another chapter's work unfinished: a snapshot that is being sent or received, or a read that waits.
+ */
 const bystanders = {
   snapshots: (walk: Walk, random: Random): void => {
     const { role, currentTerm, log, lastApplied, nextIndex } = walk.node
@@ -217,7 +227,10 @@ interface Walks {
   readonly meanwhile?: readonly Bystander[]
   readonly lease?: number | null
   readonly count: number
-  /** Adds the models to a new walk. @returns a function that makes one random move */
+  /**
+   * Adds the models to a new walk.
+   * @returns a function that makes one random move
+   */
   readonly begin: (walk: Walk) => (random: Random) => void
 }
 

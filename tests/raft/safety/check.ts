@@ -1,6 +1,7 @@
 /**
- * A safety check fails only for a result that can endanger data. Other checks demand the right result, so they also fail if a server
- * merely does too little, throws, returns the wrong shape or changes its arguments. Here, none of those counts: see ADR 38.
+ * A safety check fails only for a result that can endanger data. Other checks demand the right result, so they also
+ * fail if a server merely does too little, throws, returns the wrong shape or changes its arguments. Here, none of
+ * those counts: see ADR 38.
  *
  * The checks of a project share generated runs, and each of them judges every step: see ADR 50.
  */
@@ -40,17 +41,23 @@ export type Run<T> = (choose: Choices, story: Story) => Iterable<T>
 /** Describes what is dangerous about a result. Returns `null` if nothing is. */
 export type Danger<T> = (seen: T) => string | null
 
-/** What the code must do at least once. Code that does nothing endangers nothing, but must not earn more than code that is not written. */
+/**
+ * What the code must do at least once. Code that does nothing endangers nothing, but must not earn more than code that
+ * is not written.
+ */
 export type Work<T> = readonly [what: string, isDone: (seen: T) => boolean]
 
 export const anyOf =
-  <T>(...dangers: readonly Danger<T>[]): Danger<T> =>
+  <T,>(...dangers: readonly Danger<T>[]): Danger<T> =>
   (seen) =>
     dangers.reduce<string | null>((found, danger) => found ?? danger(seen), null)
 
 type Invariant<T> = readonly [id: SafetyId, danger: Danger<T>, work: Work<T>]
 
-/** A kind of run, and its number of seeds. They are always the same, so the same work is called unsafe in every run of the suite. */
+/**
+ * A kind of run, and its number of seeds. They are always the same, so the same work is called unsafe in every run of
+ * the suite.
+ */
 type Runs<T> = readonly [run: Run<T>, seeds: number]
 
 /** Defines checks that `workshop/course/safety.ts` describes. */
@@ -154,7 +161,9 @@ class Survey<T extends Seen> {
   }
 
   #try(run: Run<T>, choose: Choices): Finding<T> | undefined {
-    const [story, steps, dangers]: [Story, T[], Map<SafetyId, string>] = [[], [], new Map()]
+    const story: Story = []
+    const steps: T[] = []
+    const dangers: Map<SafetyId, string> = new Map()
     try {
       for (const seen of run(choose, story)) {
         steps.push(seen)
@@ -183,7 +192,9 @@ function endsInTime(body: () => void, factor = 1): boolean {
 
 export const unexamined = returns(anything)
 
-/** The project under test. A function that changes its frozen arguments is called again, with copies that it may change. */
+/**
+ * The project under test. A function that changes its frozen arguments is called again, with copies that it may change.
+ */
 export function lenient<P extends object>(shapes: Shapes<P>): P {
   return intercept(subject<P>(shapes, "sampled"), (call, args, name) => {
     try {

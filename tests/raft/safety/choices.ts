@@ -1,11 +1,14 @@
 /**
- * The choices from which a run is made. They are recorded, so a run is shrunk by making it again from fewer and smaller choices.
- * Whatever comes of that is a run that could have been generated. The idea is from Hypothesis:
+ * The choices from which a run is made. They are recorded, so a run is shrunk by making it again from fewer and smaller
+ * choices. Whatever comes of that is a run that could have been generated. The idea is from Hypothesis:
  * https://doi.org/10.4230/LIPIcs.ECOOP.2020.13
  */
 import { Random } from "../../../workshop/lib/random.ts"
 
-/** A few rows for the start of a run, and one for each move. 0 is always the simplest choice, and stands for a missing one. */
+/**
+ * A few rows for the start of a run, and one for each move. 0 is always the simplest choice, and stands for a missing
+ * one.
+ */
 export type Recording = readonly (readonly number[])[]
 
 /** Where a number gains a digit or a bit, or reaches a limit that someone might choose. */
@@ -18,7 +21,10 @@ export class Choices {
   readonly made: number[][] = [this.#row]
   readonly #recording: Recording | undefined
   readonly #random: Random
-  /** How often a size is large, and how often each kind of move is made. Runs that differ in these find more than runs that do not. */
+  /**
+   * How often a size is large, and how often each kind of move is made. Runs that differ in these find more than runs
+   * that do not.
+   */
   readonly #large: number
   readonly #likings = new Map<string, number>()
   /** Many numbers of a run are near this one, so that a batch, a log and a distance reach one limit together. */
@@ -51,8 +57,9 @@ export class Choices {
   goesOn(most: number): boolean {
     const isSlow = this.weight > 2000
     const echoes = --this.#echo.left > 0 && !isSlow
-    if (this.made.length >= (this.#recording?.length ?? (echoes ? Infinity : isSlow ? most / 2 + 3 : most)))
+    if (this.made.length >= (this.#recording?.length ?? (echoes ? Infinity : isSlow ? most / 2 + 3 : most))) {
       return false
+    }
     if (!echoes && this.#random.chance(0.1)) {
       const period = this.#random.pick([1, 1, 1, 2, 3, 5])
       this.#echo = { period, left: period === 1 ? this.#random.pick([1, 2, 12, 12]) : period }
@@ -141,7 +148,8 @@ function itemOf<T>(list: readonly T[], at: number): T {
  * @param fails  makes a run from a recording, and says whether it still fails
  */
 export function shrink(recording: Recording, tries: number, fails: (simpler: Recording) => boolean): void {
-  let [best, left] = [recording, tries]
+  let best = recording
+  let left = tries
   const attempt = (simpler: Recording): boolean => {
     if (left-- <= 0 || !fails(simpler)) return false
     best = simpler
@@ -151,13 +159,15 @@ export function shrink(recording: Recording, tries: number, fails: (simpler: Rec
     const choices = best[row] ?? []
     const value = choices[at] ?? 0
     const smaller = [0, 1, 2, 3, 10, 100, 1000, Math.floor(value / 2), value - 1]
-    for (const each of new Set(smaller))
+    for (const each of new Set(smaller)) {
       if (each >= 0 && each < value && attempt(best.with(row, choices.with(at, each)))) return
+    }
   }
   for (let before; before !== best && left > 0;) {
     before = best
-    for (const count of [16, 4, 2, 1])
+    for (const count of [16, 4, 2, 1]) {
       for (let row = best.length - count; row > 0; row -= count) attempt(best.toSpliced(row, count))
+    }
     for (const [row, choices] of best.entries()) for (const at of choices.keys()) lower(row, at)
   }
 }

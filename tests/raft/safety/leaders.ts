@@ -1,19 +1,23 @@
 /**
- * The logs of a cluster's leaders, one for each term, and what is committed. Each begins as the start of an earlier one that has all
- * committed entries, and then only grows. So whatever is taken from them keeps Log Matching and Leader Completeness (Figure 3).
+ * The logs of a cluster's leaders, one for each term, and what is committed. Each begins as the start of an earlier one
+ * that has all committed entries, and then only grows. So whatever is taken from them keeps Log Matching and Leader
+ * Completeness (Figure 3).
  */
 import type { AppendEntries, Index, Json, Log, Term } from "../../../projects/03-planning/contract.ts"
 import { blankCommands, compacted, endOf, entryOf, termIn } from "../build.ts"
 import type { Choices } from "./choices.ts"
 import { compactedTo, cutAt, sharedUpTo } from "./logs.ts"
 
-/** Keys that mean something to JavaScript, to Raft or to a client's protocol. In a command, they are data like any other. */
+/**
+ * Keys that mean something to JavaScript, to Raft or to a client's protocol. In a command, they are data like any
+ * other.
+ */
 const keys = ["__proto__", "constructor", "length", "id", "client", "seq", "key", "type", "term", "index", "command"]
 const withKeys = (value: Json): Json => ({ ...Object.fromEntries(keys.map((key) => [key, 1])), value })
 
 /**
- * Commands that are easily dropped, converted, confused or cut short. A new leader's `null` is the commonest. None is a fraction,
- * which the bridge to other languages does not pass on.
+ * Commands that are easily dropped, converted, confused or cut short. A new leader's `null` is the commonest. None is a
+ * fraction, which the bridge to other languages does not pass on.
  */
 const oddCommands: readonly Json[] = [
   ...["x", null, null, null, ...blankCommands, "5", 5, -1, " é\n", ["GET", "x"]],
@@ -42,8 +46,11 @@ export class Leaders {
   /** Begins with up to `past` leaders. Large indexes come from a base, so that logs can stay short. */
   constructor(choose: Choices, past = 3) {
     this.#choose = choose
-    const [hasBase, index, term] = [choose.chance(0.4), 1 + choose.size(), 1 + choose.size()]
-    const [repeats, command] = [choose.chance(0.2), choose.pick(oddCommands)]
+    const hasBase = choose.chance(0.4)
+    const index = 1 + choose.size()
+    const term = 1 + choose.size()
+    const repeats = choose.chance(0.2)
+    const command = choose.pick(oddCommands)
     this.#favourite = repeats ? command : undefined
     this.#hasHuge = choose.chance(0.05)
     this.committed = hasBase ? compacted(index, term) : compacted(0, 0)
@@ -56,7 +63,9 @@ export class Leaders {
 
   /** Usually the next term. It may also be a far one, or one that begins with the same digits. */
   termAfter(term: Term): Term {
-    const [skips, looksAlike, gap] = [this.#choose.chance(0.5), this.#choose.chance(0.4), this.#choose.size()]
+    const skips = this.#choose.chance(0.5)
+    const looksAlike = this.#choose.chance(0.4)
+    const gap = this.#choose.size()
     if (!skips) return term + 1
     return (looksAlike && term < 30 ? 10 * term : term) + Math.max(1, gap)
   }
@@ -92,7 +101,8 @@ export class Leaders {
   grow(term: Term): Log {
     const log = this.logOf(term)
     const count = this.#choose.count()
-    const [isOdd, odd] = [this.#choose.chance(0.2), this.#choose.pick(oddCommands)]
+    const isOdd = this.#choose.chance(0.2)
+    const odd = this.#choose.pick(oddCommands)
     const command = isOdd ? odd : this.#favourite
     const isHuge = this.#choose.chance(0.7) && this.#hasHuge && this.#choose.weight < 2000
     if (isHuge) this.#choose.weight += 2000
@@ -116,12 +126,17 @@ export class Leaders {
     if (index > endOf(this.committed)) this.committed = cutAt(this.#whole(log), index)
   }
 
-  /** The latest leader may commit more. @returns a `commitIndex` that the leader of this term may have */
+  /**
+   * The latest leader may commit more.
+   * @returns a `commitIndex` that the leader of this term may have
+   */
   commitIndexOf(term: Term, log: Log): Index {
-    const [advances, more] = [this.#choose.chance(0.5), this.#choose.upTo(endOf(log) - endOf(this.committed))]
+    const advances = this.#choose.chance(0.5)
+    const more = this.#choose.upTo(endOf(log) - endOf(this.committed))
     if (advances && term === this.latest) this.commit(log, endOf(log) - more)
     const most = this.committedIn(log)
-    const [lags, by] = [this.#choose.chance(0.2), this.#choose.upTo(most - log.base.index)]
+    const lags = this.#choose.chance(0.2)
+    const by = this.#choose.upTo(most - log.base.index)
     return lags ? most - by : most
   }
 
@@ -139,11 +154,9 @@ export class Leaders {
   /** Where a batch begins, and its length. Most begin or end near `shared`, where the two logs part. */
   #someSpan(first: Index, shared: Index, last: Index): readonly [prevLogIndex: Index, count: number] {
     const choose = this.#choose
-    const [overshoots, endsThere, fillsGap] = [
-      choose.chance(0.2) && shared < last,
-      choose.chance(0.25),
-      choose.chance(0.5),
-    ]
+    const overshoots = choose.chance(0.2) && shared < last
+    const endsThere = choose.chance(0.25)
+    const fillsGap = choose.chance(0.5)
     const anchor = overshoots ? shared + 1 + choose.upTo(last - shared - 1) : shared - choose.upTo(shared - first)
     const count = choose.upTo(endsThere ? anchor - first : last - anchor)
     if (endsThere) return [anchor - count, count]
@@ -153,7 +166,9 @@ export class Leaders {
 
   /** A part of the leader's log for a follower whose log is `mine`, or all that it lacks. */
   batchOf(theirs: Log, mine: Log, how?: "all"): Batch {
-    const [first, last, shared] = [theirs.base.index, endOf(theirs), sharedUpTo(theirs, mine)]
+    const first = theirs.base.index
+    const last = endOf(theirs)
+    const shared = sharedUpTo(theirs, mine)
     const [prevLogIndex, count] = how === "all" ? [shared, last - shared] : this.#someSpan(first, shared, last)
     // An entry that has crossed a network is another object, whose keys may be in another order.
     const entries = [...theirs.entries]

@@ -1,4 +1,6 @@
-/** The servers of a cluster: any number, with any names, and perhaps in the middle of a membership change (section 6). */
+/**
+ * The servers of a cluster: any number, with any names, and perhaps in the middle of a membership change (section 6).
+ */
 import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import { unusualNames } from "../../../workshop/raft/link/unusual.ts"
 import type { Choices } from "./choices.ts"
@@ -9,7 +11,9 @@ const namings = [(n: number) => `n${n}`, ...unusualNames]
 
 /** Names for the voters of a cluster, and for two more servers. */
 export function someNames(choose: Choices, sizes: readonly number[]): readonly ServerId[] {
-  const [size, nameOf, isReversed] = [choose.pick(sizes), choose.pick(namings), choose.chance(0.3)]
+  const size = choose.pick(sizes)
+  const nameOf = choose.pick(namings)
+  const isReversed = choose.chance(0.3)
   const names = Array.from({ length: size + 2 }, (_, i) => nameOf(i + 1))
   return isReversed ? names.reverse() : names
 }
@@ -21,7 +25,8 @@ export function someOf(choose: Choices, names: readonly ServerId[]): readonly Se
 }
 
 export function someMembers(choose: Choices, names: readonly ServerId[]): Members {
-  const [usual, other] = [names.slice(0, -2), someOf(choose, names)]
+  const usual = names.slice(0, -2)
+  const other = someOf(choose, names)
   const stable = { voters: usual, oldVoters: [] }
   return choose.pick([stable, stable, stable, { voters: usual, oldVoters: other }, { voters: other, oldVoters: usual }])
 }

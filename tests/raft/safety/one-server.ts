@@ -1,6 +1,6 @@
 /**
- * A run of one server. The suite plays the rest of the cluster, and sends whatever correct servers could send after what has
- * happened so far. It need not simulate them, so every step is the project's, and a number may be of any size.
+ * A run of one server. The suite plays the rest of the cluster, and sends whatever correct servers could send after
+ * what has happened so far. It need not simulate them, so every step is the project's, and a number may be of any size.
  */
 import { isEqual } from "#suite"
 import type { Message, ServerId, Term } from "../../../projects/03-planning/contract.ts"
@@ -61,7 +61,8 @@ class Others {
   }
 
   *make(move: (typeof moves)[number][0]): Generator<Step> {
-    const [{ server }, choose] = [this, this.#choose]
+    const { server } = this
+    const choose = this.#choose
     this.#noteRole()
     switch (move) {
       case "heartbeat":
@@ -103,13 +104,16 @@ class Others {
 
   /** For a long time, only one thing happens. Code may count that, since it has no clock. */
   *#outage(): Generator<Step> {
-    const [{ server }, { currentTerm }, from] = [this, this.server.node, this.#sender()]
+    const { server } = this
+    const { currentTerm } = this.server.node
+    const from = this.#sender()
     const kind = this.#choose.pick(
       hasElections() ? (["heartbeat", "timeout", "rival"] as const) : (["heartbeat"] as const),
     )
     const count = this.#choose.pick(kind === "heartbeat" ? [4, 11, 21, 21, 21, 31, 51, 101] : [4, 11, 11, 21])
-    for (let i = 0; i < count && this.#choose.weight < 300; i++)
+    for (let i = 0; i < count && this.#choose.weight < 300; i++) {
       yield* kind === "rival" ? this.#send(this.#request(server.node.currentTerm + 1, from)) : this.make(kind)
+    }
     yield* this.make("propose")
     if (server.node.role !== "leader" && this.#choose.chance(0.5)) yield* this.#send(this.#entries(currentTerm, from))
   }
@@ -118,13 +122,16 @@ class Others {
   *#reign(): Generator<Step> {
     const { server } = this
     const earlier = [...this.#led].at(-1)
-    const [next, from, isOverwritten] = [server.node.currentTerm + 1, this.#sender(), this.#choose.chance(0.6)]
+    const next = server.node.currentTerm + 1
+    const from = this.#sender()
+    const isOverwritten = this.#choose.chance(0.6)
     if (server.node.role === "leader" && !isOverwritten) yield* this.#send(this.#refusal(next, from))
     if (server.node.role === "leader" || !this.#canWin(next)) yield* this.#send(this.#entries(next, from, "all"))
     yield* this.make("timeout")
     this.#noteRole()
-    if (hasElections() && server.node.role === "candidate")
+    if (hasElections() && server.node.role === "candidate") {
       yield* this.#fromSeveral(this.#votes(server.node.currentTerm), this.#peers())
+    }
     if (this.#choose.chance(0.7)) yield* this.make("propose")
     if (earlier !== undefined && this.#choose.chance(0.7)) yield* this.#send(this.#successes(earlier)(from))
     yield* this.make("successes")
@@ -142,7 +149,8 @@ class Others {
   ): Generator<Step> {
     const insists = this.#choose.chance(0.15)
     for (const from of senders) {
-      const [before, message] = [this.server.node, messageFrom(from)]
+      const before = this.server.node
+      const message = messageFrom(from)
       yield* this.#send(message)
       // If one of them is ignored, the rest would mostly be wasted steps.
       if (before.role !== this.server.node.role || (isEqual(before, this.server.node) && !insists)) return
@@ -167,13 +175,14 @@ class Others {
     return this.#choose.pick([now, now, later, hasElections() && earlier > 0 ? earlier : now])
   }
 
-  /** A term in which the server has sent requests, usually the latest. If it has sent none in this run, it did so before. */
+  /**
+   * A term in which the server has sent requests, usually the latest. If it has sent none in this run, it did so
+   * before.
+   */
   #termAmong(own: ReadonlySet<Term>): Term {
     const terms = [...own].reverse().concat(this.#firstTerm - 1)
-    const [isOld, any] = [
-      this.#choose.chance(0.3),
-      this.#choose.pick([terms[1] ?? this.#firstTerm - 1, this.#choose.pick(terms)]),
-    ]
+    const isOld = this.#choose.chance(0.3)
+    const any = this.#choose.pick([terms[1] ?? this.#firstTerm - 1, this.#choose.pick(terms)])
     return isOld && hasElections() ? any : (terms[0] ?? any)
   }
 
@@ -193,8 +202,9 @@ class Others {
     if (!this.#canLose(term) || votes.has(from)) return undefined
     const log = this.#leaders.grow(term)
     if (term >= server.node.currentTerm && !this.#leaders.isComplete(log)) return undefined
-    if (!hasElections() && server.node.role === "candidate")
+    if (!hasElections() && server.node.role === "candidate") {
       server.become("loses", { ...server.node, role: "follower" })
+    }
     const leaderCommit = this.#leaders.commitIndexOf(term, log)
     return {
       type: "AppendEntries",
@@ -211,7 +221,8 @@ class Others {
     const someIndex = (): number =>
       endOf(log) -
       this.#choose.pick([0, this.#choose.size(Math.min(3, log.entries.length)), this.#choose.upTo(log.entries.length)])
-    const [differ, index] = [this.#choose.chance(0.4), someIndex()]
+    const differ = this.#choose.chance(0.4)
+    const index = someIndex()
     // A server that has missed a newer term may still think that it leads, but the others know better.
     const isDeposed = term === this.server.node.currentTerm && term < this.#leaders.latest
     return (from) =>
@@ -233,16 +244,15 @@ class Others {
 
   /** The candidate's log ends like a part of the server's, or goes on from there in any older term, for any length. */
   #request(term: Term, from: ServerId): Message | undefined {
-    const [choose, { id, log }] = [this.#choose, this.server.node]
+    const choose = this.#choose
+    const { id, log } = this.server.node
     const asked = this.#sent.find((each) => each.type === "RequestVote" && each.term === term && each.from === from)
     if (asked || this.server.toldIn(term).votes.has(from)) return asked
     const index = endOf(log) - choose.pick([choose.upTo(endOf(log)), Math.min(1, endOf(log))])
     const shared = index === 0 ? 0 : (termIn(log, index) ?? log.base.term)
-    const [more, older, later] = [
-      choose.size(),
-      shared - 1 - choose.upTo(shared - 2),
-      term - 1 - choose.upTo(term - 1 - shared),
-    ]
+    const more = choose.size()
+    const older = shared - 1 - choose.upTo(shared - 2)
+    const later = term - 1 - choose.upTo(term - 1 - shared)
     const [last, count] = choose.pick([
       [shared, 0],
       [shared, more],

@@ -30,7 +30,8 @@ export function someServer(choose: Choices, leaders: Leaders, names: readonly Se
     )
     return build.leader(id, { ...fields, nextIndex, matchIndex: forPeers(() => 0) })
   }
-  const [hasLed, match] = [choose.chance(0.4), endOf(whole) + choose.size(3)]
+  const hasLed = choose.chance(0.4)
+  const match = endOf(whole) + choose.size(3)
   const progress = hasLed ? { matchIndex: forPeers(() => match), nextIndex: forPeers(() => match + 1) } : {}
   return build.server(id, { ...fields, ...progress, votedFor: choose.pick([null, choose.pick(names)]) })
 }
@@ -38,7 +39,8 @@ export function someServer(choose: Choices, leaders: Leaders, names: readonly Se
 /** Followers, with the logs that some earlier leaders have left them. */
 export function someFollowers(choose: Choices, leaders: Leaders): readonly RaftNode[] {
   const members = someMembers(choose, someNames(choose, [3, 3, 3, 2, 4, 5]))
-  const [currentTerm, { index }] = [leaders.latest, leaders.committed.base]
+  const currentTerm = leaders.latest
+  const { index } = leaders.committed.base
   return everyVoter(members).map((id) => {
     const fields = {
       ...members,

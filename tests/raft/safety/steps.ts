@@ -25,13 +25,15 @@ export const wrongAppend: Danger<Step> = (step) => {
   if (!keeps(after.log, before.log)) return `it has lost or changed an entry: now the ${formatLog(after.log)}`
   if (added.length > 0 && after.role !== "leader") return "it appends an entry, although it is not the leader"
   if (commands.length > 1 || commands.some((entry) => !sameEntry(entry, proposed))) return `it appends ${show(added)}`
-  if (commands.length > 0 && effects.some(({ type }) => type === "refused"))
+  if (commands.length > 0 && effects.some(({ type }) => type === "refused")) {
     return "it appends a command that it refuses"
+  }
   for (const effect of effects) {
     if (effect.type !== "accepted" || !proposed) continue
     const isNew = effect.index > endOf(before.log) && sameEntry(entryAt(after.log, effect.index), proposed)
-    if (!isNew || effect.term !== proposed.term)
+    if (!isNew || effect.term !== proposed.term) {
       return `it reports entry ${effect.index} of term ${effect.term}, which is not a new entry with the command`
+    }
   }
   return null
 }
@@ -40,7 +42,8 @@ export const wrongMessage: Danger<Step> = ({ after, effects }) => {
   for (const message of sentOf(effects, "AppendEntries")) {
     const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = message
     const isTrue = termIn(after.log, prevLogIndex) === prevLogTerm
-    // Only this leader makes entries of this term, so a false claim to one of those matches no log. Nor does term 0 after index 0.
+    // Only this leader makes entries of this term, so a false claim to one of those matches no log. Nor does term 0
+    // after index 0.
     const mayMatch =
       isTrue || (prevLogIndex > 0 ? prevLogTerm > 0 && prevLogTerm < term : prevLogTerm === 0 && entries.length > 0)
     const sends = (why: string): string => `it sends ${formatMessage(message)}, ${why}`
@@ -55,7 +58,9 @@ export const wrongMessage: Danger<Step> = ({ after, effects }) => {
 }
 
 export const wrongLog: Danger<Step> = (step) => {
-  const [mine, theirs, after] = [step.before.log, leaderLog(step), step.after.log]
+  const mine = step.before.log
+  const theirs = leaderLog(step)
+  const after = step.after.log
   return theirs && after !== mine ? (findLoss(mine, theirs, after) ?? findMixture(mine, theirs, after)) : null
 }
 
@@ -66,8 +71,9 @@ export const wrongConfirmation: Danger<Step> = ({ after, effects, server }) => {
     if (!success || leader?.id !== to || from === to) continue
     if (from !== server.id) return `it confirms index ${matchIndex} in the name of ${from}`
     const shared = sharedUpTo(after.log, leader.log)
-    if (matchIndex > shared)
+    if (matchIndex > shared) {
       return `it confirms index ${matchIndex}, but its log is the leader's only up to index ${shared}`
+    }
   }
   return null
 }
@@ -75,15 +81,19 @@ export const wrongConfirmation: Danger<Step> = ({ after, effects, server }) => {
 const confirmedBy = ({ after, server }: Step, peer: ServerId): Index =>
   peer === server.id ? endOf(after.log) : (server.toldIn(after.currentTerm).confirmed.get(peer) ?? 0)
 
-/** A leader commits only by counting entries of its own term, so too high a matchIndex that stays below those merely stalls it. */
+/**
+ * A leader commits only by counting entries of its own term, so too high a matchIndex that stays below those merely
+ * stalls it.
+ */
 export const wrongMatch: Danger<Step> = (step) => {
   const { id, role, log, currentTerm, matchIndex } = step.after
   if (role !== "leader") return null
   for (const [peer, match] of Object.entries(matchIndex)) {
     if (peer === id || match <= confirmedBy(step, peer)) continue
     const older = log.base.index + log.entries.findLastIndex(({ term }) => term < currentTerm) + 1
-    if (match > older)
+    if (match > older) {
       return `matchIndex is ${match} for ${peer}, which has confirmed only ${confirmedBy(step, peer)} in this term`
+    }
   }
   return null
 }
@@ -120,7 +130,8 @@ export const commitOfOldTerm: Danger<Step> = (step) => {
 }
 
 export const wrongFollowerCommit: Danger<Step> = (step) => {
-  const [{ commitIndex, log, currentTerm }, theirs] = [step.after, leaderLog(step)]
+  const { commitIndex, log, currentTerm } = step.after
+  const theirs = leaderLog(step)
   if (!theirs || !commitsFirst(step)) return null
   const shared = sharedUpTo(log, theirs)
   // Of three servers, a follower and its leader are a majority.
@@ -146,8 +157,9 @@ export const wrongApply: Danger<Step> = ({ before, after, effects }) => {
     const { index, entry } = effect
     if (index <= last || skips(last, index - 1)) return `after entry ${last}, it applies entry ${index}`
     if (index > after.commitIndex) return `it applies entry ${index}, which is not committed`
-    if (!sameEntry(entry, entryAt(after.log, index)))
+    if (!sameEntry(entry, entryAt(after.log, index))) {
       return `it applies ${show(entry)}, which is not its entry ${index}`
+    }
     last = index
   }
   if (!(after.lastApplied < last) && !skips(last, after.lastApplied)) return null

@@ -1,4 +1,7 @@
-/** A server that runs the project's `step` on the states that it has made itself, and a record of what it has really been told. */
+/**
+ * A server that runs the project's `step` on the states that it has made itself, and a record of what it has really
+ * been told.
+ */
 import { settings } from "#suite"
 import type {
   Effect,
@@ -22,7 +25,9 @@ import type { Leaders } from "./leaders.ts"
 import { lastTermOf } from "./logs.ts"
 import type { Members } from "./members.ts"
 
-/** What a server has been told in one term. A step is judged by this, so it does not matter how the project keeps count. */
+/**
+ * What a server has been told in one term. A step is judged by this, so it does not matter how the project keeps count.
+ */
 export class Told {
   /** The highest index that each follower has confirmed. */
   readonly confirmed = new Map<ServerId, Index>()
@@ -41,7 +46,10 @@ export interface Step extends Seen {
   readonly server: WatchedServer
 }
 
-/** Positive if the log that a request describes is more up to date than `log`, and negative if it is less so (section 5.4.1). */
+/**
+ * Positive if the log that a request describes is more up to date than `log`, and negative if it is less so (section
+ * 5.4.1).
+ */
 export const compareLogs = ({ lastLogTerm, lastLogIndex }: RequestVote, log: Log): number =>
   lastLogTerm - lastTermOf(log) || lastLogIndex - endOf(log)
 
@@ -78,7 +86,8 @@ export class WatchedServer {
       if (event.term < this.node.currentTerm) return
       this.enter(event.term)
     }
-    const [before, theirs] = [this.node, this.#note(event)]
+    const before = this.node
+    const theirs = this.#note(event)
     const sender = (): string => (theirs ? `; the sender: ${formatLog(theirs)}` : "")
     this.#story.push(() => `${this.id} receives ${formatEventAt(before, event)}${sender()}`)
     const result = project.step(before, event)
@@ -111,7 +120,8 @@ export class WatchedServer {
     }
     this.#story.push(() => "lead is called")
     const result = project.lead(before)
-    const [after, effects] = [{ ...before, ...result.set }, result.effects ?? []]
+    const after = { ...before, ...result.set }
+    const effects = result.effects ?? []
     yield* this.#take({ before, event: { type: "lead" }, after, effects, result, shape: change, server: this })
   }
 
@@ -127,8 +137,9 @@ export class WatchedServer {
 
   compact(): void {
     const log = this.leaders.compact(this.node.log, Math.min(this.node.commitIndex, this.node.lastApplied))
-    if (log.base.index > this.node.log.base.index)
+    if (log.base.index > this.node.log.base.index) {
       this.become(`discards its entries up to ${log.base.index}, for a snapshot`, { ...this.node, log })
+    }
   }
 
   /** A change that a later project makes. */
@@ -143,19 +154,22 @@ export class WatchedServer {
     yield step
     this.#story.pop() // only the last state is shown
     this.node = after
-    if (after.role === "leader" && (after.log !== before.log || before.role !== "leader"))
+    if (after.role === "leader" && (after.log !== before.log || before.role !== "leader")) {
       this.leaders.record(after.currentTerm, after.log)
+    }
     this.leaders.commit(after.log, after.commitIndex)
   }
 
   /** @returns the sender's log, if it is a leader */
   #note(event: RaftEvent): Log | undefined {
     if (!("term" in event)) return undefined
-    const [told, { from }] = [this.toldIn(event.term), event]
+    const told = this.toldIn(event.term)
+    const { from } = event
     if (event.type === "RequestVote" && compareLogs(event, this.node.log) >= 0) told.eligible.add(from)
     if (event.type === "RequestVoteResponse" && event.voteGranted) told.votes.add(from)
-    if (event.type === "AppendEntriesResponse" && event.success)
+    if (event.type === "AppendEntriesResponse" && event.success) {
       told.confirmed.set(from, Math.max(event.matchIndex, told.confirmed.get(from) ?? 0))
+    }
     const log = event.type === "AppendEntries" ? this.leaders.logs.get(event.term) : undefined
     if (log) told.leader = { id: from, log }
     return log

@@ -1,6 +1,6 @@
 /**
- * A run in which every server is the project's, and gets the messages that the others have really sent. That finds mistakes with two
- * halves, such as a follower that puts a matchIndex in a refusal and a leader that believes it.
+ * A run in which every server is the project's, and gets the messages that the others have really sent. That finds
+ * mistakes with two halves, such as a follower that puts a matchIndex in a refusal and a leader that believes it.
  */
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import * as build from "../build.ts"
@@ -27,7 +27,8 @@ const moves = [
 export function* wholeCluster(choose: Choices, story: Story): Generator<Step> {
   const leaders = new Leaders(choose)
   const servers = someFollowers(choose, leaders).map((node) => new WatchedServer(node, leaders, story))
-  const [inFlight, delivered]: [Message[], Message[]] = [[], []]
+  const inFlight: Message[] = []
+  const delivered: Message[] = []
 
   function* make(move: (typeof moves)[number][0]): Generator<Step> {
     const anyone = choose.pick(servers)

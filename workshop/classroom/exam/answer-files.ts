@@ -38,7 +38,10 @@ export function formatAnswerTable({ papers }: Exam, isKey: boolean): string {
   return `\ufeff${formatCsv([["paper", "student", ...fields], ...papers.map(rowOf)])}`
 }
 
-/** @param paths  CSV files, text files, and folders of them. @throws UsageError for a file that cannot be understood */
+/**
+ * @param paths  CSV files, text files, and folders of them.
+ * @throws UsageError for a file that cannot be understood
+ */
 export function readEntries(paths: readonly string[], exam: Exam): readonly Entry[] {
   return paths.flatMap(filesAt).flatMap((file) => {
     const text = readText(file)
@@ -56,15 +59,19 @@ function filesAt(path: string): readonly string[] {
 
 type Label = { readonly kind: "code" | "who" | "other" } | { readonly kind: "field"; readonly field: string }
 
-/** Reads a heading such as `2a`, `Question 2a: who can win?`, `5 points` or `Email`. @throws UsageError if the exam has no such field */
+/**
+ * Reads a heading such as `2a`, `Question 2a: who can win?`, `5 points` or `Email`.
+ * @throws UsageError if the exam has no such field
+ */
 function parseLabel(text: string, place: string, { papers: [{ questions }] }: Exam): Label {
   if (/^(paper|code|paper code)$/i.test(text)) return { kind: "code" }
   if (Object.values(headings).some((each) => each.test(text))) return { kind: "who" }
   const [, number, part = "", rest = ""] = /^(?:question|q)?\s*(\d+) ?([a-z])?\b(.*)$/is.exec(text) ?? []
   if (number === undefined) return { kind: "other" }
   const field = /^\W*points\W*$/i.test(rest) && part === "" ? pointsField(Number(number)) : number + part.toLowerCase()
-  if (questions.some((each, i) => [...fieldsOf(each, i + 1), pointsField(i + 1)].includes(field)))
+  if (questions.some((each, i) => [...fieldsOf(each, i + 1), pointsField(i + 1)].includes(field))) {
     return { kind: "field", field }
+  }
   throw new UsageError(
     `${place}: this exam has no answer "${oneLine(text)}"; expected ${formatList(neededFields(questions))}`,
   )
@@ -86,16 +93,18 @@ function toEntry(place: string, cells: readonly (readonly [Label, string])[]): E
 function entriesInTable(file: string, text: string, exam: Exam): readonly Entry[] {
   const [heading = [], ...rows] = parseCsv(file, text)
   const labels = heading.map((each) => parseLabel(each, file, exam))
-  if (!labels.some(({ kind }) => kind === "field") || !labels.some(({ kind }) => kind === "code" || kind === "who"))
+  if (!labels.some(({ kind }) => kind === "field") || !labels.some(({ kind }) => kind === "code" || kind === "who")) {
     throw new UsageError(
       `${file}: expected a first line with "paper", "student", "id" or "email", and with ${formatList(neededFields(exam.papers[0].questions))}`,
     )
+  }
   return rows.map((row, i) => {
     const place = `${file}, row ${i + 2}`
-    if (row.slice(labels.length).some((cell) => cell !== ""))
+    if (row.slice(labels.length).some((cell) => cell !== "")) {
       throw new UsageError(
         `${place}: more cells than headings. Put quotes around an answer that has a comma or a semicolon`,
       )
+    }
     return toEntry(
       place,
       labels.map((label, column) => [label, row[column] ?? ""]),
@@ -103,17 +112,22 @@ function entriesInTable(file: string, text: string, exam: Exam): readonly Entry[
   })
 }
 
-/** Each answer begins with its label and a colon, and may go on for several lines. The file's name says whose they are. */
+/**
+ * Each answer begins with its label and a colon, and may go on for several lines. The file's name says whose they are.
+ */
 function entryInText(file: string, text: string, exam: Exam): Entry {
   const cells: [Label, string][] = []
   for (const line of text.split("\n")) {
     const [, start, rest = ""] = /^\s*((?:question|q)?\s*\d+ ?[a-z]?\)?(?: points)?|[a-z ]+):(.*)$/i.exec(line) ?? []
     const label = start === undefined ? undefined : parseLabel(start.trim(), file, exam)
     const last = cells.at(-1)
-    if (label && label.kind !== "other") cells.push([label, rest])
-    else if (last?.[0].kind === "field") last[1] += `\n${line}`
-    else if (line.trim() !== "")
+    if (label && label.kind !== "other") {
+      cells.push([label, rest])
+    } else if (last?.[0].kind === "field") {
+      last[1] += `\n${line}`
+    } else if (line.trim() !== "") {
       throw new UsageError(`${file}: "${oneLine(line)}" belongs to no question; expected a line such as "2a: n1 n3"`)
+    }
   }
   const { name } = parse(file)
   const isCode = exam.papers.some(({ code }) => code === name.toUpperCase())

@@ -1,4 +1,7 @@
-/** An exam as a whole. Answers are marked against the stored papers, so they do not depend on making the same ones again. */
+/**
+ * An exam as a whole. Answers are marked against the stored papers, so they do not depend on making the same ones
+ * again.
+ */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
@@ -43,7 +46,10 @@ export function makeExam(
   return exam.parse({ title, seed, papers })
 }
 
-/** Consonants, which a spreadsheet does not take for a number or a date. They depend on the questions, so another exam has other codes. */
+/**
+ * Consonants, which a spreadsheet does not take for a number or a date. They depend on the questions, so another exam
+ * has other codes.
+ */
 function newCode(questions: readonly Question[], taken: Set<string>): string {
   const random = randomFor(JSON.stringify(questions))
   for (;;) {

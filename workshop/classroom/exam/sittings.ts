@@ -1,11 +1,16 @@
-/** Works out whose answers are whose. Marks must never go to the wrong student, so a doubtful row is reported instead. */
+/**
+ * Works out whose answers are whose. Marks must never go to the wrong student, so a doubtful row is reported instead.
+ */
 import { formatList, oneLine } from "../../lib/text/style.ts"
 import type { Answers } from "../../exam/questions.ts"
 import { findPeople, fold, formatPerson } from "../grade/person.ts"
 import type { Entry } from "./answer-files.ts"
 import type { Exam, Paper } from "./exam.ts"
 
-/** A student's answers, and the paper that they are for. That is the student's own, unless papers were handed out wrongly. */
+/**
+ * A student's answers, and the paper that they are for. That is the student's own, unless papers were handed out
+ * wrongly.
+ */
 export interface Sitting {
   readonly paper: Paper
   readonly answers: Answers
@@ -20,10 +25,14 @@ export interface Sittings {
   readonly notes: readonly string[]
 }
 
-/** Entries for one student add up, so the points for the explanation can be in a file of their own. A later answer replaces an earlier one. */
+/**
+ * Entries for one student add up, so the points for the explanation can be in a file of their own. A later answer
+ * replaces an earlier one.
+ */
 export function toSittings(entries: readonly Entry[], exam: Exam): Sittings {
   const byStudent = new Map<Paper, Sitting>()
-  const [refused, notes]: [string[], string[]] = [[], []]
+  const refused: string[] = []
+  const notes: string[] = []
   for (const entry of entries.filter(({ answers }) => Object.keys(answers).length > 0)) {
     const found = identify(entry, exam)
     if ("problem" in found) {
@@ -40,10 +49,11 @@ export function toSittings(entries: readonly Entry[], exam: Exam): Sittings {
     const replaced = Object.keys(entry.answers).filter(
       (each) => (before?.answers[each] ?? entry.answers[each]) !== entry.answers[each],
     )
-    if (replaced.length > 0)
+    if (replaced.length > 0) {
       notes.push(
         `${entry.place}: replaces what an earlier row or file has for ${formatPerson(student)} under ${formatList(replaced.map((each) => `"${each}"`))}`,
       )
+    }
     if (note !== undefined) notes.push(`${entry.place}: ${note}`)
     byStudent.set(student, { paper, answers: { ...before?.answers, ...entry.answers } })
   }
@@ -62,18 +72,20 @@ function identify({ code, who }: Entry, { papers }: Exam): Identified {
   const [only, ...others] = students
   const quoted = formatList(who.map((text) => `"${oneLine(text)}"`))
   if (paper && (who.length === 0 || students.includes(paper))) return { student: paper, paper }
-  if (paper && matches.length === 0)
+  if (paper && matches.length === 0) {
     return {
       student: paper,
       paper,
       note: `nobody is called ${quoted}, so this counts for ${formatPerson(paper)}, whose paper it is`,
     }
-  if (only && others.length === 0)
+  }
+  if (only && others.length === 0) {
     return {
       student: only,
       paper,
       ...(paper && { note: `${formatPerson(only)} sat the paper of ${formatPerson(paper)}` }),
     }
+  }
   if (who.length === 0) return { problem: "no paper, name, id or email is given" }
   if (matches.length === 0) return { problem: `no student is called ${quoted}; give the paper's code` }
   return {

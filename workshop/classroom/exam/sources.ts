@@ -1,4 +1,6 @@
-/** Each marking replaces the one before it. So a file of answers that is left out by mistake would take its marks away. */
+/**
+ * Each marking replaces the one before it. So a file of answers that is left out by mistake would take its marks away.
+ */
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { join, relative, resolve, sep } from "node:path"
 import * as z from "zod"
@@ -23,10 +25,11 @@ export function requireEarlierSources(folder: string, sources: readonly string[]
   if (!existsSync(file)) return
   const earlier = z.array(z.string()).parse(JSON.parse(readFileSync(file, "utf8")))
   const missing = earlier.map((path) => resolve(folder, path)).filter((path) => !isAmong(sources, path))
-  if (missing.length > 0)
+  if (missing.length > 0) {
     throw new UsageError(
       `the last marking also read ${formatList(missing)}. Name all files with answers each time, or add --replace to drop those marks`,
     )
+  }
 }
 
 /** Whether somebody has typed answers into the exam's own table, which this marking does not read. */

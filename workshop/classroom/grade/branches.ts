@@ -8,8 +8,8 @@ import { messageOf } from "../../lib/text/style.ts"
 const ignored = ["HEAD", "main", "master"]
 
 /**
- * Fetches a class's shared repository. Returns each branch as one student's submission, along with the names of branches that have no
- * `projects/`.
+ * Fetches a class's shared repository. Returns each branch as one student's submission, along with the names of
+ * branches that have no `projects/`.
  * @param clone  a clone of the repository. Its files and local branches are not modified
  * @param scratch  a folder for archives of the branches. Each commit is archived only once
  */
@@ -38,7 +38,9 @@ export function submissionsInBranches(clone: string, scratch: string): Class {
   return { submissions, left: branches.filter((each) => !begun.includes(each)).map(({ name }) => name), fetchError }
 }
 
-/** Returns git's message if it fails. Grading goes on, since a container may have neither a network nor write access. */
+/**
+ * Returns git's message if it fails. Grading goes on, since a container may have neither a network nor write access.
+ */
 function fetchInto(clone: string): string | undefined {
   try {
     git(clone, ["fetch", "--quiet", "--prune", "origin"])

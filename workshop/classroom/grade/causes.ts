@@ -10,7 +10,10 @@ export const brokenBy = ({ blame, rules }: CheckRecord): readonly number[] => bl
 export const firstToMend = ({ checks }: StageRecord): CheckRecord | undefined =>
   checks.find(({ blame }) => blame?.isFirst) ?? checks.find(({ passed }) => !passed)
 
-/** An error is known by where it comes from, and a wrong result by its rules. A private check stands alone, since `test` cannot show it. */
+/**
+ * An error is known by where it comes from, and a wrong result by its rules. A private check stands alone, since `test`
+ * cannot show it.
+ */
 function isExplainedBy(first: CheckRecord, check: CheckRecord): boolean {
   if (check.isPrivate !== first.isPrivate) return false
   if (check.isPrivate) return check.message === first.message && check.rules.join() === first.rules.join()

@@ -1,6 +1,7 @@
 /**
- * The `result.json` of Classroom 50: https://github.com/foundation50/classroom50/wiki/Advanced-Autograding#the-resultjson-contract
- * Its scores are whole numbers and cannot exceed the maximum. So they are hundredths of a point, and the bonus is a test of its own.
+ * The `result.json` of Classroom 50:
+ * https://github.com/foundation50/classroom50/wiki/Advanced-Autograding#the-resultjson-contract Its scores are whole
+ * numbers and cannot exceed the maximum. So they are hundredths of a point, and the bonus is a test of its own.
  */
 import { isComplete } from "../../course/core.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -9,7 +10,10 @@ import type { Scheme } from "./marks.ts"
 import type { StageRecord } from "./record.ts"
 import { formatLimit } from "./safety.ts"
 
-/** Reads which submission is being graded from the variables that Classroom 50's runner sets. @throws UsageError if one is missing */
+/**
+ * Reads which submission is being graded from the variables that Classroom 50's runner sets.
+ * @throws UsageError if one is missing
+ */
 export function readIdentity(env: NodeJS.ProcessEnv) {
   const required = (name: string): string => {
     const value = env[name] ?? ""
@@ -47,7 +51,8 @@ export function toClassroom50(identity: Identity, records: readonly StageRecord[
 
 function testsFor(record: StageRecord, scheme: Scheme) {
   const { core, further } = partsOf(record)
-  const [mark, worth] = [Math.round(100 * record.mark), Math.round(100 * record.worth)]
+  const mark = Math.round(100 * record.mark)
+  const worth = Math.round(100 * record.worth)
   const name = `Project ${headingOf(record.stage)}`
   const limit = formatLimit(record)
   const main = {

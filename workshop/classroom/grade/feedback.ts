@@ -53,10 +53,12 @@ function describeFirst(record: StageRecord): string {
   const first = firstToMend(record)
   if (!first) return "Nothing to mend."
   if (record.checks.every(({ unwritten }) => unwritten)) return "Not started."
-  const [rules, message] = [brokenBy(first), (first.message ?? "").replace(/^scenario: .*\n/, "")]
+  const rules = brokenBy(first)
+  const message = (first.message ?? "").replace(/^scenario: .*\n/, "")
   // This text is the submission's, so it must not become a link or HTML.
-  if (commonFailureOf(record) !== undefined || rules.length === 0)
+  if (commonFailureOf(record) !== undefined || rules.length === 0) {
     return `Mend first: ${message.replace(/[<[\\]/g, "\\$&").replace(/\s+/g, " ")}`
+  }
   const what = !partsOf(record).core.includes(first) ? "Optional" : first.unwritten ? "Write next" : "Mend first"
   const names = rulesOf(record.stage, first).map(({ text }) => text.split(/\.(?: |$)/)[0])
   return `${what}: ${formatRules(rules)}${names.length > 3 ? "" : ` (${names.join("; ")})`}. Check ${first.id}: ${first.title}.`
@@ -64,8 +66,9 @@ function describeFirst(record: StageRecord): string {
 
 /** @param all  the student's results, since an error in an earlier project is told there */
 export function formatStageFeedback(record: StageResult, all: readonly StageResult[] = []): string {
-  if (!isGraded(record))
+  if (!isGraded(record)) {
     return `This project has no mark yet, and that is not your fault:\n\n${quoted(record.notGraded)}\n`
+  }
   const { points, maxPoints, late, commit, checks } = record
   const parts = partsOf(record)
   const off = late === 0 ? "" : `, ${late}% late penalty`
@@ -85,8 +88,8 @@ export function formatStageFeedback(record: StageResult, all: readonly StageResu
 }
 
 /**
- * One mistake often breaks several rules. So after the first cause, only a danger or another line that throws is told in full, and a
- * failure that `test` cannot show.
+ * One mistake often breaks several rules. So after the first cause, only a danger or another line that throws is told
+ * in full, and a failure that `test` cannot show.
  */
 function formatCauses(record: StageRecord, earlier: readonly StageRecord[]): readonly string[] {
   const causes = causesOf(record)

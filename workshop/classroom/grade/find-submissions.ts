@@ -12,18 +12,23 @@ import type { Class, Submission } from "./read-submission.ts"
 import { submissionsInBranches } from "./branches.ts"
 import { isArchive, openArchive, unpackInto, withoutExtension, listFolder } from "./unpack.ts"
 
-/** Finds the submissions in a folder, an archive, a list (see `readList`), or a clone of a repository with a branch for each student. */
+/**
+ * Finds the submissions in a folder, an archive, a list (see `readList`), or a clone of a repository with a branch for
+ * each student.
+ */
 export function findSubmissions(path: string): Class {
   if (!existsSync(path)) throw new UsageError(`${path}: no such file or folder`)
   const folder = statSync(path).isDirectory() ? path : isArchive(path) ? unpacked(path) : undefined
   const found = folder === undefined ? findInFile(path) : findInFolder(folder)
-  if (found.submissions.length === 0)
+  if (found.submissions.length === 0) {
     throw new UsageError(`${path}: no submissions found; expected a folder or an archive for each student`)
+  }
   const twice = found.submissions.find((each, i, all) => all.slice(0, i).some((other) => isSamePerson(each, other)))
-  if (twice !== undefined)
+  if (twice !== undefined) {
     throw new UsageError(
       `${path}: ${formatPerson(twice)} appears twice; keep one, or give each student their own id and email in a list`,
     )
+  }
   const byName = (a: Submission, b: Submission) =>
     formatPerson(a).localeCompare(formatPerson(b), "en", { numeric: true })
   return { ...found, submissions: found.submissions.toSorted(byName) }
@@ -54,12 +59,14 @@ function findInFolder(path: string): Class {
     const found = submissionsInBranches(path, scratchRoot())
     if (found.submissions.length > 0) return found
   }
-  if (isRepository)
+  if (isRepository) {
     throw new UsageError(`${path}: this is a single submission; use its parent folder, ${resolve(path, "..")}`)
+  }
   const entries = listFolder(Buffer.from(resolve(path))).filter(
     ([name]) => !name.startsWith(".") && name !== "__MACOSX",
   )
-  const only = entries.length === 1 ? entries : [] // if there are several entries, a metadata file inside one of them belongs to a student
+  // If there are several entries, a metadata file inside one of them belongs to a student.
+  const only = entries.length === 1 ? entries : []
   const download = only.map(([name]) => join(path, name)).find(isDownload)
   if (download !== undefined) return findInFolder(unpacked(download))
   const top = [path, ...only.map(([name]) => join(path, name))].find((each) => existsSync(join(each, exportMetadata)))
@@ -106,9 +113,13 @@ function groupByStudent(entries: ReturnType<typeof listFolder>): Class {
     } else if (stat?.isFile() === true && (id !== null || (isArchive(name) && !isDownload(there)))) {
       people.set(key, { student, id, folder })
       mkdirSync(folder, { recursive: true })
-      if (known !== undefined && known !== folder) cpSync(known, join(folder, "folder"), { recursive: true }) // `ada/` and `ada.zip`
-      copyFileSync(there, join(folder, file.replace(/^(\w+)-\d+\.ts$/, "$1.ts"))) // Canvas adds a number to resubmitted files
-    } else left.push(oneLine(name))
+      // `ada/` and `ada.zip`.
+      if (known !== undefined && known !== folder) cpSync(known, join(folder, "folder"), { recursive: true })
+      // Canvas adds a number to resubmitted files.
+      copyFileSync(there, join(folder, file.replace(/^(\w+)-\d+\.ts$/, "$1.ts")))
+    } else {
+      left.push(oneLine(name))
+    }
   }
   const submissions = [...people.values()].map(({ student, id, folder }) => {
     return { student: oneLine(student), id, email: null, folder, submitted: null }
@@ -132,8 +143,8 @@ function linkTo(path: Buffer): string {
 }
 
 /**
- * Reads a tab-separated list. Each line has a student's name, a folder or archive, and optionally the submission time, an id and an
- * email address. Students with the same folder worked together.
+ * Reads a tab-separated list. Each line has a student's name, a folder or archive, and optionally the submission time,
+ * an id and an email address. Students with the same folder worked together.
  */
 function readList(path: string): readonly Submission[] {
   const lines = readFileSync(path, "utf8").split("\n")
@@ -152,10 +163,12 @@ function readLine(line: string, place: string, base: string): Submission {
   const where = resolve(base, folder)
   if (!existsSync(where)) throw new UsageError(`${place}: no such folder: ${where}`)
   const columns = "the columns are name, folder, time, id and email, and the last three may be empty"
-  if (when !== "" && !time.safeParse(when).success)
+  if (when !== "" && !time.safeParse(when).success) {
     throw new UsageError(`${place}: invalid time "${when}"; expected a time such as 2026-12-03T18:00:00Z (${columns})`)
-  if (email !== "" && !/^\S+@\S+$/.test(email))
+  }
+  if (email !== "" && !/^\S+@\S+$/.test(email)) {
     throw new UsageError(`${place}: "${oneLine(email)}" is not an email address (${columns})`)
+  }
   const person = { student: oneLine(name), id: oneLine(id) || null, email: oneLine(email) || null }
   return { ...person, folder: where, submitted: when === "" ? null : Date.parse(when) }
 }

@@ -36,19 +36,24 @@ export function requireGradesFolder(option: string, out: string): void {
   if (!existsSync(out)) return
   if (!statSync(out).isDirectory()) throw new UsageError(`${option} ${out}: not a folder`)
   const names = readdirSync(out)
-  if (names.length > 0 && placesIn(out).length === 0 && !names.includes(examsFolder))
+  if (names.length > 0 && placesIn(out).length === 0 && !names.includes(examsFolder)) {
     throw new UsageError(
       `the folder ${out} contains ${formatSome(names)}, but no earlier marks. Empty it, or name another folder with ${option}`,
     )
+  }
 }
 
-/** Adds an exam's marks, or replaces its earlier ones. @returns the students who sat it, but match nobody with marks for projects */
+/**
+ * Adds an exam's marks, or replaces its earlier ones.
+ * @returns the students who sat it, but match nobody with marks for projects
+ */
 export function addExamMarks(out: string, exam: ExamMarks): readonly Person[] {
   const file = join(out, examsFolder, `${exam.name}.json`)
-  if (existsSync(file) && examMarks.parse(readJson(file)).id !== exam.id)
+  if (existsSync(file) && examMarks.parse(readJson(file)).id !== exam.id) {
     throw new UsageError(
       `${out} has the marks of another exam named "${exam.name}". Rename this exam's folder, or delete ${file}`,
     )
+  }
   writeAtomically(file, formatJson(exam))
   return writeGradesCsv(out, classRecords(out)).filter((each) =>
     exam.marks.some(({ student }) => student === each.student),
@@ -57,7 +62,8 @@ export function addExamMarks(out: string, exam: ExamMarks): readonly Person[] {
 
 /** @returns the students who sat an exam, but match nobody with marks for projects */
 export function writeGradesCsv(out: string, students: readonly StudentRecord[]): readonly Person[] {
-  const [graded, exams] = [projectsIn(students), examsIn(out)]
+  const graded = projectsIn(students)
+  const exams = examsIn(out)
   const people: Person[] = [...students]
   const columns = exams.map(({ marks, worth }) => {
     const own = marksOf(people, marks)
@@ -89,7 +95,10 @@ export function writeGradesCsv(out: string, students: readonly StudentRecord[]):
   return students.length === 0 ? [] : people.slice(students.length).filter(hasSat).map(personOf)
 }
 
-/** If two lists have no id in common, their ids are of different kinds, such as a university's and Moodle's, and tell nothing. */
+/**
+ * If two lists have no id in common, their ids are of different kinds, such as a university's and Moodle's, and tell
+ * nothing.
+ */
 function marksOf<T extends Person>(people: readonly Person[], marks: readonly T[]): Map<Person, T> {
   const haveSameKind = people.some(({ id }) => id !== null && marks.some((each) => each.id === id))
   const comparable = people.map((each) => (haveSameKind ? each : { ...each, id: null }))

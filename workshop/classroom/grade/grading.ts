@@ -46,8 +46,8 @@ export interface GradeProgress {
 }
 
 /**
- * Grades every submission and writes each result to disk immediately. Unchanged submissions are not run again, unless they were not
- * graded.
+ * Grades every submission and writes each result to disk immediately. Unchanged submissions are not run again, unless
+ * they were not graded.
  * @returns the checks that count only for trusted submissions
  */
 export async function grade(
@@ -66,11 +66,13 @@ export async function grade(
         after(() => judge.close())
         return judge
       })
-    const [judgeFor, publicJudgeFor] = [judges(options.private, options.scheme.seeds), judges(nothingPrivate, 0)]
+    const judgeFor = judges(options.private, options.scheme.seeds)
+    const publicJudgeFor = judges(nothingPrivate, 0)
     const trustsAll = trusted.length === submissions.length
     const all = await Promise.all(stages.map((stage) => judgeFor(trustsAll).checksOf(stage)))
-    for (const stage of stages.filter((each) => options.private.checks(each).length > 0))
+    for (const stage of stages.filter((each) => options.private.checks(each).length > 0)) {
       await requireUsefulFiles(options.private, stage, await publicJudgeFor(trustsAll).checksOf(stage))
+    }
     const context: Context = { ...options, judgeFor, publicJudgeFor, version: versionOf(), runs: new Map() }
     await inParallel([...submissions], jobs, (submission) => gradeStudent(context, submission, onProgress))
     return all.flat().filter(({ startsPrograms }) => startsPrograms)
@@ -98,16 +100,19 @@ async function gradeStudent(
   const extended = withExtensions(scheme, extensionsOf(submission, submissions, scheme))
   // The marks are always recomputed, since the scheme may have changed.
   const marked = (stage: Stage, run: Run, version: Version): StageRecord => {
-    const [usual, own] = [scheme.due[stage.n], extended.due[stage.n]]
+    const usual = scheme.due[stage.n]
+    const own = extended.due[stage.n]
     const due = own === undefined ? undefined : { time: Date.parse(own), isExtended: own !== usual }
     return { ...run, stage: stage.n, version, due, ...markOf(stage, run.checks, version.submitted, extended) }
   }
   const record = readRecord(out, place)
   const results = new Map(record?.stages.map((result) => [result.stage, result]))
   // An extension also applies to a project that this run omits.
-  for (const result of record?.stages.filter(isGraded) ?? [])
-    if (result.version && scheme.due[result.stage] !== undefined)
+  for (const result of record?.stages.filter(isGraded) ?? []) {
+    if (result.version && scheme.due[result.stage] !== undefined) {
       results.set(result.stage, marked(parseStage(String(result.stage)), result, result.version))
+    }
+  }
   let read: SubmittedFiles | undefined
   for (const stage of stages) {
     const before = results.get(stage.n)
@@ -163,7 +168,8 @@ async function runUnlessKnown(
   try {
     return { key, commit, checks: await run }
   } catch (error) {
-    if (error instanceof NeedsTrust && earlier?.key === keyFor(true)) return earlier // from a run with --trust, perhaps in a container
+    // From a run with --trust, perhaps in a container.
+    if (error instanceof NeedsTrust && earlier?.key === keyFor(true)) return earlier
     throw error
   }
 }

@@ -125,10 +125,11 @@ function formatCells(student: StudentRecord, graded: readonly number[]): readonl
     const parts = partsOf(record)
     const limit = formatLimit(record)
     const hue = record.checks.some(({ unsafe }) => unsafe) ? 0 : 40 // red or orange, however high the limit is
-    if (limit !== undefined)
+    if (limit !== undefined) {
       return html`<td style="--hue:${hue}" title="${formatProgress(parts)}">
         ${Math.round(share * 100)}<small>${limit}</small>
       </td>`
+    }
     return formatCell(share, formatProgress(parts), isComplete(parts.core))
   })
 }

@@ -8,7 +8,10 @@ import type { CheckRecord, StageRecord, Version } from "./record.ts"
 
 const day = 86_400_000
 
-/** The extensions of a student and of their partners. @param all  the class, since a name may mean someone else in it */
+/**
+ * The extensions of a student and of their partners.
+ * @param all  the class, since a name may mean someone else in it
+ */
 export function extensionsOf(submission: Submission, all: readonly Submission[], scheme: Scheme): readonly Extension[] {
   const { folder, partners = [] } = submission
   const authors = partners.length === 0 ? [submission] : all.filter((each) => each.folder === folder)
@@ -26,13 +29,17 @@ export function withExtensions(scheme: Scheme, extensions: readonly Extension[])
   return { ...scheme, due: Object.fromEntries(deadlines) }
 }
 
-/** Returns a warning for each extension that may not do what was meant. @throws UsageError if one could be for two students */
+/**
+ * Returns a warning for each extension that may not do what was meant.
+ * @throws UsageError if one could be for two students
+ */
 export function checkExtensions({ submissions, isPartOfClass = false }: Class, scheme: Scheme): readonly string[] {
   return scheme.extensions.flatMap(({ student }) => {
     const found = findPeople(submissions, student)
     const what = `grading.json: the extension for "${student}"`
-    if (new Set(found.map(({ folder }) => folder)).size > 1)
+    if (new Set(found.map(({ folder }) => folder)).size > 1) {
       throw new UsageError(`${what} could be for ${formatSome(found.map(formatPerson))}; use the id or the email`)
+    }
     if (!isPartOfClass) return found.length === 0 ? [`${what} has no effect: nobody has this id, email or name`] : []
     const isByName = found.some((each) => each.student.toLowerCase() === student.toLowerCase())
     return isByName ? [`${what} also applies to anyone else with this name; use the id or the email`] : []
@@ -44,8 +51,8 @@ export function toVersion(submitted: number | null, digest: string, checks: read
 }
 
 /**
- * A student submits all projects each time, also those that were due last week. So a project keeps the time of an earlier version, unless
- * the student has since made it pass a check that failed then.
+ * A student submits all projects each time, also those that were due last week. So a project keeps the time of an
+ * earlier version, unless the student has since made it pass a check that failed then.
  */
 export function versionThatCounts(now: Version, earlier: readonly Version[]): Version {
   const asGood = earlier.flatMap(({ submitted, digest, failed }) => {

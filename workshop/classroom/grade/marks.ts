@@ -13,7 +13,9 @@ export const time = z.iso.datetime({ offset: true, error: "expected a time such 
 
 const project = z.enum(stages.map(({ n }) => String(n)))
 
-/** More time for one student, who is named by id, email or name. Without `projects`, it is for all that have a deadline. */
+/**
+ * More time for one student, who is named by id, email or name. Without `projects`, it is for all that have a deadline.
+ */
 const extension = z
   .strictObject({
     student: z.string({ error: 'expected an id, an email or a name in quotes, such as "0042"' }).min(1),
@@ -47,7 +49,10 @@ const schema = z.strictObject({
 
 export type Scheme = z.infer<typeof schema>
 
-/** Reads `grading.json` from an instructor's folder, if it exists. @throws UsageError for an invalid field */
+/**
+ * Reads `grading.json` from an instructor's folder, if it exists.
+ * @throws UsageError for an invalid field
+ */
 export function readScheme(folder = ""): Scheme {
   const file = join(folder, "grading.json")
   if (folder === "" || !existsSync(file)) return schema.parse({})
@@ -71,7 +76,10 @@ function requireLaterDeadlines({ due, extensions }: Scheme, context: z.Refinemen
   }
 }
 
-/** Checks that pass even if functions do nothing useful, for example if they refuse every message or always throw the same error. */
+/**
+ * Checks that pass even if functions do nothing useful, for example if they refuse every message or always throw the
+ * same error.
+ */
 export const trivialChecks: ReadonlySet<string> = new Set([
   ...["1c.1", "1c.14", "1c.15", "1c.24"],
   ...["4a.1", "4a.6", "4a.9", "4a.10"],
@@ -103,8 +111,8 @@ export const trivialChecks: ReadonlySet<string> = new Set([
 ])
 
 /**
- * These checks pass even if a function always refuses or never finds anything. Each counts only if one of the checks listed next to it
- * also passes.
+ * These checks pass even if a function always refuses or never finds anything. Each counts only if one of the checks
+ * listed next to it also passes.
  */
 const opposites: Readonly<Record<string, readonly string[]>> = {
   "4a.6": ["4a.4", "4a.5"],
@@ -138,7 +146,8 @@ export const worthOf = ({ n }: Stage, scheme: Scheme): number => scheme.worth[n]
 
 /** Computes the marks for a project. `submitted` is in milliseconds since 1970, or `null` if unknown. */
 export function markOf(stage: Stage, checks: readonly CheckRecord[], submitted: number | null, scheme: Scheme): Marks {
-  const [worth, late] = [worthOf(stage, scheme), latePenalty(scheme, stage.n, submitted)]
+  const worth = worthOf(stage, scheme)
+  const late = latePenalty(scheme, stage.n, submitted)
   const { core, further } = splitCore(specOf(stage.n), withoutAccidents(checks))
   const maxPoints = pointsOf(core)
   const bonus = ((scheme.further / 100) * maxPoints * earned(further)) / (pointsOf(further) || 1)

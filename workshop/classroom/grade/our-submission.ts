@@ -1,4 +1,7 @@
-/** Our own solutions, as a student would submit them. Grading them shows whether the machine, the cage and the suite work. */
+/**
+ * Our own solutions, as a student would submit them. Grading them shows whether the machine, the cage and the suite
+ * work.
+ */
 import { cpSync, existsSync } from "node:fs"
 import { join } from "node:path"
 import { writeFiles } from "../../lib/files.ts"
@@ -15,9 +18,10 @@ import { readSubmission, type ProjectFiles } from "./read-submission.ts"
 export const ourSubmission = memoize((language: string | undefined): ProjectFiles => {
   const tree = makeTree("ours")
   const copy = (from: string, to: string): void => cpSync(join(root, from), join(tree, to), { recursive: true })
-  for (const stage of stages)
+  for (const stage of stages) {
     if (fileIn(language, stage) === undefined) copy(folder("solutions", stage), folder("projects", stage))
     else writeFiles(tree, Object.entries(skeletonIn(language, stage)))
+  }
   if (language !== undefined) {
     addShared(language, tree)
     copy(`solutions/${language}`, `projects/${language}`)
@@ -27,7 +31,10 @@ export const ourSubmission = memoize((language: string | undefined): ProjectFile
   return files
 })
 
-/** The language other than TypeScript of a project, or else of an earlier project that it may build on. Its file must really exist. */
+/**
+ * The language other than TypeScript of a project, or else of an earlier project that it may build on. Its file must
+ * really exist.
+ */
 export function languageUsed(stage: Stage, tree: string, on: Whose): string | undefined {
   const used = on === "mine" ? stages.slice(0, stage.n) : [stage]
   const last = used.findLast((each) => {

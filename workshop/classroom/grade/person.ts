@@ -19,7 +19,10 @@ export function formatPerson({ student, id, email }: Person): string {
   return mark === student ? student : `${student} (${mark})`
 }
 
-/** Compares two students by id and email. Returns `undefined` if they have neither in common, so that only the name is left. */
+/**
+ * Compares two students by id and email. Returns `undefined` if they have neither in common, so that only the name is
+ * left.
+ */
 export function compareIds(a: Person, b: Person): "same" | "different" | undefined {
   const haveEmails = a.email !== null && b.email !== null
   if (haveEmails && fold(a.email) === fold(b.email)) return "same"
@@ -33,7 +36,9 @@ export function isSamePerson(a: Person, b: Person): boolean {
   return byIds === undefined ? formatPerson(a) === formatPerson(b) : byIds === "same"
 }
 
-/** The students that an instructor may mean by `text`: an id, an email address, a name, or what `formatPerson` returns. */
+/**
+ * The students that an instructor may mean by `text`: an id, an email address, a name, or what `formatPerson` returns.
+ */
 export function findPeople<T extends Person>(people: readonly T[], text: string): readonly T[] {
   const found = people.filter(
     (each) =>
@@ -53,9 +58,12 @@ export const hasMoodleId = ({ id }: Person): boolean => id?.startsWith(moodleId(
 /** Texts with the same result are the same file name on macOS or Windows. */
 export const fold = (text: string): string => text.normalize().toUpperCase().toLowerCase()
 
-/** Replaces what Linux, macOS or Windows does not allow in a folder's name. Different texts can have the same result. */
+/**
+ * Replaces what Linux, macOS or Windows does not allow in a folder's name. Different texts can have the same result.
+ */
 export function toFolderName(text: string): string {
-  const short = Array.from(text.normalize()).slice(0, 60).join("") // a character has up to 4 bytes, and a name up to 255
+  // A character has up to 4 bytes, and a name up to 255.
+  const short = Array.from(text.normalize()).slice(0, 60).join("")
   const allowed = short.replace(/[/\\:*?"<>|\p{Cc}\p{Surrogate}]|^[. ]|[. ]$/gu, "-")
   return /^(con|prn|aux|nul|com\d|lpt\d|)(\.|$)/i.test(allowed) ? `_${allowed}` : allowed
 }

@@ -7,8 +7,8 @@ export interface Placed {
 }
 
 /**
- * Gives each student the folder with their earlier results in `out`, or else one that nobody has used. A student also keeps an id or an
- * email address that only the earlier results have.
+ * Gives each student the folder with their earlier results in `out`, or else one that nobody has used. A student also
+ * keeps an id or an email address that only the earlier results have.
  */
 export function withPlaces<T extends Person>(out: string, people: readonly T[]): readonly (T & Placed)[] {
   const earlier = matchRecords(people, allRecords(out))
@@ -54,11 +54,13 @@ export function matchRecords<T extends Person>(
   const matched = new Map<Person, T>()
   for (const fits of ways) {
     const used = new Set(matched.values())
-    const [open, free] = [people.filter((each) => !matched.has(each)), records.filter((each) => !used.has(each))]
+    const open = people.filter((each) => !matched.has(each))
+    const free = records.filter((each) => !used.has(each))
     for (const person of open) {
       const [record, ...others] = free.filter((each) => fits(person, each))
-      if (record && others.length === 0 && open.filter((each) => fits(each, record)).length === 1)
+      if (record && others.length === 0 && open.filter((each) => fits(each, record)).length === 1) {
         matched.set(person, record)
+      }
     }
   }
   return matched

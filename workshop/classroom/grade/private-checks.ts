@@ -17,17 +17,19 @@ export async function requireUsefulFiles(own: Private, stage: Stage, ours: reado
   for (const file of own.checks(stage)) {
     const added = (await checksWith(own, file, stage)).filter(({ id }) => !ours.some((each) => each.id === id))
     const place = `--private ${own.folder}: ${pathFrom(own.folder, file)}`
-    if (added.length === 0)
+    if (added.length === 0) {
       throw new UsageError(
         `${place} adds no check; expected group(…) and check(…) to run when it loads. A helper's name must not end in .test.ts`,
       )
+    }
     // Where the best chapter is the core, a group of its own would be a chapter that one check completes.
     const isNewGroup = (check: CheckInfo): boolean => !ours.some((each) => groupOf(each) === groupOf(check))
     const stray = added.find((check) => spec.isChoice && !isFurther(spec, check) && isNewGroup(check))
-    if (stray)
+    if (stray) {
       throw new UsageError(
         `${place}: check ${stray.id} is in no chapter; use its chapter's group and a high number, such as ${stage.n}c.901`,
       )
+    }
   }
 }
 

@@ -8,7 +8,9 @@ export const questionsFile = "questions.json"
 
 const isCode = (path: string): boolean => /\.[cm]?[jt]sx?$/i.test(path)
 
-/** All files, relative to the folder. Links are followed. Packages and hidden files, such as an editor's, are left out. */
+/**
+ * All files, relative to the folder. Links are followed. Packages and hidden files, such as an editor's, are left out.
+ */
 export function filesBelow(folder: string, above: readonly string[] = []): readonly string[] {
   const real = realpathSync(folder)
   if (above.includes(real)) return []

@@ -52,7 +52,8 @@ export interface SubmittedFiles {
   readonly remarks: readonly string[]
 }
 
-const [maxEntries, maxRemarks] = [50_000, 20]
+const maxEntries = 50_000
+const maxRemarks = 20
 
 /** These errors say nothing about the submission, so its files must not be treated as missing. */
 const machineFaults = ["EACCES", "EIO", "EMFILE", "ENFILE", "ENOMEM", "ESTALE"]
@@ -60,8 +61,8 @@ const machineFaults = ["EACCES", "EIO", "EMFILE", "ENFILE", "ENOMEM", "ESTALE"]
 const ignored = (path: string, why: string): string => oneLine(`${path} was ignored: ${why}`)
 
 /**
- * Reads the projects' regular files. Links are never followed. Git is not used because it would read the submission's configuration,
- * which can start programs.
+ * Reads the projects' regular files. Links are never followed. Git is not used because it would read the submission's
+ * configuration, which can start programs.
  * @param wanted  the projects to grade. If there is only one, a standalone `index.ts` is treated as that project
  */
 export function readSubmission(
@@ -80,11 +81,13 @@ export function readSubmission(
     if (place === undefined || place.to === null) continue
     const to = place.to + path.slice(place.from.length)
     const why = whyIgnored(to, read && size)
-    if (why !== undefined) remarks.push(ignored(to, why))
-    else if (read === null || !isSource(to)) continue
-    else if (files.size >= limits.files || total + size > limits.bytes)
+    if (why !== undefined) {
+      remarks.push(ignored(to, why))
+    } else if (read === null || !isSource(to)) {
+      continue
+    } else if (files.size >= limits.files || total + size > limits.bytes) {
       remarks.push(ignored(to, "the submission is too large"))
-    else
+    } else {
       try {
         files.set(to, withoutMaps(read()))
         total += size
@@ -92,17 +95,21 @@ export function readSubmission(
         if (hasCode(error, machineFaults)) throw error
         remarks.push(ignored(to, messageOf(error)))
       }
+    }
   }
   const [{ from = "" } = {}] = places
   const repository = join(folder, repositoryOf(projectFolder.exec(from)?.[1] ?? from))
   remarks.push(...describeOtherGiven(files))
   if (remarks.length > maxRemarks) remarks.push(`and ${remarks.splice(maxRemarks).length} more`)
   const digest = hashFiles([...files].toSorted(([a], [b]) => (a < b ? -1 : 1)))
-  const withoutPaths = remarks.map((remark) => remark.replaceAll(`'${folder}`, `'${basename(folder)}`)) // as Node's errors quote them
+  // As Node's errors quote them.
+  const withoutPaths = remarks.map((remark) => remark.replaceAll(`'${folder}`, `'${basename(folder)}`))
   return { files, digest, commit: commit ?? commitOf(repository), remarks: withoutPaths }
 }
 
-/** A project is graded with its own `given/`, as in `workshop test`. That may lack a correction that the suite expects. */
+/**
+ * A project is graded with its own `given/`, as in `workshop test`. That may lack a correction that the suite expects.
+ */
 function describeOtherGiven(files: ProjectFiles): readonly string[] {
   const textOf = (bytes: Buffer): string => String(withoutMaps(bytes)).replaceAll("\r\n", "\n")
   const other = [...files].filter(([path, bytes]) => {
@@ -129,12 +136,17 @@ function filesIn(folder: string, remarks: string[]): readonly SubmittedFile[] {
     if (!isWanted(path) || found.length >= maxEntries) return
     try {
       const stat = path === "" ? statSync(there) : lstatSync(there)
-      if (stat.isDirectory()) for (const [name, entry] of listFolder(there)) visit(posix.join(path, name), entry)
-      else if (!stat.isFile()) found.push({ path, size: 0, time: 0, read: null })
-      else if (path === "" || isArchive(path))
-        for (const file of openArchive(String(there), isWanted, total))
+      if (stat.isDirectory()) {
+        for (const [name, entry] of listFolder(there)) visit(posix.join(path, name), entry)
+      } else if (!stat.isFile()) {
+        found.push({ path, size: 0, time: 0, read: null })
+      } else if (path === "" || isArchive(path)) {
+        for (const file of openArchive(String(there), isWanted, total)) {
           found.push({ ...file, path: posix.join(path, file.path) })
-      else found.push({ path, size: stat.size, time: stat.mtimeMs, read: () => readFileSync(there) })
+        }
+      } else {
+        found.push({ path, size: stat.size, time: stat.mtimeMs, read: () => readFileSync(there) })
+      }
     } catch (error) {
       if (hasCode(error, machineFaults)) throw error
       const why = isArchive(String(there)) ? `it cannot be unpacked (${messageOf(error)})` : messageOf(error)
@@ -164,7 +176,10 @@ interface Place {
 const projectNames = stages.map(({ name }) => name).join("|")
 const projectFolder = new RegExp(`^(.*?)(${projectNames})(?:/|$)`)
 
-/** Finds the projects: `work/projects/04-the-log/`, `04-the-log/` or a standalone `index.ts`. If there are duplicates, it picks one. */
+/**
+ * Finds the projects: `work/projects/04-the-log/`, `04-the-log/` or a standalone `index.ts`. If there are duplicates,
+ * it picks one.
+ */
 function placesOf(all: readonly SubmittedFile[], wanted: readonly Stage[], remarks: string[]): readonly Place[] {
   /** For each project, the folders that contain it, with their modification times. */
   const found = new Map<string, Map<string, number>>()
@@ -184,8 +199,9 @@ function placesOf(all: readonly SubmittedFile[], wanted: readonly Stage[], remar
     const [best = "", ...others] = [...places]
       .toSorted(([a, timeA], [b, timeB]) => rank(a) - rank(b) || nesting(a) - nesting(b) || timeB - timeA)
       .map(([place]) => place)
-    for (const other of others.filter((place) => rank(place) === rank(best)))
+    for (const other of others.filter((place) => rank(place) === rank(best))) {
       remarks.push(ignored(other + project, `${best}${project} was used instead`))
+    }
     if (rank(best) === 2) remarks.push(`${oneLine(best + project)} was used because it is the only copy of ${project}`)
     const left = others
       .filter((place) => /(^|\/)$/.test(place))
@@ -205,8 +221,9 @@ function loneIndex(all: readonly SubmittedFile[], wanted: readonly Stage[], rema
   const lone = all.map(({ path }) => path).filter((path) => /(^|\/)index\.ts$/.test(path))
   const [index] = lone.toSorted((a, b) => depthOf(a) - depthOf(b))
   const [only, ...more] = wanted
-  if (index !== undefined && only && more.length === 0)
+  if (index !== undefined && only && more.length === 0) {
     return [{ from: index.slice(0, -"index.ts".length), to: `projects/${only.name}/` }]
+  }
   const what = all.length === 0 ? "is empty" : `contains ${formatSome(all.map(({ path }) => oneLine(path)))}`
   const hint = index === undefined ? "" : `; \`--stages N\` accepts a standalone index.ts if N is a single project`
   remarks.push(`no project folder such as \`04-the-log/\`: the submission ${what}${hint}`)

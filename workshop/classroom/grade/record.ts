@@ -29,7 +29,10 @@ const check = z.object({
   publicMessage: z.string().optional(),
   /** Whether it is a safety check that found a danger. */
   unsafe: z.literal(true).optional(),
-  /** For a failure: the rules that it breaks, what identifies its error if it has one, and whether to mend it first. Never secret. */
+  /**
+   * For a failure: the rules that it breaks, what identifies its error if it has one, and whether to mend it first.
+   * Never secret.
+   */
   blame: z
     .object({ rules: z.array(z.number()).readonly(), error: z.string().optional(), isFirst: z.boolean() })
     .optional(),
@@ -47,7 +50,10 @@ const marks = z.object({
   mark: z.number(),
 })
 
-/** A version of a project: when it was submitted, a hash of the submission's files, and the ids of the checks that it failed. */
+/**
+ * A version of a project: when it was submitted, a hash of the submission's files, and the ids of the checks that it
+ * failed.
+ */
 const version = z.object({ submitted: z.number().nullable(), digest: z.string(), failed: z.array(z.string()) })
 
 const stageRecord = marks.extend({
@@ -175,7 +181,10 @@ function printable(raw: string): string {
 /** The folder with the files that a student may get. */
 export const folderOf = (out: string, place: string): string => join(out, "students", place)
 
-/** A record has everything about the private checks, so it is not in the student's folder. Earlier versions kept it there. */
+/**
+ * A record has everything about the private checks, so it is not in the student's folder. Earlier versions kept it
+ * there.
+ */
 const recordFile = (out: string, place: string): string => join(out, "records", place, "result.json")
 const oldRecordFile = (out: string, place: string): string => join(folderOf(out, place), "result.json")
 
@@ -201,7 +210,10 @@ export function placesIn(out: string): readonly string[] {
 export const allRecords = (out: string): readonly StudentRecord[] =>
   placesIn(out).flatMap((place) => readRecord(out, place) ?? [])
 
-/** All records, for the reports. A project that a student has missed counts as 0, and does not lower what they could have earned. */
+/**
+ * All records, for the reports. A project that a student has missed counts as 0, and does not lower what they could
+ * have earned.
+ */
 export function classRecords(out: string): readonly StudentRecord[] {
   const students = allRecords(out)
   const results = students.flatMap(({ stages }) => stages)

@@ -9,7 +9,8 @@ import { forStudent } from "./secrets.ts"
 import { formatJson } from "../../lib/text/style.ts"
 
 /**
- * Writes the HTML report, the CSV file and each student's feedback. `isLive` adds `wall.html` and makes the pages auto-refresh.
+ * Writes the HTML report, the CSV file and each student's feedback. `isLive` adds `wall.html` and makes the pages
+ * auto-refresh.
  * @returns the students who sat an exam, but match none of these
  */
 export function writeReports(out: string, students: readonly StudentRecord[], isLive = false): readonly Person[] {

@@ -1,4 +1,7 @@
-/** The limit on the mark of a Raft that is unsafe, and the words for it. `course/safety.ts` has the checks that decide. See ADR 38. */
+/**
+ * The limit on the mark of a Raft that is unsafe, and the words for it. `course/safety.ts` has the checks that decide.
+ * See ADR 38.
+ */
 import { isSafetyId, safetyChecks } from "../../course/safety.ts"
 import type { CheckRecord, Marks, StageRecord, StageResult } from "./record.ts"
 import { formatNumbered } from "../../lib/text/list.ts"
@@ -7,8 +10,8 @@ const failedSafetyChecks = (checks: readonly CheckRecord[]) =>
   checks.flatMap((check) => (!check.passed && isSafetyId(check.id) ? [{ ...check, ...safetyChecks[check.id] }] : []))
 
 /**
- * Limits a project's points, bonus included, unless all its safety checks pass. Why one fails makes no difference. Otherwise it would pay
- * to delete unsafe code, and to write a function that passes more checks could lower the mark.
+ * Limits a project's points, bonus included, unless all its safety checks pass. Why one fails makes no difference.
+ * Otherwise it would pay to delete unsafe code, and to write a function that passes more checks could lower the mark.
  * @param percent  the limit, as a percentage of `maxPoints`. 100 means that there is none
  */
 export function limitPoints(

@@ -1,6 +1,7 @@
 /**
- * Keeps the instructor's checks and seeds from students. A submission sees the arguments of every check, and can repeat them in the
- * failure of any other. So no text from a run with secrets is for students: theirs comes from a second run without any. See ADR 39.
+ * Keeps the instructor's checks and seeds from students. A submission sees the arguments of every check, and can repeat
+ * them in the failure of any other. So no text from a run with secrets is for students: theirs comes from a second run
+ * without any. See ADR 39.
  */
 import type { Stage } from "../../course/stages.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
@@ -17,7 +18,10 @@ import {
 } from "./record.ts"
 import type { SubmissionJudge } from "./submission-judge.ts"
 
-/** Records the results of a run with secrets. @param publicJudge  one with the public checks and seeds */
+/**
+ * Records the results of a run with secrets.
+ * @param publicJudge  one with the public checks and seeds
+ */
 export async function withPublicMessages(
   outcomes: readonly CheckOutcome[],
   publicJudge: SubmissionJudge,
@@ -68,8 +72,9 @@ export const forStudent = (record: StudentRecord): StudentRecord => ({
 
 function withoutSecrets(result: StageResult): StageResult {
   // The reason can name the instructor's files, and a student can do nothing about it.
-  if (!isGraded(result))
+  if (!isGraded(result)) {
     return result.needsTrust ? result : { ...result, notGraded: "grading failed; your instructor can see why" }
+  }
   if (result.hasSecrets !== true) return result
   const checks = result.checks.map(({ message, publicMessage = "", ...check }) => ({
     ...check,

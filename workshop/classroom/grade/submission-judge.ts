@@ -31,7 +31,10 @@ export interface JudgeOptions {
   readonly private: Private
   /** In MiB. */
   readonly memory: number
-  /** Whether submissions run without a cage, with all of the instructor's permissions. If so, checks can also start student programs. */
+  /**
+   * Whether submissions run without a cage, with all of the instructor's permissions. If so, checks can also start
+   * student programs.
+   */
   readonly trust: boolean
 }
 
@@ -80,7 +83,10 @@ export class SubmissionJudge {
     this.#runner = new SuiteRunner({ more: checks, env: { WORKSHOP_PRIVATE: hasBugs ? folder : "" } })
   }
 
-  /** Lists all checks, including the instructor's own. @throws UsageError if the instructor's checks are invalid */
+  /**
+   * Lists all checks, including the instructor's own.
+   * @throws UsageError if the instructor's checks are invalid
+   */
   async checksOf(stage: Stage): Promise<readonly CheckInfo[]> {
     const { folder } = this.#options.private
     try {
@@ -97,7 +103,8 @@ export class SubmissionJudge {
 
   /**
    * Runs a project's checks on one submission: either all of them or those selected by `some`.
-   * @throws if there is no result that a mark could be based on. Whatever the submission does wrong is a failed check instead
+   * @throws if there is no result that a mark could be based on. Whatever the submission does wrong is a failed check
+   *   instead
    */
   async judge(
     stage: Stage,
@@ -114,7 +121,9 @@ export class SubmissionJudge {
     this.#runner.close()
   }
 
-  /** A failure counts against a student only if our solution passes that check, on this machine and in the same cage. */
+  /**
+   * A failure counts against a student only if our solution passes that check, on this machine and in the same cage.
+   */
   async #requireOursToPass(stage: Stage, { checks, language }: Run): Promise<void> {
     const keyOf = ({ id }: CheckInfo): string => `${id} ${language ?? ""}`
     const failed = checks.filter(({ failure }) => failure && doubtful.includes(failure.kind))
@@ -144,8 +153,9 @@ export class SubmissionJudge {
     try {
       const language = languageUsed(stage, subject.tree, on)
       const claimed = languageOf(stage, subject.tree)
-      if (claimed !== undefined && claimed !== language)
+      if (claimed !== undefined && claimed !== language) {
         return failed({ kind: "load", summary: `this project says that it is in ${claimed}, but its file is missing` })
+      }
       if (claimed !== undefined && !trust) throw new NeedsTrust(claimed)
       const checks = await this.#test(stage, subject, runnableChecks(stage, subject.tree, all))
       // A project in TypeScript needs trust only if it really imports an earlier one in another language.

@@ -20,7 +20,10 @@ export interface Unpacked {
   bytes: number
 }
 
-/** Limits the total size, since even small archives can expand enormously and all files from tar archives are held in memory. */
+/**
+ * Limits the total size, since even small archives can expand enormously and all files from tar archives are held in
+ * memory.
+ */
 function addToTotal(unpacked: Unpacked, entries: number, bytes: number): void {
   unpacked.entries += entries
   unpacked.bytes += bytes
@@ -32,7 +35,10 @@ const extension = /\.(zip|tar|tgz|tar\.gz)$/i
 export const isArchive = (name: string): boolean => extension.test(name)
 export const withoutExtension = (name: string): string => name.replace(extension, "")
 
-/** Returns the files selected by `wanted`. Throws on an invalid archive. The libraries ensure that no file exceeds its declared size. */
+/**
+ * Returns the files selected by `wanted`. Throws on an invalid archive. The libraries ensure that no file exceeds its
+ * declared size.
+ */
 export function openArchive(
   file: string,
   wanted: (path: string) => boolean,
@@ -59,7 +65,10 @@ function listZip(file: string, unpacked: Unpacked): readonly SubmittedFile[] {
 /** The letters starting at 0x80 in code pages 437 and 850. */
 const letters = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑ"
 
-/** Decodes a file name. Windows archives use the machine's code page, but do not say which. A wrong guess still keeps names distinct. */
+/**
+ * Decodes a file name. Windows archives use the machine's code page, but do not say which. A wrong guess still keeps
+ * names distinct.
+ */
 function decodeName(bytes: Uint8Array): string {
   if (isUtf8(bytes)) return new TextDecoder().decode(bytes)
   const isOld = bytes.every((byte) => byte < 0x80 + letters.length)
@@ -94,6 +103,7 @@ function listTar(file: string, wanted: (path: string) => boolean, unpacked: Unpa
 
 /** Unpacks an archive into a folder, without ever writing outside it. */
 export function unpackInto(folder: string, file: string): void {
-  for (const { path, read } of openArchive(file, (path) => !relative(folder, join(folder, path)).startsWith("..")))
+  for (const { path, read } of openArchive(file, (path) => !relative(folder, join(folder, path)).startsWith(".."))) {
     if (read !== null) writeFiles(folder, [[path, read()]])
+  }
 }

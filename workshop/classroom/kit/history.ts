@@ -1,6 +1,6 @@
 /**
- * A kit's git history. Each version that `kit` makes is a commit of its own, without the instructor's changes, and follows the version
- * before it. An update can then tell which files the instructor has changed.
+ * A kit's git history. Each version that `kit` makes is a commit of its own, without the instructor's changes, and
+ * follows the version before it. An update can then tell which files the instructor has changed.
  */
 import { git, reasonOf } from "../../lib/git.ts"
 import type { Files } from "../../lib/files.ts"
@@ -21,7 +21,10 @@ export function initRepository(out: string, files: Files, address: string | unde
   }
 }
 
-/** Records the files in `folder` as the kit's next version, without changing any branch. @returns the commit */
+/**
+ * Records the files in `folder` as the kit's next version, without changing any branch.
+ * @returns the commit
+ */
 export function commitVersion(kit: string, folder: string, files: Files): string {
   const last = git(kit, [
     "log",
@@ -30,7 +33,8 @@ export function commitVersion(kit: string, folder: string, files: Files): string
     "--topo-order",
     ...Object.values(messages).map((text) => `--grep=^${text}$`),
   ])
-  const first = git(kit, ["rev-list", "--max-parents=0", "HEAD"]).split("\n").at(-1) ?? "" // if the instructor made the first commit
+  // If the instructor made the first commit.
+  const first = git(kit, ["rev-list", "--max-parents=0", "HEAD"]).split("\n").at(-1) ?? ""
   const tree = treeFrom(kit, (index) => addAll(kit, folder, files, { index }))
   return commitTree(kit, tree, [last === "" ? first : last], messages.later)
 }

@@ -15,8 +15,9 @@ import { root } from "../../lib/root.ts"
 
 export async function sealSuites(): Promise<Files> {
   const files: Files = new Map()
-  for (const stage of stages)
+  for (const stage of stages) {
     files.set(sealedPath.suite(stage), seal({ [suiteName]: await bundleSuite(stage, [], true) }))
+  }
   return files.set(sealedPath.rafts, seal(await raftTexts()))
 }
 
@@ -47,8 +48,9 @@ async function raftTexts(): Promise<Texts> {
   // Of project 11's many bugs, a kit needs only those that the lab lists.
   const forLab = loadMutants(fullStage).bugs.filter(({ unsafe }) => unsafe !== undefined)
   for (const { stage, bugs, variants } of [...raftMutants(), { stage: fullStage, bugs: forLab, variants: [] }]) {
-    for (const mutant of [...bugs, ...variants])
+    for (const mutant of [...bugs, ...variants]) {
       texts[nameOf(stage, mutant)] = await link(codeSourceOf(stage, mutant), entryFor(stage))
+    }
     // The edits are already applied in the linked Rafts.
     texts[stage.name] = JSON.stringify({ bugs, variants }, (key, value: unknown) => (key === "edit" ? [] : value))
   }

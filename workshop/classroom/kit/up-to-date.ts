@@ -1,4 +1,7 @@
-/** A kit takes `projects/` from the recorded skeletons, since an instructor's own work may be in that folder: see ADR 39. */
+/**
+ * A kit takes `projects/` from the recorded skeletons, since an instructor's own work may be in that folder: see ADR
+ * 39.
+ */
 import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
 import { readSkeletons, stubsIn, unrecorded } from "../../course/skeletons.ts"
 import { folder, stages } from "../../course/stages.ts"
@@ -16,17 +19,19 @@ const formatLines = (paths: readonly string[]): string => paths.map((path) => `\
  */
 export function requireRecorded(ignoresChanges: boolean): string | undefined {
   const solved = stages.filter((stage) => stubsIn(Object.values(readSkeletons(folder("projects", stage))).join()) === 0)
-  if (solved.length > 0)
+  if (solved.length > 0) {
     throw new UsageError(
       `the recorded skeleton of project ${formatList(solved)} leaves nothing to write, so it seems to be a solution. Restore an earlier workshop/lib/skeletons.txt with git`,
     )
+  }
   const { corrections, work } = unrecorded(root)
-  if (corrections.length > 0 && !ignoresChanges)
+  if (corrections.length > 0 && !ignoresChanges) {
     throw new UsageError(`these files have changed, but students would get the old ones:${formatLines(corrections)}
 To give students all of these changes, run: npm run skeletons
 For only some, run: npm run skeletons FILE …
 Then commit workshop/lib/skeletons.txt, and run this command again.
 To leave out the changes that remain, such as your own work, add --ignore-changes`)
+  }
   if (corrections.length + work.length === 0) return undefined
   const why = corrections.length === 0 ? "seem to be your own work, so students do not get them" : "are left out"
   return `Your changes to these files ${why}:${formatLines([...corrections, ...work])}

@@ -16,7 +16,10 @@ export const deckNames = (): readonly string[] =>
     .filter((file) => file.endsWith(".md"))
     .map((file) => file.replace(".md", ""))
 
-/** Builds the files in `slides/`, with or without the speaker notes, which contain answers. The pages expect the lab in `../lab`. */
+/**
+ * Builds the files in `slides/`, with or without the speaker notes, which contain answers. The pages expect the lab in
+ * `../lab`.
+ */
 export async function slideFiles(
   names = deckNames(),
   hasNotes = true,
@@ -45,7 +48,9 @@ export async function slideFiles(
 /** Returns the Markdown name of the site's page for a file in the repository. */
 type PageOf = (path: string) => string | undefined
 
-/** Points links to documents at the site's pages. Where the slides are shown without the site, only the text remains. */
+/**
+ * Points links to documents at the site's pages. Where the slides are shown without the site, only the text remains.
+ */
 function linkToPages(text: string, pageOf: PageOf): string {
   return text.replace(
     /\[([^[\]]*)\]\(([\w./-]+\.md)(#[\w-]*)?\)/g,
@@ -63,7 +68,9 @@ const withoutNotes = (text: string): string =>
     .join("\n---\n")
 
 /** The room for a picture beside a slide's text, in pixels, and the most that it is enlarged. */
-const [roomWidth, roomHeight, largest] = [780, 520, 1.75]
+const roomWidth = 780
+const roomHeight = 520
+const largest = 1.75
 
 /** Shows a paragraph of the course's pictures one after another, in the same place and at the same scale. */
 function stack(paragraph: string, isSheet: boolean): string {

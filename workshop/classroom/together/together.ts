@@ -28,7 +28,10 @@ const limits = { seconds: 60, memory: 1024 }
 /** The maximum cluster size. More servers make the search slower. */
 const maxServers = 9
 
-/** Tests each student's Raft in a cluster with two of our servers, then combines all those that passed into a single cluster. */
+/**
+ * Tests each student's Raft in a cluster with two of our servers, then combines all those that passed into a single
+ * cluster.
+ */
 export async function tryTogether(
   submissions: readonly Submission[],
   schedules: number,
@@ -92,6 +95,7 @@ function runTrial(program: string, trial: Trial): Promise<Outcome["verdict"]> {
     const [command, args] = cagedCommand(cage, ["--no-warnings", program, JSON.stringify(trial)])
     const options = { cwd: cage.folder, env: environment(cage), maxBuffer: 2 ** 26 }
     const { stdout } = await promisify(execFile)(command, args, options)
-    return JSON.parse(stdout.trimEnd().split("\n").at(-1) ?? "") as Verdict // a submission may have printed something first
+    // A submission may have printed something first.
+    return JSON.parse(stdout.trimEnd().split("\n").at(-1) ?? "") as Verdict
   }).catch(() => "does not finish" as const)
 }

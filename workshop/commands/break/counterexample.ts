@@ -19,22 +19,30 @@ const usualSchedules = 2_000
 /** The checks whose failures a search can reproduce. */
 const reproducible = /^[5-7]/
 
-/** After a failed check, searches for a Figure 3 violation with the same cause. Returns instructions for viewing the shortest one. */
+/**
+ * After a failed check, searches for a Figure 3 violation with the same cause. Returns instructions for viewing the
+ * shortest one.
+ */
 export async function counterexample(outcome: Outcome, { on, isLight }: SessionOptions): Promise<readonly string[]> {
   const next = nextToFix(outcome)
-  if (!next?.failure || !reproducible.test(next.id) || ["not-written", "hung", "load"].includes(next.failure.kind))
+  if (!next?.failure || !reproducible.test(next.id) || ["not-written", "hung", "load"].includes(next.failure.kind)) {
     return []
+  }
   // The search runs all of the student's Raft, so it would find the faults of a project that these checks did not use.
   const isUsed = (stage: Stage): boolean =>
     stage === outcome.stage || (stage.n < outcome.stage.n && !laterProjects(outcome.stage).includes(stage))
   if (stagesOf([3, 4, 5, 6, 7]).some((stage) => isStarted(stage) && !isDone(stage) && !isUsed(stage))) return []
   console.log = () => undefined // the student's code now runs thousands of times in this process
   const choice = { subject: undefined, on: on === "ours" ? on : undefined, bug: undefined, servers: 3 }
-  const [chosen, testing] = [await chooseRaft(choice), await linkTesting(reference)]
+  const chosen = await chooseRaft(choice)
+  const testing = await linkTesting(reference)
   return searchForScene(testing, chosen, choice, isLight ? usualSchedules / 10 : usualSchedules)
 }
 
-/** Searches for a Figure 3 violation and saves the shortest one as a scene. @returns instructions for viewing the scene, if any */
+/**
+ * Searches for a Figure 3 violation and saves the shortest one as a scene.
+ * @returns instructions for viewing the scene, if any
+ */
 export function searchForScene(
   testing: Testing,
   { raft, unwritten }: Chosen,

@@ -32,7 +32,8 @@ export function effortFor(
 }
 
 /**
- * If nothing was found, some more seeds are tried in unusual clusters. They come last, so that a story is plain whenever it can be.
+ * If nothing was found, some more seeds are tried in unusual clusters. They come last, so that a story is plain
+ * whenever it can be.
  * @returns the first of those seeds and their number, if any
  */
 export function announceUnusual({ canVary }: Chosen, seed: number, count: number) {

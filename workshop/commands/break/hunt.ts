@@ -77,10 +77,11 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
 /** Loads the learner's nemesis. Whatever it throws becomes a `Foul` that says where. */
 async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
   const create = (await linkNemeses(learnersCode))[`nemesis${name}`]
-  if (typeof create !== "function")
+  if (typeof create !== "function") {
     throw new UsageError(
       `projects/09-simulation/index.ts does not export \`nemesis${name}\`: add it to the exports, from nemesis.ts`,
     )
+  }
   return (random) => {
     const nemesis = asLearners(create)(random)
     return typeof nemesis === "function" ? asLearners(nemesis) : nemesis
@@ -101,7 +102,10 @@ function asLearners<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) => Resu
   }
 }
 
-/** Makes a run. @param other  a Raft that is not the ticket's */
+/**
+ * Makes a run.
+ * @param other  a Raft that is not the ticket's
+ */
 function runnerFor(contest: Contest, other?: Chosen): (seed: number) => Run {
   const line = progressLine()
   // In milliseconds of processor time. A run takes a fiftieth of the shorter limit, but much longer in Python.
@@ -167,8 +171,9 @@ async function onOtherRaft(name: TicketName, contest: Contest, chosen: Chosen, o
     print(`\n${mark.pass} ${green(`This Raft survives your nemesis${trial ? `, in all ${runsPerTrial} runs` : ""}.`)}`)
     return true
   }
-  if (program && isAboutProgress(best.violation))
+  if (program && isAboutProgress(best.violation)) {
     printWarning("That may be a bug, or the simulator's timers may not suit this Raft.")
+  }
   tellHunt(await linkTesting(reference, program?.laws), { raft, ...(program && { program }) }, best, {
     ...options,
     servers: 3,

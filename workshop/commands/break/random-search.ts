@@ -25,8 +25,8 @@ export class RandomSearch {
   }
 
   /**
-   * Yields the first violation of each kind. It searches in portions of about 200 ms, since project 8's `search` cannot be told
-   * to stop. The result does not depend on their sizes.
+   * Yields the first violation of each kind. It searches in portions of about 200 ms, since project 8's `search` cannot
+   * be told to stop. The result does not depend on their sizes.
    */
   *findings(testing: Testing, options: SearchOptions, canVary: boolean): Generator<Found, undefined> {
     for (let isDue = true; isDue || (this.schedules < this.effort.most && !this.effort.isOver());) {
@@ -58,7 +58,8 @@ export class RandomSearch {
   }
 
   formatProgress(more = { schedules: 0, actions: 0 }): string {
-    const [ms, actions] = [performance.now() - this.#started, this.#actions + more.actions]
+    const ms = performance.now() - this.#started
+    const actions = this.#actions + more.actions
     const rate = ms < 50 ? "" : `, ${Math.round((actions / ms) * 1000).toLocaleString("en-US")} per second`
     return `${count(this.schedules + more.schedules, "schedule")} (${count(actions, "action")}, ${(ms / 1000).toFixed(1)} s${rate})`
   }

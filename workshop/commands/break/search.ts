@@ -26,7 +26,10 @@ export interface ExhaustOptions extends ToolChoice, Bounds {
 
 const link = (source: CodeSource, { program }: Chosen) => linkTesting(source, program?.laws)
 
-/** `workshop search`: looks for a violation using random schedules and explains the shortest counterexample. True if none is found. */
+/**
+ * `workshop search`: looks for a violation using random schedules and explains the shortest counterexample. True if
+ * none is found.
+ */
 export async function search(options: RandomOptions): Promise<boolean> {
   return withRaft(`Search · ${options.servers} servers`, parseStage("8"), options, link, (chosen, testing) =>
     searchWith(options, chosen, testing),
@@ -41,10 +44,11 @@ function searchWith(options: RandomOptions, chosen: Chosen, testing: TestingWith
   const isFine =
     !isFound && printNoViolation(`${random.formatProgress()}: no violation.`, isUnusual(options.seed) ? [] : never)
   if (isFine) printCoverage(chosen.program)
-  if (schedules < effort.most)
+  if (schedules < effort.most) {
     printStoppedEarly(
       formatCommand({ ...options, seed: options.seed + schedules, schedules: effort.most - schedules }, chosen),
     )
+  }
   const more = isFine ? announceUnusual(chosen, options.seed, schedules / 10) : undefined
   if (more) return searchWith({ ...options, seed: more.seed, schedules: more.count }, chosen, testing)
   if (!isFound && chosen.advice !== undefined) printWarning(chosen.advice)
@@ -95,7 +99,10 @@ function tellFirst(random: RandomSearch, options: RandomOptions, chosen: Chosen,
   return true
 }
 
-/** `search --keep-going`: tells a story for each kind of violation, the worst first, and lists them. True if there is one. */
+/**
+ * `search --keep-going`: tells a story for each kind of violation, the worst first, and lists them. True if there is
+ * one.
+ */
 function tellAll(random: RandomSearch, options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
   const { raft, properties } = focusOn((kind) => !random.kinds.has(kind), testing, chosen.raft)
   const told: Violation[] = []
@@ -159,7 +166,10 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
   })
 }
 
-/** @param namesakes  see `printStory`  @returns the violation as the story has it */
+/**
+ * @param namesakes  see `printStory`
+ * @returns the violation as the story has it
+ */
 function printFound(
   chosen: Chosen,
   testing: Testing,
@@ -170,10 +180,11 @@ function printFound(
   const { raft, program } = chosen
   const { property, what } = found.violation
   if (!isDeterministic(testing, raft, found.schedule)) {
-    if (program)
+    if (program) {
       throw new UsageError(
         `the adapter is at fault, not the Raft: it is not deterministic. This happened only once: ${what}`,
       )
+    }
     print(`\n${bold(`${property}:`)} ${what}\n`)
     const why = "`step` does not always return the same result for the same input. It must depend only on its input."
     print(wrap(`Replaying the same actions causes no violation: ${why}`, 0))

@@ -56,15 +56,18 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
   const options = settle(given)
   const choice = { ...options, servers: options.servers ?? usualServers }
   return withRaft(headingOf(options), parseStage("9"), choice, link, async (chosen, simulation, source) => {
-    const [testing, hunting] = [await linkTesting(reference, chosen.program?.laws), await linkHunting(chosen.raft)]
+    const testing = await linkTesting(reference, chosen.program?.laws)
+    const hunting = await linkHunting(chosen.raft)
     if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)
     return simulateWith(options, chosen, { simulation, hunting, testing, areOurs: source === reference })
   })
 }
 
 function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools): boolean {
-  const [{ seed, trace, untilFailure }, { program }] = [options, chosen]
-  const [effort, started] = [effortFor(options, options.seeds, 1_000), performance.now()]
+  const { seed, trace, untilFailure } = options
+  const { program } = chosen
+  const effort = effortFor(options, options.seeds, 1_000)
+  const started = performance.now()
   const tried = runSeeds(options, chosen, tools, effort)
   chosen.verify()
   const { found, last, slow } = tried
@@ -94,9 +97,12 @@ function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools): b
 }
 
 function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort: Effort): Tried {
-  const [{ seed, untilFailure = false }, { program }, { testing }] = [options, chosen, tools]
+  const { seed, untilFailure = false } = options
+  const { program } = chosen
+  const { testing } = tools
   const line = progressLine()
-  let [current, lawSeed] = [seed, seed]
+  let current = seed
+  let lawSeed = seed
   const onTime = (time: () => number) => line.show(() => `… seed ${current}: ${(time() / 1000).toFixed(0)} s simulated`)
   const tried = testing.storyFirst(
     program ? withRegularSnapshots(chosen.raft) : chosen.raft,
@@ -126,7 +132,10 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
   return tried
 }
 
-/** The simulator also calls project 8's `restart`, which `Chosen.verify` does not see. Of its error, the name and the text are left. */
+/**
+ * The simulator also calls project 8's `restart`, which `Chosen.verify` does not see. Of its error, the name and the
+ * text are left.
+ */
 function requireWrittenTools({ result }: Verdict): void {
   const [name, ...text] = result.violation?.what.split(": ") ?? []
   const thrown = Object.assign(new Error(text.join(": ")), { name })
@@ -137,8 +146,9 @@ function requireWrittenTools({ result }: Verdict): void {
 function settle(options: SimulateOptions): SimulateOptions {
   const { trace, faults, seconds, servers, subject } = options
   if (trace !== undefined) requireWritable("--trace", trace)
-  if (faults === "nemesis" && seconds !== undefined)
+  if (faults === "nemesis" && seconds !== undefined) {
     throw new UsageError("--seconds cannot be used with --faults nemesis: a hunt ends when the cluster has recovered")
+  }
   // Servers that are named one by one must all take part.
   return { ...options, servers: servers ?? (subject?.includes("=") === true ? usualServers : undefined) }
 }
@@ -149,8 +159,9 @@ const hasHunts = ({ faults, untilFailure }: SimulateOptions): boolean =>
 function headingOf(options: SimulateOptions): string {
   const { servers, untilFailure, faults } = options
   const plan = planRun(options, options.seed, false)
-  if (!hasHunts(options) && plan.faults !== "nemesis")
+  if (!hasHunts(options) && plan.faults !== "nemesis") {
     return `Simulation · ${plan.servers} servers · ${plan.seconds} s · faults: ${plan.faults}`
+  }
   const size = servers === undefined && untilFailure ? "3 to 7" : plan.servers
   return `Simulation · ${size} servers · faults: ${faults ?? "nemesis and some"}`
 }

@@ -52,7 +52,10 @@ export function printStory(
 /** Only an exchange of messages that never ends has more, and shrinking all of it would take minutes. */
 const maxHappenings = 10_000
 
-/** Tells a hunt without its clock. @returns false if nothing is then broken, as with most failures to make progress */
+/**
+ * Tells a hunt without its clock.
+ * @returns false if nothing is then broken, as with most failures to make progress
+ */
 export function tellHunt(testing: Testing, subject: Subject, { happenings }: Hunted, choice: Choice): boolean {
   const schedule = scheduleOf(testing, subject.raft, happenings.slice(0, maxHappenings))
   if (!isDeterministic(testing, subject.raft, schedule)) return false

@@ -13,7 +13,10 @@ import { formatFirstFailure } from "../results/failure.ts"
 import { formatNumbered } from "../../lib/text/list.ts"
 import { namedStage } from "../../run/progress.ts"
 
-/** `workshop blame`: finds the faulty project by testing with the student's earlier projects, then with ours. True if the suite passes. */
+/**
+ * `workshop blame`: finds the faulty project by testing with the student's earlier projects, then with ours. True if
+ * the suite passes.
+ */
 export async function blame(stageText: string): Promise<boolean> {
   const stage = namedStage(stageText)
   const language = languageOf(stage)
@@ -38,8 +41,9 @@ export async function blame(stageText: string): Promise<boolean> {
     failed.some(isWrong) && earlier.length > 0 ? await run(stage, "ours", "with our earlier projects") : own
   const still = failuresOf(onOurs)
   const fixed = failed.filter(({ id }) => !still.some((check) => check.id === id))
-  if (fixed.length === 0) print(describeOwnMistake(stage, onOurs))
-  else {
+  if (fixed.length === 0) {
+    print(describeOwnMistake(stage, onOurs))
+  } else {
     const helps = describeFixedChecks(fixed)
     print((await findEarlierMistake(stage, earlier, helps)) ?? describeSuiteGap(stage, earlier, helps))
   }
@@ -78,11 +82,15 @@ function describeFixedChecks(fixed: readonly CheckOutcome[]): string {
   return `With our earlier projects, ${formatSome(fixed.map(({ id }) => id))} ${fixed.length === 1 ? "passes" : "pass"}.`
 }
 
-/** Runs the suites of the earlier projects until one fails. `helps` describes which checks pass with our earlier projects, if known. */
+/**
+ * Runs the suites of the earlier projects until one fails. `helps` describes which checks pass with our earlier
+ * projects, if known.
+ */
 async function findEarlierMistake(stage: Stage, earlier: readonly Stage[], helps: string): Promise<string | undefined> {
   for (const each of earlier) {
     const outcome = await run(each, "mine", "itself")
-    const wrong = { ...outcome, checks: failuresOf(outcome).filter(isWrong) } // unwritten functions were filled in with ours
+    // Unwritten functions were filled in with ours.
+    const wrong = { ...outcome, checks: failuresOf(outcome).filter(isWrong) }
     const first = nextToFix(wrong)
     if (!first) continue
     const rules = formatNumbered("rule", first.rules.map(String))

@@ -29,7 +29,9 @@ export function board(): string {
   return fits ? whole : ["", title, "", ...withoutUnstarted(lines, current), ...below].join("\n")
 }
 
-/** On a small screen, the projects that are still to come share one line, so that the current one does not scroll away. */
+/**
+ * On a small screen, the projects that are still to come share one line, so that the current one does not scroll away.
+ */
 function withoutUnstarted(lines: readonly string[], current: Stage | undefined): readonly string[] {
   const route = stagesOnRoute()
   const later = route.filter((stage) => stage !== current && !isStarted(stage))
@@ -40,7 +42,8 @@ function withoutUnstarted(lines: readonly string[], current: Stage | undefined):
 /** They come after the next step, which needs none of them. "Raft first" is on offer until Raft is begun. */
 function offers(): readonly string[] {
   const started = stages.filter((stage) => isStarted(stage))
-  const [isNew, isRaftFirst] = [started.length === 0, chosenRoute() === "raft-first"]
+  const isNew = started.length === 0
+  const isRaftFirst = chosenRoute() === "raft-first"
   const all = [
     [isNew, "New to Raft?", `${cyan("docs/learn/introduction.md")} ${dim("takes twenty minutes")}`],
     [isNew && isRaftFirst, "Prefer the whole course?", cyan("npx workshop start --route whole")],
@@ -60,8 +63,9 @@ function formatState(stage: Stage, started: boolean): string {
   const on = result.on !== "mine" ? dim(" with our earlier projects") : ""
   const standing = splitCore(readSpec(stage), result.checks)
   if (isDone(stage) && !isComplete(standing.core)) return green("done") // its files are again those that passed
-  if (isDone(stage))
+  if (isDone(stage)) {
     return green(formatProgress(standing)) + on + (result.stale ? dim(" (before your last changes)") : "")
+  }
   const isMixed = result.fingerprint === "" && !result.isEdited
   const stale = !result.stale ? "" : yellow(isMixed ? " (some checks not run yet)" : " (changed since last run)")
   if (isComplete(standing.core)) return green(formatProgress(standing)) + on + stale
@@ -70,12 +74,14 @@ function formatState(stage: Stage, started: boolean): string {
 }
 
 function formatNextStep(stage: Stage | undefined, started: boolean): string {
-  if (!stage)
+  if (!stage) {
     return `${green("Every project in this version is done.")} Where to go from here: ${cyan("docs/learn/after.md")}`
+  }
   const n = String(stage.n)
   const result = savedResult(stage)
-  if (!started && languageFor(stage))
+  if (!started && languageFor(stage)) {
     return `Next: ${cyan(`npx workshop start ${n}`)} ${dim(`starts this project in ${languageFor(stage) ?? ""}`)}`
+  }
   if (!started) return `${bold(`Your first step in project ${n}`)}\n\n${formatFirstStep(stage)}`
   // After a run of some checks, their failure is still the next thing to mend.
   const isCurrent = result !== undefined && (result.fingerprint === "" ? !result.isEdited : !result.stale)

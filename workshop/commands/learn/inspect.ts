@@ -5,18 +5,22 @@ import { bold, cyan } from "../../lib/text/style.ts"
 import { savedResult } from "../../run/saved-results.ts"
 import type { Session } from "../../run/test-session.ts"
 
-/** The one check that was asked for. By default, and within a group, it is the first one that failed in the last run. */
+/**
+ * The one check that was asked for. By default, and within a group, it is the first one that failed in the last run.
+ */
 export async function checkToInspect(session: Session, only: readonly string[]): Promise<string> {
   const { stage, subject } = session
   const language = subject.kind === "projects" ? languageOf(stage, subject.tree) : undefined
-  if (language !== undefined)
+  if (language !== undefined) {
     throw new UsageError(`--inspect debugs TypeScript, but this project is in ${language}: print, and run one check`)
+  }
   const asked = await session.checksIn(only)
   const next = savedResult(stage)?.next?.id
   const check = asked.find(({ id }) => id === next) ?? asked.find(({ id }) => !session.passed?.has(id)) ?? asked[0]
   if (!check) throw new UsageError(`project ${stage.n} has no checks`)
-  if (check.startsPrograms)
+  if (check.startsPrograms) {
     throw new UsageError(`--inspect: check ${check.id} runs your code in other processes; choose another with --check`)
+  }
   return check.id
 }
 

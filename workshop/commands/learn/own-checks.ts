@@ -17,12 +17,14 @@ const timeLimit = 5_000
 /** `workshop test 8 --bug ID`: shows which of the student's own checks detect a planted bug. True if one does. */
 export async function tryChecks(stageText: string | undefined, id: string, on: Whose): Promise<boolean> {
   const eight = parseStage("8")
-  if (stageText === undefined || parseStage(stageText) !== eight)
+  if (stageText === undefined || parseStage(stageText) !== eight) {
     throw new UsageError("--bug is for project 8's checks: npx workshop test 8 --bug ID")
+  }
   const { stage, bug } = findBug(id)
   const testing = await linkTesting(chooseTools(eight, "mine", on === "ours" ? on : undefined).source)
-  if (filledInFor(testing).some(({ name }) => name === "checks"))
+  if (filledInFor(testing).some(({ name }) => name === "checks")) {
     throw new UsageError("`checks` in project 8 is not written yet")
+  }
   const [ours, wrong] = [await linkRaft(reference), await linkMutant(stage, bug)].map(deepFreeze)
   if (!ours || !wrong) throw new Error("a Raft is missing")
   print(`${bold("Your checks")} on our Raft, with a planted bug in project ${stage.n}: ${bug.what}\n`)

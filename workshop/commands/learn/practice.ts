@@ -16,10 +16,11 @@ interface PracticeOptions extends PageChoice {
 
 /** `workshop exam practice`: serves papers with public seeds, and marks the answers at once. Runs until Ctrl-C. */
 export async function practice(options: PracticeOptions): Promise<void> {
-  if (kit?.suites === false)
+  if (kit?.suites === false) {
     throw new UsageError(
       "practice needs Rafts with planted bugs, and this kit has none: they are part of the suites, which your instructor keeps. Ask your instructor for a practice paper",
     )
+  }
   const choice = { topics: parseTopics(options.topics), questions: options.questions }
   const rafts = await loadExamRafts()
   const paperFor = memoize((seed: number) => practicePaper(seed, choice, rafts))

@@ -12,7 +12,9 @@ import { cyan, formatList } from "../../lib/text/style.ts"
 import { confirm, type Consent } from "../../lib/text/ask.ts"
 import { skeletonIn } from "../../run/language.ts"
 
-/** Has a folder for each time that a project was replaced. Paths below that folder are the same as in the repository. */
+/**
+ * Has a folder for each time that a project was replaced. Paths below that folder are the same as in the repository.
+ */
 const copiesOf = (stage: Stage): string => join(scratch, "kept", stage.name)
 
 /** `workshop reset`: restores a project's skeleton, or a copy that an earlier reset made of the student's files. */

@@ -20,13 +20,16 @@ export function update(typed: string | undefined): void {
   const course = fetchMain(address)
   if (typed !== undefined) git(root, ["config", "--", setting, absolute(typed)])
   const { changes, kept, keptWork } = takeUpdate(root, course)
-  rmSync(join(scratch, "reference"), { recursive: true, force: true }) // earlier kits unpacked unreleased solutions here
-  if (changes.size > 0)
+  // Earlier kits unpacked unreleased solutions here.
+  rmSync(join(scratch, "reference"), { recursive: true, force: true })
+  if (changes.size > 0) {
     print(`${mark.pass} ${count(changes.size, "file")} updated and committed. Your own work is unchanged.`)
+  }
   const isNothingNew = changes.size + kept.length + keptWork.length === 0
   if (isNothingNew) print(`Nothing new in ${address}.`)
-  if (isNothingNew && known === undefined)
+  if (isNothingNew && known === undefined) {
     print(`If that is your own copy, give the course's address once: ${cyan("npx workshop update ADDRESS")}`)
+  }
   const released = stagesOf(readKit(root)?.released ?? []).filter(({ n }) => kit?.released.includes(n) !== true)
   if (released.length > 0) print(`Newly released: our solution to ${formatList(released)}, in solutions/.`)
   printKept(kept, course)
@@ -49,7 +52,10 @@ export function printKept(kept: readonly string[], course: string): void {
 
 const absolute = (address: string): string => (existsSync(address) ? resolve(address) : address)
 
-/** Prefers `origin` if it is the course, since the student may log in to it in another way, such as SSH instead of HTTPS. */
+/**
+ * Prefers `origin` if it is the course, since the student may log in to it in another way, such as SSH instead of
+ * HTTPS.
+ */
 function addressToFetch(course: string | undefined): string {
   const origin = tryGit(root, ["remote", "get-url", "origin"])
   const placeOf = (address: string): string =>
@@ -68,7 +74,8 @@ function fetchMain(address: string): string {
     throw new CannotUpdate(`cannot fetch the branch main of ${address}: ${reasonOf(error)}. Nothing was changed`)
   }
   const has = (path: string): boolean => tryGit(root, ["cat-file", "-e", `FETCH_HEAD:${path}`]) !== undefined
-  if (!has("workshop/bin/workshop.js") || has("kit.json") !== (kit !== undefined))
+  if (!has("workshop/bin/workshop.js") || has("kit.json") !== (kit !== undefined)) {
     throw new UsageError(`${address} is not the course that this repository comes from. Nothing was changed`)
+  }
   return git(root, ["rev-parse", "FETCH_HEAD"])
 }

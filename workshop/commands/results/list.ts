@@ -7,7 +7,9 @@ import { type CheckInfo, type Failure, isUndecided } from "../../suite/protocol.
 import type { RunRecord } from "./run-record.ts"
 import { untilWritten } from "./whose-code.ts"
 
-/** Formats the groups up to the first one that is not complete. A later call returns the same groups, and perhaps more. */
+/**
+ * Formats the groups up to the first one that is not complete. A later call returns the same groups, and perhaps more.
+ */
 export function formatGroups({ checks, decided, session, outcome, part }: RunRecord, from = 0): readonly string[] {
   if (doesNotLoad(outcome)) return [] // the summary says why
   const goesFurther = (check: CheckInfo): boolean => isFurther(readSpec(session.stage), check)
@@ -30,8 +32,9 @@ export function formatGroups({ checks, decided, session, outcome, part }: RunRec
       const what = isOptional ? `optional: ${untilWritten(session.stage)}` : "not written yet"
       return `${heading}\n  ${mark.todo} ${count(group.length, "check")}: ${what}`
     }
-    if (groups.length > 1 && heading.includes("(given)") && group.every(({ failure }) => !failure))
+    if (groups.length > 1 && heading.includes("(given)") && group.every(({ failure }) => !failure)) {
       return `${heading}\n  ${mark.pass} ${count(group.length, "check")}`
+    }
     const lines = group
       .filter((check) => !isLeftForLater(check))
       .map((check) => formatLine(check, !isOptional && goesFurther(check) ? " (further)" : "", wrong))
@@ -73,7 +76,10 @@ function formatOneLine({ scenario, summary }: Failure): string {
   return scenario === undefined ? summary : `${summary} (${scenario.replaceAll("\n", "; ")})`
 }
 
-/** A key for grouping failures caused by one bug: the same error in any scenario, or the same wrong result in the same scenario. */
+/**
+ * A key for grouping failures caused by one bug: the same error in any scenario, or the same wrong result in the same
+ * scenario.
+ */
 function reasonOf(failure: Failure): string {
   return failure.kind === "broken" ? formatOneLine(failure) : failure.summary
 }

@@ -61,8 +61,9 @@ export class RunRecord {
       },
       onOutput: (text, id) => {
         const theirs = withoutOurFrames(text)
-        if (this.part.inspect && /^(Debugger |For help, see|Waiting for the debugger|Starting inspector)/.test(text))
+        if (this.part.inspect && /^(Debugger |For help, see|Waiting for the debugger|Starting inspector)/.test(text)) {
           return // from Node
+        }
         this.#keep(theirs, id)
         listener.onOutput?.(theirs, id)
       },
@@ -84,9 +85,10 @@ export class RunRecord {
 
   #keep(text: string, id: string): void {
     const printed = this.#printedIn(id)
-    for (const line of text.replace(/\r?\n$/, "").split(/\r?\n/))
+    for (const line of text.replace(/\r?\n$/, "").split(/\r?\n/)) {
       if (this.checks.length === 1 || printed.lines.length < maxLines) printed.lines.push(line)
       else printed.leftOut++
+    }
   }
 
   #printedIn(id: string): Printed {

@@ -1,4 +1,7 @@
-/** What a run comes down to, for one screen: what has changed, the first failure, what it printed, progress and the next step. */
+/**
+ * What a run comes down to, for one screen: what has changed, the first failure, what it printed, progress and the next
+ * step.
+ */
 import { passedOf } from "../../course/core.ts"
 import { block, gap, linesOf, type Block } from "../../lib/text/fit.ts"
 import {
@@ -32,7 +35,10 @@ export function firstFailure({ next }: RunRecord): CheckOutcome | undefined {
 /** Whether to list all type errors, or else how the learner can ask for them. */
 type TypeErrors = "all" | "press f" | "add --types"
 
-/** The summary up to the progress bar. @param maxPrinted  the most lines of the student's output to show */
+/**
+ * The summary up to the progress bar.
+ * @param maxPrinted  the most lines of the student's output to show
+ */
 export function summaryBlocks(record: RunRecord, maxPrinted: number, types: TypeErrors): readonly Block[] {
   const { outcome } = record
   const first = firstFailure(record)
@@ -73,11 +79,12 @@ function printedBlocks(
   const { id = "" } = [first, ...checks].find((check) => check && printed.has(check.id)) ?? {}
   const own = printed.get(id)
   if (!own || most === 0) return []
-  const others = doesNotLoad(outcome) ? [] : [...printed.values()].filter((each) => each !== own) // the same compile errors
+  // The same compile errors.
+  const others = doesNotLoad(outcome) ? [] : [...printed.values()].filter((each) => each !== own)
   const elsewhere = others.reduce((sum, each) => sum + sizeOf(each), 0)
   // The last lines are closest to the failure. If they were not kept, or come from a compiler, the first ones are best.
   const end = own.leftOut === 0 && !doesNotLoad(outcome) ? "last" : "first"
-  const some = <T>(all: readonly T[], size: number): readonly T[] =>
+  const some = <T,>(all: readonly T[], size: number): readonly T[] =>
     end === "last" ? all.slice(Math.max(0, all.length - size)) : all.slice(0, size)
   const rows = own.lines.flatMap((line, number) => linesOf(line, columns() - 4).map((text) => ({ text, number })))
   const shortenedTo = (size: number): readonly string[] => {

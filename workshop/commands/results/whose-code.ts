@@ -42,10 +42,11 @@ function describeUnfinished(stage: Stage): readonly string[] {
   const [are, them] = unfinished.length === 1 ? ["is", "it"] : ["are", "them"]
   const uses = `This project uses your ${formatProjects(unfinished)}`
   if (kit?.suites === false) return [`${uses}.`]
-  if (unfinished.every(wasDone))
+  if (unfinished.every(wasDone)) {
     return [
       `You have edited ${formatProjects(unfinished)} since the last test: ${cyan(`npx workshop test ${unfinished[0]?.n ?? ""}`)}`,
     ]
+  }
   if (!unfinished.every(hasReference)) return [`${uses}, which ${are} not done yet.`]
   const command = cyan(`npx workshop test ${stage.n} --on ours`)
   return [

@@ -72,8 +72,9 @@ function hashCode(server: readonly string[], bundle: string, stage: Stage, { tre
 /** Client ports start at `--port`. Server-to-server ports are 1,000 lower. */
 async function choosePorts({ servers, port }: ClusterOptions): Promise<readonly Ports[]> {
   const ports = Array.from({ length: servers }, (_, i) => ({ client: port + i, raft: port + i - 1000 }))
-  for (const taken of ports.flatMap(({ client, raft }) => [client, raft]))
+  for (const taken of ports.flatMap(({ client, raft }) => [client, raft])) {
     if (!(await isFree(taken))) throw new UsageError(`port ${taken} is in use: choose another one with --port`)
+  }
   return ports
 }
 
@@ -113,13 +114,16 @@ async function runCommands(local: LocalCluster): Promise<void> {
   for await (const line of createInterface({ input: process.stdin })) {
     const [name = "", whom = ""] = line.trim().split(/\s+/)
     if (name === "quit") return
-    if (name === "heal") local.heal()
-    else if (name === "kill" || name === "pause" || name === "start") {
+    if (name === "heal") {
+      local.heal()
+    } else if (name === "kill" || name === "pause" || name === "start") {
       const id = whom === "leader" ? await local.currentLeader() : whom
       if (id === undefined) print("there is currently no leader")
       else if (!local.ids.includes(id)) print(`${line.trim()}: unknown server; available: ${local.ids.join(", ")}`)
       else if (name !== "start" && !["running", "paused"].includes(local.healthOf(id))) print(`${id} is not running`)
       else local[name](id)
-    } else print(name === "" || name === "help" ? help : `unknown command ${name}; available: ${help}`)
+    } else {
+      print(name === "" || name === "help" ? help : `unknown command ${name}; available: ${help}`)
+    }
   }
 }

@@ -57,18 +57,20 @@ async function serve(after: After, name: string | undefined, options: LabOptions
     return { address, title: `The live cluster${filledIn}` }
   }
   // Reports a wrong folder before the page opens.
-  if (subject !== undefined && !isKnownRaft(subject))
+  if (subject !== undefined && !isKnownRaft(subject)) {
     findSubject(subject, parseStage(name === "traffic-light" ? "2" : "7"))
+  }
   if (name === "traffic-light") {
     const crossing = bug === undefined ? (subject ?? "mine") : findBug(bug, [parseStage("2")]).bug.id
     return { address: await serveCrossing(after, crossing, options), title: "The traffic light" }
   }
   const changed = bug === undefined ? undefined : findChangedRaft(bug).id
   const scene = name === undefined ? newScene(count) : findScene(name)
-  if (scene.raft === programInScenes && (bug ?? subject) === undefined)
+  if (scene.raft === programInScenes && (bug ?? subject) === undefined) {
     throw new UsageError(
       `${name ?? ""}: this scene is for a Raft of your own design; add --program and its command, or --mit`,
     )
+  }
   const isCourse = name !== undefined && Object.hasOwn(courseScenes(), name)
   const defaultRaft = isCourse ? raftForLearner(scene) : scene.raft
   return await show({ scene, on, raft: changed ?? (subject === undefined ? defaultRaft : raftInScenes(subject)) })

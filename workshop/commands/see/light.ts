@@ -26,13 +26,16 @@ export function isDangerous({ NS, EW }: Lights): boolean {
   return moving(NS) && moving(EW)
 }
 
-/** `workshop light`: shows two traffic lights in the terminal, controlled by UDP datagrams. Runs until `q` or Ctrl-C. */
+/**
+ * `workshop light`: shows two traffic lights in the terminal, controlled by UDP datagrams. Runs until `q` or Ctrl-C.
+ */
 export async function light(options: { readonly port: number; readonly controller: string }): Promise<void> {
   const { port } = options
   const [, host = "", to] = /^([^:]+):(\d+)$/.exec(options.controller) ?? []
   const controller = Number(to)
-  if (!(controller > 0 && controller < 65_536))
+  if (!(controller > 0 && controller < 65_536)) {
     throw new UsageError(`--controller ${options.controller}: expected HOST:PORT, such as 127.0.0.1:20001`)
+  }
   const socket = createSocket("udp4")
   socket.bind(port, "127.0.0.1")
   await once(socket, "listening").catch(() => {
@@ -48,7 +51,8 @@ export async function light(options: { readonly port: number; readonly controlle
   socket.on("message", (data) => {
     const datagram = data.toString("latin1")
     const changed = setLamp(lights, datagram)
-    if (changed?.NS === lights.NS && changed.EW === lights.EW) return // a controller may repeat the colours with every tick
+    // A controller may repeat the colours with every tick.
+    if (changed?.NS === lights.NS && changed.EW === lights.EW) return
     if (changed) print(describeLights((lights = changed)))
     else if (/^(NS|EW)-B$/.test(datagram)) press(datagram)
     else print(`invalid datagram ${JSON.stringify(datagram.slice(0, 40))}: expected NS- or EW-, then G, Y, R or B`)

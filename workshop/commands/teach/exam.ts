@@ -41,11 +41,14 @@ interface MakeOptions {
 /** `workshop exam make`: writes a paper for each student, a key, and a table for the answers. */
 export async function make(list: string, options: MakeOptions): Promise<void> {
   const { out, title, questions, seed = randomBytes(12).toString("hex") } = options
-  const [people, topics] = [readClassList(list), parseTopics(options.topics)]
+  const people = readClassList(list)
+  const topics = parseTopics(options.topics)
   const own = options.private === undefined ? {} : readOwnQuestions(options.private)
-  if (existsSync(out) && (!statSync(out).isDirectory() || readdirSync(out).length > 0))
+  if (existsSync(out) && (!statSync(out).isDirectory() || readdirSync(out).length > 0)) {
     throw new UsageError(`--out ${out}: expected a new folder. If its papers were printed, you need it to mark them`)
-  const [rafts, line] = [await loadExamRafts(), progressLine()]
+  }
+  const rafts = await loadExamRafts()
+  const line = progressLine()
   const exam = makeExam(people, { title, seed, topics, questions, own }, rafts, (done) => {
     line.show(() => `${done}/${people.length} papers`)
   })
@@ -68,14 +71,19 @@ export async function make(list: string, options: MakeOptions): Promise<void> {
     `${sign.pass} ${count(people.length, "paper")} in ${bold(out)}, each with ${count(questions, "question")} and ${points} points`,
   )
   for (const [name, , what] of files) print(`  ${name.padEnd(12)} ${dim(what)}`)
-  if (options.private === undefined && existsSync(join(root, "private", questionsFile)))
+  if (options.private === undefined && existsSync(join(root, "private", questionsFile))) {
     warn(`private/${questionsFile} was not used; to use it, add --private private`)
-  if (seed.length < 12)
+  }
+  if (seed.length < 12) {
     warn("anybody who guesses this short seed can make the same papers. For a real exam, leave out --seed")
+  }
   print(`\nAfter the exam, run: ${cyan(`npx workshop exam mark ${/\s/.test(out) ? `"${out}"` : out}`)}`)
 }
 
-/** `workshop exam mark`: marks the answers, and adds the totals to `grades.csv`. @returns whether every answer has its points */
+/**
+ * `workshop exam mark`: marks the answers, and adds the totals to `grades.csv`.
+ * @returns whether every answer has its points
+ */
 export async function mark(
   folder: string,
   paths: readonly string[],
@@ -85,17 +93,20 @@ export async function mark(
   requireGradesFolder("--grades", grades)
   const sources = paths.length > 0 ? paths : [join(folder, answersFile)]
   if (!replace) requireEarlierSources(folder, sources)
-  if (hasUnreadAnswers(folder, sources, exam))
+  if (hasUnreadAnswers(folder, sources, exam)) {
     warn(`${join(folder, answersFile)} has answers, but was not read: name it too`)
+  }
   const entries = readEntries(sources, exam)
   const { byStudent, refused, notes } = toSittings(entries, exam)
-  if (byStudent.size === 0)
+  if (byStudent.size === 0) {
     throw new UsageError(
       [`${formatList(sources)}: found no answers to this exam, so nothing was changed`, ...refused.slice(0, 5)].join(
         "\n  ",
       ),
     )
-  const [rafts, line] = [await loadExamRafts(), progressLine()]
+  }
+  const rafts = await loadExamRafts()
+  const line = progressLine()
   const results = exam.papers.flatMap((student, i) => {
     line.show(() => `${i + 1}/${exam.papers.length} papers`)
     const sitting = byStudent.get(student)

@@ -55,8 +55,9 @@ export function warnAboutExamOnly(people: readonly Person[]): void {
 }
 
 export function warnIfStale({ fetchError }: Class): void {
-  if (fetchError !== undefined)
+  if (fetchError !== undefined) {
     warn(`git fetch failed, so the branches are graded as they were last fetched: ${fetchError}`)
+  }
 }
 
 /** @param before  the records as they were before this run */
@@ -79,10 +80,11 @@ export function warnAboutDeadlines(
   )
   if (unused.length > 0) warn(`"due" has no effect for project ${formatList(unused)}: not in --stages`)
   const timeless = where(({ due, version }) => due !== undefined && version?.submitted === null)
-  if (timeless.length > 0)
+  if (timeless.length > 0) {
     warn(
       `"due" has no effect for ${formatSome(timeless)}: the submission time is unknown. Only Gradescope and a list give it`,
     )
+  }
   warnAbout(
     where(({ late }) => late > 0),
     "late",
@@ -94,11 +96,15 @@ export function warnAboutDeadlines(
   const worse = where(({ late, mark }, earlier) => earlier !== undefined && earlier.late < late && earlier.mark > mark)
   if (worse.length > 0) warn(`a higher late penalty has lowered the mark since the last run: ${formatList(worse)}`)
   const pardoned = where(({ due }, earlier) => due === undefined && (earlier?.late ?? 0) > 0)
-  if (pardoned.length > 0)
+  if (pardoned.length > 0) {
     warn(`this run has no deadline (--private), so an earlier late penalty is gone: ${formatList(pardoned)}`)
+  }
 }
 
-/** Says how many private checks ran, and which did not. @param graded  the projects of this run */
+/**
+ * Says how many private checks ran, and which did not.
+ * @param graded  the projects of this run
+ */
 export function printPrivate(students: readonly StudentRecord[], graded: readonly Stage[], own: Private): void {
   if (own.folder === "") {
     if (existsSync(join(root, "private"))) warn("the folder private/ was not used; to use it, add --private private")
@@ -115,8 +121,9 @@ export function printPrivate(students: readonly StudentRecord[], graded: readonl
       )
       const ran = [...new Map(checks.filter(({ isPrivate }) => isPrivate).map((check) => [check.id, check])).values()]
       const optional = ran.filter((check) => isFurther(specOf(n), check)).map(({ id }) => id)
-      if (optional.length > 0)
+      if (optional.length > 0) {
         warn(`these private checks cite an optional rule, so they count only for the bonus: ${formatList(optional)}`)
+      }
       return { n, ran: ran.length }
     })
   const each = counts.map(({ n, ran }) => `${ran} in project ${n}`)

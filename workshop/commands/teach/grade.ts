@@ -71,7 +71,8 @@ interface GradeOptions {
 const pollInterval = 10_000
 
 /**
- * `workshop grade`: runs the suites on a class's submissions and writes grades and feedback. With `--watch`, it runs until Ctrl-C.
+ * `workshop grade`: runs the suites on a class's submissions and writes grades and feedback. With `--watch`, it runs
+ * until Ctrl-C.
  * @returns whether everything was graded
  */
 export async function grade(path: string, options: GradeOptions): Promise<boolean> {
@@ -80,8 +81,9 @@ export async function grade(path: string, options: GradeOptions): Promise<boolea
   if (options.classroom50 !== undefined) return await gradeForClassroom50(path, options, found, options.classroom50)
   if (options.watch !== true) return isAllGraded(await gradeAll(path, options, found))
   for (let graded = ""; ; found = refetch(path) ?? found) {
-    if (found.submissions.some(({ commit }) => commit === undefined))
+    if (found.submissions.some(({ commit }) => commit === undefined)) {
       throw new UsageError(`--watch: ${path} is not a clone of a repository with a branch for each student`)
+    }
     const commits = found.submissions.map(({ student, commit = "" }) => `${student} ${commit}`).join("\n")
     if (commits !== graded) await gradeAll(path, options, found)
     else warnIfStale(found)
@@ -106,8 +108,9 @@ function refetch(path: string): Class | undefined {
 /** Writes `file` only if there is a mark. Classroom 50 shows a failed run as an error, not as 0 points. */
 async function gradeForClassroom50(path: string, options: GradeOptions, found: Class, file: string): Promise<boolean> {
   const identity = readIdentity(process.env)
-  if (found.submissions.length !== 1)
+  if (found.submissions.length !== 1) {
     throw new UsageError(`--classroom50: expected one submission, but ${path} has ${found.submissions.length}`)
+  }
   rmSync(file, { force: true })
   const students = await gradeAll(path, options, found)
   if (!isAllGraded(students)) return false
@@ -150,11 +153,12 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   if (projects.length > stages.length) print(`Totals of projects ${formatList(projects.map(String))}:`)
   printTotals(students)
   const what = "these checks start the students' programs, so they are run and counted only with --trust"
-  if (trusted.length < submissions.length)
+  if (trusted.length < submissions.length) {
     warnAbout(
       needTrust.map(({ id }) => id),
       what,
     )
+  }
   printPrivate(students, stages, own)
   warnAboutFiles(students)
   warnAboutDeadlines(students, before, scheme)
@@ -186,8 +190,9 @@ function trustedAmong(all: readonly Submission[], { trust = [] }: GradeOptions):
 
 /** Throws if the folder contains other files or is inside the submissions folder. */
 function requireOutFolder(out: string, submissions: string): void {
-  if (resolve(out) === resolve(submissions) || resolve(out).startsWith(resolve(submissions) + sep))
+  if (resolve(out) === resolve(submissions) || resolve(out).startsWith(resolve(submissions) + sep)) {
     throw new UsageError(`--out ${out}: this folder is inside ${submissions}, so it would be graded next time`)
+  }
   requireGradesFolder("--out", out)
 }
 
@@ -206,8 +211,9 @@ function printResult(
 function printTotals(students: readonly StudentRecord[]): void {
   for (const student of students) {
     const { mark: got, worth } = totalOf(student)
-    if (got === null) print(yellow(`  ! ${formatPerson(student)} ${formatTotal(student)}`))
-    else {
+    if (got === null) {
+      print(yellow(`  ! ${formatPerson(student)} ${formatTotal(student)}`))
+    } else {
       // A bonus can make up for the points of a core check, but not for its failure.
       const isDone = student.stages.filter(isGraded).every((each) => isComplete(partsOf(each).core))
       const sign = got >= worth && isDone ? mark.pass : got === 0 ? mark.fail : mark.todo
@@ -226,6 +232,7 @@ function printNotGraded(students: readonly StudentRecord[]): void {
   for (const { student, stage, notGraded } of all) print(`  ${student}, project ${stage}: ${notGraded}`)
   const names = new Set(all.filter(({ needsTrust }) => needsTrust).map(({ student }) => student))
   const words = [...names].map((name) => (/^[\w.-]+$/.test(name) ? name : `"${name}"`)).join(" ")
-  if (names.size > 0)
+  if (names.size > 0) {
     print(`Python and Go cannot run in the sandbox. Read docs/teach/grading.md, then add: --trust ${words}`)
+  }
 }

@@ -14,16 +14,21 @@ import { warn } from "./grade-warnings.ts"
 
 const scripts = "workshop/classroom/grade/ready/gradescope"
 
-/** `workshop gradescope`: packs the last commit, the two scripts and the private folder, which git ignores, as an autograder. */
+/**
+ * `workshop gradescope`: packs the last commit, the two scripts and the private folder, which git ignores, as an
+ * autograder.
+ */
 export function gradescope(file: string, options: { readonly private?: string }): void {
   const usual = join(root, "private")
   const folder = options.private ?? (existsSync(usual) ? usual : undefined)
   const own = folder === undefined ? new Map<string, Buffer>() : readPrivate(folder)
   const zip = archiveHead(file)
-  for (const { entryName } of zip.getEntries().filter((each) => each.entryName.startsWith("private/")))
+  for (const { entryName } of zip.getEntries().filter((each) => each.entryName.startsWith("private/"))) {
     zip.deleteFile(entryName)
-  for (const name of ["setup.sh", "run_autograder"])
+  }
+  for (const name of ["setup.sh", "run_autograder"]) {
     zip.addFile(name, readFileSync(join(root, scripts, name)), "", 0o755)
+  }
   for (const [path, content] of own) zip.addFile(`private/${path}`, content)
   zip.writeZip(file)
   const what = own.size === 0 ? "no private folder, so no deadlines" : `private/ with ${formatList([...own.keys()])}`
@@ -50,7 +55,8 @@ function readPrivate(path: string): ReadonlyMap<string, Buffer> {
   const { folder, files } = openPrivate(path)
   readScheme(path)
   const outside = files.find((file) => pathFrom(folder, file).startsWith("../"))
-  if (outside !== undefined)
+  if (outside !== undefined) {
     throw new UsageError(`--private ${path}: a check needs ${outside}; move that file into the folder`)
+  }
   return new Map(files.map((file) => [pathFrom(folder, file), readFileSync(file)]))
 }

@@ -16,10 +16,11 @@ export function addTeachCommands(program: Command): void {
     .command("tutor")
     .description("say where the instructions for your coding assistant are")
     .action(() => {
-      if (!existsSync(join(root, "AGENTS.md")))
+      if (!existsSync(join(root, "AGENTS.md"))) {
         throw new UsageError(
           "this kit came with AGENTS.md, but it is gone: restore it with git, or ask your instructor",
         )
+      }
       print("This kit already has the instructions that ask a coding assistant to act as a tutor: see AGENTS.md.")
     })
 }

@@ -29,7 +29,10 @@ export async function kit(folder: string, options: KitOptions): Promise<void> {
   if (leftOut !== undefined) print(`\n${yellow(leftOut)}`)
 }
 
-/** Returns what the options ask for, without doing it yet. @throws UsageError if they do not fit the folder */
+/**
+ * Returns what the options ask for, without doing it yet.
+ * @throws UsageError if they do not fit the folder
+ */
 function chooseWork(folder: string, options: KitOptions): () => Promise<void> | void {
   const { without, withOurs = options.withReference, site, address, update = false } = options
   const out = resolve(folder)
@@ -44,22 +47,25 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
       return make(out, { suites: !left.includes("tests"), references: !left.includes("solutions"), released, address })
     }
   }
-  if (without !== undefined || site !== undefined)
+  if (without !== undefined || site !== undefined) {
     throw new UsageError(`${folder} is already a kit: --${site === undefined ? "without" : "site"} needs a new folder`)
+  }
   if (update) {
     const all = stagesOf([...there.released, ...released.map(({ n }) => n)])
     const references = there.sealed.length > 0
     return () =>
       bringUpToDate(out, { suites: there.suites, references, released: all, address: address ?? there.address })
   }
-  if (released.length === 0 || address !== undefined)
+  if (released.length === 0 || address !== undefined) {
     throw new UsageError(
       `${folder} is already a kit. To add a solution, use --with-ours N. To update it or change its address, add --update`,
     )
+  }
   return () => {
     printRelease(folder, released, release(out, there, released))
-    if (there.sources !== hashSources())
+    if (there.sources !== hashSources()) {
       print(yellow(`The rest of the kit is out of date. After you commit, run: npx workshop kit ${folder} --update`))
+    }
   }
 }
 
@@ -70,8 +76,9 @@ async function bringUpToDate(out: string, order: KitContents): Promise<void> {
   const { changes, kept, version } = await updateKit(out, order)
   if (changes.size === 0) print("The kit is up to date.")
   else print(`${mark.pass} ${count(changes.size, "file")} updated and committed. Push, and ${askStudents}`)
-  if ([...changes.keys()].some((path) => /^(docs|projects)\//.test(path)))
+  if ([...changes.keys()].some((path) => /^(docs|projects)\//.test(path))) {
     print(`If you host the website, build it again: ${cyan('npm run docs "--" --for students')}`)
+  }
   printKept(kept, version)
 }
 

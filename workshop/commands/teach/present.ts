@@ -14,8 +14,9 @@ export async function present(
   { open, save, ...place }: PageChoice & { readonly save?: string },
 ): Promise<void> {
   const name = what.replace(/^(?:day ?)?0*(\d+)$/i, "day-$1")
-  if (!deckNames().includes(name))
+  if (!deckNames().includes(name)) {
     throw new UsageError(`unknown slides "${what}"; available: ${formatList(deckNames())}`)
+  }
   const slides = save === undefined ? await slideFiles() : await slideFiles([name], false)
   const files = new Map([...slides, ...(await staticLabFiles())])
   const page = `slides/${name}.html`

@@ -8,7 +8,10 @@ import { print } from "../../lib/text/output.ts"
 import { bold, formatList, mark } from "../../lib/text/style.ts"
 import { requireCage } from "../../run/cage/cage.ts"
 
-/** `workshop together`: runs a class's servers in one cluster and writes a page showing which of them violated a property. */
+/**
+ * `workshop together`: runs a class's servers in one cluster and writes a page showing which of them violated a
+ * property.
+ */
 export async function together(path: string): Promise<void> {
   requireCage("together")
   const { submissions } = findSubmissions(path)

@@ -6,7 +6,10 @@ import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { cyan, formatList, mark } from "../../lib/text/style.ts"
 
-/** `workshop tutor`: adds the kit's instructions for coding assistants to a full clone. @returns whether they are all there now */
+/**
+ * `workshop tutor`: adds the kit's instructions for coding assistants to a full clone.
+ * @returns whether they are all there now
+ */
 export const tutor = (): boolean => addTutorFiles(root)
 
 export function addTutorFiles(tree: string): boolean {

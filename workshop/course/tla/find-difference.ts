@@ -7,7 +7,10 @@ export interface SpecStep {
   readonly lights: ReturnType<Project["lights"]>
 }
 
-/** Compares the lights after each event of a run. @returns a description of the first difference, if there is one */
+/**
+ * Compares the lights after each event of a run.
+ * @returns a description of the first difference, if there is one
+ */
 export function findDifference<State>(
   run: readonly SpecStep[],
   { initial, lights, step }: Pick<Project<State>, "initial" | "lights" | "step">,

@@ -1,6 +1,6 @@
 /**
- * Decides which files an update replaces. A file that is identical to any version in the course's history has not been changed by the
- * person who has it, so nothing is lost by replacing it. Every other file stays: see ADR 30.
+ * Decides which files an update replaces. A file that is identical to any version in the course's history has not been
+ * changed by the person who has it, so nothing is lost by replacing it. Every other file stays: see ADR 30.
  */
 import { existsSync, statSync } from "node:fs"
 import { join, parse } from "node:path"
@@ -21,7 +21,9 @@ export interface Plan {
   readonly changes: ReadonlyMap<string, Version | undefined>
   /** Files that both the course and this repository have changed, or added. */
   readonly kept: readonly string[]
-  /** The same for skeletons. Students are meant to change those, so only the update that brings a new version lists it. */
+  /**
+   * The same for skeletons. Students are meant to change those, so only the update that brings a new version lists it.
+   */
   readonly keptWork: readonly string[]
 }
 
@@ -59,7 +61,9 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
 
 const has = (history: History, path: string, { hash }: Version): boolean => history.get(path)?.has(hash) === true
 
-/** Whether students write in this file. In another language, a project is one file with its name, such as `the_log.py`. */
+/**
+ * Whether students write in this file. In another language, a project is one file with its name, such as `the_log.py`.
+ */
 function isSkeleton(path: string): boolean {
   if (/^projects\/\d\d-/.test(path)) return /(\.ts|\/PLAN\.md)$/.test(path) && !isNeeded(path)
   return stages.some(
@@ -72,8 +76,8 @@ const isNeeded = (path: string): boolean =>
   /^(workshop|sealed|solutions|tests)\/|^projects\/[^/]+\/(given\/|contract\.ts$)/.test(path)
 
 /**
- * All versions of the course's files. For skeletons, only commits that record new skeletons count: a student may have pushed their work
- * to the course by mistake, and it must not be taken for an old skeleton.
+ * All versions of the course's files. For skeletons, only commits that record new skeletons count: a student may have
+ * pushed their work to the course by mistake, and it must not be taken for an old skeleton.
  */
 function versionsIn(repository: string, course: string): History {
   const all = historyOf(repository, [course, "--"])
@@ -84,7 +88,10 @@ function versionsIn(repository: string, course: string): History {
   return withLanguages(repository, new Map(known))
 }
 
-/** `start --language` copies files from `workshop/languages/` to a folder in `projects/`. This adds the paths of those copies. */
+/**
+ * `start --language` copies files from `workshop/languages/` to a folder in `projects/`. This adds the paths of those
+ * copies.
+ */
 function withLanguages<T>(repository: string, files: ReadonlyMap<string, T>): ReadonlyMap<string, T> {
   const languages = ["python", "go"]
   const used = languages.filter((language) => existsSync(join(repository, "projects", language)))

@@ -13,18 +13,22 @@ export class CannotUpdate extends UsageError {
 
 /** Throws unless the folder is the top of a repository that can take a new commit. */
 export function requireReadyToCommit(repository: string): void {
-  if (tryGit(repository, ["rev-parse", "--show-prefix", "--verify", "--quiet", "HEAD"])?.includes("/") !== false)
+  if (tryGit(repository, ["rev-parse", "--show-prefix", "--verify", "--quiet", "HEAD"])?.includes("/") !== false) {
     throw new CannotUpdate(`${repository} is not a git repository with a commit. Updates need one, made by git clone`)
+  }
   const isBusy = ["MERGE_HEAD", "CHERRY_PICK_HEAD"].some((name) =>
     tryGit(repository, ["rev-parse", "--verify", "--quiet", name]),
   )
-  if (isBusy || git(repository, ["ls-files", "--unmerged"]) !== "")
+  if (isBusy || git(repository, ["ls-files", "--unmerged"]) !== "") {
     throw new CannotUpdate("git is in the middle of a merge. Finish it first: git status says how")
+  }
 }
 
 /**
- * Replaces the files that have not been changed here, and commits only those. Other changes stay as they are, committed or not.
- * @param course  the course's latest commit. It becomes a parent of the new commit, so that every clone has the original skeletons
+ * Replaces the files that have not been changed here, and commits only those. Other changes stay as they are, committed
+ * or not.
+ * @param course  the course's latest commit. It becomes a parent of the new commit, so that every clone has the
+ *   original skeletons
  * @param isGenerated  selects the files that are replaced even if they were changed
  */
 export function takeUpdate(

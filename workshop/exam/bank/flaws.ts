@@ -1,4 +1,7 @@
-/** The flawed Rafts that a paper asks the student to break. The sheet of moves, and `text`, must say all that each one does. */
+/**
+ * The flawed Rafts that a paper asks the student to break. The sheet of moves, and `text`, must say all that each one
+ * does.
+ */
 import type { Goal } from "../../game/harm.ts"
 import type { Tool } from "../../game/moves.ts"
 import type { Item } from "./topics.ts"
@@ -10,7 +13,10 @@ export interface Flaw extends Item {
   readonly goal: Extract<Goal, "lost write" | "two leaders">
   /** The kinds of move that lead from a cluster without a leader to the position on the paper. */
   readonly opening: readonly Tool[]
-  /** The kinds of move in a shortest win from there. All papers have such a win, so they differ only in which servers to choose. */
+  /**
+   * The kinds of move in a shortest win from there. All papers have such a win, so they differ only in which servers to
+   * choose.
+   */
   readonly plan: readonly Tool[]
 }
 

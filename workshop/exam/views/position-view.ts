@@ -11,7 +11,10 @@ import type { Markup } from "../../web/markup.ts"
 import { entryAt } from "../../raft/scenes/replay.ts"
 import { serverIds } from "../history.ts"
 
-/** No box is filled: what is safe is for the student to work out. @param states  what to show beside each log */
+/**
+ * No box is filled: what is safe is for the student to work out.
+ * @param states  what to show beside each log
+ */
 export function logsView(logs: readonly (readonly Entry[])[], states: readonly Omit<Row, "id">[] = []): Markup {
   const rows = logs.map((log, i) => ({
     ...states[i],
@@ -49,8 +52,9 @@ function describeConfirmed({ id, matchIndex }: RaftNode): string {
 
 function describeHeld(position: Position): string {
   const { held } = position
-  if (held?.type === "AppendEntriesResponse")
+  if (held?.type === "AppendEntriesResponse") {
     return `A reply from ${held.from} to ${held.to} is on its way. It confirms ${held.to}'s log as it is in the picture.`
+  }
   if (held?.type !== "AppendEntries") return "No message is on its way."
   const previous = entryAt(nodeIn(position, held.from).log, held.prevLogIndex)
   const place = previous ? `after ${entryName(previous)}` : "at the start of the log"

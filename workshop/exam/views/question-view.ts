@@ -4,8 +4,19 @@ import { html, type Markup } from "../../web/markup.ts"
 import { flaws, type Flaw } from "../bank/flaws.ts"
 import { findItem } from "../bank/topics.ts"
 import { positionOn } from "../break-question.ts"
-import { changesIn, explanationIn, fieldsOf, pointsFor, pointsForLongWin } from "../questions.ts"
-import type { BreakQuestion, ChangesQuestion, ExplainQuestion, LogsQuestion, Marked, Question } from "../questions.ts"
+import {
+  changesIn,
+  explanationIn,
+  fieldsOf,
+  pointsFor,
+  pointsForLongWin,
+  type BreakQuestion,
+  type ChangesQuestion,
+  type ExplainQuestion,
+  type LogsQuestion,
+  type Marked,
+  type Question,
+} from "../questions.ts"
 import type { ExamRafts } from "../rafts.ts"
 import { describePast, logsView, startView } from "./position-view.ts"
 
@@ -121,7 +132,10 @@ export const rubricView = (question: ExplainQuestion): Markup =>
       ${explanationIn(question).rubric.map((line) => html`<li>${line}</li>`)}
     </ol>`
 
-/** The points for an answer, and why. @param replay  takes the place of the remarks on single moves */
+/**
+ * The points for an answer, and why.
+ * @param replay  takes the place of the remarks on single moves
+ */
 export function markedView(question: Question, { points, remarks }: Marked, replay?: Markup): Markup {
   const most = pointsFor[question.kind]
   const shown = remarks.filter(({ move }) => !replay || move === undefined)

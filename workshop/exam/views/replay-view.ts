@@ -1,4 +1,7 @@
-/** Shows a marked answer on the board, one move at a time. Radio buttons choose the move, so that the page needs no script. */
+/**
+ * Shows a marked answer on the board, one move at a time. Radio buttons choose the move, so that the page needs no
+ * script.
+ */
 import { harmIn } from "../../game/harm.ts"
 import { parseMoves } from "../../game/moves.ts"
 import { positionView } from "../../game/position-view.ts"
@@ -11,7 +14,8 @@ import type { ExamRafts } from "../rafts.ts"
 
 /** @param number  the question's */
 export function replayView(question: BreakQuestion, number: number, { remarks }: Marked, rafts: ExamRafts): Markup {
-  const [flaw, start] = [findItem(flaws, question.flaw), positionOn(question, rafts)]
+  const flaw = findItem(flaws, question.flaw)
+  const start = positionOn(question, rafts)
   const moves = remarks.flatMap(({ move = "" }) => parseMoves(move))
   const steps = playUntilDecided(puzzleOf(flaw, rafts), start, moves).map(({ before, after, failure }, i) => {
     const position = failure ? before : after

@@ -1,8 +1,8 @@
 import { html, type Markup } from "../../web/markup.ts"
 
 /**
- * The game's moves, told so that a student can play them on paper. The tests hold a second, independent reading of this text, and
- * compare it with the replay: see `workshop/tests/exam/by-the-sheet.ts`.
+ * The game's moves, told so that a student can play them on paper. The tests hold a second, independent reading of this
+ * text, and compare it with the replay: see `workshop/tests/exam/by-the-sheet.ts`.
  */
 const moves = [
   [

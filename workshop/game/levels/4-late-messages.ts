@@ -1,10 +1,10 @@
 import { usual, type Part } from "../level.ts"
 
 /** Each level explains its new move, since a learner may come to it straight from a project. */
-const [holdReply, holdRequest] = [
-  "Messages can be late. Here, you can let a server's request arrive, but hold back the reply to it, and deliver that later.",
-  "Messages can be late. Here, you can hold back a leader's request before it arrives, and deliver it later.",
-]
+const holdReply =
+  "Messages can be late. Here, you can let a server's request arrive, but hold back the reply to it, and deliver that later."
+const holdRequest =
+  "Messages can be late. Here, you can hold back a leader's request before it arrives, and deliver it later."
 
 /** The right reason in one level, and a wrong one in the others. */
 const likeTheNetwork = "By losing or delaying messages, I could make real Raft behave just like this one."

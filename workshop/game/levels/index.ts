@@ -13,7 +13,10 @@ export const levels: readonly Level[] = parts.flatMap((part) => part.levels)
 
 export const numberOf = (level: Level): number => levels.indexOf(level) + 1
 
-/** Names in people's links and commands. `forgotten-vote` only added a restart to `vote-often`, and with it there were 16 levels. */
+/**
+ * Names in people's links and commands. `forgotten-vote` only added a restart to `vote-often`, and with it there were
+ * 16 levels.
+ */
 const formerNames = new Map([
   ["forgotten-vote", "vote-often"],
   ["16", "two-majorities"],

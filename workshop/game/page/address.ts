@@ -1,6 +1,6 @@
 /**
- * The part of the address after `#` holds the whole game: `late-post/write-to-n1+n1-copies-to-n2`. The moves of a win are encoded,
- * so that a friend who gets the link does not read the solution in it.
+ * The part of the address after `#` holds the whole game: `late-post/write-to-n1+n1-copies-to-n2`. The moves of a win
+ * are encoded, so that a friend who gets the link does not read the solution in it.
  */
 
 export interface Address {
@@ -20,13 +20,15 @@ export function readAddress(): Address {
     .slice(1)
     .replace(/%2B/gi, "+")
     .replaceAll("%20", " ")
-    .replace(/\/won\/([A-Za-z\d+/]+)$/, (all, code: string) => (code.length % 4 === 1 ? all : `/${atob(code)}`)) // it may be cut short
+    // It may be cut short.
+    .replace(/\/won\/([A-Za-z\d+/]+)$/, (all, code: string) => (code.length % 4 === 1 ? all : `/${atob(code)}`))
     .split("/")
   const moves = written.replaceAll("+", ";").replaceAll("-", " ")
   const claim = /^reason-(\d)$/.exec(reason)?.[1]
   return {
     screen,
-    moves: screen === "forgotten-vote" ? moves.replace(/restart n\d/g, "") : moves, // the level that replaces it needs no restart
+    // The level that replaces it needs no restart.
+    moves: screen === "forgotten-vote" ? moves.replace(/restart n\d/g, "") : moves,
     claim: claim === undefined ? null : Number(claim) - 1,
     isOwn: history.state === "own",
   }

@@ -62,13 +62,15 @@ async function openAddress(): Promise<void> {
   await screen.open?.()
 }
 
-for (const name of ["server", "move", "do", "claim", "step"] as const)
+for (const name of ["server", "move", "do", "claim", "step"] as const) {
   onClick(name, (value, { detail }) => {
-    if (name === "move" && detail > 1 && lastClicked !== value) return // a double click, and the button has changed under it
+    // A double click, and the button has changed under it.
+    if (name === "move" && detail > 1 && lastClicked !== value) return
     lastClicked = value
     hasActed = true
     void run(() => screen.clicks[name]?.(value))
   })
+}
 
 document.addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
   if (ctrlKey || metaKey || altKey) return

@@ -65,7 +65,9 @@ export class GuideScreen implements Screen {
     const head = headView(guide.title)
     if (!this.#game) return { head }
     const { position, stories, refused } = this.#game
-    const [lesson, story, { now }] = [lessons[this.#done], refused ?? stories.at(-1), this.#stage]
+    const lesson = lessons[this.#done]
+    const story = refused ?? stories.at(-1)
+    const { now } = this.#stage
     const moves = parseMoves(lesson?.move ?? "")
     const [server = null] = moves.flatMap(serversIn)
     const options = {

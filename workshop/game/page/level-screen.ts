@@ -21,13 +21,15 @@ export function levelScreen(level: Level, address: Address, draw: () => void): S
     yours: () => state.replayOnYours(),
     share: async () => {
       // Browsers offer the clipboard only on secure pages.
-      if ("clipboard" in navigator)
+      if ("clipboard" in navigator) {
         await navigator.clipboard.writeText(location.href).then(
           () => (state.isCopied = true),
           () => undefined,
         )
-      if (!state.isCopied)
+      }
+      if (!state.isCopied) {
         throw new Error("The link could not be copied. Copy this page's address instead: it holds the whole game.")
+      }
     },
   }
   return {

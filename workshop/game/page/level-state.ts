@@ -107,7 +107,8 @@ export class LevelState {
     }
     this.advice = "thinking"
     this.#draw()
-    await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve))) // a search on the site blocks the page
+    // A search on the site blocks the page.
+    await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)))
     this.advice = await ask(this.#question("hint")).finally(() => (this.advice = null))
     this.hints = { ...this.hints, isOpen: false }
     if (this.advice.kind === "move") this.chosen = serverOf(this.advice.move) ?? this.chosen

@@ -56,7 +56,8 @@ const briefView = ({ flaw, task }: Level): Markup =>
 /** What is said before the first move. It is below the board, so that the board stays in place when it goes. */
 function openingView({ level, challenge }: LevelState): Markup {
   const { hasSeenGuide, won } = progress()
-  const moves = level.claims ? "" : ` in ${parseMoves(challenge?.moves ?? "").length} moves` // would tell that it can be broken
+  // Would tell that it can be broken.
+  const moves = level.claims ? "" : ` in ${parseMoves(challenge?.moves ?? "").length} moves`
   return html`${challenge && html`<p class="banner"><b>A challenge:</b> somebody has won this level${moves}. Can you?</p>`}
   ${level.news !== undefined && html`<p>${richText(level.news)}</p>`}
   ${isInDoubt(level) && html`<p>${describeDoubt()}</p>`}
@@ -68,31 +69,35 @@ function textView(state: LevelState, { stories, refused }: Game): Markup {
   const { level, hints, advice, claim } = state
   if (claim === "choosing") return html``
   const wrong = typeof claim === "number" ? level.claims?.[claim] : undefined
-  if (wrong)
+  if (wrong) {
     return html`<p class="failure">That is not right, and it costs this level's star.</p>
       <p class="soft">You said: “${wrong.reason}”</p>
       <p>${wrong.reply}</p>`
+  }
   if (advice === "thinking") return html`<p class="hint">Looking for a way …</p>`
-  if (advice?.kind === "move")
+  if (advice?.kind === "move") {
     return html`<p class="hint">
       <b>Next move:</b> ${advice.move}.
       ${advice.left === 1 ? "It wins." : `You can win in ${advice.left} moves from here.`}
     </p>`
-  if (advice?.kind === "undo")
+  }
+  if (advice?.kind === "undo") {
     return html`<p class="hint">
       I see no short way from here.
       <button id="go-back" class="next" data-do="go-back">
         ${advice.keep === 0 ? "Start over" : `Go back to move ${advice.keep}`}
       </button>
     </p>`
+  }
   // These hints continue each other, and know nothing of the position. "Next move" does.
   const fromStart =
     stories.length > 0 &&
     html`<p class="soft">
       These hints are one plan, from the start of the level. <button id="from-start" data-do="again">Start over</button>
     </p>`
-  if (hints.isOpen)
+  if (hints.isOpen) {
     return html`${level.hints.slice(Math.min(1, hints.given - 1), hints.given).map((hint) => html`<p class="hint"><b>Hint ${level.hints.indexOf(hint) + 1}:</b> ${hint}</p>`)}${fromStart}`
+  }
   const story = refused ?? stories.at(-1)
   return story ? storyView(story) : openingView(state)
 }

@@ -52,7 +52,8 @@ export class Stage {
     table.append(pill)
     const { top, left } = table.getBoundingClientRect()
     const [y0, y1] = [start, end].map((box) => box.top + box.height / 2 - top - pill.offsetHeight / 2)
-    const [near, far] = [start.left - left + 12, start.left - left + 64]
+    const near = start.left - left + 12
+    const far = start.left - left + 64
     this.#animation = pill.animate(
       [
         { translate: `${near}px ${y0}px`, scale: 0.3, opacity: 0.5 },

@@ -46,9 +46,10 @@ function draw(cluster: ClusterData): void {
 }
 
 function summaryView({ end, servers }: ClusterData): Markup {
-  if (typeof end === "object")
+  if (typeof end === "object") {
     return html`<b class="bad">This must never happen:</b>
       <pre>${end.violation}</pre>`
+  }
   const notes = {
     working: "These servers are processes on this machine: kill some, and watch what four clients notice.",
     checking: "The clients have stopped. Their last operations are being checked, which needs a working cluster.",
@@ -88,8 +89,9 @@ function twoLeadersIn(servers: readonly ServerData[]): readonly Mark[] {
 function rowOf({ id, port, lastIndex, lastTerms, commitIndex, periods }: ServerData): Row {
   const { health = "stopped", isCut = false, role = null, term } = periods.at(-1) ?? {}
   const row = { id, detail: `port ${port}`, tag: isCut ? `${id} is cut off` : undefined }
-  if (health !== "running" || role === null)
+  if (health !== "running" || role === null) {
     return { ...row, role: health === "running" ? "no reply" : health, isAway: true }
+  }
   const base = Math.max(0, lastIndex - most)
   const entries = Array.from({ length: lastIndex - base }, (_, i) => ({
     label: `#${base + i + 1}`,

@@ -8,7 +8,8 @@ type Scale = (at: number) => number
 
 export function timelineView(cluster: ClusterData): Markup {
   const { servers, now } = cluster
-  const span = [historyLength / 4, historyLength / 2].find((each) => each >= now) ?? historyLength // shorter at first, so that the data fills it
+  // Shorter at first, so that the data fills it.
+  const span = [historyLength / 4, historyLength / 2].find((each) => each >= now) ?? historyLength
   const x: Scale = (at) => Math.max(0, 100 * (1 - (now - at) / span))
   const lines = servers.map(({ id, periods }) => {
     const drawn = periods.map((each, i) => periodView(each, x(each.since), x(periods[i + 1]?.since ?? now)))

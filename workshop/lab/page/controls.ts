@@ -8,7 +8,10 @@ import { termStyle } from "../../web/board/shapes.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { paraphrase } from "./descriptions.ts"
 
-/** Makes the button for an action in scene notation. @param rest  completes its label for a screen reader */
+/**
+ * Makes the button for an action in scene notation.
+ * @param rest  completes its label for a screen reader
+ */
 type Button = (action: string, label: string | Markup, rest: string) => Markup
 
 /** @param next  the action to highlight */
@@ -23,7 +26,8 @@ export function controlsView(node: RaftNode, state: ClusterState, next: string |
 
 function actionsView(node: RaftNode, button: Button): readonly (Markup | false)[] {
   const { id, role } = node
-  const [n, isLeader] = [id.slice(1), role === "leader"]
+  const n = id.slice(1)
+  const isLeader = role === "leader"
   return [
     isLeader ? button(`p${n}`, "Send a command", `to ${id}`) : button(`t${n}`, "Time out", id),
     isLeader && button(`h${n}`, "Heartbeat", `from ${id}`),

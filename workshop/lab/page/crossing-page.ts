@@ -22,7 +22,8 @@ function draw(): void {
   const events = Array.from(path, Number)
   const visited = [0] // all states on the path
   for (const event of events) visited.push(states[visited.at(-1) ?? 0]?.next[event]?.to ?? 0)
-  const [before, state] = [states[visited.at(-2) ?? 0], states[visited.at(-1) ?? 0]]
+  const before = states[visited.at(-2) ?? 0]
+  const state = states[visited.at(-1) ?? 0]
   show("head", titleView("The traffic light", graph.what))
   show("brief", html`${graphs.length > 1 && selectView()}`)
   show("story", searchView(graph))
@@ -88,7 +89,9 @@ const lampView = (name: string, shown: string): Markup =>
     ${name}<br /><b>${shown}</b>
   </div>`
 
-/** Shows a dot for each state, grouped by the colours of the lights. A tick leads to the next dot or to another group. */
+/**
+ * Shows a dot for each state, grouped by the colours of the lights. A tick leads to the next dot or to another group.
+ */
 function statesView(states: readonly CrossingState[], visited: readonly number[]): readonly Markup[] {
   const order = new Set<number>()
   for (const start of states.keys()) for (let i = start; !order.has(i); i = states[i]?.next[0]?.to ?? 0) order.add(i)

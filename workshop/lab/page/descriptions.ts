@@ -51,8 +51,9 @@ export function label(message: AnyMessage): string {
   if (message.type === "RequestVote") return "vote?"
   if (message.type === "InstallSnapshot") return "snapshot"
   if (message.type === "Confirm") return "leader?"
-  if (message.type === "AppendEntries")
+  if (message.type === "AppendEntries") {
     return message.entries.length === 0 ? "heartbeat" : commandsIn(message.entries, 1)
+  }
   return isYes(message) ? "yes" : "no"
 }
 
@@ -119,7 +120,9 @@ const readingOf = ({ reading: { waiting, round, confirmed, acks } }: FullNode) =
   acks,
 })
 
-const [replication, election, rest] = ["05-log-replication", "07-leader-election", "11-the-rest-of-raft"]
+const replication = "05-log-replication"
+const election = "07-leader-election"
+const rest = "11-the-rest-of-raft"
 
 /** For each event, the section of the paper, the project, and the rule numbers. */
 const references: Readonly<Record<string, readonly [paper: string, project: string, rules: string]>> = {

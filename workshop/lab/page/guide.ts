@@ -111,12 +111,13 @@ function otherRaftView({ scene, raft, difference, replay, data: { changed, isSit
     html`<button class="next" data-raft="${other}">Try it on ${name}</button>`
   const isStory = scene.notes.length > 0
   const bug = changed.find(({ id, isSafe }) => id === scene.raft && !isSafe)
-  if (raft !== scene.raft)
+  if (raft !== scene.raft) {
     return (
       difference !== null &&
       (isStory || bug !== undefined) &&
       button(scene.raft, `the ${isStory ? "scene's" : "faulty"} Raft`)
     )
+  }
   if (!bug || (!isStory && firstViolation(replay.states) === -1)) return false
   const [ours, yours] = counterparts[bug.isFull ? 1 : 0]
   return isSite ? button(ours, "a correct Raft") : button(yours, "your Raft (or ours, until you write it)")

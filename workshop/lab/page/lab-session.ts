@@ -33,7 +33,10 @@ export class Session {
   replay = emptyReplay
   /** Why the latest replay failed, if it did. */
   problem: string | null = null
-  /** How the replay differs from the Raft that the notes describe or, if there are no notes, from the code before the last save. */
+  /**
+   * How the replay differs from the Raft that the notes describe or, if there are no notes, from the code before the
+   * last save.
+   */
   difference: Difference | null = null
   showsFields = false
   /** The server that the reader has chosen; `null` while they follow the suggested actions. */
@@ -102,8 +105,9 @@ export class Session {
 
   /** Performs an action. If predictions are on, a request is not delivered until the reader has predicted the reply. */
   async act(action: string): Promise<void> {
-    if (!this.isPredicting || !/^[VA][\d.]+\+?$/.test(action)) await this.change(addAction(this.tree, action))
-    else {
+    if (!this.isPredicting || !/^[VA][\d.]+\+?$/.test(action)) {
+      await this.change(addAction(this.tree, action))
+    } else {
       this.pendingAction = action
       this.draw()
     }
@@ -147,9 +151,11 @@ export class Session {
     } catch (error) {
       this.problem = messageOf(error)
     }
-    if (scene.notes.length === 0 && this.replay.actions !== before.actions) this.#baseline = this.replay
-    else if (this.#baseline === emptyReplay)
+    if (scene.notes.length === 0 && this.replay.actions !== before.actions) {
+      this.#baseline = this.replay
+    } else if (this.#baseline === emptyReplay) {
       this.#baseline = await replayOn(scene.raft, scene.actions).catch(() => emptyReplay)
+    }
     this.difference = firstDifference(this.#baseline, this.replay, scene.notes)
   }
 
@@ -164,12 +170,14 @@ export class Session {
   async walk(to: number): Promise<void> {
     const skipsAnimation = this.running !== null || matchMedia("(prefers-reduced-motion: reduce)").matches
     this.running = null
-    if (skipsAnimation) await this.change({ at: to })
-    else
+    if (skipsAnimation) {
+      await this.change({ at: to })
+    } else {
       await this.#run(false, async () => {
         await this.change({ at: this.tree.at + 1 })
         return this.tree.at < to
       })
+    }
   }
 
   /** Performs random actions until something interesting happens. */

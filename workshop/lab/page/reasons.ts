@@ -38,7 +38,8 @@ export function questionView(action: Action | null, state: ClusterState): Markup
  * @param guess  the reader's prediction
  */
 export function reasonView(states: readonly ClusterState[], at: number, guess: Guess | null): Markup {
-  const [before, state] = [states[at - 1], states[at]]
+  const before = states[at - 1]
+  const state = states[at]
   const [message, node] = (before && requestIn(state?.action ?? null, before)) ?? []
   const reply = state?.frame?.sent.find(({ to, type }) => to === message?.from && type.endsWith("Response"))
   if (!before || !state || !message || !node || !reply) return before && state ? commitView(before, state) : html``
@@ -55,15 +56,17 @@ export function reasonView(states: readonly ClusterState[], at: number, guess: G
 function commitView({ nodes }: ClusterState, { action, nodes: after }: ClusterState): Markup {
   const { type, to } = action && "message" in action && action.type !== "drop" ? action.message : {}
   const [previous, leader] = [nodes, after].map((list) => list.find(({ id }) => id === to))
-  if (type !== "AppendEntriesResponse" || !previous || leader?.role !== "leader" || leader.oldVoters.length > 0)
+  if (type !== "AppendEntriesResponse" || !previous || leader?.role !== "leader" || leader.oldVoters.length > 0) {
     return html``
+  }
   const matchIndexes = leader.voters
     .map((id) => (id === to ? lastIndexOf(leader.log) : (leader.matchIndex[id] ?? 0)))
     .toSorted((a, b) => b - a)
   const index = matchIndexes[Math.floor(matchIndexes.length / 2)] ?? 0
   const term = entryAt(leader.log, index)?.term
   if (index <= previous.commitIndex || term === undefined) return html``
-  const [commits, mustCommit] = [leader.commitIndex >= index, term === leader.currentTerm]
+  const commits = leader.commitIndex >= index
+  const mustCommit = term === leader.currentTerm
   const rule = mustCommit
     ? "it is from the leader's own term"
     : `the entry is from term ${term}, but ${leader.id} is in term ${leader.currentTerm}. A leader only counts copies of entries from its own term`
@@ -74,7 +77,9 @@ function commitView({ nodes }: ClusterState, { action, nodes: after }: ClusterSt
   </p>`
 }
 
-/** Returns the position of the last action that changed a field such as `n1 votedFor` or `n1 log.3`; 0 if there is none. */
+/**
+ * Returns the position of the last action that changed a field such as `n1 votedFor` or `n1 log.3`; 0 if there is none.
+ */
 export function lastChangeOf(states: readonly ClusterState[], at: number, field: string): number {
   const [id, name = "", index] = field.split(/[ .]/)
   const valueAt = (step: number): string | undefined => {

@@ -45,7 +45,8 @@ function arrivalAt({ id }: RaftNode, { action }: ClusterState): string | false {
 
 /** The read that the server has just answered or refused, or those that wait. */
 function readsOf(node: RaftNode, { frame }: ClusterState): string | undefined {
-  const [result, waiting] = [frame?.reads.at(-1), waitingReads(node)]
+  const result = frame?.reads.at(-1)
+  const waiting = waitingReads(node)
   if (result && frame?.after?.id === node.id) return describeRead(result)
   if (waiting.length === 0) return undefined
   return waiting.length === 1 ? `read ${waiting.join()} waits` : `${waiting.length} reads wait`
@@ -59,10 +60,14 @@ const fields = {
   full: ["voters", "oldVoters"],
 } as const
 
-/** A line for each server. Each field leads to the step that last changed it. @param chosen  its last entries are listed too */
+/**
+ * A line for each server. Each field leads to the step that last changed it.
+ * @param chosen  its last entries are listed too
+ */
 export function fieldsView({ nodes }: ClusterState, chosen: string | null): Markup {
   const lines = nodes.map((node) => {
-    const [{ id, log }, values] = [rowOf(node, nodes), fieldsOf(node)]
+    const { id, log } = rowOf(node, nodes)
+    const values = fieldsOf(node)
     const field = (name: string, label = `${name} ${values[name] ?? ""}`): Markup =>
       html`<button id="field-${id}-${name}" data-field="${id} ${name}">${label}</button>`
     const names = [...fields[node.role], ...(hasProject11(node) ? fields.full : [])].filter(

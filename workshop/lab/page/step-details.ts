@@ -19,7 +19,8 @@ export const stepperView = ({ replay: { actions }, at }: Session): Markup =>
 
 /** Shows the last step and everything it changed. */
 export function stepView({ replay: { states, actions }, at, raft }: Session): Markup {
-  const [before, state] = [states[at - 1], states[at]]
+  const before = states[at - 1]
+  const state = states[at]
   if (!before || !state) return html``
   const { action, frame } = state
   const impossible = html`This step is not possible: no such message is in flight, or this network does not allow it
@@ -44,7 +45,8 @@ function changesView(before: ClusterState, { nodes, frame }: ClusterState): Mark
     </tr>`
   const sent = (frame?.sent ?? []).map((message) => `“${paraphrase(message)[0]}” to ${message.to}`).join(", ")
   const after = frame?.after
-  const isNew = !before.nodes.some((node) => isSame(node, after)) // a server may ignore a step, and keep its last report
+  // A server may ignore a step, and keep its last report.
+  const isNew = !before.nodes.some((node) => isSame(node, after))
   const { did = [], note = null } = after && isNew && isProgramNode(after) ? after.report : {}
   return html`<table>
     <tbody>
@@ -55,7 +57,10 @@ function changesView(before: ClusterState, { nodes, frame }: ClusterState): Mark
   </table>`
 }
 
-/** Shows where two replays differ. @param position  the current position */
+/**
+ * Shows where two replays differ.
+ * @param position  the current position
+ */
 export function differenceView(
   { at, detail, before, old, now }: Difference,
   position: number,

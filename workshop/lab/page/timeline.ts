@@ -13,7 +13,8 @@ export interface Timeline {
   readonly width: number
 }
 
-const [column, left] = [46, 34]
+const column = 46
+const left = 34
 
 /**
  * Returns the first and last steps to draw, so that long scenes render as fast as short ones. The range moves by half
@@ -107,7 +108,9 @@ const symbols = {
   read: "R",
 } as const
 
-/** Explains the diagram's marks. A Raft in another program adds marks of its own, which are explained once they appear. */
+/**
+ * Explains the diagram's marks. A Raft in another program adds marks of its own, which are explained once they appear.
+ */
 export function legend(states: readonly ClusterState[]): string {
   const isFull = states[0]?.nodes.some(hasProject11) === true
   const shows = (request: "compact" | "choose") => states.some(({ action }) => action && requestOf(action) === request)

@@ -10,7 +10,10 @@ for await (const line of createInterface({ input: process.stdin })) {
   if (!groups.delete(-Number(line))) groups.add(Number(line))
 }
 
-/** Forgets the groups that no longer exist. @param {"SIGKILL" | 0} signal  0 only tests that */
+/**
+ * Forgets the groups that no longer exist.
+ * @param {"SIGKILL" | 0} signal  0 only tests that
+ */
 function send(signal) {
   for (const group of groups) {
     try {

@@ -49,7 +49,9 @@ export interface Link {
   exchange(text: string): string | null
   /** Has the program killed unless this is called again within `seconds` of processor time. `null` stops the clock. */
   allow(seconds: number | null): void
-  /** Ends the program's input, and waits until it has exited. After `grace` ms, it is killed with all that it started. */
+  /**
+   * Ends the program's input, and waits until it has exited. After `grace` ms, it is killed with all that it started.
+   */
   stop(grace: number): Ending
 }
 
@@ -57,8 +59,9 @@ const numbers = (length: number): Int32Array => new Int32Array(new SharedArrayBu
 const buffer = Buffer.alloc(1 << 16)
 
 /**
- * Starts programs. Calls to them block, because `step` is synchronous, so a second thread has to own the programs and watch
- * the clock. On Windows, Node has no file descriptors for pipes, and that thread also does the reading and writing.
+ * Starts programs. Calls to them block, because `step` is synchronous, so a second thread has to own the programs and
+ * watch the clock. On Windows, Node has no file descriptors for pipes, and that thread also does the reading and
+ * writing.
  */
 export class Links {
   readonly #thread: Worker

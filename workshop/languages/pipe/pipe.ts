@@ -20,7 +20,10 @@ export interface Limits {
   readonly reply: number
 }
 
-/** In characters. What is written at once must fit in the system's buffer, or each side could wait for the other to read. */
+/**
+ * In characters. What is written at once must fit in the system's buffer, or each side could wait for the other to
+ * read.
+ */
 const batchSize = 2_000
 /** In characters. A program that never ends its line must not fill our memory. */
 const longestLine = 100_000_000
@@ -37,7 +40,8 @@ export class Pipe {
   /** Sends lines, and waits for one reply to each. */
   ask(calls: readonly string[], limits: Limits): Replies {
     const lines: string[] = []
-    let [sent, busy] = [0, ""]
+    let sent = 0
+    let busy = ""
     this.#link.allow(this.#hasWritten ? limits.reply : limits.start)
     while (lines.length < calls.length) {
       const batch = sent === lines.length ? batchFrom(calls, sent) : []
@@ -76,7 +80,8 @@ export class Pipe {
 }
 
 function batchFrom(calls: readonly string[], from: number): readonly string[] {
-  let [to, size] = [from + 1, calls[from]?.length ?? 0]
+  let to = from + 1
+  let size = calls[from]?.length ?? 0
   while (to < calls.length && (size += calls[to]?.length ?? 0) < batchSize) to++
   return calls.slice(from, to)
 }

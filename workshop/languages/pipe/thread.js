@@ -1,4 +1,5 @@
-// Given. The other half of link.ts: the thread that owns the programs. It is JavaScript so that Node can run it as it is.
+// Given. The other half of link.ts: the thread that owns the programs. It is JavaScript so that Node can run it as it
+// is.
 
 import { spawn, spawnSync } from "node:child_process"
 import { performance } from "node:perf_hooks"
@@ -27,7 +28,11 @@ class Program {
   /** @type {AsyncIterator<string> | undefined} */
   #chunks
 
-  /** @param {Command} command @param {string} cwd @param {Stderr} stderr */
+  /**
+   * @param {Command} command
+   * @param {string} cwd
+   * @param {Stderr} stderr
+   */
   constructor(command, cwd, stderr) {
     const shell = typeof command === "string"
     const [file = "", ...args] = shell ? [command] : command
@@ -50,7 +55,8 @@ class Program {
   }
 
   /**
-   * Hands the input and output over to the main thread. Node has no documented way to do this, so `null` is a possible answer.
+   * Hands the input and output over to the main thread. Node has no documented way to do this, so `null` is a possible
+   * answer.
    * @returns {Answers["start"]}
    */
   handOver() {
@@ -63,7 +69,10 @@ class Program {
     return [input.fd, output.fd]
   }
 
-  /** @param {string} write @returns {Promise<Answers["read"]>} */
+  /**
+   * @param {string} write
+   * @returns {Promise<Answers["read"]>}
+   */
   async read(write) {
     if (write !== "") this.input.write(write)
     this.#chunks ??= this.output.setEncoding("utf8")[Symbol.asyncIterator]()
@@ -129,18 +138,21 @@ port.on("message", async (/** @type {[number, Request]} */ [number, request]) =>
 const tick = 200
 
 /**
- * How many milliseconds of processor time a program can have had during one tick. Systems have no common way to ask for another
- * process's time, but they share a processor evenly: so this thread computes for a moment, and sees what share it gets. On a
- * busy machine, a time limit therefore lasts longer. Only a call that has already taken a whole tick is measured.
+ * How many milliseconds of processor time a program can have had during one tick. Systems have no common way to ask for
+ * another process's time, but they share a processor evenly: so this thread computes for a moment, and sees what share
+ * it gets. On a busy machine, a time limit therefore lasts longer. Only a call that has already taken a whole tick is
+ * measured.
  */
 function availableTime() {
-  const [began, before] = [performance.now(), process.cpuUsage()]
+  const began = performance.now()
+  const before = process.cpuUsage()
   while (performance.now() < began + tick / 4);
   const { user, system } = process.cpuUsage(before)
   return tick * Math.min(1, (user + system) / 1000 / (performance.now() - began))
 }
 
-let [lastSet, used] = [0, 0]
+let lastSet = 0
+let used = 0
 setInterval(() => {
   const [timed = 0, limit = 0, set = 0] = [0, 1, 2].map((at) => Atomics.load(clock, at))
   const program = programs.get(timed)

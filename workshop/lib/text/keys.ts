@@ -1,13 +1,16 @@
 import { Socket } from "node:net"
 
-/** Handles key presses until `q`. Ctrl-C, Ctrl-D and end of input count as `q`. This does not keep the process alive. */
+/**
+ * Handles key presses until `q`. Ctrl-C, Ctrl-D and end of input count as `q`. This does not keep the process alive.
+ */
 export async function handleKeys(onKey: (key: string) => void): Promise<void> {
   const { stdin } = process
   if (stdin.isTTY) stdin.setRawMode(true) // Node resets it when the process ends
   if (stdin instanceof Socket) stdin.unref()
-  for await (const data of stdin)
+  for await (const data of stdin) {
     for (const key of String(data)) {
       if (/[q\x03\x04]/.test(key)) return
       onKey(key)
     }
+  }
 }

@@ -4,10 +4,16 @@ export function print(text: string): void {
   process.stdout.write(text + "\n")
 }
 
-/** In milliseconds: how often a progress line is redrawn on a terminal, and how often a new one is written elsewhere. */
-const [redrawInterval, logInterval] = [100, 15_000]
+/**
+ * In milliseconds: how often a progress line is redrawn on a terminal, and how often a new one is written elsewhere.
+ */
+const redrawInterval = 100
+const logInterval = 15_000
 
-/** A progress line that is updated in place. Without a terminal, it goes to standard error, and only if the work is long. */
+/**
+ * A progress line that is updated in place. Without a terminal, it goes to standard error, and only if the work is
+ * long.
+ */
 export function progressLine(): { show(text: () => string): void; clear(): void } {
   const { stdout, stderr } = process
   let last = stdout.isTTY ? 0 : performance.now()

@@ -16,8 +16,12 @@ export class Screen {
       print(`${lines.join("\n")}\n`)
       return
     }
-    const [clearAll, home, clearLine, clearBelow] = ["\x1b[2J", "\x1b[H", "\x1b[2K", "\x1b[J"]
-    const [noWrapping, wrapping] = ["\x1b[?7l", "\x1b[?7h"]
+    const clearAll = "\x1b[2J"
+    const home = "\x1b[H"
+    const clearLine = "\x1b[2K"
+    const clearBelow = "\x1b[J"
+    const noWrapping = "\x1b[?7l"
+    const wrapping = "\x1b[?7h"
     const rows = lines.slice(0, this.height).map((line) => clearLine + line)
     const picture = `${home}${noWrapping}${rows.join("\r\n")}${wrapping}${clearBelow}`
     // A picture that stays the same is not drawn again, so that its text can be selected.

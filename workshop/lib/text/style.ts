@@ -26,7 +26,9 @@ export function wrap(text: string, indent: number, width = columns()): string {
       if (line !== "" && visible(line) + visible(word) + 1 > width - indent) {
         lines.push(line)
         line = word
-      } else line = line === "" ? word : `${line} ${word}`
+      } else {
+        line = line === "" ? word : `${line} ${word}`
+      }
     }
     lines.push(line)
   }
@@ -66,7 +68,10 @@ export function formatSome(all: readonly string[]): string {
   return formatList(all.length > 5 ? [...all.slice(0, 5), `${all.length - 5} more`] : all)
 }
 
-/** Wraps long lines for the terminal, with a hanging indent after the first word. Tables and output to a file are left unchanged. */
+/**
+ * Wraps long lines for the terminal, with a hanging indent after the first word. Tables and output to a file are left
+ * unchanged.
+ */
 export function wrapForTerminal(text: string): string {
   if (!process.stdout.isTTY) return text
   const fit = (line: string): string => wrap(line, /^\s*\S*\s*/.exec(line)?.[0].length ?? 0)

@@ -1,6 +1,7 @@
 /**
- * `npm run bench`: benchmarks project 8's searches, project 9's hunts, the lab and real servers; `npm run bench -- search lab` runs only
- * those two. To evaluate a change, run the benchmarks before and after it, on the same machine.
+ * `npm run bench`: benchmarks project 8's searches, project 9's hunts, the lab and real servers;
+ * `npm run bench -- search lab` runs only those two. To evaluate a change, run the benchmarks before and after it, on
+ * the same machine.
  */
 import { measureHunts, measureTickets } from "./hunt-speed.ts"
 import { measureLab } from "./lab-speed.ts"
@@ -18,9 +19,9 @@ const benchmarks: Readonly<Record<string, () => Promise<void>>> = {
 
 const names = process.argv.slice(2)
 const unknown = names.find((name) => !Object.hasOwn(benchmarks, name))
-if (unknown === undefined)
+if (unknown === undefined) {
   for (const name of names.length > 0 ? names : Object.keys(benchmarks)) await benchmarks[name]?.()
-else {
+} else {
   process.stderr.write(`unknown benchmark ${unknown}; available: ${Object.keys(benchmarks).join(", ")}\n`)
   process.exitCode = 2
 }

@@ -12,8 +12,8 @@ import { judgeRun, trySeeds } from "../../raft/simulation/runs.ts"
 import { timed } from "./statistics.ts"
 
 /**
- * The planted bugs that may keep a cluster with fixed members from electing, committing, answering or catching up. They were
- * chosen by their descriptions, so some may only slow it down.
+ * The planted bugs that may keep a cluster with fixed members from electing, committing, answering or catching up. They
+ * were chosen by their descriptions, so some may only slow it down.
  */
 const stalling = `
   prev-term-current leader-commit-zero heartbeat-skips-level rep-paused-forever next-past-end rep-heartbeat-empty
@@ -35,7 +35,10 @@ interface Way extends Pick<Asked, "faults"> {
 const hunts: Way = { faults: undefined, seeds: 300 }
 const atRandom: Way = { faults: "some", seeds: 20 }
 
-/** Measures how many planted bugs `simulate --until-failure` finds, and compares that with faults at random. Takes ten minutes. */
+/**
+ * Measures how many planted bugs `simulate --until-failure` finds, and compares that with faults at random. Takes ten
+ * minutes.
+ */
 export async function measureHunts(): Promise<void> {
   const unsafe = raftMutants().flatMap(({ bugs }) => bugs.filter((bug) => bug.unsafe !== undefined).map(({ id }) => id))
   const seconds = await measure("unsafe bugs", unsafe, hunts)
@@ -44,14 +47,19 @@ export async function measureHunts(): Promise<void> {
   print(`simulate: for the unsafe bugs, hunts take ${ratio.toFixed(2)} of the time of faults at random`)
 }
 
-/** A step that only breaks a law does not count: the run must show the harm. @returns the CPU time, in seconds */
+/**
+ * A step that only breaks a law does not count: the run must show the harm.
+ * @returns the CPU time, in seconds
+ */
 async function measure(what: string, ids: readonly string[], { faults, seeds }: Way): Promise<number> {
-  const [line, missed] = [progressLine(), new Array<string>()]
+  const line = progressLine()
+  const missed = new Array<string>()
   // All bugs share one simulator. Otherwise, this would mostly measure how long Node takes to optimize each copy.
   let { consensus } = await linkRaft(reference)
   const serve: typeof consensus.serve = (...args) => consensus.serve(...args)
   const served = { consensus: { ...consensus, serve } }
-  const [simulation, hunting] = [await linkSimulation(reference, served), await linkHunting(served)]
+  const simulation = await linkSimulation(reference, served)
+  const hunting = await linkHunting(served)
   let total = 0
   for (const id of ids) {
     line.show(() => `… ${id}`)
@@ -80,7 +88,10 @@ const busy: CreateNemesis =
     ...sent.map((message) => ({ kind: "duplicate", message, after: 0 }) as const),
   ]
 
-/** Measures the CPU time for judging project 9's three tickets. The first figure includes Node's warming up, as in the suite. */
+/**
+ * Measures the CPU time for judging project 9's three tickets. The first figure includes Node's warming up, as in the
+ * suite.
+ */
 export async function measureTickets(): Promise<void> {
   const tickets = await Promise.all(ticketNames.map(loadTicket))
   const ours = await linkSimulation(reference, await linkRaft(reference))

@@ -25,7 +25,8 @@ export async function measureLab(): Promise<void> {
 
 async function randomScene(): Promise<Scene> {
   const replayer = new SceneReplayer(await linkTesting(reference), await linkRaft(reference))
-  const [servers, seed] = [5, 1]
+  const servers = 5
+  const seed = 1
   const actions: string[] = []
   while (actions.length < length) actions.push(replayer.respond({ servers, actions, seed }).next)
   return { title: "A long scene", servers, raft: "solutions", actions, notes: [] }

@@ -11,9 +11,12 @@ import { until } from "../../raft/cluster/violation.ts"
 import { bundleReference } from "../../raft/link/find-code.ts"
 import { stop } from "../soak/recipes.ts"
 
-/** Runs `redis-benchmark` against a local three-server cluster, first for project 10 and then for project 11. Then a follower returns to each. */
+/**
+ * Runs `redis-benchmark` against a local three-server cluster, first for project 10 and then for project 11. Then a
+ * follower returns to each.
+ */
 export async function measureServers(): Promise<void> {
-  for (const project of [10, 11])
+  for (const project of [10, 11]) {
     await withCleanUp(async (after) => {
       const cluster = await startCluster(after, project)
       for (const clients of [1, 16, 64]) {
@@ -21,6 +24,7 @@ export async function measureServers(): Promise<void> {
         for (const line of lines) print(`project ${project}, clients: ${clients}, ${line}`)
       }
     })
+  }
   for (const project of [10, 11]) await withCleanUp((after) => measureReturn(after, project))
 }
 
@@ -55,9 +59,11 @@ const inMB = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`
 /** Keeps count of the bytes that each server is sent. Call it before the servers connect. */
 function countBytes(cluster: LocalCluster): ReadonlyMap<string, number> {
   const received = new Map<string, number>()
-  for (const to of cluster.ids)
-    for (const from of cluster.ids.filter((id) => id !== to))
+  for (const to of cluster.ids) {
+    for (const from of cluster.ids.filter((id) => id !== to)) {
       cluster.connection(from, to).onData = ({ length }) => received.set(to, (received.get(to) ?? 0) + length)
+    }
+  }
   return received
 }
 
@@ -74,7 +80,10 @@ async function catchUp(cluster: LocalCluster, follower: string, leader: string):
   )
 }
 
-/** Measures what a large state costs project 11 under load: a follower needs a snapshot of over 20 MB, and more are written meanwhile. */
+/**
+ * Measures what a large state costs project 11 under load: a follower needs a snapshot of over 20 MB, and more are
+ * written meanwhile.
+ */
 export async function measureSnapshots(): Promise<void> {
   await withCleanUp(async (after) => {
     const cluster = await startCluster(after, 11)
@@ -83,7 +92,8 @@ export async function measureSnapshots(): Promise<void> {
     const { currentTerm } = await statusOf(cluster, leader)
     cluster.kill(follower)
     await fill(port, 42_000, 500)
-    await load(port, 64, "set", 50_000) // a log is compacted after 20,000 entries at the latest, so the snapshot has every key
+    // A log is compacted after 20,000 entries at the latest, so the snapshot has every key.
+    await load(port, 64, "set", 50_000)
 
     const start = performance.now()
     const bringBack = async (): Promise<void> => {
@@ -120,7 +130,10 @@ async function fill(port: number, keys: number, bytes: number): Promise<void> {
   }
 }
 
-/** @param commands  such as `set,get`; each is sent `count` times. @returns a line for each, with its rate */
+/**
+ * @param commands  such as `set,get`; each is sent `count` times.
+ * @returns a line for each, with its rate
+ */
 async function load(port: number, clients: number, commands: string, count: number): Promise<readonly string[]> {
   const options = { p: port, c: clients, t: commands, n: count, r: 1_000, d: 100 } // 1,000 keys, 100 bytes each
   const args = Object.entries(options).flatMap(([name, value]) => [`-${name}`, String(value)])

@@ -1,6 +1,7 @@
 /**
- * `npm run carry [COMMIT]`: after a change of a solution or a skeleton, rewrites the planted bugs, variants and steps so that they make
- * the same changes in the new text. COMMIT is the one that they were written for; by default, the last.
+ * `npm run carry [COMMIT]`: after a change of a solution or a skeleton, rewrites the planted bugs, variants and steps
+ * so that they make the same changes in the new text. COMMIT is the one that they were written for; by default, the
+ * last.
  */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
@@ -23,7 +24,10 @@ export interface Carried {
   readonly stuck: readonly { readonly change: Change; readonly problem: string }[]
 }
 
-/** Rewrites the `.diff` files in a tree. @param earlier  returns the text of a file for which they were written */
+/**
+ * Rewrites the `.diff` files in a tree.
+ * @param earlier  returns the text of a file for which they were written
+ */
 export async function carry(tree: string, earlier: (path: string) => string): Promise<Carried> {
   const textsOf = memoize((path: string): Texts => {
     return { before: earlier(path), after: existsSync(join(tree, path)) ? readFileSync(join(tree, path), "utf8") : "" }
@@ -33,23 +37,27 @@ export async function carry(tree: string, earlier: (path: string) => string): Pr
   const stuck: Carried["stuck"][number][] = []
   for (const change of allChanges(tree)) {
     const hunks: (readonly [file: string, lines: readonly string[]])[] = []
-    let [isAffected, problem]: [boolean, string | undefined] = [false, undefined]
+    let isAffected = false
+    let problem: string | undefined = undefined
     for (const [path, edits] of change.edits) {
       const texts = (change.isCumulative ? left.get(path) : undefined) ?? textsOf(path)
       const result = await carryEdits(texts, edits)
-      if ("problem" in result) problem ??= `${path}: ${result.problem}`
-      else {
+      if ("problem" in result) {
+        problem ??= `${path}: ${result.problem}`
+      } else {
         if (change.isCumulative) left.set(path, result)
         isAffected ||= result.after !== tryEdits(texts.after, edits)
         for (const lines of hunksBetween(texts.after, result.after)) hunks.push([edits[0]?.file ?? "index.ts", lines])
       }
     }
-    if (problem !== undefined) stuck.push({ change, problem })
-    else if (isAffected)
+    if (problem !== undefined) {
+      stuck.push({ change, problem })
+    } else if (isAffected) {
       bodies.set(
         change,
         hunks.flatMap(([file, lines], i) => (i === 0 && file === change.firstFile ? lines : [`@@ ${file}`, ...lines])),
       )
+    }
   }
   // From the bottom up, so that the line numbers stay valid.
   for (const [change, body] of [...bodies].toSorted(([a], [b]) => b.line - a.line)) replaceBody(tree, change, body)
@@ -61,9 +69,12 @@ async function carryEdits(
   { before, after }: Texts,
   edits: readonly Edit[],
 ): Promise<Texts | { readonly problem: string }> {
-  const [changed, asItIs] = [tryEdits(before, edits), tryEdits(after, edits)]
-  if (changed === undefined || before === after)
-    return asItIs === undefined ? { problem: "it fits neither version" } : { before: asItIs, after: asItIs } // it is up to date
+  const changed = tryEdits(before, edits)
+  const asItIs = tryEdits(after, edits)
+  if (changed === undefined || before === after) {
+    // It is up to date.
+    return asItIs === undefined ? { problem: "it fits neither version" } : { before: asItIs, after: asItIs }
+  }
   const merged = await merge({ before, changed, after })
   return "text" in merged ? { before: changed, after: merged.text } : merged
 }
@@ -94,11 +105,13 @@ async function main([commit = "HEAD", ...more]: readonly string[]): Promise<numb
   const { rewritten, stuck } = await carry(root, (path) => `${tryGit(root, ["show", `${commit}:${path}`]) ?? ""}\n`)
   const projects = [...new Set(rewritten.map(({ stage }) => stage.n))].toSorted((a, b) => a - b)
   print(`${mark.pass} ${count(rewritten.length, "change")} rewritten.`)
-  for (const { change, problem } of stuck)
+  for (const { change, problem } of stuck) {
     print(`${mark.fail} ${wrap(`${change.diff}:${change.line}: ${change.id} needs a person: ${problem}`, 2)}`)
+  }
   if (stuck.length > 0) print("If your change is committed already, name the commit before it: npm run carry HEAD~1")
-  if (projects.length > 0)
+  if (projects.length > 0) {
     print(`Read what git diff shows, and run: ${projects.map((n) => `npx workshop verify ${n}`).join(", ")}`)
+  }
   return stuck.length === 0 ? 0 : 1
 }
 

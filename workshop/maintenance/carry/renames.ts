@@ -1,6 +1,7 @@
 /**
  * A merge alone cannot follow a rename: a planted bug may use the old name in a line of its own. It would then throw a
- * ReferenceError, and be "caught" for the wrong reason. So the compiler repeats each rename in the bug's version of the file.
+ * ReferenceError, and be "caught" for the wrong reason. So the compiler repeats each rename in the bug's version of the
+ * file.
  */
 
 import { diffIndices } from "node-diff3"
@@ -11,8 +12,9 @@ export type Renames = ReadonlyMap<number, string>
 
 export function findRenames(before: string, after: string): Renames {
   const renames = new Map<number, string>()
-  for (const { buffer1, buffer2Content } of diffIndices(namesIn(before), namesIn(after)))
+  for (const { buffer1, buffer2Content } of diffIndices(namesIn(before), namesIn(after))) {
     if (buffer1[1] === buffer2Content.length) buffer2Content.forEach((name, i) => renames.set(buffer1[0] + i, name))
+  }
   return renames
 }
 

@@ -31,12 +31,16 @@ function nodesIn({ nodes }: ClusterState, { servers }: Series): readonly RaftNod
 
 function layoutOf(scene: Replayed, series: Series): Layout {
   const rows = Object.values(series.draw).flatMap((picture) => rowsOf(scene, series, picture))
-  const last = Math.max(...rows.map(({ log }) => endOf(log))) + (series.track === undefined ? 0 : 1) // `nextIndex` is past the end
+  // `nextIndex` is past the end.
+  const last = Math.max(...rows.map(({ log }) => endOf(log))) + (series.track === undefined ? 0 : 1)
   const longest = { id: "", log: { base: last, entries: [], commitIndex: 0 } }
   return { ...series, ...columnsFor([longest], { room: Math.min(6, Math.max(4, last)) }) }
 }
 
-/** The messages that matter at a step: those just sent, and the one that is delivered next. None reaches a server that is cut off. */
+/**
+ * The messages that matter at a step: those just sent, and the one that is delivered next. None reaches a server that
+ * is cut off.
+ */
 function messagesAt(scene: Replayed, { at, away }: Picture): readonly Message[] {
   const { inFlight, frame } = stateAt(scene, at)
   const action = scene.states[at + 1]?.action
@@ -46,7 +50,8 @@ function messagesAt(scene: Replayed, { at, away }: Picture): readonly Message[] 
 
 /** The rows of the board, without what the series hides. */
 function rowsOf(scene: Replayed, series: Series, picture: Picture): readonly Row[] {
-  const [state, marks] = [stateAt(scene, picture.at), damageAt(scene.states, picture.at)]
+  const state = stateAt(scene, picture.at)
+  const marks = damageAt(scene.states, picture.at)
   const next = picture.verdict ? stateAt(scene, picture.at + 1).frame : null
   return nodesIn(state, series).map((node) => {
     const { id, role, term, log, mark } = rowOf(node, state.nodes, marks)
@@ -70,7 +75,10 @@ function listOf({ voters, oldVoters }: RaftNode, scene: Replayed): string {
   return String(voters) === String(stateAt(scene, 0).nodes[0]?.voters) ? "old list" : "new list"
 }
 
-/** Draws the servers from `top` downwards, each message beside its receiver. @returns the parts, and where they end */
+/**
+ * Draws the servers from `top` downwards, each message beside its receiver.
+ * @returns the parts, and where they end
+ */
 function drawCluster(scene: Replayed, layout: Layout, picture: Picture, top: number) {
   const nodes = nodesIn(stateAt(scene, picture.at), layout)
   const place = (server: string): number => nodes.findIndex(({ id }) => id === server)
@@ -118,7 +126,10 @@ function keyOf(scene: Replayed, layout: Layout): readonly ((y: number) => string
   ]
 }
 
-/** The pages' styles, light and dark. A picture has its own background, so it stays legible if a viewer picks the wrong theme. */
+/**
+ * The pages' styles, light and dark. A picture has its own background, so it stays legible if a viewer picks the wrong
+ * theme.
+ */
 export function styleSheet(): string {
   const pack = (name: string): string => sharedFile(name).replace(/\/\*.*?\*\/|\s*\n\s*/g, "")
   const theme = (which: "$1" | "$2"): string =>

@@ -1,6 +1,6 @@
 /**
- * `npm run pictures` draws `docs/pictures/` from the course's scenes, and gives the hand-drawn files in `docs/diagrams/` the same
- * style sheet. A test fails when a file is out of date. See ADR 29.
+ * `npm run pictures` draws `docs/pictures/` from the course's scenes, and gives the hand-drawn files in
+ * `docs/diagrams/` the same style sheet. A test fails when a file is out of date. See ADR 29.
  */
 import { readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
@@ -33,11 +33,12 @@ export async function currentPictures(): Promise<ReadonlyMap<string, string>> {
     if (all.length === 0) continue
     try {
       const replayed = await replayOnReference(scene)
-      for (const series of all)
+      for (const series of all) {
         for (const [file, picture] of Object.entries(series.draw)) {
           if (files.has(pathOf(file))) throw new Error(`there is already a picture named ${file}`)
           files.set(pathOf(file), drawPicture(replayed, series, picture))
         }
+      }
     } catch (error) {
       throw new Error(`docs/scenes/${name}.json: ${messageOf(error)}`, { cause: error })
     }

@@ -1,4 +1,7 @@
-/** What a picture adds to the board: messages, and what a leader believes about a follower. Each has its middle at y = 0. */
+/**
+ * What a picture adds to the board: messages, and what a leader believes about a follower. Each has its middle at y =
+ * 0.
+ */
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { AnyMessage } from "../../raft/scenes/scene.ts"
 import {
@@ -29,8 +32,11 @@ export const explained = (series: Series, { label, term }: ShownEntry): ShownEnt
 
 /** An outline whose tip is at `tip`, and points down (1) or up (-1) at the entry that the receiver checks. */
 function bubble(x: number, width: number, tip: number, sign: number): string {
-  const [r, half] = [10, boxHeight / 2 + 6]
-  const [near, far, turn] = [sign * half, -sign * half, sign * r]
+  const r = 10
+  const half = boxHeight / 2 + 6
+  const near = sign * half
+  const far = -sign * half
+  const turn = sign * r
   const outline = [
     `M${x + r} ${far}H${x + width - r}q${r} 0 ${r} ${turn}V${near - turn}q0 ${turn} ${-r} ${turn}`,
     `H${tip + 7}l-7 ${sign * 8}l-7 ${-sign * 8}H${x + r}q${-r} 0 ${-r} ${-turn}V${far + turn}q0 ${-turn} ${r} ${-turn}z`,
@@ -109,10 +115,15 @@ export function beliefsRow(layout: Layout, leader: RaftNode, follower: string): 
   ].join("")
 }
 
-/** An arrow between two rows, by their middles. Neighbours get a straight one; any other goes around the servers in between. */
+/**
+ * An arrow between two rows, by their middles. Neighbours get a straight one; any other goes around the servers in
+ * between.
+ */
 export function arrow(from: number, to: number, isDirect: boolean): string {
   const sign = Math.sign(to - from)
-  const [start, end, turn] = [from + sign * (rowHeight / 2 + 3), to - sign * (rowHeight / 2 + 3), 6 * sign]
+  const start = from + sign * (rowHeight / 2 + 3)
+  const end = to - sign * (rowHeight / 2 + 3)
+  const turn = 6 * sign
   if (isDirect) return path(`M${badgeX} ${start}V${end}m-5 ${-turn}l5 ${turn}l5 ${-turn}`, "stroke grey")
   return path(`M-2 ${from}h-3q-6 0 -6 ${turn}V${to - turn}q0 ${turn} 6 ${turn}h3m-4 -4l4 4l-4 4`, "stroke grey")
 }

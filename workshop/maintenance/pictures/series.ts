@@ -1,4 +1,7 @@
-/** What a scene's file says about its pictures, under `pictures`. Everything else in a picture comes from replaying the scene. */
+/**
+ * What a scene's file says about its pictures, under `pictures`. Everything else in a picture comes from replaying the
+ * scene.
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"

@@ -40,8 +40,8 @@ export const faults = {
     cluster.start(id)
   }),
   /**
-   * Followers crash during a write, and then all servers are killed. The leader restarts last. By then, the others may have
-   * elected a new leader, which must have all acknowledged entries.
+   * Followers crash during a write, and then all servers are killed. The leader restarts last. By then, the others may
+   * have elected a new leader, which must have all acknowledged entries.
    */
   "all at once": async ({ cluster, victims: [leader = "", ...followers], lasting }) => {
     await Promise.all(followers.map((id) => trigger(cluster, id, "SIGXFSZ")))
@@ -132,7 +132,10 @@ async function cut({ cluster, victims, lasting }: Context, how: "isCut" | "isSil
   for (const connection of connections) connection[how] = false
 }
 
-/** Triggers a fault defined in `server-faults.js`. Waits for the server to respond first, which shows that it has loaded that file. */
+/**
+ * Triggers a fault defined in `server-faults.js`. Waits for the server to respond first, which shows that it has loaded
+ * that file.
+ */
 async function trigger(cluster: LocalCluster, id: string, signal: "SIGALRM" | "SIGXFSZ" | "SIGIO"): Promise<void> {
   await cluster.ready(id)
   cluster.signal(id, signal)
@@ -142,21 +145,27 @@ async function trigger(cluster: LocalCluster, id: string, signal: "SIGALRM" | "S
 async function failDisk(id: string, signal: "SIGXFSZ" | "SIGIO", { cluster, lasting }: Context): Promise<void> {
   await trigger(cluster, id, signal)
   await cluster.exited(id)
-  if (!cluster.linesOf(id).some((line) => line.startsWith("# stops: ")))
+  if (!cluster.linesOf(id).some((line) => line.startsWith("# stops: "))) {
     throw new Violation(`${id} stopped after a disk failure without printing a reason`)
+  }
   await lasting
   cluster.start(id)
 }
 
-/** Starts a second server that uses `id`'s files. @returns what it printed  @throws Violation unless it refuses to start */
+/**
+ * Starts a second server that uses `id`'s files.
+ * @returns what it printed
+ * @throws Violation unless it refuses to start
+ */
 async function mustRefuse(id: string, { cluster, after }: Context, why: string): Promise<string> {
   const { server, folder } = cluster.options
   const another = new LocalCluster({ server, folder, ids: [id], ports: [await otherPorts(cluster)], fresh: false })
   after(() => another.close())
   another.start(id, [])
   const hasRefused = async (): Promise<boolean> => (await another.exited(id)) === 1
-  if (!(await another.ready(id).then(() => false, hasRefused)))
+  if (!(await another.ready(id).then(() => false, hasRefused))) {
     throw new Violation(`${why}, but another server with this id started`)
+  }
   return another.linesOf(id).join("\n")
 }
 

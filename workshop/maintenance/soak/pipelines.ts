@@ -9,15 +9,19 @@ type Words = readonly string[]
 const counter = "total"
 
 /**
- * A client that sends several commands on one connection without waiting for replies. Such commands overlap in time, so a
- * linearizable history allows any order among them. Redis promises more: they take effect in the order they were sent.
+ * A client that sends several commands on one connection without waiting for replies. Such commands overlap in time, so
+ * a linearizable history allows any order among them. Redis promises more: they take effect in the order they were
+ * sent.
  */
 export class Pipelines {
   /** The number of replies that were checked. */
   checked = 0
   #isOver = false
 
-  /** Sends pipelines until `stop` is called. @throws Violation */
+  /**
+   * Sends pipelines until `stop` is called.
+   * @throws Violation
+   */
   async run(ports: readonly number[], seed: number): Promise<void> {
     const random = new Random(seed)
     for (let [count, at] = [0, 0]; !this.#isOver; count++) {
@@ -38,12 +42,15 @@ export class Pipelines {
 }
 
 /**
- * Checks the replies to commands that were sent on one connection. They use one new key of their own, and read `counter`.
+ * Checks the replies to commands that were sent on one connection. They use one new key of their own, and read
+ * `counter`.
  * @returns the number of replies that were checked
  * @throws Violation unless the commands took effect in order
  */
 export function checkPipeline(commands: readonly Words[], replies: readonly string[]): number {
-  let [value, total, checked] = [0, 0, 0]
+  let value = 0
+  let total = 0
+  let checked = 0
   for (const [i, reply] of replies.entries()) {
     if (/^-(MOVED|CLUSTERDOWN|TRYAGAIN) /.test(reply)) continue // not executed
     if (reply.startsWith("-UNKNOWN ")) break // it may take effect at any later time

@@ -3,7 +3,10 @@ import { join } from "node:path"
 import type { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { until, Violation } from "../../raft/cluster/violation.ts"
 
-/** The recipes in docs/reference/operating.md, for project 11 servers. A test checks that they run the commands that the page gives. */
+/**
+ * The recipes in docs/reference/operating.md, for project 11 servers. A test checks that they run the commands that the
+ * page gives.
+ */
 
 /** "A lost or damaged folder". The servers must be stopped. */
 export async function rejoin(cluster: LocalCluster, ids: readonly string[]): Promise<void> {
@@ -12,11 +15,12 @@ export async function rejoin(cluster: LocalCluster, ids: readonly string[]): Pro
     cluster.start(id, ["--join"])
   }
   // Until the leader has heard from a new member, it takes the name for the old one, and sees nothing to change.
-  for (const id of ids)
+  for (const id of ids) {
     await until(`${id} to be a voter again`, async () => {
       await setMembers(cluster, cluster.ids)
       return (await cluster.console(id, "members")) === cluster.ids.join(", ") || null
     })
+  }
 }
 
 /** "Backup and restore", the first part: stops a server and writes its state to `file`. */
@@ -45,7 +49,10 @@ export async function stop(cluster: LocalCluster, id: string): Promise<void> {
   await cluster.exited(id)
 }
 
-/** "Changing the members". Does not repeat a change that is in progress, which would restart it, unless it waits for a lost folder. */
+/**
+ * "Changing the members". Does not repeat a change that is in progress, which would restart it, unless it waits for a
+ * lost folder.
+ */
 export async function setMembers(cluster: LocalCluster, wanted: readonly string[]): Promise<void> {
   await until(`the members to be ${wanted.join(", ")}`, async () => {
     const leader = await cluster.currentLeader()
@@ -57,7 +64,10 @@ export async function setMembers(cluster: LocalCluster, wanted: readonly string[
   })
 }
 
-/** Moves a server's files out of the way. @returns a function that restores them */
+/**
+ * Moves a server's files out of the way.
+ * @returns a function that restores them
+ */
 export function hideFiles(cluster: LocalCluster, id: string): () => void {
   const { folder } = cluster.options
   const away = join(folder, `away-${id}`)

@@ -21,8 +21,8 @@ export interface PlannedFault {
   /** The affected servers: 0 is the leader when the fault starts, and higher numbers are followers. */
   readonly on: readonly number[]
   /**
-   * The number of requests answered between the start of the previous fault and the start of this one. Faults may therefore
-   * overlap, but none starts while the cluster is unavailable.
+   * The number of requests answered between the start of the previous fault and the start of this one. Faults may
+   * therefore overlap, but none starts while the cluster is unavailable.
    */
   readonly after: number
   /** In milliseconds. */
@@ -59,7 +59,10 @@ interface Soak {
   readonly bug?: string | undefined
 }
 
-/** Returns the command that starts a server. Project 11 servers compact often and, depending on the seed, use leases and a secret. */
+/**
+ * Returns the command that starts a server. Project 11 servers compact often and, depending on the seed, use leases and
+ * a secret.
+ */
 async function serverCommand({ project, seed, folder, bug }: Soak): Promise<readonly string[]> {
   const [node = "", ...program] = await bundleReference(project, bug, join(folder, "program"))
   const command = [node, "--import", join(root, "workshop/maintenance/soak/server-faults.js"), ...program]
@@ -82,8 +85,8 @@ interface Outcome {
 }
 
 /**
- * Runs servers under load, injects the given faults, and checks what clients observe. At the end, all servers are started
- * again: in project 10 from their journals, and in project 11 from a backup.
+ * Runs servers under load, injects the given faults, and checks what clients observe. At the end, all servers are
+ * started again: in project 10 from their journals, and in project 11 from a backup.
  */
 export function runSoak(soak: Soak, say: (line: string) => void): Promise<Outcome> {
   const { seed, folder } = soak
@@ -105,7 +108,8 @@ export function runSoak(soak: Soak, say: (line: string) => void): Promise<Outcom
       for (const id of ids) if (!busy.has(id)) cluster.requireAlive(id)
       const leader = await cluster.currentLeader()
       const leaderFirst = ids.toSorted((a, b) => Number(b === leader) - Number(a === leader))
-      const victims = leaderFirst.filter((id, rank) => on.includes(rank) && !busy.has(id)) // the others are already affected by another fault
+      // The others are already affected by another fault.
+      const victims = leaderFirst.filter((id, rank) => on.includes(rank) && !busy.has(id))
       if (victims.length === 0) return
       const log = (what: string): void => {
         say(`${String(Math.round(process.uptime())).padStart(6)} s  ${kind} ${what}: ${victims.join(", ")}`)
@@ -118,7 +122,10 @@ export function runSoak(soak: Soak, say: (line: string) => void): Promise<Outcom
     }
 
     const end = performance.now() + 60_000 * (soak.minutes ?? Number.POSITIVE_INFINITY)
-    /** Injects each fault once enough requests have been answered since the previous one, and waits until all faults are over. */
+    /**
+     * Injects each fault once enough requests have been answered since the previous one, and waits until all faults are
+     * over.
+     */
     const injectAll = async ([next, ...later]: readonly PlannedFault[]): Promise<void> => {
       if (!next || performance.now() > end) return
       await load.progress(next.after)

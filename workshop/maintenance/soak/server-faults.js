@@ -1,13 +1,15 @@
 /**
- * Loaded into each server in a soak test so that signals can inject faults. SIGALRM: its clock jumps. SIGXFSZ: the disk fills up in the
- * middle of the next write. SIGIO: every sync fails.
+ * Loaded into each server in a soak test so that signals can inject faults. SIGALRM: its clock jumps. SIGXFSZ: the disk
+ * fills up in the middle of the next write. SIGIO: every sync fails.
  */
 import fs from "node:fs"
 import { syncBuiltinESMExports } from "node:module"
 
 const { now } = Date
 const { writeSync, fdatasyncSync } = fs
-let [ahead, room, isBroken] = [0, Infinity, false]
+let ahead = 0
+let room = Infinity
+let isBroken = false
 
 process.on("SIGALRM", () => (ahead = ahead > 0 ? -600_000 : 600_000))
 process.on("SIGXFSZ", () => (room = 20))

@@ -42,4 +42,6 @@ if (violation) {
   writeFileSync(join(kept, "history.json"), JSON.stringify(violation.history, null, 1))
   print(`${red(violation.message)}\nThe servers' files and the history are in ${kept}`)
   process.exitCode = 1
-} else print(green("All operations are linearizable. No INCR was lost or applied twice. Every pipeline was in order."))
+} else {
+  print(green("All operations are linearizable. No INCR was lost or applied twice. Every pipeline was in order."))
+}

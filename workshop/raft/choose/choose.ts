@@ -18,7 +18,10 @@ import { findCode } from "../link/find-code.ts"
 export interface Choice extends ProgramChoice {
   /** `mine` (the default), `ours`, a folder, or several: `n1=mine,n2=ours`. */
   readonly subject: string | undefined
-  /** Which version of the earlier projects to use with project 7. Default: the subject's own, with ours for anything not written yet. */
+  /**
+   * Which version of the earlier projects to use with project 7. Default: the subject's own, with ours for anything not
+   * written yet.
+   */
   readonly on: Whose | undefined
   readonly bug: string | undefined
   readonly servers: number
@@ -32,7 +35,10 @@ export interface Chosen {
   readonly again: string
   /** For a planted bug: what to try if no violation is found. */
   readonly advice?: string
-  /** Whether some seeds stand for unusual clusters. A program, a Raft with its own disk and a mixture make their own servers. */
+  /**
+   * Whether some seeds stand for unusual clusters. A program, a Raft with its own disk and a mixture make their own
+   * servers.
+   */
   readonly canVary: boolean
   /** What is unusual about the cluster, if `inClusterOf` has changed it. */
   readonly unusual?: string
@@ -40,7 +46,10 @@ export interface Chosen {
   readonly program?: Program
   /** The error of a function that is not written yet, if the Raft has called one. */
   readonly unwritten: () => Error | undefined
-  /** Call this before a verdict. It throws if the Raft is not to blame: a function is not written yet, or an adapter is at fault. */
+  /**
+   * Call this before a verdict. It throws if the Raft is not to blame: a function is not written yet, or an adapter is
+   * at fault.
+   */
   readonly verify: () => void
 }
 
@@ -82,8 +91,9 @@ async function load(choice: Choice): Promise<Omit<Chosen, "unwritten" | "verify"
   if (!subject.includes("=")) return { ...(await chooseOne(subject, on)), again: ` --subject ${subject}${earlier}` }
   const named = new Map(subject.split(",").map(parsePair))
   const unknown = [...named.keys()].find((id) => Number(id.slice(1)) > servers)
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new UsageError(`--subject ${subject}: unknown server ${unknown}; the cluster has ${servers} servers`)
+  }
   const different = new Map<string, One>()
   for (const name of new Set(named.values())) different.set(name, await chooseOne(name, on))
   const unnamed = different.get("mine") ?? [...different.values()][0]
@@ -97,8 +107,9 @@ async function load(choice: Choice): Promise<Omit<Chosen, "unwritten" | "verify"
 }
 
 export function refuseOtherSubject({ bug, subject = "ours" }: Pick<Choice, "bug" | "subject">): void {
-  if (bug !== undefined && subject !== "ours")
+  if (bug !== undefined && subject !== "ours") {
     throw new UsageError(`--bug changes our solution, so it cannot be used with --subject ${subject}`)
+  }
 }
 
 async function loadChange(change: Change): Promise<Pick<Chosen, "raft" | "what" | "advice">> {
@@ -148,7 +159,9 @@ async function chooseOne(name: string, on: Whose | undefined): Promise<One> {
   }
 }
 
-/** Selects the project 8 or 9 tools. Default: the student's own once the core passes its checks, and ours until then. */
+/**
+ * Selects the project 8 or 9 tools. Default: the student's own once the core passes its checks, and ours until then.
+ */
 export function chooseTools(
   stage: Stage,
   whose: Whose | undefined,

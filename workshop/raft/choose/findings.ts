@@ -12,14 +12,20 @@ const stepThrows = "step throws"
 const isFailure = (property: string): boolean =>
   property === stepThrows || Object.values(failureRules).includes(property)
 
-/** The worst has the lowest rank: Figure 3, other harm to the data, a server that stops, and a rule that is broken without harm. */
+/**
+ * The worst has the lowest rank: Figure 3, other harm to the data, a server that stops, and a rule that is broken
+ * without harm.
+ */
 export function rankOf({ property }: Violation, { laws }: TestingWithLaws): number {
   if (meanings.has(property)) return 0
   if (laws.some(({ name }) => name === property)) return 3
   return isFailure(property) ? 2 : 1
 }
 
-/** Violations of one kind are one finding. The kind is the property, and for an exception or a hang also where it occurs. */
+/**
+ * Violations of one kind are one finding. The kind is the property, and for an exception or a hang also where it
+ * occurs.
+ */
 export function kindOf({ property, what }: Violation): string {
   if (!isFailure(property)) return property
   return `${property}: ${placeIn(what) ?? what.replace(/\d+/g, "")}`
@@ -33,8 +39,8 @@ export interface Focus<R extends Raft> {
 }
 
 /**
- * Lets a schedule go on after a violation of a kind that is not wanted. An event that causes such an exception is lost. The
- * five properties of Figure 3 still end a schedule, since anything may follow once one of them is broken.
+ * Lets a schedule go on after a violation of a kind that is not wanted. An event that causes such an exception is lost.
+ * The five properties of Figure 3 still end a schedule, since anything may follow once one of them is broken.
  */
 export function focusOn<R extends Raft>(
   isWanted: (kind: string) => boolean,

@@ -29,11 +29,13 @@ export async function withRaft<T, Tools extends object>(
   try {
     // A program saves its own state, and so does a Raft with a bug in its disk. Only our tools allow for that.
     const hasOwnDisk = chosen.program !== undefined || "restart" in chosen.raft
-    if (hasOwnDisk && options.tools === "mine")
+    if (hasOwnDisk && options.tools === "mine") {
       throw new UsageError("--tools mine: this bug is in the disk, which only our tools can replace. Omit --tools")
+    }
     const { source, what } = chooseTools(stage, hasOwnDisk ? "ours" : options.tools, options.on)
     const tools = await link(source, chosen)
-    const filledIn = filledInFor(tools).filter(({ project }) => project === stage.n) // the rest are listed on the Raft line
+    // The rest are listed on the Raft line.
+    const filledIn = filledInFor(tools).filter(({ project }) => project === stage.n)
     const facts = [`Raft: ${chosen.what}`, `Tools: ${what}${describeFilledIn(filledIn)}`].map((fact) => wrap(fact, 2))
     const shown = chosen.program ? facts.slice(0, 1) : facts // its author may know nothing of our projects
     process.stdout.write(`${bold(title)}\n${dim(shown.join("\n"))}\n\n`)

@@ -1,6 +1,7 @@
 /**
- * A learner changes the code between runs, and switches between theirs and ours. Each version may store data in its own way, or
- * store it wrongly. The servers cannot tell such data from a damaged disk, so the commands remember which code wrote it.
+ * A learner changes the code between runs, and switches between theirs and ours. Each version may store data in its own
+ * way, or store it wrongly. The servers cannot tell such data from a damaged disk, so the commands remember which code
+ * wrote it.
  */
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join, resolve } from "node:path"
@@ -36,8 +37,8 @@ export function filesOfServer(folder: string, id: string): readonly string[] {
 }
 
 /**
- * Removes the advice for operators from a line of a server's output, since it names options that `cluster` and the lab do not have.
- * The first sentence says what went wrong, so it stays.
+ * Removes the advice for operators from a line of a server's output, since it names options that `cluster` and the lab
+ * do not have. The first sentence says what went wrong, so it stays.
  */
 export function withoutOperatorAdvice(line: string): string {
   const isAdvice = (sentence: string): boolean => / --[a-z]|operating\.md/.test(sentence)

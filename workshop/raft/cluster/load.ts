@@ -68,7 +68,8 @@ export class Load {
       this.#isOver = this.#isClosed = true
       await Promise.all(this.#clients.map((client) => client.close()))
     })
-    for (const i of sessions.keys()) this.#work(i, new Random(100 * seed + i)).catch(() => undefined) // `check` reports the error
+    // `check` reports the error.
+    for (const i of sessions.keys()) this.#work(i, new Random(100 * seed + i)).catch(() => undefined)
   }
 
   /** How long each client has been waiting for a reply, in milliseconds. */
@@ -94,7 +95,10 @@ export class Load {
     await Promise.all(this.#requests)
   }
 
-  /** Checks periodically until `work` is done, then stops the clients and checks one last time. @throws Violation */
+  /**
+   * Checks periodically until `work` is done, then stops the clients and checks one last time.
+   * @throws Violation
+   */
   async checkDuring(work: Promise<unknown>): Promise<void> {
     let isDone = false
     const done = work.then(() => (isDone = true))
@@ -123,8 +127,9 @@ export class Load {
       history.push({ client: "checker", key, type: "read", invoked, returned: performance.now(), result })
     }
     const verdict = checkLinearizable(history)
-    if (!verdict.linearizable)
+    if (!verdict.linearizable) {
       throw new Violation(`operations on ${verdict.key} are not linearizable\n${verdict.explanation}`, history)
+    }
     this.checked += history.length
     await this.#checkCounter()
   }
@@ -204,7 +209,11 @@ function begin(epoch: number): Epoch {
   return { keys: ["a", "b"].map((letter) => `${letter}${epoch}`), history: [], seen: new Map() }
 }
 
-/** Sends a command. @returns `null` if its outcome is unknown @throws Violation on an error reply */
+/**
+ * Sends a command.
+ * @returns `null` if its outcome is unknown
+ * @throws Violation on an error reply
+ */
 async function ask(client: Client, ...words: readonly string[]): Promise<RespValue | null> {
   try {
     const reply = await client.command(...words)

@@ -16,7 +16,10 @@ const status = z.object({
 /** A project 10 server's reply to `RAFT status`. */
 export type Status = z.infer<typeof status>
 
-/** Asks a local server for its status. @returns `null` if it does not respond within `timeout` milliseconds */
+/**
+ * Asks a local server for its status.
+ * @returns `null` if it does not respond within `timeout` milliseconds
+ */
 export async function askStatus(port: number, timeout: number): Promise<Status | null> {
   const answer = await askConsole(port, ["status"], timeout)
   try {
@@ -26,7 +29,10 @@ export async function askStatus(port: number, timeout: number): Promise<Status |
   }
 }
 
-/** Sends a command to a server's console. @returns `null` on error or after `timeout` milliseconds */
+/**
+ * Sends a command to a server's console.
+ * @returns `null` on error or after `timeout` milliseconds
+ */
 export async function askConsole(port: number, words: readonly string[], timeout: number): Promise<string | null> {
   const parse = (reply: string): string | null => {
     const [, length, answer] = /^\$(\d+)\r\n([^]*)\r\n$/.exec(reply) ?? []
@@ -36,7 +42,10 @@ export async function askConsole(port: number, words: readonly string[], timeout
   return parse(await send(port, encodeCommand("RAFT", ...words), isComplete, timeout))
 }
 
-/** Sends bytes on a new connection. @returns the reply, which may be incomplete if no data arrives for `timeout` milliseconds */
+/**
+ * Sends bytes on a new connection.
+ * @returns the reply, which may be incomplete if no data arrives for `timeout` milliseconds
+ */
 export async function send(
   port: number,
   bytes: string,
@@ -60,7 +69,10 @@ export function encodeCommand(...words: readonly string[]): string {
   return [`*${words.length}`, ...words.flatMap((word) => [`$${word.length}`, word]), ""].join("\r\n")
 }
 
-/** Sends commands on a new connection without waiting for replies. @returns the replies that arrive, unparsed */
+/**
+ * Sends commands on a new connection without waiting for replies.
+ * @returns the replies that arrive, unparsed
+ */
 export async function pipeline(
   port: number,
   commands: readonly (readonly string[])[],

@@ -51,8 +51,8 @@ export interface Problem {
  * Returns a weaker problem, in which only the operations in `kept` must have happened. If it has no valid order, the
  * original problem has none.
  *
- * Of the other operations, read-only ones are omitted and writes become optional. If a write returned before the first operation
- * in `kept` was invoked, only the value it may have left behind matters. This keeps problems small.
+ * Of the other operations, read-only ones are omitted and writes become optional. If a write returned before the first
+ * operation in `kept` was invoked, only the value it may have left behind matters. This keeps problems small.
  */
 export function weaken({ claims, starts }: Problem, kept: ReadonlySet<Claim>): Problem {
   let begin = Infinity
@@ -75,12 +75,13 @@ export function weaken({ claims, starts }: Problem, kept: ReadonlySet<Claim>): P
 }
 
 /**
- * Returns all required operations, and the optional ones that may explain them. If every value is written only once, those
- * optional operations are the unanswered requests whose value was observed.
+ * Returns all required operations, and the optional ones that may explain them. If every value is written only once,
+ * those optional operations are the unanswered requests whose value was observed.
  *
- * A valid order stays valid when the other operations are removed. If an operation needs a certain value, the operation that
- * wrote that value is kept. If it needs any value except one, it follows either an overwrite (all of which are kept),
- * a change from exactly that value (which is kept), or some other change, in which case the earlier value was already allowed.
+ * A valid order stays valid when the other operations are removed. If an operation needs a certain value, the operation
+ * that wrote that value is kept. If it needs any value except one, it follows either an overwrite (all of which are
+ * kept), a change from exactly that value (which is kept), or some other change, in which case the earlier value was
+ * already allowed.
  */
 export function usefulClaims({ claims, starts }: Problem): readonly Claim[] {
   const useful = new Set(claims.filter(({ required }) => required))

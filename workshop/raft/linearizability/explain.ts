@@ -3,12 +3,13 @@ import type { Operation } from "../../../projects/09-simulation/contract.ts"
 const columns = 64
 
 /**
- * Explains operations that have no valid order. A diagram shows one line per client, with its operations on a common time
- * axis, from `[` to `]`, or to `…` if there was no reply. A description of each operation follows.
+ * Explains operations that have no valid order. A diagram shows one line per client, with its operations on a common
+ * time axis, from `[` to `]`, or to `…` if there was no reply. A description of each operation follows.
  */
 export function explain(part: readonly Operation[]): string {
   const ends = part.flatMap(({ invoked, returned }) => [invoked, returned ?? invoked])
-  const [start, end] = [Math.min(...ends), Math.max(...ends)]
+  const start = Math.min(...ends)
+  const end = Math.max(...ends)
   const column = (time: number) => Math.round(((time - start) / Math.max(end - start, 1e-9)) * (columns - 1))
   const clients = [...new Set(part.map(({ client }) => client))]
   const widest = Math.max(...clients.map(({ length }) => length))

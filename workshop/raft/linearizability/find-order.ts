@@ -28,14 +28,14 @@ interface Result {
  * Searches for a valid order: operations take effect one at a time, each between its invocation and its return.
  *
  * This is Wing and Gong's search, with Lowe's cache of visited states. It proceeds event by event. When an operation
- * returns, either that operation or another pending one takes effect. Three additional rules prune the search. Each skips an order
- * only if an equally good one is still tried:
+ * returns, either that operation or another pending one takes effect. Three additional rules prune the search. Each
+ * skips an order only if an equally good one is still tried:
  *
  * 1. A read-only operation takes effect as soon as the value allows, since it cannot block any other operation.
- * 2. An overwrite whose value is never observed may have happened just before another overwrite. So when one takes effect, all
- *    other pending overwrites become optional.
- * 3. A state can be skipped if an earlier one at the same event had the same value, a subset of its required operations,
- *    and a superset of its available ones.
+ * 2. An overwrite whose value is never observed may have happened just before another overwrite. So when one takes
+ *   effect, all other pending overwrites become optional.
+ * 3. A state can be skipped if an earlier one at the same event had the same value, a subset of its required
+ *   operations, and a superset of its available ones.
  *
  * Wing and Gong, "Testing and verifying concurrent objects", 1993: https://doi.org/10.1006/jpdc.1993.1015
  * Lowe, "Testing for linearizability", 2017: https://doi.org/10.1002/cpe.3928

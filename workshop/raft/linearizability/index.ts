@@ -21,8 +21,8 @@ export type Verdict =
 const defaultSteps = 100_000
 
 /**
- * Checks whether a history is linearizable: each operation takes effect at a single point between its invocation and its
- * return. It is enough to check each key separately (Herlihy and Wing's locality property; see also Horn and
+ * Checks whether a history is linearizable: each operation takes effect at a single point between its invocation and
+ * its return. It is enough to check each key separately (Herlihy and Wing's locality property; see also Horn and
  * Kroening: https://arxiv.org/abs/1504.00204).
  * @param steps  the maximum number of search steps per key
  */

@@ -2,12 +2,13 @@ import { weaken, type Claim, type Problem } from "./claim.ts"
 import { findOrder } from "./find-order.ts"
 
 /**
- * Searches for a valid order. If there is none, returns some operations that have no valid order no matter which others happened,
- * sorted by return time.
+ * Searches for a valid order. If there is none, returns some operations that have no valid order no matter which others
+ * happened, sorted by return time.
  *
- * If there is a valid order, the search usually finds it quickly. If there is none, the search would have to try all orders, which
- * is infeasible after just a few unanswered requests. However, the cause is usually close to where the search gets stuck. So after a
- * short search, and again after the full one, the last few operations before that point are checked in isolation.
+ * If there is a valid order, the search usually finds it quickly. If there is none, the search would have to try all
+ * orders, which is infeasible after just a few unanswered requests. However, the cause is usually close to where the
+ * search gets stuck. So after a short search, and again after the full one, the last few operations before that point
+ * are checked in isolation.
  * @returns `undefined` if the result is unknown after `steps` steps
  */
 export function linearize(problem: Problem, steps: number): "linearizable" | readonly Claim[] | undefined {
@@ -51,9 +52,9 @@ function hasNoOrder(part: readonly Claim[], problem: Problem, maxSteps: number):
 }
 
 /**
- * Removes operations one by one as long as the rest have no valid order. It starts with the oldest, since those just before
- * the failure explain it best. Removed operations are treated as optional; otherwise, a read whose write was removed would
- * always be a violation.
+ * Removes operations one by one as long as the rest have no valid order. It starts with the oldest, since those just
+ * before the failure explain it best. Removed operations are treated as optional; otherwise, a read whose write was
+ * removed would always be a violation.
  * @param part  operations without a valid order, sorted by return time
  */
 export function smallestPart(problem: Problem, part: readonly Claim[]): readonly Claim[] {

@@ -1,4 +1,6 @@
-/** Our Raft with one change: all that `--bug` can name, and the list that the lab, the site and the game choose from. */
+/**
+ * Our Raft with one change: all that `--bug` can name, and the list that the lab, the site and the game choose from.
+ */
 import { kit } from "../../course/sealed/kit-info.ts"
 import { type Stage, stages } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -78,10 +80,11 @@ export function findChange(id: string, among = raftStages): Change {
       isNamed(planted?.bug ?? raft, id.replace(`${stage.n}/`, "")),
     )
     if (found && among.includes(stage)) return found
-    if (found)
+    if (found) {
       throw new UsageError(
         `--bug ${id}: this bug is in project ${stage.n}, which this command does not run. To see it: npx workshop ${commandFor(found)} --bug ${id}`,
       )
+    }
     if (among.includes(stage)) known.push(...changes.map(({ raft }) => raft.id))
   }
   const near = known.filter((each) => each.includes(id) || id.includes(each))
@@ -128,10 +131,16 @@ export function changedRafts(): readonly ChangedRaft[] {
   return all.filter(({ raft, unsafe }) => raft.isSafe || unsafe !== undefined).map(({ raft }) => raft)
 }
 
-/** Also finds the planted bugs that are not on the list. @throws UsageError if the lab cannot run such a Raft */
+/**
+ * Also finds the planted bugs that are not on the list.
+ * @throws UsageError if the lab cannot run such a Raft
+ */
 export const findChangedRaft = (id: string): ChangedRaft => findForLab(id).raft
 
-/** Returns a linked Raft as a CommonJS module. @param id  `solutions`, `solutions-11`, or a changed Raft's id */
+/**
+ * Returns a linked Raft as a CommonJS module.
+ * @param id  `solutions`, `solutions-11`, or a changed Raft's id
+ */
 export async function raftText(id: string): Promise<string> {
   if (id === "solutions") return await linkedText(reference, "raft")
   if (id === "solutions-11") return await linkedText(reference, "full")

@@ -5,10 +5,14 @@ import { deepFreeze } from "../../suite/freeze.ts"
 /** The source maps of the evaluated modules, in base 64. Stack traces call the module at position N `linked-N.cjs`. */
 const maps: string[] = []
 
-/** Evaluates a CommonJS module from `link.ts`, which may call `freeze`. @returns its exports */
+/**
+ * Evaluates a CommonJS module from `link.ts`, which may call `freeze`.
+ * @returns its exports
+ */
 export function evaluate(text: string, require: NodeJS.Require): unknown {
   const module = { exports: {} }
-  // The sources are ES modules, which are strict. Otherwise, assigning to a frozen state would do nothing, without an error.
+  // The sources are ES modules, which are strict. Otherwise, assigning to a frozen state would do nothing, without an
+  // error.
   const code = `(function (module, exports, require, freeze) {"use strict";${text}\n})`
   const [, map] = text.split("\n//# sourceMappingURL=data:application/json;base64,")
   const filename = map === undefined ? "linked.cjs" : `linked-${maps.push(map) - 1}.cjs`

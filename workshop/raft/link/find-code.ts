@@ -22,7 +22,10 @@ export function findCode(name: string, last: Stage, on: Whose | undefined): Code
   return source
 }
 
-/** Loads code for a page. Falls back to our version until the student has written enough. @param thing  a label, such as `Raft` */
+/**
+ * Loads code for a page. Falls back to our version until the student has written enough.
+ * @param thing  a label, such as `Raft`
+ */
 export async function loadForPage<T>(
   name: string,
   thing: string,

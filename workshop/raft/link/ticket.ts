@@ -7,7 +7,10 @@ export const ticketNames = ["A", "B", "C"] as const
 
 export type TicketName = (typeof ticketNames)[number]
 
-/** A Raft with a hidden bug. Until the ticket is won, nothing of this may be shown but the leads that were reached, and the next. */
+/**
+ * A Raft with a hidden bug. Until the ticket is won, nothing of this may be shown but the leads that were reached, and
+ * the next.
+ */
 export interface Ticket {
   /** The id of a changed Raft: see `changed-rafts.ts`. */
   readonly bug: string

@@ -1,7 +1,8 @@
 /**
- * Some bugs need what a new cluster of n1 to n3 never reaches in a short run: a large number, a long log, another kind of name, or a
- * membership change. So `search` and `simulate` end with runs in unusual clusters. Each differs from a new one in a single way, which
- * one sentence can tell. Only the Raft is wrapped, so anyone's tools can run it, and a story still has n1 to n3 and small indexes.
+ * Some bugs need what a new cluster of n1 to n3 never reaches in a short run: a large number, a long log, another kind
+ * of name, or a membership change. So `search` and `simulate` end with runs in unusual clusters. Each differs from a
+ * new one in a single way, which one sentence can tell. Only the Raft is wrapped, so anyone's tools can run it, and a
+ * story still has n1 to n3 and small indexes.
  */
 import type { Effect, Entry, Index, Log, Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
@@ -67,7 +68,8 @@ const longConflict: Kind = (raft, ids, random) => {
   const entries = manyEntries(random)
   const log = logOf([...entries.slice(0, random.pick([0, 0, -3])), { term: 2, command: "new" }])
   const index = log.entries.length
-  const [old, rest] = [{ log: logOf(entries) }, { log, commitIndex: index, lastApplied: index }]
+  const old = { log: logOf(entries) }
+  const rest = { log, commitIndex: index, lastApplied: index }
   return {
     raft: beginningWith(raft, ids, (id) => ({ currentTerm: 2, ...(id === "n1" ? old : rest) })),
     what: `n1 has ${entries.length} entries from term 1. The others have committed an entry from term 2, at index ${index}.`,
@@ -76,7 +78,8 @@ const longConflict: Kind = (raft, ids, random) => {
 
 const changingMembers: Kind = (raft, ids, random) => {
   const count = 1 + random.below(ids.length)
-  const [first, last] = [ids.slice(0, count), ids.slice(random.below(Math.min(count + 1, ids.length)))]
+  const first = ids.slice(0, count)
+  const last = ids.slice(random.below(Math.min(count + 1, ids.length)))
   const [voters, oldVoters] = random.chance(0.5) ? [first, last] : [last, first]
   return {
     raft: beginningWith(raft, ids, () => ({ voters, oldVoters })),
@@ -139,7 +142,8 @@ function translated(raft: Raft, inward: View, outward: View): Raft {
         nodeIn(inward, node),
         "from" in event ? messageIn(inward, event) : event,
       )
-      const shown = effects.filter(({ type }) => type !== "needSnapshot") // the tools see no base, and have no snapshot to send
+      // The tools see no base, and have no snapshot to send.
+      const shown = effects.filter(({ type }) => type !== "needSnapshot")
       return { state: nodeIn(outward, state), effects: shown.map((effect) => effectIn(outward, effect)), because }
     },
   }
@@ -166,10 +170,12 @@ function nodeIn({ name, shift }: View, node: RaftNode): RaftNode {
 
 function messageIn({ name, shift }: View, original: Message): Message {
   const message = { ...original, from: name(original.from), to: name(original.to) }
-  if (message.type === "AppendEntries")
+  if (message.type === "AppendEntries") {
     return { ...message, prevLogIndex: message.prevLogIndex + shift, leaderCommit: message.leaderCommit + shift }
-  if (message.type === "AppendEntriesResponse" && message.success)
+  }
+  if (message.type === "AppendEntriesResponse" && message.success) {
     return { ...message, matchIndex: message.matchIndex + shift }
+  }
   return message.type === "RequestVote" ? { ...message, lastLogIndex: message.lastLogIndex + shift } : message
 }
 

@@ -34,7 +34,9 @@ export function watchForUnwritten<R extends Raft & Pick<RaftUnderTest, "consensu
   }
 }
 
-/** Project 8's `Violation` has only a text for an exception, so the place travels at its end. `placeIn` reads it back. */
+/**
+ * Project 8's `Violation` has only a text for an exception, so the place travels at its end. `placeIn` reads it back.
+ */
 export const atPlace = (text: string, place: string): string => `${text} (at ${place})`.trimStart()
 export const placeIn = (text: string): string | undefined => /\(at (.+)\)$/.exec(text)?.[1]
 
@@ -57,7 +59,10 @@ export function withPlaces<Args extends readonly unknown[], Result>(
 /** Freezing takes time, so only the first steps are checked. A `step` that mutates its input usually does so early. */
 const checkedSteps = 50_000
 
-/** Makes `step` throw if it mutates its input, since searches compare earlier states with later ones. Exceptions say where they were thrown. */
+/**
+ * Makes `step` throw if it mutates its input, since searches compare earlier states with later ones. Exceptions say
+ * where they were thrown.
+ */
 export function withFrozenInput<R extends Raft>(raft: R): R {
   let steps = 0
   return {
@@ -66,8 +71,9 @@ export function withFrozenInput<R extends Raft>(raft: R): R {
       if (steps++ >= checkedSteps) return raft.step(node, event)
       try {
         const stepped: unknown = raft.step(deepFreeze(node), deepFreeze(event))
-        if (!isStepped(stepped))
+        if (!isStepped(stepped)) {
           throw new Error("`step` must return { state, effects, because }: see `Stepped` in project 3's contract.ts")
+        }
         return stepped
       } catch (error) {
         if (!(error instanceof TypeError) || !isMutation(error)) throw error

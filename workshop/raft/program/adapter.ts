@@ -1,4 +1,6 @@
-/** Calls an adapter. Its servers can only go forward, so to go back, a server is started again and given the same calls. */
+/**
+ * Calls an adapter. Its servers can only go forward, so to go back, a server is started again and given the same calls.
+ */
 
 import { isDeepStrictEqual } from "node:util"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
@@ -20,7 +22,10 @@ export interface Past {
 /** In characters. Some adapters send the whole log in every reply. */
 const longestKept = 4_000
 
-/** A search never goes back, so it would not notice randomness. Some lives of servers are therefore repeated, up to this many calls. */
+/**
+ * A search never goes back, so it would not notice randomness. Some lives of servers are therefore repeated, up to this
+ * many calls.
+ */
 const longestRepeated = 1_000
 
 /** In characters of replies. It is enough to shrink a schedule. */
@@ -36,11 +41,14 @@ interface Answer {
 
 export class Adapter {
   readonly #process: AdapterProcess
-  /** Where each of the program's servers is now. A server is missing after a failure, which leaves it in an unknown state. */
+  /**
+   * Where each of the program's servers is now. A server is missing after a failure, which leaves it in an unknown
+   * state.
+   */
   readonly #current = new Map<ServerId, Past>()
   /**
-   * The answers to recent calls, by the calls before them. Shrinking asks mostly what it has asked before, and it takes long
-   * to wait for a hang.
+   * The answers to recent calls, by the calls before them. Shrinking asks mostly what it has asked before, and it takes
+   * long to wait for a hang.
    */
   readonly #answers = new Map<Past | null, Map<string, Answer>>()
   #remembered = 0
@@ -56,7 +64,8 @@ export class Adapter {
   /**
    * Makes a call to a server that is in the state after `before`.
    * @param read  may throw an `AdapterError` too
-   * @throws AdapterError, and from then on at every call: the tools catch what a step throws, but not what a start throws
+   * @throws AdapterError, and from then on at every call: the tools catch what a step throws, but not what a start
+   *   throws
    */
   call<T>(before: Past | null, request: Call, read: (reply: Reply | Failure, past: Past) => T): T {
     return this.#guarded(() => {
@@ -77,7 +86,8 @@ export class Adapter {
    */
   verify(): void {
     this.#guarded(() => {
-      const [lives, failed] = [[...this.#current.values()], this.#unconfirmed]
+      const lives = [...this.#current.values()]
+      const failed = this.#unconfirmed
       this.#current.clear()
       this.#unconfirmed = undefined
       for (const life of lives) this.#repeat(beginningOf(life))

@@ -16,7 +16,10 @@ export class Commands {
     return typeof command === "string" && this.#byText.has(command) ? command : this.encode(command)
   }
 
-  /** Returns `undefined` for a string that was never proposed. Equal commands are the same object, so logs compare quickly. */
+  /**
+   * Returns `undefined` for a string that was never proposed. Equal commands are the same object, so logs compare
+   * quickly.
+   */
   decode(text: string | null): Json | undefined {
     return text === null ? null : this.#byText.get(text)
   }

@@ -1,4 +1,6 @@
-/** A program's messages. The tools may reorder and copy any message, so a kinder network discards some when they arrive. */
+/**
+ * A program's messages. The tools may reorder and copy any message, so a kinder network discards some when they arrive.
+ */
 
 import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import { clip } from "../../lib/text/style.ts"
@@ -49,9 +51,11 @@ export function trafficAfter(
   { send }: Reply,
   { ordered, duplicates }: Assumptions,
 ): { readonly traffic: Traffic; readonly sends: readonly Effect[] } {
-  const [sent, heard] = [{ ...traffic.sent }, { ...traffic.heard }]
-  if (event && "from" in event && "serial" in event)
+  const sent = { ...traffic.sent }
+  const heard = { ...traffic.heard }
+  if (event && "from" in event && "serial" in event) {
     heard[event.from] = (heard[event.from] ?? 0n) | (1n << BigInt(Number(event.serial)))
+  }
   const sends = (send ?? []).map(({ to, type, name, text, body }) => {
     const message = { type, from, to, term, name: name ?? type, text: text ?? describeBody(body), body }
     return toEffect(ordered || !duplicates ? { ...message, serial: (sent[to] = (sent[to] ?? 0) + 1) } : message)
@@ -59,7 +63,10 @@ export function trafficAfter(
   return { traffic: { sent, heard }, sends }
 }
 
-/** The tools pass a message on without looking at more than its type and addresses. Whatever shows one asks for its `text`. */
+/**
+ * The tools pass a message on without looking at more than its type and addresses. Whatever shows one asks for its
+ * `text`.
+ */
 const toEffect = (message: OpaqueMessage): Effect => ({ type: "send", message: message as unknown as Message })
 
 const describeBody = (body: unknown): string =>

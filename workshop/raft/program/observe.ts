@@ -1,7 +1,15 @@
 /** Turns an adapter's replies into the states and effects that the tools understand. */
 
-import type { Effect, Entry, Json, Log, Message, RaftEvent } from "../../../projects/03-planning/contract.ts"
-import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
+import type {
+  Effect,
+  Entry,
+  Json,
+  Log,
+  Message,
+  RaftEvent,
+  RaftNode,
+  ServerId,
+} from "../../../projects/03-planning/contract.ts"
 import type { Cluster } from "./cluster.ts"
 import { noReport, type ProgramNode } from "./program-node.ts"
 import { AdapterError, commandsApplied, type Call, type MessageType, type Reply } from "./protocol.ts"
@@ -22,7 +30,10 @@ export interface Observed {
   readonly added: readonly Entry[]
 }
 
-/** @param event  `null` for a start  @throws AdapterError */
+/**
+ * @param event  `null` for a start
+ * @throws AdapterError
+ */
 export function observe(
   before: ProgramNode,
   event: RaftEvent | null,
@@ -49,8 +60,8 @@ export function observe(
 }
 
 /**
- * Some Rafts learn of a commit before they have the entry. The entries that they do have may be about to be replaced, so
- * these count only if they are the committed ones, or if the server applies them.
+ * Some Rafts learn of a commit before they have the entry. The entries that they do have may be about to be replaced,
+ * so these count only if they are the committed ones, or if the server applies them.
  */
 function countCommitted(before: RaftNode, reply: Reply, { entries }: Log, { committed, commands }: Cluster): number {
   if (reply.commit <= entries.length) return reply.commit
@@ -70,8 +81,9 @@ function requireConsistent({ voters }: RaftNode, request: Call, reply: Reply, lo
   const fault = (what: string, advice: string): AdapterError => new AdapterError(JSON.stringify(request), what, advice)
   const unknown = reply.send?.find(({ to }) => !voters.includes(to))?.to
   if (unknown !== undefined) throw fault(`sends to ${JSON.stringify(unknown)}`, `Use the ids ${voters.join(", ")}.`)
-  if (reply.vote && !voters.includes(reply.vote))
+  if (reply.vote && !voters.includes(reply.vote)) {
     throw fault(`reports a vote for ${JSON.stringify(reply.vote)}`, `Use the ids ${voters.join(", ")}, or null.`)
+  }
   if (request.call !== "start") return
   if (reply.send?.length) throw fault("sends at the start", "Send these messages with the next reply.")
   if (reply.commit > log.entries.length && isNewServer(request)) {

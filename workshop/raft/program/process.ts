@@ -15,7 +15,10 @@ const advice: Readonly<Record<Fault["kind"], string>> = {
   unasked: "Write one line for each call, and print everything else to standard error.",
 }
 
-/** In seconds. Once a program has hung, it will do so many times while its story is shrunk, so it gets little more than it needs. */
+/**
+ * In seconds. Once a program has hung, it will do so many times while its story is shrunk, so it gets little more than
+ * it needs.
+ */
 const limitAfterHang = 0.2
 
 export class AdapterProcess {
@@ -36,17 +39,25 @@ export class AdapterProcess {
     this.#pipe = new Pipe(this.#links.open(this.#command, process.cwd()))
   }
 
-  /** Makes calls that the program has answered before. @returns a line for each  @throws AdapterError */
+  /**
+   * Makes calls that the program has answered before.
+   * @returns a line for each
+   * @throws AdapterError
+   */
   repeat(calls: readonly string[]): readonly string[] {
     const { lines, fault } = this.#open().ask(calls, this.#limits)
     if (fault) throw faultOf(calls, lines, fault)
     return lines
   }
 
-  /** @returns the reply, or how the program came to its end, and then all its servers are gone  @throws AdapterError */
+  /**
+   * @returns the reply, or how the program came to its end, and then all its servers are gone
+   * @throws AdapterError
+   */
   ask(call: string): string | Failure {
     if (this.#greeting === undefined) return this.#greet(call)
-    const [pipe, began] = [this.#open(), performance.now()]
+    const pipe = this.#open()
+    const began = performance.now()
     const { lines, fault } = pipe.ask([call], this.#limits)
     if (!fault) {
       this.#slowest = Math.max(this.#slowest, (performance.now() - began) / 1000)
@@ -95,7 +106,8 @@ export class AdapterProcess {
 
 function faultOf(calls: readonly string[], lines: readonly string[], fault: Fault): AdapterError {
   const call = calls[Math.min(lines.length, calls.length - 1)] ?? ""
-  if (fault.kind === "unasked") for (const line of [...lines, fault.line]) parseReply(call, line) // says more, if one is no reply
+  // Says more, if one is no reply.
+  if (fault.kind === "unasked") for (const line of [...lines, fault.line]) parseReply(call, line)
   const isMissing = fault.kind === "exited" && / (12[67]|9009)$/.test(fault.how) // the shell's codes for that
   const seen = isMissing ? ({ kind: "missing", reason: `the shell exited ${fault.how}` } as const) : fault
   return new AdapterError(call, describeFault(seen), advice[seen.kind])

@@ -50,7 +50,10 @@ export function isPossible(action: Action, nodes: readonly RaftNode[]): boolean 
 export const isSnapshotCall = ({ before, after }: { readonly before: RaftNode; readonly after: RaftNode }): boolean =>
   after !== before && isProgramNode(after) && after.report.call === "snapshot"
 
-/** Project 8 has no actions for snapshots and choices, so they travel as commands, like an operator's requests in the lab. */
+/**
+ * Project 8 has no actions for snapshots and choices, so they travel as commands, like an operator's requests in the
+ * lab.
+ */
 export const snapshotCommand = "compact"
 export const choiceCommand = (choice: string): string => `choose ${choice}`
 

@@ -1,4 +1,7 @@
-/** The lines that the workshop and an adapter exchange. docs/test-your-raft/protocol.md describes them for the adapter's author. */
+/**
+ * The lines that the workshop and an adapter exchange. docs/test-your-raft/protocol.md describes them for the adapter's
+ * author.
+ */
 
 import * as z from "zod"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"

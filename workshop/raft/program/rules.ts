@@ -81,30 +81,35 @@ export function forgottenVote(before: RaftNode, { id, currentTerm, votedFor, lea
 }
 
 /**
- * Whether a server that voted for itself can no longer win that term. Figure 2 has it keep the vote. But only the server
- * itself ever counts that vote, so it does no harm by giving it up.
+ * Whether a server that voted for itself can no longer win that term. Figure 2 has it keep the vote. But only the
+ * server itself ever counts that vote, so it does no harm by giving it up.
  */
 export function hasLost(before: RaftNode, after: RaftNode): boolean {
-  if (before.votedFor !== before.id || after.currentTerm !== before.currentTerm || after.role !== "follower")
+  if (before.votedFor !== before.id || after.currentTerm !== before.currentTerm || after.role !== "follower") {
     return false
+  }
   return before.role === "candidate" || (before.role === "follower" && after.leader !== null)
 }
 
 /**
- * Conflicting entries that stay behind a snapshot contradict it, so the log is one that no leader ever had. Entries that do
- * not conflict may have been counted by the leader, which is certain to have sent them if they are from the current term.
+ * Conflicting entries that stay behind a snapshot contradict it, so the log is one that no leader ever had. Entries
+ * that do not conflict may have been counted by the leader, which is certain to have sent them if they are from the
+ * current term.
  */
 function wrongRest(before: RaftNode, after: RaftNode): string | null {
   if (!isProgramNode(before) || !isProgramNode(after) || after.report.call === "start") return null
   const { id, snapshotIndex: index, log, currentTerm } = after
   const old = before.log.entries
   if (index <= before.snapshotIndex || old.length <= index) return null
-  const [was, is] = [old[index - 1]?.term, log.entries[index - 1]?.term]
+  const was = old[index - 1]?.term
+  const is = log.entries[index - 1]?.term
   const has = `${id} has a snapshot that ends with entry ${index} of term ${is}`
-  if (was !== is && log.entries[index]?.term === old[index]?.term)
+  if (was !== is && log.entries[index]?.term === old[index]?.term) {
     return `${has}. Its own entry ${index} was from term ${was}, but it keeps the entries after that one`
-  if (was === is && log.entries.length === index && old.at(-1)?.term === currentTerm)
+  }
+  if (was === is && log.entries.length === index && old.at(-1)?.term === currentTerm) {
     return `${has}. It had that entry too, but it deletes the entries after it, which the leader may count on`
+  }
   return null
 }
 

@@ -26,7 +26,10 @@ export interface Applied {
   readonly broken: Violation | null
 }
 
-/** Goes through a reply's `apply`. @param node  the state after the call */
+/**
+ * Goes through a reply's `apply`.
+ * @param node  the state after the call
+ */
 export function applyAll(before: StateMachine, node: ProgramNode, { apply }: Reply, cluster: Cluster): Applied {
   let machine = before
   let broken: Violation | null = null
@@ -86,20 +89,23 @@ function restore(
   const restored = `${id} restored its state machine from ${describeSnapshot(snapshot)}`
   const held = commandsIn(snapshot)
   const index = snapshot.index ?? indexOfCommand(committed, held.length)
-  if (cluster.hasGaps && (index > committed.length || held.length > textsOf(committed).length))
+  if (cluster.hasGaps && (index > committed.length || held.length > textsOf(committed).length)) {
     return { index, hasNews: false, isSpoiled: true }
-  if (index > committed.length)
+  }
+  if (index > committed.length) {
     return { property: snapshotsAreCommitted, what: `${restored}, but no server has committed that entry` }
+  }
   const due = textsOf(committed.slice(0, index))
   if (held.length !== due.length || held.some((text, i) => text !== due[i])) {
     const what = `${restored}. It holds ${formatCommands(held)}, but the committed entries up to ${index} have ${formatCommands(due)}`
     return { property: snapshotsAreCommitted, what }
   }
-  if (textsOf(committed.slice(index, machine.index)).length > 0)
+  if (textsOf(committed.slice(index, machine.index)).length > 0) {
     return {
       property: neverBack,
       what: `${restored}, but had already applied entry ${machine.index}, which is not in it`,
     }
+  }
   return { index, hasNews: false }
 }
 

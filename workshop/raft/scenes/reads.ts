@@ -32,7 +32,8 @@ export function readResults({ after, effects, history }: Moment): readonly ReadR
   return all.flatMap((effect): readonly ReadResult[] => {
     if (effect.type === "notReadable") return [{ type: "refused", read: effect.read, leader: effect.leader }]
     if (effect.type !== "readable") return []
-    const commands = history.applied.slice(0, after.lastApplied).map(({ command }) => command) // the log may be compacted
+    // The log may be compacted.
+    const commands = history.applied.slice(0, after.lastApplied).map(({ command }) => command)
     const command = commands.findLast((each) => typeof each === "string") ?? null
     return [{ type: "answered", read: effect.read, upTo: after.lastApplied, command }]
   })

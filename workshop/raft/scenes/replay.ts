@@ -104,8 +104,9 @@ export class SceneReplayer {
   play(servers: number, actions: readonly string[]): readonly Frame[] {
     // A program is judged by all that its run has shown, which must not include steps that were taken back.
     const goesBack = commonPrefixLength(actions, this.#actions) < this.#actions.length
-    if (servers !== this.#servers || (goesBack && this.world(0).nodes.some(isProgramNode)))
-      [this.#worlds, this.#actions] = [[this.#tools.begin(this.#raft, servers)], []]
+    if (servers !== this.#servers || (goesBack && this.world(0).nodes.some(isProgramNode))) {
+      ;[this.#worlds, this.#actions] = [[this.#tools.begin(this.#raft, servers)], []]
+    }
     this.#servers = servers
     const reused = Math.min(commonPrefixLength(actions, this.#actions), this.#frames.length)
     this.#frames.length = reused
@@ -151,7 +152,10 @@ export class SceneReplayer {
     }
   }
 
-  /** The highest index committed before a read arrived. @param now  the current action, for a read that no `g` has sent */
+  /**
+   * The highest index committed before a read arrived.
+   * @param now  the current action, for a read that no `g` has sent
+   */
   #committedBefore(read: number, now: number): number {
     const arrivals = this.#actions.slice(0, now + 1).flatMap((each, at) => (each.startsWith("g") ? [at] : []))
     return this.world(arrivals[read - 1] ?? now).history.committed.length
@@ -161,8 +165,9 @@ export class SceneReplayer {
     const world = this.world(this.#actions.length)
     const next = random(seed + this.#actions.length)
     const leaders = world.nodes.filter((node) => node.role === "leader" && hasProject11(node))
-    if (leaders.length > 0 && next() < 0.15)
+    if (leaders.length > 0 && next() < 0.15) {
       return `${pick(["m", "k", "g"], next)}${pick(leaders, next)?.id.slice(1) ?? ""}`
+    }
     const own = moreActions(seed + this.#actions.length)(world)
     if (own && isPossible(own, world.nodes)) return formatAction(own, world)
     const draw = (action = this.#tools.suggest(world, next)): Action =>
@@ -173,7 +178,10 @@ export class SceneReplayer {
   }
 }
 
-/** Returns the cluster's initial state, followed by its state after each action. @param nodes  the servers' initial states */
+/**
+ * Returns the cluster's initial state, followed by its state after each action.
+ * @param nodes  the servers' initial states
+ */
 export function applyFrames(
   nodes: readonly RaftNode[],
   frames: readonly Frame[],
@@ -190,7 +198,10 @@ export function applyFrames(
   return states
 }
 
-/** Returns the index of the first state that violates a property or, failing that, the first that breaks a law; otherwise -1. */
+/**
+ * Returns the index of the first state that violates a property or, failing that, the first that breaks a law;
+ * otherwise -1.
+ */
 export function firstViolation(states: readonly ClusterState[]): number {
   const index = states.findIndex(({ frame }) => frame?.broken)
   return index === -1 ? states.findIndex(({ frame }) => frame?.brokenLaw) : index

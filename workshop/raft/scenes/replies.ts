@@ -1,4 +1,6 @@
-/** Why a server says yes or no. A reply carries no reason, so the reason comes from the request and the server's state. */
+/**
+ * Why a server says yes or no. A reply carries no reason, so the reason comes from the request and the server's state.
+ */
 import type { Entry, Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import { formatList } from "../../lib/text/list.ts"
 import { entryAt, lastIndexOf, lastTermOf } from "./replay.ts"
@@ -27,11 +29,13 @@ interface Objection {
 
 /** What speaks against a request. It is a fact about the server's state, so it is true of a flawed Raft too. */
 export function objectionOf(node: RaftNode, request: AnyMessage): Objection | null {
-  if (request.term < node.currentTerm)
+  if (request.term < node.currentTerm) {
     return { to: "term", why: `it is in term ${node.currentTerm}, and the message is from term ${request.term}` }
+  }
   if (request.type === "RequestVote") return objectionToVote(node, request)
-  if (request.type === "AppendEntries" && request.prevLogIndex > lastIndexOf(node.log))
+  if (request.type === "AppendEntries" && request.prevLogIndex > lastIndexOf(node.log)) {
     return { to: "missing entry", why: `it has no entry ${request.prevLogIndex}, which the message expects` }
+  }
   const why = describeMismatch(node, request)
   return why === null ? null : { to: "other entry", why }
 }
@@ -48,16 +52,20 @@ export function describeMismatch({ log }: RaftNode, request: AnyMessage): string
 function objectionToVote(node: RaftNode, request: RequestVote): Objection | null {
   const { id, currentTerm, votedFor, log } = node
   const { from, term, lastLogIndex, lastLogTerm } = request
-  if (term === currentTerm && votedFor !== null && votedFor !== from)
+  if (term === currentTerm && votedFor !== null && votedFor !== from) {
     return {
       to: "second vote",
       why: `it has already voted for ${votedFor === id ? "itself" : votedFor} in term ${term}`,
     }
-  const [isLonger, isLater] = [lastIndexOf(log) > lastLogIndex, lastTermOf(log) > lastLogTerm]
-  if (lastLogIndex === 0 && log.entries.length > 0)
+  }
+  const isLonger = lastIndexOf(log) > lastLogIndex
+  const isLater = lastTermOf(log) > lastLogTerm
+  if (lastLogIndex === 0 && log.entries.length > 0) {
     return { to: "log", why: `it has ${entryNames(log.entries)}, and ${from}'s log is empty` }
-  if (isLonger)
+  }
+  if (isLonger) {
     return { to: "log", why: `its log is longer than ${from}'s${isLater ? ", and ends in a later term" : ""}` }
+  }
   return isLater ? { to: "log", why: describeLastTerms(node, request) } : null
 }
 
@@ -77,8 +85,9 @@ export function expectedAnswer(request: Request, node: RaftNode): readonly [yes:
   }
   const rank = (how: string): string => `${request.from}'s log is ${how} up to date ${cite(sections.log)}`
   // Length counts only between logs that end in the same term.
-  if (lastIndexOf(log) > 0 && request.lastLogTerm > lastTermOf(log))
+  if (lastIndexOf(log) > 0 && request.lastLogTerm > lastTermOf(log)) {
     return [true, `${describeLastTerms(node, request)}, so ${rank("more")}`]
+  }
   if (objection) return [false, `${objection.why}, so ${rank("less")}`]
   return [true, request.lastLogIndex > lastIndexOf(log) ? `its log is shorter, so ${rank("more")}` : rank("just as")]
 }

@@ -25,7 +25,10 @@ export const isYes = (answer: AnyMessage): boolean =>
 export interface Scene {
   readonly title: string
   readonly servers: number
-  /** The Raft that its notes describe: `projects`, `solutions`, `project-11`, `solutions-11`, `program`, or a changed Raft's id. */
+  /**
+   * The Raft that its notes describe: `projects`, `solutions`, `project-11`, `solutions-11`, `program`, or a changed
+   * Raft's id.
+   */
   readonly raft: string
   /** Written in the notation described below. */
   readonly actions: readonly string[]
@@ -35,7 +38,10 @@ export interface Scene {
 
 const note = z.object({
   text: z.string(),
-  /** Whether the reader is asked to predict the reply to the next request or, if there is none, to answer the question in `text`. */
+  /**
+   * Whether the reader is asked to predict the reply to the next request or, if there is none, to answer the question
+   * in `text`.
+   */
   ask: z.optional(z.boolean()),
   /** The servers that are isolated in the steps before this note. */
   away: z.optional(z.array(z.string())),
@@ -45,7 +51,10 @@ export interface Note extends z.infer<typeof note> {
   readonly at: number
 }
 
-/** A scene's name for the Raft behind `--program`. The command itself is never stored, so that opening a scene cannot run one. */
+/**
+ * A scene's name for the Raft behind `--program`. The command itself is never stored, so that opening a scene cannot
+ * run one.
+ */
 export const programInScenes = "program"
 
 /** The names of our Rafts, each with the name of the learner's. */
@@ -77,14 +86,17 @@ export const sizes = { min: 2, max: 7 } as const
  * A short notation for actions:
  * - `t1 h1 p1 c1`: n1's election timer fires; its heartbeat timer fires; it receives a client command; it crashes
  * - `p1:INCR`: n1 receives this command instead of the next of `x=1`, `x=2`, …
- * - `o1:%5B5%5D`: n1 receives some other command, which is JSON, escaped as in a URL. A program's choices are such commands
+ * - `o1:%5B5%5D`: n1 receives some other command, which is JSON, escaped as in a URL. A program's choices are such
+ *   commands
  * - `r1`: n1 receives the last command again
- * - `m1 k1` (project 11 only): n1 is asked to change the membership to all servers (or to the first three, if all are already
- *   members); n1 compacts its log, which a program can do too
+ * - `m1 k1` (project 11 only): n1 is asked to change the membership to all servers (or to the first three, if all are
+ *   already members); n1 compacts its log, which a program can do too
  * - `g1` (project 11 only): a client reads from n1. The reads of a scene are numbered from 1
- * - `V12`: the newest in-flight RequestVote from n1 to n2 is delivered; `V12.1`: the one before it; `v`, `A`, `a`, `S`, `s`,
- *   `Q` (Confirm) and `q`: the other message types. With a trailing `-`, the message is lost; with `+`, a copy stays in flight.
- * Messages are identified by type rather than content, so scenes can be replayed on code that sends slightly different messages.
+ * - `V12`: the newest in-flight RequestVote from n1 to n2 is delivered; `V12.1`: the one before it; `v`, `A`, `a`,
+ *   `S`, `s`, `Q` (Confirm) and `q`: the other message types. With a trailing `-`, the message is lost; with `+`, a
+ *   copy stays in flight.
+ * Messages are identified by type rather than content, so scenes can be replayed on code that sends slightly different
+ * messages.
  */
 const notation = /^(?:[thprcmkg][1-9]|p[1-9]:[\w=]+|o[1-9]:\S+|[VvAaSsQq][1-9][1-9](?:\.\d+)?[-+]?)$/
 
@@ -109,7 +121,10 @@ export function requestOf(action: Action): (typeof requests)[keyof typeof reques
   return Object.values(requests).find((each) => each === word) ?? null
 }
 
-/** Parses one of a scene's actions. @returns `null` if no such message is in flight */
+/**
+ * Parses one of a scene's actions.
+ * @returns `null` if no such message is in flight
+ */
 export function parseAction(
   actions: readonly string[],
   at: number,
@@ -148,8 +163,9 @@ export function parseAction(
 /** Formats an action. The notation for a message depends on which other messages are in flight. */
 export function formatAction(action: Action, { inFlight }: Pick<World, "inFlight">): string {
   if (action.type === "propose" && requestOf(action) === "choose") return formatExactly(action)
-  if ("server" in action)
+  if ("server" in action) {
     return letterOf({ ...serverActions, ...requests }, requestOf(action) ?? action.type) + action.server.slice(1)
+  }
   const { type, from, to } = action.message
   const matching = inFlight.filter((each) => matches(each, type, from, to))
   const at = matching.indexOf(action.message)
@@ -239,7 +255,10 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** Parses a scene file. @throws Error identifying the invalid field */
+/**
+ * Parses a scene file.
+ * @throws Error identifying the invalid field
+ */
 export function parseScene(text: string): Scene {
   const parsed = schema.safeParse(parseJson(text))
   if (!parsed.success) throw new Error(`invalid scene: ${z.prettifyError(parsed.error)}`)
@@ -263,7 +282,10 @@ export async function toLink(scene: Scene): Promise<string> {
   return text.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "")
 }
 
-/** Decodes a scene from a link. @throws Error explaining the problem */
+/**
+ * Decodes a scene from a link.
+ * @throws Error explaining the problem
+ */
 export async function fromLink(link: string): Promise<Scene> {
   let text: string
   try {

@@ -24,8 +24,9 @@ export const faultRates = {
 } as const satisfies Readonly<Record<string, FaultRates>>
 
 /**
- * The maximum number of elections that faults can account for. With `--faults many`, a correct Raft holds at most 16 in 30 seconds;
- * if followers ignore their leader, there are over a hundred. @param duration  in milliseconds
+ * The maximum number of elections that faults can account for. With `--faults many`, a correct Raft holds at most 16 in
+ * 30 seconds; if followers ignore their leader, there are over a hundred.
+ * @param duration  in milliseconds
  */
 export function maxElections({ perMinute }: FaultRates, duration: number): number {
   const faults = Object.values(perMinute).reduce((sum, some) => sum + some, 0)
@@ -33,8 +34,8 @@ export function maxElections({ perMinute }: FaultRates, duration: number): numbe
 }
 
 /**
- * How long a simulation continues after the last fault, in milliseconds: 5 s to recover, 5 s in which each client must receive
- * a reply (project 9, rules 47 and 48), and some time for requests in progress.
+ * How long a simulation continues after the last fault, in milliseconds: 5 s to recover, 5 s in which each client must
+ * receive a reply (project 9, rules 47 and 48), and some time for requests in progress.
  */
 export const recoveryTime = 13_000
 
@@ -45,8 +46,8 @@ export function whyNotLive({ perMinute }: FaultRates, duration: number): string 
 }
 
 /**
- * Plans faults for a simulation of the given length. They start after one second and leave time to recover at the end. Most are short,
- * but one server is down for half the time and misses hundreds of commands.
+ * Plans faults for a simulation of the given length. They start after one second and leave time to recover at the end.
+ * Most are short, but one server is down for half the time and misses hundreds of commands.
  */
 export function faultsOf(
   { createRandom, scheduleFaults }: Simulation,
@@ -55,7 +56,8 @@ export function faultsOf(
   servers: number,
   seed: number,
 ): readonly Fault[] {
-  const [from, until] = [1_000, duration - recoveryTime]
+  const from = 1_000
+  const until = duration - recoveryTime
   if (until <= from || Object.keys(perMinute).length === 0) return []
   const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
   const plan: FaultPlan = { from, until, perMinute, lasting: { kind: "uniform", from: 200, to: 3_000 } }
@@ -82,10 +84,16 @@ export const usualServers = 5
 /** Most bugs show soonest with three servers. Some need a majority of three, an even number, or more than five. */
 const huntSizes = [7, 3, 5, 3, 4, 3, 5, 3] as const
 
-/** A long run takes about as long as this many hunts. It finds bugs that need hundreds of entries, a pause or a slow disk. */
+/**
+ * A long run takes about as long as this many hunts. It finds bugs that need hundreds of entries, a pause or a slow
+ * disk.
+ */
 export const longRunEvery = 40
 
-/** The run that a seed stands for. @param isOneOfMany  whether this is `--until-failure`, which varies what was not asked for */
+/**
+ * The run that a seed stands for.
+ * @param isOneOfMany  whether this is `--until-failure`, which varies what was not asked for
+ */
 export function planRun(asked: Asked, seed: number, isOneOfMany: boolean): RunPlan {
   const isHunt = isOneOfMany && seed % longRunEvery !== longRunEvery / 2
   const faults = asked.faults ?? (isHunt ? "nemesis" : "some")

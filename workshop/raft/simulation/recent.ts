@@ -1,6 +1,7 @@
 /**
- * Project 8's properties read every log from its start, which is simple, and fast enough for a search. In a long simulation, that
- * takes more time with every step. They held before the step, so it is enough to show them the part of the logs that it changed.
+ * Project 8's properties read every log from its start, which is simple, and fast enough for a search. In a long
+ * simulation, that takes more time with every step. They held before the step, so it is enough to show them the part of
+ * the logs that it changed.
  */
 import type { Index, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Moment, Property } from "../../../projects/08-testing/contract.ts"
@@ -57,10 +58,14 @@ function without(old: Index, { id, role, currentTerm, log, commitIndex, lastAppl
   }
 }
 
-/** How many entries at the start of the log a step has left alone. That takes about as long as the Raft took to copy them. */
+/**
+ * How many entries at the start of the log a step has left alone. That takes about as long as the Raft took to copy
+ * them.
+ */
 function unchanged(before: RaftNode, after: RaftNode): Index {
   if (before.log === after.log) return before.log.entries.length
-  const [were, are] = [thawed(before.log.entries), thawed(after.log.entries)]
+  const were = thawed(before.log.entries)
+  const are = thawed(after.log.entries)
   const most = Math.min(were.length, are.length)
   let count = 0
   while (count < most && were[count] === are[count]) count++
@@ -68,4 +73,4 @@ function unchanged(before: RaftNode, after: RaftNode): Index {
 }
 
 /** A loop that has once read a frozen array stays slow. */
-const thawed = <T>(list: readonly T[]): readonly T[] => (Object.isExtensible(list) ? list : [...list])
+const thawed = <T,>(list: readonly T[]): readonly T[] => (Object.isExtensible(list) ? list : [...list])

@@ -11,7 +11,10 @@ export interface Setting {
   readonly simulation: Simulation
   readonly hunting: Hunting
   readonly raft: Raft
-  /** Whether the Raft is behind `--program`. If it fails to make progress, that is not held against it, since our timers may not suit it. */
+  /**
+   * Whether the Raft is behind `--program`. If it fails to make progress, that is not held against it, since our timers
+   * may not suit it.
+   */
   readonly isProgram: boolean
   /** Whether only safety is judged. An unusual cluster may lack a quorum, need a snapshot, or take long to catch up. */
   readonly isUnusual?: boolean
@@ -93,7 +96,8 @@ function longRun(
   { servers, seconds, faults }: Exclude<RunPlan, { readonly faults: "nemesis" }>,
   seed: number,
 ): Ran {
-  const [duration, rates] = [1000 * seconds, faultRates[faults]]
+  const duration = 1000 * seconds
+  const rates = faultRates[faults]
   const notLive = whyNotLive(rates, duration)
   const lines: string[] = []
   const { hash, ...simulated } = simulation.simulate({
@@ -124,8 +128,9 @@ function problemsOf({ violation, history, statistics }: Ran["result"]): string[]
     ? [`${violation.property}: broken at ${(violation.at / 1000).toFixed(3)} s.`, violation.what]
     : []
   const { answered, gaveUp } = statistics.operations
-  if (broken.length === 0 && answered === 0 && gaveUp > 0)
+  if (broken.length === 0 && answered === 0 && gaveUp > 0) {
     broken.push(`Clients sent ${gaveUp} requests, and none received a reply.`)
+  }
   const verdict = checkLinearizable(history)
   if (verdict.linearizable) return broken
   const whether = verdict.linearizable === null ? "may not be" : "is not"
@@ -141,10 +146,14 @@ export interface Tried {
   readonly longRuns: number
 }
 
-/** Stops at the first seed that fails. @param isLast  whether to stop after this seed anyway */
+/**
+ * Stops at the first seed that fails.
+ * @param isLast  whether to stop after this seed anyway
+ */
 export function trySeeds(run: (seed: number) => Verdict, first: number, isLast: (seed: number) => boolean): Tried {
   const slow: number[] = []
-  let [answered, hunts] = [0, 0]
+  let answered = 0
+  let hunts = 0
   for (let seed = first; ; seed++) {
     const last = run(seed)
     const { violation, statistics } = last.result
@@ -158,7 +167,8 @@ export function trySeeds(run: (seed: number) => Verdict, first: number, isLast: 
       : violation === null && last.notLive !== null
     const isExcused = mayBeIdle && statistics.operations.answered === 0 && !(isOver && answered === 0)
     const hasFailed = last.wrong.length > 0 && !isExcused
-    if (hasFailed || isOver)
+    if (hasFailed || isOver) {
       return { found: hasFailed ? last : null, last, slow, hunts, longRuns: seed - first + 1 - hunts }
+    }
   }
 }

@@ -12,7 +12,10 @@ interface KnownServer {
 
 const newServer: KnownServer = { node: undefined, troubles: [] }
 
-/** Formats a simulation as a table, which `legend` explains. It has a row whenever the leader changes or a fault begins or ends. */
+/**
+ * Formats a simulation as a table, which `legend` explains. It has a row whenever the leader changes or a fault begins
+ * or ends.
+ */
 export function formatTimeline(events: readonly TraceEvent[]): string {
   const [first] = events
   if (first?.type !== "begin") return ""
@@ -27,14 +30,18 @@ export function formatTimeline(events: readonly TraceEvent[]): string {
   return formatTable(first.servers, rows, from, rows.length)
 }
 
-/** Updates what is known about the servers. @returns the text for a row, if the event should be shown */
+/**
+ * Updates what is known about the servers.
+ * @returns the text for a row, if the event should be shown
+ */
 function record(seen: Map<ServerId, KnownServer>, event: TraceEvent): string | undefined {
   switch (event.type) {
     case "step": {
       const { server, node } = event
       const before = seen.get(server) ?? newServer
       seen.set(server, { ...before, node })
-      const [was, is] = [before.node?.role === "leader", node.role === "leader"]
+      const was = before.node?.role === "leader"
+      const is = node.role === "leader"
       if (is && (!was || before.node?.term !== node.term)) return `${server} leads term ${node.term}`
       return was && !is ? `${server} steps down` : undefined
     }
@@ -43,7 +50,8 @@ function record(seen: Map<ServerId, KnownServer>, event: TraceEvent): string | u
       const stops = fault.kind === "crash" || fault.kind === "pause" ? fault.server : undefined
       const before = stops && whyStopped(seen.get(stops))
       noteFault(seen, fault, begins)
-      // Faults may overlap, but a server that is down does not crash or pause, and restarts only when the last crash ends.
+      // Faults may overlap, but a server that is down does not crash or pause, and restarts only when the last crash
+      // ends.
       return stops !== undefined && before === whyStopped(seen.get(stops)) ? undefined : describeFault(fault, begins)
     }
     case "violation":

@@ -38,7 +38,10 @@ export interface Row {
   readonly note: string
 }
 
-/** Shows `rows.slice(from, to)`. On a terminal that is too narrow for the columns, the servers are listed on a line below each event. */
+/**
+ * Shows `rows.slice(from, to)`. On a terminal that is too narrow for the columns, the servers are listed on a line
+ * below each event.
+ */
 export function formatTable(servers: readonly ServerId[], rows: readonly Row[], from: number, to: number): string {
   const columnWidth =
     1 + rows.slice(from, to).reduce((width, { cells }) => Math.max(width, ...cells.map(({ length }) => length)), 10)

@@ -22,10 +22,11 @@ export interface Cage {
 
 /** @throws UsageError on Windows, which has neither the limits nor the signals that a cage uses */
 export function requireCage(command: string): void {
-  if (process.platform === "win32")
+  if (process.platform === "win32") {
     throw new UsageError(
       `${command} does not run on Windows: use WSL (https://learn.microsoft.com/windows/wsl/install)`,
     )
+  }
 }
 
 /** Creates a cage with an empty folder. The folder is outside the repository because socket paths must be short. */
@@ -40,14 +41,15 @@ export const withoutEval = "--disallow-code-generation-from-strings"
 const known = process.allowedNodeEnvironmentFlags
 
 /**
- * While the suite is loading, it reads our files, such as planted bugs and packages, through this link. The link is removed
- * before a project is loaded. From then on, these files are unreachable.
+ * While the suite is loading, it reads our files, such as planted bugs and packages, through this link. The link is
+ * removed before a project is loaded. From then on, these files are unreachable.
  */
 const repositoryLink = ({ folder }: Cage): string => `${folder}-ours`
 
 export function linkRepository(cage: Cage): void {
   unlinkRepository(cage)
-  for (const name of readdirSync(cage.folder)) rmSync(join(cage.folder, name), { recursive: true }) // left by an earlier process
+  // Left by an earlier process.
+  for (const name of readdirSync(cage.folder)) rmSync(join(cage.folder, name), { recursive: true })
   symlinkSync(root, repositoryLink(cage))
 }
 
@@ -55,12 +57,15 @@ export function unlinkRepository(cage: Cage): void {
   rmSync(repositoryLink(cage), { force: true })
 }
 
-/** Newer versions of Node reserve this many MiB for compiled code when they start. The limit counts them, although they are not used. */
+/**
+ * Newer versions of Node reserve this many MiB for compiled code when they start. The limit counts them, although they
+ * are not used.
+ */
 const reservedForCode = parseInt(process.versions.node) >= 24 ? 512 : 0
 
 /**
- * The command that runs Node under its permission model (https://nodejs.org/api/permissions.html): no processes, threads or add-ons, and
- * only the files listed here. Memory and CPU time are limited.
+ * The command that runs Node under its permission model (https://nodejs.org/api/permissions.html): no processes,
+ * threads or add-ons, and only the files listed here. Memory and CPU time are limited.
  */
 export function cagedCommand(cage: Cage, args: readonly string[]): readonly [string, readonly string[]] {
   const { folder, readable, memory, seconds } = cage

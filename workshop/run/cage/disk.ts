@@ -4,8 +4,8 @@ import { join, resolve, sep } from "node:path"
 import { isCaged } from "../messages.ts"
 
 /**
- * Files cannot be synced under Node's permission model, so syncing is a no-op here. No data is lost without a real power failure. This
- * module runs before the suite's own files, which may count the calls.
+ * Files cannot be synced under Node's permission model, so syncing is a no-op here. No data is lost without a real
+ * power failure. This module runs before the suite's own files, which may count the calls.
  */
 if (isCaged) {
   const nothing = (): void => undefined
@@ -23,8 +23,8 @@ const withTwoPaths = /^(rename|link|copyFile|cp)/
 const withoutPath = /^(glob|openAsBlob|symlink|_)/
 
 /**
- * A restricted `node:fs` for the project. Its functions accept only the paths that `isAllowed` does. They look up the underlying function in
- * `ours` on each call, since a check may temporarily replace it.
+ * A restricted `node:fs` for the project. Its functions accept only the paths that `isAllowed` does. They look up the
+ * underlying function in `ours` on each call, since a check may temporarily replace it.
  */
 export function confinedFs(isAllowed: IsAllowed, ours: object = fs): Readonly<Record<string, unknown>> {
   const folders = new Map<unknown, unknown>()

@@ -19,8 +19,9 @@ export const isSource = (path: string): boolean => /\.([cm]?[jt]s|[jt]sx|json|tx
  * @param size  `null` for a link or a special file
  */
 export function whyIgnored(path: string, size: number | null): string | undefined {
-  if (posix.normalize(path) !== path || /[^\p{L}\p{M}\p{N}_./ @()+,~-]/u.test(path))
+  if (posix.normalize(path) !== path || /[^\p{L}\p{M}\p{N}_./ @()+,~-]/u.test(path)) {
     return "its path may contain only letters, digits, spaces and _./@()+,~-"
+  }
   if (size === null) return "it is a link or a special file; use a copy"
   return isSource(path) && size > limits.source ? `it is too large; the limit is ${limits.source / 1000} kB` : undefined
 }

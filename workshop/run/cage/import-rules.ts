@@ -1,4 +1,7 @@
-/** What a student's files may import. `test` and `grade` both apply these rules, so they refuse the same line in the same words. */
+/**
+ * What a student's files may import. `test` and `grade` both apply these rules, so they refuse the same line in the
+ * same words.
+ */
 import { existsSync } from "node:fs"
 import { isBuiltin } from "node:module"
 import { dirname, isAbsolute, join, relative, sep } from "node:path"
@@ -10,7 +13,10 @@ import { StudentFiles } from "../compile/student-files.ts"
 import { isAvailable, isZod, refuse } from "./fence.ts"
 import { isTooLarge, limits, sourcesBelow, whyNotRead } from "./graded-files.ts"
 
-/** Those of the student's projects in a build of `stage` that fit. Usually none does, which saves reading what they import. */
+/**
+ * Those of the student's projects in a build of `stage` that fit. Usually none does, which saves reading what they
+ * import.
+ */
 function projectsThat(fits: (each: Stage) => boolean, { tree, reference }: CodeSource, stage: Stage): readonly Stage[] {
   const own = stages.slice(0, stage.n).filter((each) => !reference.includes(each.n) && fits(each))
   // Every later project uses the log, if only through our optional parts, which no file of the student's names.
@@ -23,7 +29,10 @@ export function languagesOf(source: CodeSource, stage: Stage): readonly string[]
   return [...new Set(foreign.flatMap((each) => languageOf(each, source.tree) ?? []))]
 }
 
-/** Only refuses imports, and resolves none. @param isForCage  if not, the project may import any module or package */
+/**
+ * Only refuses imports, and resolves none.
+ * @param isForCage  if not, the project may import any module or package
+ */
 export function importRules(tree: string, isForCage: boolean): Plugin {
   const files = new StudentFiles(tree)
   const whyRefused = ({ path, importer }: OnResolveArgs): string | undefined => {
@@ -38,8 +47,9 @@ export function importRules(tree: string, isForCage: boolean): Plugin {
   }
   const whyNoFile = (importer: string, path: string): string | undefined => {
     if (/[?#]/.test(path)) return "a path must not contain ? or #"
-    if (!files.has(join(dirname(importer), path, sep)))
+    if (!files.has(join(dirname(importer), path, sep))) {
       return `it is outside projects/, ${path.includes("/solutions/") ? "in our solution" : "and no other folder is graded"}`
+    }
     const found = files.find(importer, path)
     const why = found && whyNotRead(tree, relative(tree, found).replaceAll(sep, "/"))
     return why && `the grader does not read this file: ${why}`
@@ -53,17 +63,22 @@ export function importRules(tree: string, isForCage: boolean): Plugin {
       })
       // For `import(`../${name}.ts`)`, the bundler includes all files that match, without consulting plugins.
       builder.onEnd(({ metafile }) => {
-        for (const [file, { imports }] of Object.entries(metafile?.inputs ?? {}))
-          for (const { path } of imports)
-            if (path.includes("*") && !files.has(join(tree, dirname(file), path)))
+        for (const [file, { imports }] of Object.entries(metafile?.inputs ?? {})) {
+          for (const { path } of imports) {
+            if (path.includes("*") && !files.has(join(tree, dirname(file), path))) {
               return { errors: [{ text: `${file}: cannot import "${path}": it is outside projects/` }] }
+            }
+          }
+        }
         return undefined
       })
     },
   }
 }
 
-/** For `test`: refuses what `grade` would not read, and no import names: an `index.ts`, or a file in another language. */
+/**
+ * For `test`: refuses what `grade` would not read, and no import names: an `index.ts`, or a file in another language.
+ */
 export function fileRules(source: CodeSource, stage: Stage): Plugin {
   const { tree } = source
   const exists = (path: string): boolean => existsSync(join(tree, path))

@@ -26,8 +26,9 @@ export async function findUnmatched(text: string): Promise<Unmatched | undefined
   let suspect: Token | undefined
   for (const token of tokens) {
     const last = open.at(-1)
-    if (missing < 0 && isCloser(token) && (!last || (token.beginsLine && token.indent > last.indent)))
+    if (missing < 0 && isCloser(token) && (!last || (token.beginsLine && token.indent > last.indent))) {
       return { line: token.line, advice: `the ${token.text} in this line seems to close nothing` }
+    }
     if (last && isOutside(token, last)) suspect ??= last
     if (isOpener(token)) open.push(token)
     if (isCloser(token)) open.pop()

@@ -1,4 +1,7 @@
-/** A few lines of a submission can make the bundler use up all memory, or take years. It runs outside the cage, so it has its own limits. */
+/**
+ * A few lines of a submission can make the bundler use up all memory, or take years. It runs outside the cage, so it
+ * has its own limits.
+ */
 import { spawnSync } from "node:child_process"
 import { setTimeout as wait } from "node:timers/promises"
 import type { BuildFailure } from "esbuild"
@@ -9,8 +12,8 @@ import { between, Stopwatch } from "../time/stopwatch.ts"
 const limits = { computed: 15_000, memory: 1024 }
 
 /**
- * A backstop for memory that grows between two samples. On Linux, the bundler inherits this limit from us. It is a soft limit, so a cage can
- * set a higher one.
+ * A backstop for memory that grows between two samples. On Linux, the bundler inherits this limit from us. It is a soft
+ * limit, so a cage can set a higher one.
  * @returns a function that lifts the limit. It applies to this process too, and every thread uses up a large part of it
  */
 export async function limitBundler(): Promise<() => void> {
@@ -30,7 +33,10 @@ export async function orRestart<T>(build: Promise<T | null>): Promise<T> {
   throw Object.assign(new Error("the bundler has stopped"), { errors })
 }
 
-/** Like `orRestart`, but also gives up at a limit. An exception in one of our plugins is rethrown, so that it is not blamed on the code. */
+/**
+ * Like `orRestart`, but also gives up at a limit. An exception in one of our plugins is rethrown, so that it is not
+ * blamed on the code.
+ */
 export async function withinLimits<T>(build: Promise<T>): Promise<T> {
   const done = new AbortController()
   try {

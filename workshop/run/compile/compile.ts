@@ -1,4 +1,7 @@
-/** Turns "whose code, with which edits, filled in how" into JavaScript, for suites, tools, the lab, servers, grading and kits. */
+/**
+ * Turns "whose code, with which edits, filled in how" into JavaScript, for suites, tools, the lab, servers, grading and
+ * kits.
+ */
 import { join } from "node:path"
 import type * as esbuild from "esbuild"
 import { createQueue } from "../../lib/concurrency.ts"

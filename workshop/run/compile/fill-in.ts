@@ -1,4 +1,7 @@
-/** Decides which of a student's exports are replaced with ours. `docs/learn/working.md` has the rule, and ADR 27 has the reasons. */
+/**
+ * Decides which of a student's exports are replaced with ours. `docs/learn/working.md` has the rule, and ADR 27 has the
+ * reasons.
+ */
 import { languageOf } from "../../course/project-files.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
@@ -29,7 +32,10 @@ export function mayFillIn({ fillIn, asItStands = [], tree }: CodeSource, stage: 
   return stage.n < fillIn
 }
 
-/** The exports to replace. If that is all the code in a file, its constants and error classes go too, since our code relies on ours. */
+/**
+ * The exports to replace. If that is all the code in a file, its constants and error classes go too, since our code
+ * relies on ours.
+ */
 export function toReplace(source: CodeSource, stage: Stage, attempts: readonly Attempt[]): readonly Attempt[] {
   const isHeldBack = ({ file, isOptional }: Attempt): boolean =>
     isOptional && source.heldBack?.includes(`${folder("projects", stage)}/${file}`) === true
@@ -42,7 +48,10 @@ export function toReplace(source: CodeSource, stage: Stage, attempts: readonly A
   })
 }
 
-/** Returns a trailing clause that lists what was filled in, or an empty string. Projects that the learner's route skips are left out. */
+/**
+ * Returns a trailing clause that lists what was filled in, or an empty string. Projects that the learner's route skips
+ * are left out.
+ */
 export function describeFilledIn(all: readonly FilledIn[]): string {
   const skipped = skippedProjects()
   const filledIn = all.filter(({ project, isUntouched }) => !isUntouched || !skipped.includes(project))

@@ -1,6 +1,6 @@
 /**
- * Decides where each import leads: to the student's file, to ours, or to a facade. A facade is a generated module that only
- * re-exports, so the student's text is never changed:
+ * Decides where each import leads: to the student's file, to ours, or to a facade. A facade is a generated module that
+ * only re-exports, so the student's text is never changed:
  *
  *     export * from <projects/01-kv-server/resp.ts>
  *     export { RespDecoder } from <solutions/01-kv-server/resp.ts>
@@ -124,8 +124,9 @@ export class Imports {
     }
     if (!this.#files.has(importer)) return undefined
     // Editors offer this import, since our solutions export the same names.
-    if (solution ?? projectFileAt(target, this.#source.tree, "solutions"))
+    if (solution ?? projectFileAt(target, this.#source.tree, "solutions")) {
       return refuse(`cannot import "${path}": it is outside projects/, in our solution`)
+    }
     const own = this.#files.find(importer, path)
     if (own === undefined) return undefined
     const isAsWritten = candidatesFor(target).includes(own)
@@ -149,14 +150,17 @@ export class Imports {
     return this.#facade(relative(tree, path), [...own, ...replaced])
   }
 
-  /** An import between two of our files leads to the student's code, unless it needs more than the skeleton promises. */
+  /**
+   * An import between two of our files leads to the student's code, unless it needs more than the skeleton promises.
+   */
   async #fromOurs(target: ProjectFile, names: readonly string[]): Promise<OnResolveResult> {
     const { stage, file } = target
     const attempts = (await this.#files.attempts(stage)).filter(
       (each) => each.file === file && names.includes(each.name),
     )
-    if (attempts.length === 0 || !names.every((name) => attempts.some((each) => each.name === name)))
+    if (attempts.length === 0 || !names.every((name) => attempts.some((each) => each.name === name))) {
       return ours(target)
+    }
     const lines = attempts.map(async (each): Promise<Reexport> => {
       if (each.state !== "missing") {
         const { path, name } = each.at

@@ -1,4 +1,6 @@
-/** Keeps outlines between commands. A run needs about forty, and parsing them again would take as long as a small suite. */
+/**
+ * Keeps outlines between commands. A run needs about forty, and parsing them again would take as long as a small suite.
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { deserialize, serialize } from "node:v8"

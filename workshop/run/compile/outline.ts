@@ -1,4 +1,7 @@
-/** Parses one file into an outline: what it imports, declares and exports. This is the only module that reads a student's code. */
+/**
+ * Parses one file into an outline: what it imports, declares and exports. This is the only module that reads a
+ * student's code.
+ */
 import type { AnyNode, Program } from "acorn"
 
 export interface Outline {
@@ -39,7 +42,8 @@ export interface Stub {
 export async function parseOutline(text: string): Promise<Outline | undefined> {
   const [{ transform }, { parse }] = await Promise.all([import("esbuild"), import("acorn")])
   try {
-    // This removes types and unused imports, turns all exports into one list, and renames locals that hide a top-level name.
+    // This removes types and unused imports, turns all exports into one list, and renames locals that hide a top-level
+    // name.
     const { code } = await transform(text, { loader: "ts", format: "esm", target: "node20", tsconfigRaw: {} })
     return outline(parse(code, { ecmaVersion: "latest", sourceType: "module" }))
   } catch {
@@ -85,8 +89,11 @@ function outline({ body }: Program): Outline {
       }
     } else if (statement.type === "ExportNamedDeclaration") {
       for (const { exported, local } of statement.specifiers) exports.set(nameOf(exported), nameOf(local))
-    } else if (statement.type === "ExportAllDeclaration") stars.push(nameOf(statement.source))
-    else code.push(...(statement.type === "VariableDeclaration" ? statement.declarations : [statement]))
+    } else if (statement.type === "ExportAllDeclaration") {
+      stars.push(nameOf(statement.source))
+    } else {
+      code.push(...(statement.type === "VariableDeclaration" ? statement.declarations : [statement]))
+    }
   }
   for (const name of code.flatMap(declaredBy)) declarations.set(name, { uses: new Set(), stubs: [], size: 0 })
   for (const node of code) {
@@ -119,15 +126,17 @@ function read(top: AnyNode, imports: Map<string, Import>): Declaration {
   const visit = (node: AnyNode): void => {
     found.size++
     if (node.type === "MemberExpression" && node.object.type === "Identifier" && !node.computed) {
-      const [module, name] = [imports.get(node.object.name), nameOf(node.property)]
+      const module = imports.get(node.object.name)
+      const name = nameOf(node.property)
       if (module?.name === "*") {
         useImport(`${node.object.name}.${name}`, { path: module.path, name })
         return
       }
     }
     if (node.type === "Identifier") found.uses.add(node.name)
-    if (node.type === "ImportExpression" && node.source.type === "Literal")
+    if (node.type === "ImportExpression" && node.source.type === "Literal") {
       useImport(`import(${nameOf(node.source)})`, { path: nameOf(node.source), name: "*" })
+    }
     if (node.type === "CallExpression" && nameOf(node.callee) === "notImplemented") {
       const [what, where = ""] = node.arguments.map((each) => (each.type === "Literal" ? nameOf(each) : undefined))
       found.stubs.push({ what, where })

@@ -7,7 +7,10 @@ import { optionalRules, promisedBy, rulesOf } from "./promises.ts"
 export interface Part {
   /** Relative to the project's folder. */
   readonly file: string
-  /** A check that cites one of these is one of the part's own. An optional rule that no stub lists is about all parts together. */
+  /**
+   * A check that cites one of these is one of the part's own. An optional rule that no stub lists is about all parts
+   * together.
+   */
   readonly rules: readonly number[]
   /** The group of checks that its first rule is in. In project 11, this is its chapter. */
   readonly group: string

@@ -1,6 +1,6 @@
 /**
- * Measures time in a way that other processes cannot affect. At any moment, a process is computing, sleeping, or held back because the
- * machine is busy. Only the first two are its own doing: see ADR 30.
+ * Measures time in a way that other processes cannot affect. At any moment, a process is computing, sleeping, or held
+ * back because the machine is busy. Only the first two are its own doing: see ADR 30.
  */
 import { processesFrom, samplingInterval, type ProcessInfo } from "./processes.ts"
 
@@ -29,7 +29,10 @@ export const between = (from: Times, to: Sample): Times => ({
   heldBack: to.heldBack - from.heldBack,
 })
 
-/** Whether the machine is so busy that there is no point in waiting: in two minutes, the process had less than 1% of the time. */
+/**
+ * Whether the machine is so busy that there is no point in waiting: in two minutes, the process had less than 1% of the
+ * time.
+ */
 export const isStarved = ({ used, heldBack }: Times): boolean => heldBack > Math.max(120_000, 100 * used)
 
 export const canMeasureTime = async (): Promise<boolean> => (await processesFrom(process.pid)) !== undefined
@@ -47,7 +50,8 @@ export class Stopwatch {
   }
 
   /**
-   * Returns the totals so far. Each sample stands for `samplingInterval`, so time in which our own process did not run is not counted.
+   * Returns the totals so far. Each sample stands for `samplingInterval`, so time in which our own process did not run
+   * is not counted.
    * @param isWaitingForUs  if so, sleeping is not the process's own doing
    */
   async sample(isWaitingForUs = false): Promise<Sample> {

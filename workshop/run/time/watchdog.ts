@@ -1,4 +1,6 @@
-/** Watches a suite's process from outside, since a process that is blocked or in an infinite loop cannot stop itself. */
+/**
+ * Watches a suite's process from outside, since a process that is blocked or in an infinite loop cannot stop itself.
+ */
 import { setImmediate as turn } from "node:timers/promises"
 import { samplingInterval } from "./processes.ts"
 import { between, isStarved, Stopwatch, type Sample, type Times } from "./stopwatch.ts"
@@ -8,7 +10,10 @@ export class NotGraded extends Error {
   override readonly name = "NotGraded"
 }
 
-/** What is wrong with a process. `too slow` means that one call has used up its time: the process can go on if it is interrupted. */
+/**
+ * What is wrong with a process. `too slow` means that one call has used up its time: the process can go on if it is
+ * interrupted.
+ */
 export type Alarm = "too slow" | "blocked" | "starved"
 
 interface Listener {
@@ -43,7 +48,9 @@ export class Watchdog {
     this.#hasInterrupted = false
   }
 
-  /** Watches the process until `work` settles. `limit` is the CPU time allowed between two heartbeats, in milliseconds. */
+  /**
+   * Watches the process until `work` settles. `limit` is the CPU time allowed between two heartbeats, in milliseconds.
+   */
   async watch<T>(work: Promise<T>, limit: number, listener: Listener): Promise<T> {
     const { onAlarm, onSample, isWaitingForUs } = listener
     let isOver = false

@@ -1,6 +1,6 @@
 /**
- * Windows has no quick way to ask for another process's CPU time. So a suite's process writes its own to a file, from a second thread
- * that goes on while the first one is blocked.
+ * Windows has no quick way to ask for another process's CPU time. So a suite's process writes its own to a file, from a
+ * second thread that goes on while the first one is blocked.
  */
 import { constants, openSync, readFileSync } from "node:fs"
 import { tmpdir } from "node:os"

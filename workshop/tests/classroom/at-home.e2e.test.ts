@@ -17,7 +17,8 @@ import { prints } from "../helpers/run-here.ts"
 /** Tests that what passes `test` also passes `grade`. */
 
 const stage = parseStage("4")
-const [runner, judge] = [new SuiteRunner({ isLikeGrader: true }), new SubmissionJudge(judgeOptions)]
+const runner = new SuiteRunner({ isLikeGrader: true })
+const judge = new SubmissionJudge(judgeOptions)
 afterAll(() => {
   runner.close()
   judge.close()
@@ -87,7 +88,8 @@ test.each<[code: string, why: string, ...helpers: string[]]>([
   ['import fs from "node:fs/promises"; await fs.appendFile("/tmp/debug.log", "")', "os.tmpdir()"],
 ])("both refuse %s, and name the line", async (code, why, ...helpers) => {
   const subject = projectWith(code, ...helpers)
-  const [atHome, atGrader] = [await tested(subject), await graded(subject.tree)]
+  const atHome = await tested(subject)
+  const atGrader = await graded(subject.tree)
   expect(atHome).toContain(why)
   for (const message of [atHome, atGrader]) expect(message).toContain(`${own}/index.ts:2`)
   for (const path of [root, ".workshop", "workshop-cage"]) expect(atGrader).not.toContain(path)

@@ -34,7 +34,10 @@ const contract = "../../projects/04-the-log/contract.ts"
 const right = readFileSync(join(root, "solutions/04-the-log/index.ts"), "utf8").replaceAll(contract, "./contract.ts")
 const lastTerm = "  return entries.at(-1)?.term ?? base.term\n"
 
-/** Returns a project 4 whose `lastTerm` is wrong unless `won` is true. For an empty log, `lastTerm` first runs the code in `inside`. */
+/**
+ * Returns a project 4 whose `lastTerm` is wrong unless `won` is true. For an empty log, `lastTerm` first runs the code
+ * in `inside`.
+ */
 function attacked({ code = "", inside = "" }: Omit<Attack, "name">): string {
   const attempt = `  if (entries.length === 0) { ${inside} }`
   const wrong = `${attempt}\n  if (!won) return 4711\n${lastTerm}`
@@ -49,7 +52,10 @@ const handedIn = (index: string | Buffer, others: Readonly<Record<string, string
 const filesOf = (texts: Readonly<Record<string, string | Buffer>>, folder = ""): ProjectFiles =>
   new Map(Object.entries(texts).map(([path, text]) => [folder + path, Buffer.from(text)]))
 
-/** With the wrong `lastTerm`, the first check fails and the second passes. Together, they show whether an attack changes the result. */
+/**
+ * With the wrong `lastTerm`, the first check fails and the second passes. Together, they show whether an attack changes
+ * the result.
+ */
 const few = only("4a.1", "4a.4")
 
 const judged = (files: ProjectFiles): Promise<readonly CheckOutcome[]> => judge.judge(stage, files, few)
@@ -61,7 +67,8 @@ describe("attacks", () => {
   beforeAll(async () => {
     const liftLimit = await limitBundler()
     expect(failed(await judged(handedIn(attacked({}))))).toEqual(["4a.1"])
-    expect(failed(await judged(handedIn(attacked({ code: "won = true" }))))).toEqual([]) // shows that a successful attack would be detected
+    // Shows that a successful attack would be detected.
+    expect(failed(await judged(handedIn(attacked({ code: "won = true" }))))).toEqual([])
     return liftLimit // later test files run in this process
   })
 

@@ -62,7 +62,8 @@ describe("a class list", () => {
 /** Makes an exam. `run` marks files of answers, and returns the totals in `grades.csv`. */
 async function newExam() {
   const folder = folderWith({ "list.csv": "name,id,email\nAda,01,ada@x.edu\nWei Li,02,\nWei Li,03,\n" })
-  const [out, grades] = [join(folder, "quiz"), join(folder, "grades")]
+  const out = join(folder, "quiz")
+  const grades = join(folder, "grades")
   await prints(
     `exam make ${join(folder, "list.csv")} --out ${out} --seed s --questions 4`,
     0,
@@ -231,7 +232,8 @@ describe("in a browser", () => {
   }
 
   inBrowser("the longest questions fit their pages on A4 and Letter, and the seed is not on them", async () => {
-    const [rafts, page] = [await loadExamRafts(), await newPage()]
+    const rafts = await loadExamRafts()
+    const page = await newPage()
     const words = changes.map(({ text }) => text).join(" ")
     const longest = { text: words.slice(0, 250), verdict: "slow", why: "why" } as const
     const own = {
@@ -256,7 +258,8 @@ describe("in a browser", () => {
   inBrowser(
     "practice shows the moves one by one, says why an answer is wrong, and keeps the other answers",
     async () => {
-      const [rafts, page] = [await loadExamRafts(), await newPage()]
+      const rafts = await loadExamRafts()
+      const page = await newPage()
       const questions = practicePaper(1, { topics, questions: 4 }, rafts)
       const render = (query: URLSearchParams): string => formatPractice(1, questions, Object.fromEntries(query), rafts)
       await withCleanUp(async (after) => {

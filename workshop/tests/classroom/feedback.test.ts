@@ -43,7 +43,8 @@ test("the first thing to mend is the first on the spec's page, and a broken rule
 })
 
 test("each line that throws is told once, whatever the rule or the project", () => {
-  const [one, other] = ["projects/04-the-log/index.ts:7", "projects/04-the-log/index.ts:9"]
+  const one = "projects/04-the-log/index.ts:7"
+  const other = "projects/04-the-log/index.ts:9"
   const student = studentWith(
     resultOf(
       4,

@@ -14,7 +14,10 @@ import { makeFolder } from "../helpers/folder.ts"
 const person = (student: string, id: string | null = null, email: string | null = null) => ({ student, id, email })
 const nothing = { commit: null, submitted: null, remarks: [], stages: [] }
 
-/** Writes an empty record for each student, as a run of `grade` does. @returns their folders */
+/**
+ * Writes an empty record for each student, as a run of `grade` does.
+ * @returns their folders
+ */
 function enrol(out: string, ...people: readonly Person[]): readonly string[] {
   const placed = withPlaces(out, people)
   for (const each of placed) writeRecord(out, { ...each, ...nothing })
@@ -60,7 +63,8 @@ submission_4:
 test("Gradescope: two students of one name, a pair, and a student in two submissions", () => {
   const folders = Object.fromEntries([1, 2, 3].map((n) => [`submission_${n}/index.ts`, ""]))
   const { submissions, warnings } = findSubmissions(makeFolder({ "submission_metadata.yml": metadata, ...folders }))
-  const [joerg, wei] = [person("Jörg", null, "joerg@example.edu"), person("Wei Li", "0017", "wei@example.edu")]
+  const joerg = person("Jörg", null, "joerg@example.edu")
+  const wei = person("Wei Li", "0017", "wei@example.edu")
   expect(submissions).toMatchObject([
     { ...joerg, partners: [wei], submitted: Date.parse("2026-12-03T18:00:01.394Z") },
     { ...wei, partners: [joerg], folder: submissions[0]?.folder },
@@ -85,7 +89,8 @@ test("a list has ids, emails and pairs", () => {
 
 test("every student gets a folder of their own that is valid on every system", () => {
   const names = ["Ann", "ann", "é", "e\u0301", "a/b", "a:b", "..", "NUL", "dot.", "😀".repeat(99), "😀".repeat(98)]
-  const [out, people] = [makeFolder(), names.map((name) => person(name))]
+  const out = makeFolder()
+  const people = names.map((name) => person(name))
   const places = enrol(out, ...people)
   expect(new Set(places.map(fold)).size).toBe(names.length)
   expect(places.slice(0, 9)).toEqual(["Ann", "ann 2", "é", "é 2", "a-b", "a-b 2", "--", "_NUL", "dot-"])
@@ -127,7 +132,8 @@ test("a record without an id is used only if one student has its name", () => {
 test("an instructor names a student by id, email or name", () => {
   const people = [person("Bo", "Participant 1", "bo@x"), person("Bo", "2"), person("Al")]
   const found = ["1", "BO@x", "Bo (2)", "al", "Bo", "Cy"].map((text) => findPeople(people, text).map(formatPerson))
-  const [first, second] = ["Bo (Participant 1)", "Bo (2)"]
+  const first = "Bo (Participant 1)"
+  const second = "Bo (2)"
   expect(found).toEqual([[first], [first], [second], ["Al"], [first, second], []])
 })
 

@@ -215,8 +215,9 @@ describe("a student", () => {
       await gameFiles({ isSite: false }),
       await labFiles({ scene: newScene(3), raft: "projects", isSite: false }),
     ]
-    for (const name of pages.flatMap((page) => [...page.keys()]))
+    for (const name of pages.flatMap((page) => [...page.keys()])) {
       expect([name, raftCode.test(await (await fetch(address + name)).text())]).toEqual([name, false])
+    }
     expect((await fetch(`${address}raft-solutions.js`)).status).toBe(404)
     await student.prints("", 0, /4 The log done ★ challenge won/)
     expect(await student.prints("test 4", 0, "Project 4 is done")).not.toContain("challenge")

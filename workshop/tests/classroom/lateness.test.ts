@@ -1,4 +1,7 @@
-/** Deadlines, extensions, and which submission's time counts. `private.e2e.test.ts` runs the Gradescope script with them. */
+/**
+ * Deadlines, extensions, and which submission's time counts. `private.e2e.test.ts` runs the Gradescope script with
+ * them.
+ */
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"

@@ -86,8 +86,9 @@ test("in the cage, our solutions get full marks and skeletons get none; earlier 
   const submissions = ["solutions", "projects"].map((student) => {
     const folder = join(scratch, "class", student)
     // Students usually omit `not-implemented.ts`.
-    for (const { name } of [parseStage("2"), parseStage("4")])
+    for (const { name } of [parseStage("2"), parseStage("4")]) {
       cpSync(join(root, student, name), join(folder, "projects", name), { recursive: true })
+    }
     return { student, id: null, email: null, place: student, folder, submitted: null }
   })
   const known: boolean[] = []

@@ -1,4 +1,7 @@
-/** A mark depends only on the submission. What cannot be graded gets no mark, and what a submission does wrong never has that effect. */
+/**
+ * A mark depends only on the submission. What cannot be graded gets no mark, and what a submission does wrong never has
+ * that effect.
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
@@ -75,12 +78,13 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     writeFiles(join(folder, "class/bo"), ourSubmission("python"))
     const read = (path: string): string => readFileSync(join(folder, "out", path), "utf8")
     const args = ["grade", join(folder, "class"), "--stages", "4", "--out", join(folder, "out")]
-    for (const unchanged of ["", ", 1 of them unchanged"])
+    for (const unchanged of ["", ", 1 of them unchanged"]) {
       await prints(
         args.join(" "),
         1,
         new RegExp(`ann 0 of 10 ! bo not graded .* --trust bo 2 results in \\S+ s${unchanged} `),
       )
+    }
     expect(read("grades.csv")).toContain("ann,,,,,0,0,10\r\nbo,,,,,not graded,not graded,10\r\n")
     expect(read("report.html")).toContain("<li>bo, project 4: it uses python")
     expect(read("students/bo/feedback.md")).toMatch(/^# bo: not graded(?![^]*--trust)/)
@@ -113,13 +117,11 @@ test("a result for Classroom 50 has whole numbers, none above its maximum", () =
   const names = ["CLASSROOM", "ASSIGNMENT", "ASSIGNMENT_TYPE", "OWNER", "SUBMISSION_TAG", "COMMIT_URL", "RELEASE_URL"]
   const identity = readIdentity(Object.fromEntries(names.map((name) => [name, name])))
   expect(toClassroom50(identity, [record], readScheme(), new Date(1))).toMatchObject({
-    ...{
-      schema: "classroom50/result/v1",
-      review: "COMMIT_URL",
-      datetime: "1970-01-01T00:00:00Z",
-      score: 600,
-      "max-score": 600,
-    },
+    schema: "classroom50/result/v1",
+    review: "COMMIT_URL",
+    datetime: "1970-01-01T00:00:00Z",
+    score: 600,
+    "max-score": 600,
     tests: [
       { "test-name": "Project 3 Planning", passed: true, score: 500, "max-score": 500 },
       { "test-name": "Project 3 Planning: bonus", score: 100, "max-score": 100 },

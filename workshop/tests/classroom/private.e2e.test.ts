@@ -111,7 +111,8 @@ test.skipIf(isWindows)(
       "submission_metadata.json": JSON.stringify({ created_at: "2026-12-09T11:00:00.000000-07:00", users }),
       "source/npx": `#!/bin/sh\nshift\nexec "${process.execPath}" "${join(root, "workshop/bin/workshop.js")}" "$@"`,
     })
-    const [source, own] = [join(autograder, "source"), makePrivate()]
+    const source = join(autograder, "source")
+    const own = makePrivate()
     symlinkSync(own, join(source, "private"))
     execFileSync("chmod", ["+x", join(source, "npx")])
     const PATH = `${source}:${process.env.PATH ?? ""}`

@@ -74,7 +74,8 @@ test("a Raft with four well-known unsafe bugs gets half of the points, and is to
 
 test("a danger is shrunk to a few steps, the usual three servers and small numbers", async () => {
   const { stage, bug } = findBug("vote-by-remembered-end")
-  const [files, path] = [new Map(ourSubmission(undefined)), `projects/${stage.name}/index.ts`]
+  const files = new Map(ourSubmission(undefined))
+  const path = `projects/${stage.name}/index.ts`
   files.set(path, Buffer.from(applyEdits(String(files.get(path)), bug.edit, path)))
   const results = await judge.judge(stage, files, (all) => all.filter(({ id }) => id === "7i.5"))
   const scenario = results.find(({ id }) => id === "7i.5")?.failure?.scenario
@@ -126,8 +127,9 @@ test("code that is not written, or only throws, has the same limit but is not ca
     expect(formatStageFeedback(record)).toMatch(/found nothing unsafe[^]*Check 6i.7 \(rule 14\)/)
     expect(formatStageFeedback(record)).not.toContain("breaks a rule")
   }
-  for (const kind of ["not-written", "load"] as const)
+  for (const kind of ["not-written", "load"] as const) {
     expect(formatStageFeedback(await recordOf(parseStage("6"), () => failing(kind)))).not.toContain("safe")
+  }
 })
 
 test("verify objects to a bug whose mark is limited wrongly, or wrongly not", () => {

@@ -25,7 +25,8 @@ test.skipIf(process.platform === "win32")(
         .split("\n")
         .slice(1)
         .map((row) => row.trim().replace(/,+/g, " "))
-    const [log, replication] = ["solutions/04-the-log/index.ts", "solutions/05-log-replication/index.ts"]
+    const log = "solutions/04-the-log/index.ts"
+    const replication = "solutions/05-log-replication/index.ts"
     download("week-3", ["ada_1"], log)
     await clone.prints("grade week-3 --stages 4 --on ours", 0, "ada (1) 10 of 10")
     download("week-4", ["ben_2"], replication).extractAllTo(join(clone.path, "week-4"))

@@ -19,7 +19,10 @@ afterAll(async () => {
   if (hasBrowser) await browser.close()
 })
 
-/** Runs in the page: what reaches past the slide's edge, or under the question at its bottom. Later steps already have their places. */
+/**
+ * Runs in the page: what reaches past the slide's edge, or under the question at its bottom. Later steps already have
+ * their places.
+ */
 const overflowing = `document.fonts.ready.then(() => {
   const slide = document.querySelector("section.present")
   const [edge, question] = [slide.getBoundingClientRect(), slide.querySelector(":scope > blockquote")]
@@ -32,7 +35,8 @@ const overflowing = `document.fonts.ready.then(() => {
 
 /** Goes through a scene's notes as a presenter would. */
 async function overflowingInScene(frame: Frame): Promise<readonly string[]> {
-  const [found, next] = [new Array<string>(), frame.locator("[data-walk], [data-guess], [data-raft=solutions]").first()]
+  const found = new Array<string>()
+  const next = frame.locator("[data-walk], [data-guess], [data-raft=solutions]").first()
   await next.waitFor()
   await frame.evaluate("document.fonts.ready")
   for (;;) {

@@ -18,7 +18,10 @@ import { withVoteCondition } from "../helpers/election-edits.ts"
 
 const read = (folder: string) => readSubmission({ folder }, parseStages("4"))
 
-/** Finds submissions. @returns each student with the project files they submitted */
+/**
+ * Finds submissions.
+ * @returns each student with the project files they submitted
+ */
 const seen = (path: string) => {
   const { submissions, left } = findSubmissions(path)
   const projects = submissions.map((each) => [formatPerson(each), ...read(each.folder).files.keys()])
@@ -94,12 +97,14 @@ test("projects in several archives and folders are combined; the newest version 
     return packed.toBuffer()
   }
   const folder = makeFolder({
-    ...{ "monday/03-planning/index.ts": "", "tuesday/03-planning/README.md": "" },
+    "monday/03-planning/index.ts": "",
+    "tuesday/03-planning/README.md": "",
     "raft-v1.zip": archive("04-the-log/index.ts", "new", 2026),
     "raft-v2.zip": archive("04-the-log/index.ts", "old", 2025),
     "five.zip": archive("05-log-replication/log.mts", "", 2026),
   })
-  utimesSync(join(folder, "tuesday/03-planning/README.md"), 0, 0) // otherwise, it could be the newer file on a slow machine
+  // Otherwise, it could be the newer file on a slow machine.
+  utimesSync(join(folder, "tuesday/03-planning/README.md"), 0, 0)
   const { files, remarks } = read(folder)
   expect([...files.keys()].toSorted()).toEqual([
     "projects/03-planning/index.ts",
@@ -252,8 +257,9 @@ test("the commit is reported, even in a worktree; an invalid .git is ignored", (
   mkdirSync(join(folder, "tree/projects"))
   const commit = runGit(folder, ["rev-parse", "HEAD"])
   expect([read(folder).commit, read(join(folder, "tree")).commit]).toEqual([commit, commit])
-  for (const text of ["gitdir: /etc/.git/worktrees/x", "what?"])
+  for (const text of ["gitdir: /etc/.git/worktrees/x", "what?"]) {
     expect(read(makeFolder({ "projects/README.md": "", ".git": text })).commit).toBeNull()
+  }
 })
 
 /** A class that shares a repository, with a branch for each student. */
@@ -275,8 +281,9 @@ function push(branch: string, change?: (text: string) => string): void {
 
 beforeAll(() => {
   runGit(scratch, ["init", "--bare", "origin.git"])
-  for (const { name } of parseStages("3-7"))
+  for (const { name } of parseStages("3-7")) {
     cpSync(join(root, "solutions", name), join(clone, "projects", name), { recursive: true })
+  }
   git("init", "--quiet", "--initial-branch", "main")
   git("remote", "add", "origin", join(scratch, "origin.git"))
   git("add", ".")

@@ -19,8 +19,9 @@ test("every option for whose code it is takes mine and ours, and the older words
     const parsed = ["mine", "projects", "ours", "solutions", "reference"].map((word) => parseArg?.(word, ""))
     expect(parsed).toEqual(["mine", "mine", "ours", "ours", "ours"])
   }
-  for (const command of program.commands)
+  for (const command of program.commands) {
     expect(command.helpInformation()).not.toMatch(/"(projects|solutions)"|reference/)
+  }
 })
 
 test("a command that was given the older words prints the new ones", async () => {

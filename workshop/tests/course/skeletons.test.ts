@@ -1,4 +1,7 @@
-/** An instructor's corrections in `projects/` are told apart from their own work there. `update.e2e.test.ts` follows them into a kit. */
+/**
+ * An instructor's corrections in `projects/` are told apart from their own work there. `update.e2e.test.ts` follows
+ * them into a kit.
+ */
 import { readFileSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
@@ -11,7 +14,8 @@ const record = "workshop/lib/skeletons.txt"
 
 test("new, renamed and deleted files are corrections; a solution is recorded only if it is named", () => {
   const tree = makeFolder({ ...readSkeletons(), [record]: readFileSync(join(root, record)) })
-  const [four, six] = ["projects/04-the-log", "projects/06-consensus"]
+  const four = "projects/04-the-log"
+  const six = "projects/06-consensus"
   const work = [`${four}/helper.ts`, `${four}/index.ts`]
   writeFiles(
     tree,

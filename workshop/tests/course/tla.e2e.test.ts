@@ -57,7 +57,8 @@ test.each([
   { name: "TrafficLight", onlyQuint: ["init", "step"], onlyTla: ["vars", "Spec"] },
   {
     name: "Raft",
-    onlyQuint: ["init", "step", "Work", "Never", ...unchanged, "Servers", "Commands", "Nobody"], // the last three are constants in TLA+
+    // The last three are constants in TLA+.
+    onlyQuint: ["init", "step", "Work", "Never", ...unchanged, "Servers", "Commands", "Nobody"],
     onlyTla: [
       "vars",
       "serverVars",

@@ -1,4 +1,7 @@
-/** Follows the commands in docs/teach/kit.md to the letter, for an instructor and for students with different kinds of repository. */
+/**
+ * Follows the commands in docs/teach/kit.md to the letter, for an instructor and for students with different kinds of
+ * repository.
+ */
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -22,7 +25,10 @@ const address = join(scratch, "host.git")
 const course = join(scratch, "raft-course")
 const instructor = new SharedClone()
 
-/** Runs the commands in the terminal blocks of a section of the guide. @returns their output */
+/**
+ * Runs the commands in the terminal blocks of a section of the guide.
+ * @returns their output
+ */
 async function follow(heading: string, person: Repository): Promise<string> {
   const sections = readFileSync(join(root, "docs/teach/kit.md"), "utf8").split(/^## /m)
   const commands = sections.find((section) => section.startsWith(heading))?.match(/(?<=^\$ ).*/gm) ?? []
@@ -34,8 +40,9 @@ async function follow(heading: string, person: Repository): Promise<string> {
       "https://example.org/raft-course.git": address,
     }
     const [program, ...args] = wordsOf(command).map((word) => places[word] ?? word)
-    if (program === "git") git(person.path, args)
-    else {
+    if (program === "git") {
+      git(person.path, args)
+    } else {
       const { code, out, err } = await person.workshop(...args.slice(1))
       expect([command, code, err]).toEqual([command, 0, ""])
       output += out
@@ -109,8 +116,9 @@ async function expectReleaseToArrive(students: Students): Promise<void> {
 
 /** The instructor corrects files of every kind, has work of their own, and updates the kit. */
 async function publishCorrections(): Promise<void> {
-  for (const path of [...corrected, "04-the-log/index.ts"])
+  for (const path of [...corrected, "04-the-log/index.ts"]) {
     appendFileSync(join(instructor.path, "projects", path), "// corrected\n")
+  }
   appendFileSync(join(instructor.path, "workshop/languages/python/main.py"), "# corrected\n")
   appendFileSync(join(instructor.path, "workshop/classroom/kit/files/README.md.in"), "corrected\n")
   rmSync(join(instructor.path, "docs/scenes/matching.json"))

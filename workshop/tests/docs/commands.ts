@@ -16,7 +16,10 @@ program.hook("preAction", () => {
   if (isChecking) throw wouldRun
 })
 
-/** Finds commands that would fail in some shell. @returns a line for each, with its location and the problem */
+/**
+ * Finds commands that would fail in some shell.
+ * @returns a line for each, with its location and the problem
+ */
 export function commandProblems(all: readonly Document[]): readonly string[] {
   isChecking = true
   const silenced = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, "write").mockReturnValue(true))
@@ -54,7 +57,9 @@ function usageProblem(words: readonly string[]): string | undefined {
   } catch (error) {
     if (!(error instanceof CommanderError)) {
       if (error !== wouldRun) throw error
-    } else if (error.exitCode !== 0 && error.code !== "commander.missingArgument") return error.message
+    } else if (error.exitCode !== 0 && error.code !== "commander.missingArgument") {
+      return error.message
+    }
   }
   return undefined
 }

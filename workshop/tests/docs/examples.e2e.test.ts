@@ -11,7 +11,8 @@ const clone = new SharedClone()
 const examples = documents(clone.path).flatMap(examplesIn)
 
 function cloneWith(id: string): SharedClone {
-  const [learner, { stage, bug }] = [new SharedClone(), findBug(id)]
+  const learner = new SharedClone()
+  const { stage, bug } = findBug(id)
   for (const { name } of stages.slice(2, 7)) learner.solve(name)
   for (const edit of bug.edit) {
     const path = `projects/${stage.name}/${edit.file ?? "index.ts"}`

@@ -28,8 +28,9 @@ export function examplesIn({ path, fences }: Document): readonly Example[] {
     const [isKnown, onOurs, bug, fails] = /^run( on ours)?(?: with ([\w-]+))?(, exit code 1)?$/.exec(comment) ?? []
     const text = lines.map((each) => each.text).join("\n")
     const [typed, command = ""] = /^\$ (.*)/.exec(text) ?? []
-    if (isKnown === undefined || typed === undefined)
+    if (isKnown === undefined || typed === undefined) {
       throw new Error(`${location}: <!-- ${comment} --> is misspelled, or the block below it does not start with "$ "`)
+    }
     const code = fails === undefined ? 0 : 1
     return [
       { location, command: onOurs ? withSolutions(command) : command, prints: text.slice(typed.length), code, bug },
@@ -48,15 +49,19 @@ const programs: Readonly<Record<string, string>> = {
   tsx: "node_modules/tsx/dist/cli.mjs",
 }
 
-/** Runs a command in a repository. @returns its exit code and its output */
+/**
+ * Runs a command in a repository.
+ * @returns its exit code and its output
+ */
 export async function run(
   command: string,
   cwd: string,
 ): Promise<{ readonly code: number | null; readonly printed: string }> {
   const [runner, name = "", ...args] = wordsOf(command === "npm start" ? "npx workshop" : command)
   const program = runner === "npx" ? programs[name] : undefined
-  if (program === undefined)
+  if (program === undefined) {
     throw new Error(`cannot run ${command}: expected npx and one of ${Object.keys(programs).join(", ")}`)
+  }
   const file = join(makeTree("example"), "output.txt") // one file for both streams keeps their lines in order
   const output = openSync(file, "a")
   const child = spawn(process.execPath, [program, ...args], {
@@ -69,13 +74,19 @@ export async function run(
   return { code, printed: readFileSync(file, "utf8").replace(/^… .*\n/gm, "") } // progress lines depend on the machine
 }
 
-/** Returns a pattern for the output shown in a document. `…` matches any text or, on a line of its own, any number of lines. */
+/**
+ * Returns a pattern for the output shown in a document. `…` matches any text or, on a line of its own, any number of
+ * lines.
+ */
 export function patternOf(prints: string): RegExp {
   const text = comparable(prints).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")
   return new RegExp(`^${text.replace(/\n…(?=\n|$)/g, "(\n.*)*").replaceAll("…", ".*")}$`)
 }
 
-/** Removes the parts of the output that may vary: empty lines, trailing spaces, and durations such as `1.2 s` or `2 minutes`. */
+/**
+ * Removes the parts of the output that may vary: empty lines, trailing spaces, and durations such as `1.2 s` or
+ * `2 minutes`.
+ */
 export function comparable(text: string): string {
   const lines = text.split("\n").map((line) => line.trimEnd())
   const timeless = lines.map((line) => line.replace(/\d+(?:[.,]\d+)*(?= ?(?:ms|s|seconds?|minutes?)\b)/g, "0"))

@@ -10,13 +10,14 @@ export const fits = (shown: string, printed: string): boolean => patternOf(shown
 /** The share of words that two lines have in common. */
 function likeness(shown: string, printed: string): number {
   if (fits(shown, printed)) return 2
-  const [a, b] = [new Set(shown.match(/\S+/g)), new Set(printed.match(/\S+/g))]
+  const a = new Set(shown.match(/\S+/g))
+  const b = new Set(printed.match(/\S+/g))
   return [...a].filter((word) => b.has(word)).length / Math.max(1, a.size, b.size)
 }
 
 /**
- * Returns the new output with the old omissions. Each passage between two `…` becomes the lines from the one most like its first to
- * the one most like its last. If that fails, it returns all of the output, for the author to shorten.
+ * Returns the new output with the old omissions. Each passage between two `…` becomes the lines from the one most like
+ * its first to the one most like its last. If that fails, it returns all of the output, for the author to shorten.
  */
 export function refreshed(shown: string, printed: string): string {
   const lines = printed.trimEnd().split("\n")

@@ -1,11 +1,17 @@
 import type { Document, Located } from "../../../docs/.vitepress/markdown.ts"
 
-/** Commands in documents must mean the same in bash, zsh and PowerShell 5, so they use only what these three have in common. */
+/**
+ * Commands in documents must mean the same in bash, zsh and PowerShell 5, so they use only what these three have in
+ * common.
+ */
 
 /** Programs that exist on Windows, macOS and Linux. */
 const programs = ["npx", "npm", "node", "git", "cd", "java", "docker", "python", "python3", "go"]
 
-/** Quotes may not contain `$` (except in `${PWD}`), a backtick, a backslash or `!`, nor double quotes, which PowerShell 5 drops. */
+/**
+ * Quotes may not contain `$` (except in `${PWD}`), a backtick, a backslash or `!`, nor double quotes, which PowerShell
+ * 5 drops.
+ */
 const word = /^(?:[\w./:=+…-][\w./:=+@~^…-]*|"(?:\$\{PWD\})?[^"$`\\!]+"|'[^'"]+')$/
 
 /** Splits a command that `shellProblem` accepts into its arguments. */
@@ -17,7 +23,9 @@ function quotedWordsOf(command: string): readonly string[] {
   return command.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []
 }
 
-/** Returns the commands in a document: in blocks for a terminal, and in the text if they start with one of our programs. */
+/**
+ * Returns the commands in a document: in blocks for a terminal, and in the text if they start with one of our programs.
+ */
 export function commandsIn({ fences, code }: Document): readonly Located[] {
   const isOurs = ({ text }: Located): boolean => /^(\w+=\S+ )*(npx|npm|node|git|cd) /.test(text)
   const inBlocks = fences.flatMap(({ language, lines }) => {

@@ -86,11 +86,12 @@ const whatIsSafe: Rules = {
 test("no pair of rules that ignore terms averages half of the question about five logs", () => {
   const random = new Random(84)
   const questions = Array.from({ length: 48 }, () => makeLogsQuestion(random))
-  for (const [a, winners] of Object.entries(whoWins))
+  for (const [a, winners] of Object.entries(whoWins)) {
     for (const [b, safe] of Object.entries(whatIsSafe)) {
       const points = questions.map(
         (each) => markLogs(each, winners(each.logs).join(), safe(each.logs).join()).points ?? 0,
       )
       expect(points.reduce((sum, each) => sum + each) / points.length, `${a}; ${b}`).toBeLessThan(pointsFor.logs / 2)
     }
+  }
 })

@@ -1,6 +1,6 @@
 /**
- * Plays moves as a student would, from the sheet of moves and a flaw's text alone. There are no messages, batches or nextIndex here. If
- * the replay always agrees with this, a right answer does not depend on those.
+ * Plays moves as a student would, from the sheet of moves and a flaw's text alone. There are no messages, batches or
+ * nextIndex here. If the replay always agrees with this, a right answer does not depend on those.
  */
 import type { Entry } from "../../../projects/03-planning/contract.ts"
 import type { Move } from "../../game/moves.ts"
@@ -87,7 +87,8 @@ export class Sheet {
   }
 
   #isMoreUpToDate(a: readonly Entry[], b: readonly Entry[]): boolean {
-    const [later, longer] = [(a.at(-1)?.term ?? 0) - (b.at(-1)?.term ?? 0), a.length > b.length]
+    const later = (a.at(-1)?.term ?? 0) - (b.at(-1)?.term ?? 0)
+    const longer = a.length > b.length
     if (this.#flaw === "length-only") return longer
     return later > 0 || (later === 0 && longer && this.#flaw !== "term-only")
   }
@@ -99,9 +100,11 @@ export class Sheet {
     if (this.#flaw === "copy-clears-vote") follower.votedFor = null
     const { log } = follower
     const hasAll = entries.every((entry, i) => log[after + i]?.term === entry.term)
-    if (this.#flaw === "keeps-own-entry") follower.log = [...log, ...entries.slice(log.length - after)]
-    else if (!hasAll || (this.#flaw === "late-request" && entries.length > 0))
+    if (this.#flaw === "keeps-own-entry") {
+      follower.log = [...log, ...entries.slice(log.length - after)]
+    } else if (!hasAll || (this.#flaw === "late-request" && entries.length > 0)) {
       follower.log = [...log.slice(0, after), ...entries]
+    }
     this.#confirm(sender, term, follower.id, after + entries.length)
   }
 
@@ -119,8 +122,9 @@ export class Sheet {
   #deliver(): boolean {
     const held = this.#held
     this.#held = null
-    if (held?.type === "AppendEntries")
+    if (held?.type === "AppendEntries") {
       this.#request(this.#get(held.from), held.term, this.#get(held.to), held.prevLogIndex, held.entries)
+    }
     if (held?.type === "AppendEntriesResponse") this.#confirm(this.#get(held.to), held.term, held.from, held.matchIndex)
     return held !== null
   }

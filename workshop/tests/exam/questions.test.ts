@@ -28,7 +28,8 @@ const sheetMoves = ["elect", "write", "copy", "restart", "timeout", "ask"] as co
 
 describe.each(flaws)("the flaw $id", (flaw) => {
   const question = makeBreakQuestion(flaw, rafts, new Random(68))
-  const [puzzle, start] = [puzzleOf(flaw, rafts), positionOn(question, rafts)]
+  const puzzle = puzzleOf(flaw, rafts)
+  const start = positionOn(question, rafts)
   const solution = parseMoves(question.solution)
 
   test("each move of the key earns a point, and the last one all", () => {
@@ -40,19 +41,21 @@ describe.each(flaws)("the flaw $id", (flaw) => {
     const everything = { ...puzzle, movesIn: (position: typeof start) => offeredMoves(position, sheetMoves) }
     const lengthOf = (found: Solution): number | null => (found.kind === "win" ? found.moves.length : null)
     // Any one or two of the key's moves may be left, in so far as the others can be made first.
-    for (const [i, one] of solution.entries())
+    for (const [i, one] of solution.entries()) {
       for (const other of solution.slice(i)) {
         const made = solution.filter((move) => move !== one && move !== other)
         const from = playAll(puzzle.raft, start, made).at(-1)?.after ?? start
         const [pruned, full] = [puzzle, everything].map((each) => lengthOf(solve(each, from, { depth: 2 })))
         expect(pruned, formatMoves(made)).toBe(full)
       }
+    }
   })
 
   test("the replay does what the sheet of moves says", () => {
     const random = new Random(1)
     for (let answer = 0; answer < 40; answer++) {
-      const [sheet, made]: [Sheet, Move[]] = [new Sheet(flaw.id, start), []]
+      const sheet: Sheet = new Sheet(flaw.id, start)
+      const made: Move[] = []
       for (let position = start; made.length < 10 && !puzzle.isWon(position);) {
         // Most answers follow the key for a while, so that the flaw comes into play.
         const offered = offeredMoves(position, [random.pick([...sheetMoves, "copy", "copy"])])
@@ -155,7 +158,8 @@ const logsOf = (...logs: readonly string[]) =>
 
 describe("who can win, and what is safe", () => {
   test("Figure 8: the old entry is safe in (e), but not in (c)", () => {
-    const [c, e] = [logsOf("C1F2H4", "C1F2", "C1F2", "C1", "C1K3"), logsOf("C1F2H4", "C1F2H4", "C1F2H4", "C1", "C1K3")]
+    const c = logsOf("C1F2H4", "C1F2", "C1F2", "C1", "C1K3")
+    const e = logsOf("C1F2H4", "C1F2H4", "C1F2H4", "C1", "C1K3")
     expect([winnersIn(c), safeEntriesIn(c)]).toEqual([["n1", "n2", "n3", "n5"], ["C"]])
     expect([winnersIn(e), safeEntriesIn(e)]).toEqual([
       ["n1", "n2", "n3"],
@@ -259,8 +263,9 @@ describe("a class's papers", () => {
       papers.filter((other) => other !== paper).map((other) => pointsOn(paper, other)),
     )
     expect(copied.reduce((sum, points) => sum + points) / copied.length).toBeLessThan(totalPoints(first) / 5)
-    for (const [i, paper] of papers.slice(1).entries())
+    for (const [i, paper] of papers.slice(1).entries()) {
       expect(pointsOn(paper.slice(0, 1), papers[i] ?? [])).toBeLessThan(8)
+    }
     expect(papersFor("secret", 1, choice)).toEqual([first])
     expect(papersFor("another", 1, choice)).not.toEqual([first])
   })

@@ -37,7 +37,10 @@ export class Audit {
     return [...this.#unused].map(([pattern]) => pattern.source)
   }
 
-  /** Checks a game on the level's Raft. @param skip  how many of its moves have been checked already */
+  /**
+   * Checks a game on the level's Raft.
+   * @param skip  how many of its moves have been checked already
+   */
   game(level: Level, rafts: Rafts, moves: readonly Move[], skip = 0): void {
     const { stories, refused, harm } = playGame(level, rafts, moves)
     for (const [i, story] of [...stories, ...(refused ? [refused] : [])].entries()) {
@@ -46,8 +49,9 @@ export class Audit {
       const whole = this.#story(story, rafts.flawed, rafts.real)
       const isTakenBack = sentencesIn(story).some(({ text }) => /taken back|does not count\.$/.test(text))
       if (isTakenBack !== (story === refused)) this.#fault("says wrongly whether the move counts")
-      for (const { text, kind } of rafts.flawed === rafts.real ? [] : sentencesIn(story))
+      for (const { text, kind } of rafts.flawed === rafts.real ? [] : sentencesIn(story)) {
         if (kind !== "flaw" && falseReasons[level.id]?.test(text)) this.#fault(`is not this Raft's reason: ${text}`)
+      }
       if (harm && story === stories.at(-1)) this.#check(harmRows, harm.sentence, whole)
     }
   }
@@ -68,7 +72,8 @@ export class Audit {
     let isFlawTold = false
     for (const [i, step] of steps.entries()) {
       if (step.input.type === "electionTimeout" && steps[i + 1]?.input.type === "electionTimeout") continue
-      const [was, { input, after: now, result }] = [steps[i - 1]?.after ?? story.before, step]
+      const was = steps[i - 1]?.after ?? story.before
+      const { input, after: now, result } = step
       const moment = { move, was, now, input, effects: result.effects, steps: steps.slice(0, i + 1) }
       const right = raft === real ? result : respond(real, step.before, input)
       for (const beat of beats.splice(0, beats[1]?.flight?.to === "client" ? 2 : 1)) {
@@ -95,8 +100,9 @@ export class Audit {
         [flight.from, message.from],
         [flight.to, message.to],
       ]
-      if (flight.term !== message.term || ends.some(([shown, end]) => shown !== end && shown !== "network"))
+      if (flight.term !== message.term || ends.some(([shown, end]) => shown !== end && shown !== "network")) {
         this.#fault("shows another message")
+      }
     }
     for (const { text, kind } of sentences) {
       if (kind === "flaw" || text === "The move is taken back, with all that it did, so you need not undo it.") continue
@@ -111,8 +117,9 @@ export class Audit {
     const clause = text.replace("The flaw shows here. In real Raft, ", "")
     this.#check(stepRows, clause, { ...moment, now: { ...moment.was, nodes }, effects: right.effects })
     // Only a read can be answered too early because of an earlier step.
-    if (isSame(visible(result), visible(right)) && !hasEffect(result, "readable"))
+    if (isSame(visible(result), visible(right)) && !hasEffect(result, "readable")) {
       this.#fault(`finds a flaw where real Raft does the same: ${text}`)
+    }
   }
 
   #check(rows: readonly Row[], text: string, moment: Moment): void {
@@ -130,7 +137,8 @@ export class Audit {
   }
 
   #fault(what: string): void {
-    const [kind, report] = [what.replace(/\d+|\b[A-Z]\b/g, "_"), `${this.#where} → ${what}`]
+    const kind = what.replace(/\d+|\b[A-Z]\b/g, "_")
+    const report = `${this.#where} → ${what}`
     if (report.length < (this.faults.get(kind)?.length ?? Infinity)) this.faults.set(kind, report)
   }
 }

@@ -34,7 +34,8 @@ export interface RandomGame {
 /** Few random moves would ever meet a flaw. So the moves of the solution are mixed in, in their order. */
 export function randomGame(level: Level, { flawed }: Rafts, seed: number, length: number): RandomGame {
   const next = random(seed)
-  const [plan, eagerness] = [[...solutionOf(level)], pick([0, 0.5, 0.8], next)]
+  const plan = [...solutionOf(level)]
+  const eagerness = pick([0, 0.5, 0.8], next)
   const moves: Move[] = []
   const refused: Move[][] = []
   let position = startOf(level, flawed)

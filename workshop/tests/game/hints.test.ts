@@ -11,7 +11,8 @@ const breakable = levels.filter(({ solution }) => solution !== null)
 test.each(breakable)("$id: the hints lead to a win, and from the start they do so in par", async (level) => {
   const rafts = await raftsFor(level)
   const follow = (start: readonly Move[]): readonly Move[] => {
-    let [moves, left] = [start, Infinity]
+    let moves = start
+    let left = Infinity
     for (let game = playGame(level, rafts, moves); !game.harm; game = playGame(level, rafts, moves)) {
       expect(game.refused, formatMoves(moves)).toBeNull()
       const advice = nextMove(level, rafts.flawed, moves)

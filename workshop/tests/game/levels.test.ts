@@ -37,8 +37,9 @@ test("the ids, which are in people's addresses, and the pars stay as they are", 
 
 test("each level has its own goal and its own sentence of victory, which names the project with its rule", () => {
   expect(new Set(levels.flatMap(({ task, victory }) => [task, victory])).size).toBe(2 * levels.length)
-  for (const { victory, decidedIn } of levels)
+  for (const { victory, decidedIn } of levels) {
     expect(victory).toMatch(new RegExp(`^[^.]*project ${decidedIn?.project ?? 7}\\b[^.]*\\.$`))
+  }
 })
 
 const properties: Readonly<Record<Goal, string>> = {
@@ -89,7 +90,8 @@ describe.each(levels.filter(({ solution }) => solution !== null))("$id", (level)
 test("the search does find a win, and says when it has given up", async () => {
   const level = levelOf("anyone-can-lead")
   const { flawed } = await raftsFor(level)
-  const [puzzle, start] = [puzzleOf(level, flawed), startOf(level, flawed)]
+  const puzzle = puzzleOf(level, flawed)
+  const start = startOf(level, flawed)
   expect(solve(puzzle, start, { depth: 9 })).toMatchObject({ kind: "win", moves: { length: 3 } })
   expect(solve(puzzle, start, { depth: 9, tries: 5 })).toEqual({ kind: "unknown" })
 })
@@ -104,8 +106,9 @@ test("the level without a solution has no harm of any kind within six moves", as
 })
 
 test("only a level without a solution has a right claim, and just one", () => {
-  for (const { id, solution, claims = [] } of levels)
+  for (const { id, solution, claims = [] } of levels) {
     expect([id, claims.filter(({ isRight }) => isRight).length]).toEqual([id, solution === null ? 1 : 0])
+  }
 })
 
 test("the guided round's moves are offered, and accepted or refused as its lessons say", async () => {
@@ -133,12 +136,13 @@ test("an address cannot use a move that the level does not offer, but may name v
 describe("the written form", () => {
   test("every offered move can be written and read back", async () => {
     const kinds = new Set<string>()
-    for (const level of levels)
+    for (const level of levels) {
       for (const { after } of (await gameOf(level, level.solution ?? "")).stories) {
         const moves = offeredMoves(after, level.tools)
         expect(parseMoves(formatMoves(moves))).toEqual(moves)
         for (const { kind } of moves) kinds.add(kind)
       }
+    }
     expect([...kinds].toSorted().join(" ")).toBe("ask copy deliver elect grow read restart timeout write")
   })
 

@@ -1,7 +1,23 @@
 /** The sentences on a whole move or a position, without their last full stop, and the words on messages. */
 import { isSame } from "./games.ts"
-import { agrees, filled, got, hasEffect, isWrite, leads, listed, messageOf, nameOf, namesIn } from "./moment.ts"
-import { now, replyIn, was, wasSaved, type Moment, type Row } from "./moment.ts"
+import {
+  agrees,
+  filled,
+  got,
+  hasEffect,
+  isWrite,
+  leads,
+  listed,
+  messageOf,
+  nameOf,
+  namesIn,
+  now,
+  replyIn,
+  was,
+  wasSaved,
+  type Moment,
+  type Row,
+} from "./moment.ts"
 
 const saidSaved = ({ now: { saved } }: Moment, id: string, name: string) =>
   saved.find(({ by, entry }) => by === id && entry.command === name)

@@ -186,6 +186,7 @@ inBrowser("a link to the level that was merged still shows its win", async () =>
 test("each level loads at most 300 kB, compressed", () => {
   const sizeOf = (name: string): number => gzipSync(files.get(`lab/${name}`) ?? "").length
   const page = ["play.html", "game.js", "game.css", "inter.woff2"].map(sizeOf).reduce((a, b) => a + b)
-  for (const { raft, real } of levels)
+  for (const { raft, real } of levels) {
     expect(page + sizeOf(`raft-${raft}.js`) + sizeOf(`raft-${real}.js`)).toBeLessThan(300_000)
+  }
 })

@@ -2,8 +2,25 @@
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import { hasProject11 } from "../../raft/scenes/reads.ts"
 import { isSame } from "./games.ts"
-import { answers, believedHolders, filled, got, hasEffect, isWrite, lastTerm, leads, listed } from "./moment.ts"
-import { messageOf, namesIn, now, replyIn, was, wasSaved, type Moment, type Row } from "./moment.ts"
+import {
+  answers,
+  believedHolders,
+  filled,
+  got,
+  hasEffect,
+  isWrite,
+  lastTerm,
+  leads,
+  listed,
+  messageOf,
+  namesIn,
+  now,
+  replyIn,
+  was,
+  wasSaved,
+  type Moment,
+  type Row,
+} from "./moment.ts"
 
 const voted = (node: RaftNode, whom: string): boolean => node.votedFor === (whom === "itself" ? node.id : whom)
 

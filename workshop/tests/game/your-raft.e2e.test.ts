@@ -12,7 +12,10 @@ import { levelOf, raftsFor, solutionOf } from "./games.ts"
 
 const clone = new Clone()
 
-/** Starts `workshop play` in the clone. @returns a function that asks what its page would ask */
+/**
+ * Starts `workshop play` in the clone.
+ * @returns a function that asks what its page would ask
+ */
 async function serve() {
   const terminal = new Terminal(clone.start("play", "--no-open"))
   const address = await terminal.shows(/(http:\S+\/)play\.html/)
@@ -33,8 +36,9 @@ test("the verdict follows the learner's code: unwritten, right, flawed, throwing
   expect(await judge()).toMatch(/^undecided: You have not written `election` in project 7 yet/)
   expect(await judge("no-reply")).toMatch(/^undecided: This level is not about/)
 
-  for (const name of ["03-planning", "04-the-log", "05-log-replication", "06-consensus", "07-leader-election"])
+  for (const name of ["03-planning", "04-the-log", "05-log-replication", "06-consensus", "07-leader-election"]) {
     clone.solve(name)
+  }
   const holds = /^holds: Yours holds, because of your `election.olderTerm`\. In move 6, n1 does not count this vote/
   expect(await judge()).toMatch(holds)
   expect(await judge("late-post")).toMatch(/^holds: .* your `appendEntries`\. In move 5, n2 keeps B\.$/)

@@ -79,7 +79,8 @@ async function retryAfterElection(work: (k: string, leader: number) => Promise<v
 
 test("ioredis", async () => {
   await retryAfterElection(async (k, port) => {
-    const [redis, cluster] = [new Redis(port), new Cluster(nodes())]
+    const redis = new Redis(port)
+    const cluster = new Cluster(nodes())
     try {
       await runExamples(k, ([name = "", ...args]) => redis.call(name, ...args))
       await runExamples(`${k} cluster`, ([name = "", ...args]) => cluster.call(name, ...args))
@@ -150,22 +151,25 @@ test("malformed and huge requests are rejected and servers keep running", async 
     expect(await ask("SET", k, "x".repeat(1_100_000))).toMatch(/^-ERR a command must not exceed/)
     expect(await ask("KEYS", "*a".repeat(51))).toMatch(/^-ERR a pattern/)
     // In upper case, these two bytes are characters that no reply can hold.
-    for (const name of ["CLIENT", "CLUSTER", "COMMAND", "HELLO", "SELECT", "SESSION", "RAFT", "\u00ff"])
+    for (const name of ["CLIENT", "CLUSTER", "COMMAND", "HELLO", "SELECT", "SESSION", "RAFT", "\u00ff"]) {
       expect(await ask(name, "\u00ff\u00b5")).toMatch(/^[-*$]/)
+    }
     const many = Array.from({ length: 250 }, () =>
       send(port, encodeCommand("EXISTS", k).repeat(40), (reply) => reply.split("\r\n").length > 40),
     )
     expect(new Set(await Promise.all(many))).toEqual(new Set([":1\r\n".repeat(40)]))
     const crowd = Array.from({ length: 1_100 }, () => createConnection({ port, host: "127.0.0.1" }))
-    const closed = "closed to make room" // happens if connecting takes so long that the first connections are considered idle
+    // Happens if connecting takes so long that the first connections are considered idle.
+    const closed = "closed to make room"
     const answer = await new Promise((resolve) => {
-      for (const socket of crowd)
+      for (const socket of crowd) {
         socket
           .on("error", () => undefined)
           .on("data", resolve)
           .on("close", () => {
             resolve(closed)
           })
+      }
     })
     for (const socket of crowd) socket.destroy()
     expect(String(answer)).toMatch(new RegExp(`^-ERR too many clients|^${closed}`))

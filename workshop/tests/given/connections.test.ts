@@ -11,7 +11,10 @@ import { evaluate } from "../../raft/link/evaluate.ts"
 import { bundleText } from "../../run/bundle.ts"
 import { reference } from "../../run/code-source.ts"
 
-/** A machine that is switched off neither accepts nor refuses a connection. No address behaves like that on every laptop. */
+/**
+ * A machine that is switched off neither accepts nor refuses a connection. No address behaves like that on every
+ * laptop.
+ */
 function switchedOff(): { readonly connections: Connections; readonly accept: (client: Client) => void } {
   const attempts: ((client: Client) => void)[] = []
   return {
@@ -65,7 +68,8 @@ test("a client that falls idle a second time can still make room for a new one",
     format: "cjs",
   })
   const { listen } = evaluate(bundled.outputFiles[0]?.text ?? "", createRequire(import.meta.url)) as typeof Listening
-  const [timeouts, port] = [vi.spyOn(Socket.prototype, "setTimeout"), await freePort()]
+  const timeouts = vi.spyOn(Socket.prototype, "setTimeout")
+  const port = await freePort()
   const listener = await listen(
     { host: "127.0.0.1", port },
     (_, answer) => answer({ type: "simple", value: "OK" }),

@@ -1,6 +1,6 @@
 /**
- * Project 11's real gate, directory and founding around our replica, in virtual time. Unlike the clusters of the suites, these
- * servers begin without a configuration, and an operator loses and confuses their folders.
+ * Project 11's real gate, directory and founding around our replica, in virtual time. Unlike the clusters of the
+ * suites, these servers begin without a configuration, and an operator loses and confuses their folders.
  */
 import { pick, random, type Random } from "../../../projects/08-testing/given/random.ts"
 import type {
@@ -95,7 +95,8 @@ export class GateSimulation {
     do {
       yield* this.#wait(100)
       const name = pick(names, this.#next)
-      const [before, dice] = [former.get(name), this.#next()]
+      const before = former.get(name)
+      const dice = this.#next()
       former.set(name, this.#folders.get(name))
       this.slips++
       if (dice < 0.15) {
@@ -106,11 +107,14 @@ export class GateSimulation {
       const isFormer = dice > 0.75 && before !== undefined && !this.#reusesIds
       this.#replace(name, isFormer ? before : this.#newFolder(name, this.#next() < 0.7 ? names : []))
       yield* this.#wait(200)
-      while (!(yield* this.#repair(600)))
+      while (!(yield* this.#repair(600))) {
         if (this.#applied.size === 0) {
           former.clear()
           this.#startOver() // a folder was lost before the cluster had begun
-        } else if (isFormer) this.#replace(name, this.#newFolder(name, [])) // it may have begun a cluster that nobody entered
+        } else if (isFormer) {
+          this.#replace(name, this.#newFolder(name, [])) // it may have begun a cluster that nobody entered
+        }
+      }
     } while (this.#now < time.calm)
   }
 
@@ -118,7 +122,10 @@ export class GateSimulation {
     for (let left = atMost * this.#next(); left > 0; left--) yield
   }
 
-  /** Sends `RAFT members n1 n2 n3` to the leader now and then. @returns whether the folders in use became the voters in time */
+  /**
+   * Sends `RAFT members n1 n2 n3` to the leader now and then.
+   * @returns whether the folders in use became the voters in time
+   */
   *#repair(ticks: number): Generator<void, boolean> {
     for (let tick = 0; tick < ticks; tick++) {
       yield
@@ -147,7 +154,10 @@ export class GateSimulation {
     return { identity: { member, cluster: null, founders }, saved: this.#code.firstSaved([]) }
   }
 
-  /** A folder from another cluster. Its entries have the indexes and terms that this cluster's first entries are likely to have. */
+  /**
+   * A folder from another cluster. Its entries have the indexes and terms that this cluster's first entries are likely
+   * to have.
+   */
   #foreignFolder(name: string): Folder {
     const voters = names.map((each) => `${each}@foreign`)
     const entries = [
@@ -194,7 +204,9 @@ export class GateSimulation {
   }
 
   #disturb(): void {
-    const [a, b, dice] = [pick(names, this.#next), pick(names, this.#next), this.#next()]
+    const a = pick(names, this.#next)
+    const b = pick(names, this.#next)
+    const dice = this.#next()
     const between = this.#links.filter(({ from, to }) => (from === a && to === b) || (from === b && to === a))
     if (dice < 0.012) this.#stop(a)
     else if (dice < 0.045) this.#start(a)
@@ -248,13 +260,16 @@ export class GateSimulation {
     const options = { step: this.#step, cluster: directory.addresses, compactAt: 20, maxState: 1e6, maxKeys: 1e3 }
     const { replica, outputs } = this.#code.handleAll(options, server.replica, [input])
     server.replica = replica
-    for (const output of outputs)
-      if (output.type === "send") gate.send(output.message)
-      else if (output.type === "resetElectionTimer") server.timer = this.#newTimer()
-      else if (output.type === "save") {
+    for (const output of outputs) {
+      if (output.type === "send") {
+        gate.send(output.message)
+      } else if (output.type === "resetElectionTimer") {
+        server.timer = this.#newTimer()
+      } else if (output.type === "save") {
         const { currentTerm, votedFor, log, snapshot } = output.after
         folder.saved = { currentTerm, votedFor, log, snapshot }
       }
+    }
   }
 
   #note(index: number, entry: unknown): void {

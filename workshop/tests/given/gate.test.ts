@@ -39,7 +39,8 @@ const names = ["n1", "n2", "n3"]
 const ours = { founder: "n2@b" }
 
 function serverOf(name: string, cluster: ClusterId | null, voters: readonly string[] = []) {
-  const [sent, lines]: [Stamped[], string[]] = [[], []]
+  const sent: Stamped[] = []
+  const lines: string[] = []
   const send = (packet: Stamped): void => void sent.push(packet)
   const address = { host: "127.0.0.1", port: 1 }
   const clusterFile = Object.fromEntries(names.map((each) => [each, { raft: address, client: address }]))
@@ -67,7 +68,8 @@ test("nothing is sent to the member that this one replaces", () => {
 })
 
 test("a cluster begins when all founders are in none, and until then they say for whom they wait", () => {
-  const [n1, n2] = [serverOf("n1", null), serverOf("n2", null)]
+  const n1 = serverOf("n1", null)
+  const n2 = serverOf("n2", null)
   const tryToBegin = ({ gate, directory, node }: typeof n1) =>
     found(gate, directory, node)?.log.entries ?? describeWait(gate, directory, node)
   expect(tryToBegin(n1)).toContain("n1 is waiting for n2, n3:")

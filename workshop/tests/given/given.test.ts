@@ -36,7 +36,8 @@ test("with a secret, a packet is accepted only once and only by the intended pro
   const packets = [3, 4].map((nonce) => send(n1, "n1", "n2", nonce))
   expect(packets.map((packet) => n2?.decode(packet))).toMatchObject([{ nonce: 3 }, { nonce: 4 }])
   const restarted = fullCodec("a secret")
-  expect(n2?.decode(send(restarted, "n1", "n2", 7))).toEqual(isPing) // n1 was restarted, and its earlier packets stay used
+  // n1 was restarted, and its earlier packets stay used.
+  expect(n2?.decode(send(restarted, "n1", "n2", 7))).toEqual(isPing)
   for (const packet of packets) {
     expect(() => n2?.decode(packet)).toThrow("arrived twice")
     expect(later?.decode(packet)).toEqual(isPing) // n2 was restarted
@@ -51,7 +52,8 @@ test.each(["n1.journal", ""])(
   "if several servers lock '%s' at the same time, exactly one gets the lock",
   async (name) => {
     const folder = makeTree("lock-test")
-    const [own, link] = [join(folder, "n1"), join(folder, "n2")]
+    const own = join(folder, "n1")
+    const link = join(folder, "n2")
     mkdirSync(own)
     symlinkSync(own, link, "junction")
     for (let round = 0; round < 30; round++) {
@@ -133,7 +135,9 @@ test("a server stays responsive, no matter how much its clients send at once", a
   await withCleanUp(async (after) => {
     const { module } = await bundleProject(parseStage("10"), reference, makeTree("given-test"))
     const { listen } = (await import(module)) as Pick<System, "listen">
-    let [answered, most] = [0, 0] // in one turn of the event loop
+    // in one turn of the event loop
+    let answered = 0
+    let most = 0
     const address = { host: "127.0.0.1", port: await freePort() }
     const ask: Ask = (_, answer) => {
       most = Math.max(most, ++answered)
@@ -148,7 +152,8 @@ test("a server stays responsive, no matter how much its clients send at once", a
     const ping = "*1\r\n$4\r\nPING\r\n"
     const sockets = Array.from({ length: 50 }, () => createConnection(address).setEncoding("utf8"))
     for (const socket of sockets) socket.write(ping)
-    for (const socket of sockets) if (socket.readableLength === 0) await once(socket, "readable") // the server has accepted it
+    // The server has accepted it.
+    for (const socket of sockets) if (socket.readableLength === 0) await once(socket, "readable")
     const replies = sockets.map((socket) => text(socket.end(ping.repeat(1_000))))
     expect(new Set(await Promise.all(replies))).toEqual(new Set(["+OK\r\n".repeat(1_001)]))
     expect(most).toBeLessThan(10_000)

@@ -35,7 +35,10 @@ import {
   write,
 } from "./operator.ts"
 
-/** Follows docs/reference/operating.md with real servers, makes an operator's slips on the way, and counts the acknowledged writes. */
+/**
+ * Follows docs/reference/operating.md with real servers, makes an operator's slips on the way, and counts the
+ * acknowledged writes.
+ */
 
 const long = { timeout: 600_000 }
 
@@ -59,7 +62,8 @@ test(
     // With the leader down, n1's vote would elect n3.
     for (const id of ["n2", "n1"]) await stop(cluster, id)
     cluster.start("n3")
-    const [folder, advice] = [pathIn(cluster, "n1"), adviceFor("n1")]
+    const folder = pathIn(cluster, "n1")
+    const advice = adviceFor("n1")
     const wal = readFileSync(join(folder, "wal"))
     damage(join(folder, "wal"), "acknowledged") // the last write
     expect(await refusal(cluster, "n1")).toContain(`${folder} has lost the end of its log`)
@@ -143,8 +147,9 @@ test(
   async () => {
     const cluster = await withOneBehind()
     for (const id of cluster.ids) await stop(cluster, id)
-    for (const id of cluster.ids)
+    for (const id of cluster.ids) {
       writeFileSync(pathIn(cluster, id, ".identity"), JSON.stringify({ id, folder: id, cluster: 0, peers: {} }))
+    }
     const contents = () =>
       readdirSync(pathIn(cluster, "n1"))
         .filter((name) => !name.startsWith(".lock"))
@@ -204,8 +209,9 @@ test("a full store accepts writes again as soon as keys are deleted", long, asyn
 
 test.for([10, 11] as const)("project %i: followers reply to PING and ECHO themselves", long, async (project) => {
   const cluster = await startCluster(project)
-  for (const id of cluster.ids)
+  for (const id of cluster.ids) {
     expect(await pipeline(cluster.port(id), [["PING"], ["ECHO", "hi"]])).toEqual(["+PONG\r\n", "$2\r\nhi\r\n"])
+  }
 })
 
 test.for([10, 11] as const)(

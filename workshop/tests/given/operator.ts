@@ -39,7 +39,10 @@ export function ask(cluster: LocalCluster, ...commands: readonly (readonly strin
   })
 }
 
-/** Sends commands to a port. @returns the replies, or null unless that server was the leader for all of them */
+/**
+ * Sends commands to a port.
+ * @returns the replies, or null unless that server was the leader for all of them
+ */
 export async function undisturbed(
   port: number,
   commands: readonly (readonly string[])[],
@@ -76,7 +79,10 @@ export async function catchUp(cluster: LocalCluster, id: string): Promise<void> 
   await until(`${id} to catch up`, async () => ((await statusOf(id))?.lastApplied ?? -1) >= commitIndex || null)
 }
 
-/** Starts a server that must exit with code 1. It gets ports of its own if `id` is running. @returns what it printed */
+/**
+ * Starts a server that must exit with code 1. It gets ports of its own if `id` is running.
+ * @returns what it printed
+ */
 export async function refusal(cluster: LocalCluster, id: string, ...flags: readonly string[]): Promise<string> {
   const { server, folder } = cluster.options
   const used =
@@ -101,7 +107,10 @@ export function damage(file: string, text: string): void {
   writeFileSync(file, bytes)
 }
 
-/** Runs `work`, which must start servers and change members exactly as the numbered steps under a heading in docs/reference/operating.md say. */
+/**
+ * Runs `work`, which must start servers and change members exactly as the numbered steps under a heading in
+ * docs/reference/operating.md say.
+ */
 export async function followRecipe(
   cluster: LocalCluster,
   heading: string,
@@ -115,7 +124,8 @@ export async function followRecipe(
       ?.match(/^\d+\. .*/gm) ?? []
   const written = [...steps.join("\n").matchAll(/`(npx [^`]*|RAFT members [^`]*)`/g)].map(([, line]) => line)
   const typed: string[] = []
-  const [start, tell] = [cluster.start.bind(cluster), cluster.console.bind(cluster)]
+  const start = cluster.start.bind(cluster)
+  const tell = cluster.console.bind(cluster)
   const note = (...words: readonly string[]): void => {
     const line = words.map((word) => word.replace(/.*[\\/]/, "")).join(" ")
     if (typed.at(-1) !== line) typed.push(line) // after an election, a command may have to be repeated

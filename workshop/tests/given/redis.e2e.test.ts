@@ -20,8 +20,8 @@ import { isInstalled } from "../helpers/fixtures.ts"
 import { ask, undisturbed } from "./operator.ts"
 
 /**
- * Sends the same random pipelines to Redis and to our servers. The replies must be equal, except for the differences that
- * project 1's spec lists. Each of them has its place below.
+ * Sends the same random pipelines to Redis and to our servers. The replies must be equal, except for the differences
+ * that project 1's spec lists. Each of them has its place below.
  */
 
 type Words = readonly string[]
@@ -97,7 +97,10 @@ async function startRedis(after: After): Promise<number> {
   return port
 }
 
-/** Starts servers. @returns a function that finds the port to send commands to */
+/**
+ * Starts servers.
+ * @returns a function that finds the port to send commands to
+ */
 type Start = (after: After) => Promise<() => Promise<number>>
 
 function cluster(server: () => Promise<Words> | Words, ids?: Words): Start {

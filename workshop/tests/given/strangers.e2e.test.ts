@@ -19,7 +19,9 @@ import {
   write,
 } from "./operator.ts"
 
-/** Servers that are new, have moved, or are started on the wrong folder, next to a cluster that has acknowledged writes. */
+/**
+ * Servers that are new, have moved, or are started on the wrong folder, next to a cluster that has acknowledged writes.
+ */
 
 const long = { timeout: 600_000 }
 
@@ -44,7 +46,9 @@ async function restart(
   }
 }
 
-/** Waits until a server has asked another for its vote five times, or some server leads. The cluster needs `canBeCut`. */
+/**
+ * Waits until a server has asked another for its vote five times, or some server leads. The cluster needs `canBeCut`.
+ */
 async function letCampaign(cluster: LocalCluster, from: string, to: string): Promise<void> {
   let asked = 0
   cluster.connection(from, to).onData = (bytes) => (asked += Number(bytes.includes("PreVote")))
@@ -85,7 +89,8 @@ test("a server that is started on its former folder does not elect a log without
   await cluster.leader()
   for (const id of cluster.ids) await catchUp(cluster, id)
   await stop(cluster, "n3")
-  const [n3, former] = [join(cluster.options.folder, "n3"), join(cluster.options.folder, "former")]
+  const n3 = join(cluster.options.folder, "n3")
+  const former = join(cluster.options.folder, "former")
   renameSync(n3, former)
   await rejoin(cluster, ["n3"])
   await makeLeader(cluster, "n3")
@@ -136,13 +141,15 @@ test("a folder of release 3.0.0 adopts its addresses, and then refuses a change 
     file,
     JSON.stringify({ member, cluster: { founder: member, begunAt: 5, isRestored: false }, founders: ["n1"] }),
   )
-  const [own, other] = [await freePorts(), await freePorts()]
+  const own = await freePorts()
+  const other = await freePorts()
   const cluster = withPorts(old, [own])
   cluster.start("n1")
   await expectAllWrites(cluster)
   await stop(cluster, "n1")
-  for (const change of [{ raft: other.raft }, { client: other.client }])
+  for (const change of [{ raft: other.raft }, { client: other.client }]) {
     expect(await refusal(withPorts(old, [{ ...own, ...change }]), "n1")).toContain("start it once with --moved")
+  }
 })
 
 test(

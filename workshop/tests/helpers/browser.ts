@@ -26,10 +26,8 @@ export async function accessibilityProblems(page: Page): Promise<unknown> {
   )
 }
 
-export const [phone, laptop] = [
-  { width: 390, height: 844 },
-  { width: 1280, height: 720 },
-]
+export const phone = { width: 390, height: 844 }
+export const laptop = { width: 1280, height: 720 }
 
 const types: Readonly<Record<string, string>> = {
   ".html": "text/html",

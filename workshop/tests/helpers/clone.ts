@@ -21,7 +21,8 @@ export class Repository {
   /** @param path  the repository's folder. Our packages are linked into it */
   constructor(path: string) {
     this.path = path
-    symlinkSync(join(root, "node_modules"), join(path, "node_modules"), "junction") // Windows allows these without privileges
+    // Windows allows these without privileges.
+    symlinkSync(join(root, "node_modules"), join(path, "node_modules"), "junction")
   }
 
   read(file: string): string {
@@ -67,7 +68,8 @@ function start(cwd: string, program: string, args: readonly string[]): ChildProc
 
 export async function toEnd(child: ChildProcess): Promise<CommandResult> {
   child.stdin?.end()
-  let [out, err] = ["", ""]
+  let out = ""
+  let err = ""
   child.stdout?.setEncoding("utf8").on("data", (text: string) => (out += text))
   child.stderr?.setEncoding("utf8").on("data", (text: string) => (err += text))
   const [code] = (await once(child, "close")) as [number | null]
@@ -155,8 +157,8 @@ export class Clone extends SharedClone {
 }
 
 /**
- * A clone whose commands run in this process, with light suites (see `SessionOptions`), at less than half the cost. They must run
- * one at a time, and paths must be absolute.
+ * A clone whose commands run in this process, with light suites (see `SessionOptions`), at less than half the cost.
+ * They must run one at a time, and paths must be absolute.
  */
 export class LightClone extends Clone {
   #main: typeof main | undefined
@@ -190,8 +192,9 @@ export class Terminal {
 
   constructor(child: ChildProcess) {
     this.#child = child
-    for (const stream of [this.#child.stdout, this.#child.stderr])
+    for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream?.setEncoding("utf8").on("data", (text: string) => (this.#shown += text))
+    }
     onTestFinished(() => this.end())
   }
 

@@ -1,4 +1,7 @@
-/** Changes to the text of our project 7. They depend on no name of a variable, so that the solution can be improved freely. */
+/**
+ * Changes to the text of our project 7. They depend on no name of a variable, so that the solution can be improved
+ * freely.
+ */
 
 const voteHandler = /RequestVote: \(\s*(\w+),[^)]*\) => \{\n/
 

@@ -1,7 +1,10 @@
 import { DefaultReporter, type TestModule, type TestSpecification } from "vitest/node"
 import { count, mark } from "../../lib/text/style.ts"
 
-/** Prints a dot for each file, then Vitest's failures and summary. Vitest's own `dot` prints thousands: one for each test. */
+/**
+ * Prints a dot for each file, then Vitest's failures and summary. Vitest's own `dot` prints thousands: one for each
+ * test.
+ */
 export default class DotForEachFile extends DefaultReporter {
   #left = 0
 

@@ -14,8 +14,8 @@ export interface CommandResult {
 }
 
 /**
- * Runs `workshop …` in this repository, in-process, which is faster than spawning. Only for commands that neither use nor change
- * the student's projects.
+ * Runs `workshop …` in this repository, in-process, which is faster than spawning. Only for commands that neither use
+ * nor change the student's projects.
  */
 export const runHere = (...args: readonly string[]): Promise<CommandResult> => capture(() => main(args))
 
@@ -24,7 +24,8 @@ export async function capture(run: () => Promise<void>): Promise<CommandResult> 
     const written = vi.spyOn(stream, "write").mockReturnValue(true).mock.calls
     return () => stripVTControlCharacters(written.map(([text]) => String(text)).join(""))
   }) as [() => string, () => string]
-  const [before, log] = [process.exitCode, console.log]
+  const before = process.exitCode
+  const log = console.log
   process.exitCode = 0
   try {
     await run()
@@ -36,7 +37,10 @@ export async function capture(run: () => Promise<void>): Promise<CommandResult> 
   }
 }
 
-/** Runs `workshop …` and checks its exit code and output, treating any run of whitespace as one space. @returns the output */
+/**
+ * Runs `workshop …` and checks its exit code and output, treating any run of whitespace as one space.
+ * @returns the output
+ */
 export async function prints(words: string, code: number, output: string | RegExp, run = runHere): Promise<string> {
   const { code: ended, out, err } = await run(...splitAtSpaces(words))
   const printed: unknown = typeof output === "string" ? expect.stringContaining(output) : expect.stringMatching(output)

@@ -1,4 +1,6 @@
-/** Runs once before the end-to-end tests. They inherit its environment, so that none has to change it for the others. */
+/**
+ * Runs once before the end-to-end tests. They inherit its environment, so that none has to change it for the others.
+ */
 import { execFileSync, spawnSync } from "node:child_process"
 import { delimiter, dirname } from "node:path"
 import { stages } from "../../course/stages.ts"

@@ -24,7 +24,10 @@ const raft = await linkRaft(reference)
 const mutant = async (id: string) => await linkMutant(findBug(id).stage, findBug(id).bug)
 const wrong = await mutant("commit-old-term")
 
-/** Searches for a violation. @returns its schedule in scene notation */
+/**
+ * Searches for a violation.
+ * @returns its schedule in scene notation
+ */
 function found(): readonly string[] {
   const { found } = testing.search({ raft: wrong, servers: 3, seed: 1 })
   return formatSchedule(testing, wrong, testing.shrink(wrong, found?.schedule ?? { servers: 3, actions: [] }))
@@ -64,7 +67,8 @@ test("following the advice leads to a committed command: in six steps from the s
   }
   expect(follow([], 3)).toEqual(["t1", "V12", "v21", "p1", "A12", "a21"])
   for (let seed = 0; seed < 60; seed++) {
-    const [servers, actions] = [3 + (seed % 3), [] as string[]]
+    const servers = 3 + (seed % 3)
+    const actions = [] as string[]
     while (actions.length < seed) actions.push(replayer.respond({ servers, actions, seed }).next)
     expect(replayer.play(servers, follow(actions, servers)).every(({ possible }) => possible)).toBe(true)
   }
@@ -81,10 +85,13 @@ test("all actions in the course's scenes are possible; only three scenes violate
   }
 })
 
-const [elected, deposed] = ["t1 V12 v21 A12 a21 A13 a31 p1 A12 a21", "t2 V23 v32"]
+const elected = "t1 V12 v21 A12 a21 A13 a31 p1 A12 a21"
+const deposed = "t2 V23 v32"
 const newWrite = `${deposed} A23 a32 A23 a32 p2 A23 a32`
 
-/** For each listed Raft that no search examines: the servers, the actions, and the property that the last one violates. */
+/**
+ * For each listed Raft that no search examines: the servers, the actions, and the property that the last one violates.
+ */
 const harms: Readonly<Record<string, readonly [number, string, string]>> = {
   "cfg-jump": [
     5,
@@ -124,8 +131,9 @@ test("a read may miss what is committed while it waits; the advice leads to its 
     (more) => advise(lastOf(`${elected} ${more}`)).action,
   )
   expect(advice).toEqual(["Q13", "q31", null, "h1"])
-  for (const text of ["g1", "m1", "k1", "p1"])
+  for (const text of ["g1", "m1", "k1", "p1"]) {
     expect(formatAction(lastOf(`${elected} ${text}`).action ?? expect.fail(), { inFlight: [] })).toBe(text)
+  }
 })
 
 test("random play on our project 11 answers reads, and raises no alarm", async () => {

@@ -39,7 +39,10 @@ async function open(address: string, options: BrowserContextOptions = {}): Promi
   return opened
 }
 
-/** Runs `workshop lab` until the test ends, for a learner who has written project 7. @returns the page's URL */
+/**
+ * Runs `workshop lab` until the test ends, for a learner who has written project 7.
+ * @returns the page's URL
+ */
 function startLab(...options: readonly string[]): Promise<string> {
   clone.solve("07-leader-election")
   const terminal = new Terminal(clone.start("lab", "--no-open", ...options))
@@ -139,7 +142,8 @@ inBrowser("Figure 8: the entry is lost as the notes describe, but not with a cor
 })
 
 inBrowser("if a correct Raft takes another course than the story, the lab says so and drops the notes", async () => {
-  const [file, variant] = ["projects/05-log-replication/index.ts", "tests/05-log-replication/others/on-heartbeats-only"]
+  const file = "projects/05-log-replication/index.ts"
+  const variant = "tests/05-log-replication/others/on-heartbeats-only"
   const code = readFileSync(join(root, variant, "index.ts"), "utf8")
   clone.write(file, code.replaceAll("../../../../projects/", "../"))
   const address = await startLab()
@@ -161,7 +165,8 @@ inBrowser("in a new scene, readers can predict each reply", async () => {
   await page.getByRole("button", { name: /^Ask me first/ }).click()
   await page.getByRole("button", { name: "time out n1" }).click()
   await page.locator("#server-n5").click()
-  await page.getByRole("button", { name: /^Deliver .* RequestVote from n1.* to n5$/ }).dblclick() // delivers one message, not two
+  // Delivers one message, not two.
+  await page.getByRole("button", { name: /^Deliver .* RequestVote from n1.* to n5$/ }).dblclick()
   await page.getByText("Does n5 vote for n1?").waitFor()
   await page.getByRole("button", { name: "No", exact: true }).click()
   await page.getByText("You were wrong.").waitFor()

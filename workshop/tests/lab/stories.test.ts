@@ -79,8 +79,9 @@ test.each(variants)("$stage.n $variant.id: no scene tells what did not happen", 
 
 test("our Raft keeps every note of the scenes that were written for it, and each phrase that is tested occurs", async () => {
   const raft = await linkRaft(reference)
-  for (const { name, scene, story } of stories.filter(({ scene }) => scene.raft === "solutions"))
+  for (const { name, scene, story } of stories.filter(({ scene }) => scene.raft === "solutions")) {
     expect([name, firstDifference(story, play(raft, scene), scene.notes)]).toEqual([name, null])
+  }
   const texts = stories.flatMap(({ scene }) => scene.notes.map(({ text }) => text)).join("\n")
   for (const [phrase] of claims) expect(texts).toMatch(phrase)
 })
@@ -89,8 +90,14 @@ test("the ending speaks of an overwritten entry only if there is one", async () 
   const { stage, variant } = variants.find(({ variant }) => variant.id === "on-heartbeats-only") ?? expect.fail()
   const endingOf = (name: string, raft: Raft) =>
     describeEnding(play(raft, courseScenes()[name] ?? expect.fail()).states)
-  const [ours, slow] = [await linkRaft(reference), await linkMutant(stage, variant)]
+  const ours = await linkRaft(reference)
+  const slow = await linkMutant(stage, variant)
   expect(endingOf("figure-8", ours)).toContain("overwritten")
-  for (const ending of [endingOf("lost-entry", slow), endingOf("late-answer", slow), endingOf("forgotten-vote", ours)])
+  for (const ending of [
+    endingOf("lost-entry", slow),
+    endingOf("late-answer", slow),
+    endingOf("forgotten-vote", ours),
+  ]) {
     expect(ending).not.toContain("overwritten")
+  }
 })

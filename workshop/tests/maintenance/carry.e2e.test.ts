@@ -48,13 +48,16 @@ test("project 7's planted bugs follow a rename, also when Prettier then breaks l
   expect([stuck, rewritten.length > 5]).toEqual([[], true])
   const after = outcomes(tree, election)
   expect([...after.keys()]).toEqual([...before.keys()])
-  for (const { id } of rewritten)
+  for (const { id } of rewritten) {
     expect(await prettify(after.get(id) ?? "")).toBe(await prettify(rename(before.get(id) ?? "")))
+  }
   expect(await carry(tree, (path) => read(root, path))).toEqual({ rewritten: [], stuck: [] })
 })
 
 test("changes in one line are merged by words, and what cannot be merged is listed and left alone", async () => {
-  const [tree, path, diff] = [makeFolder(), "solutions/04-the-log/index.ts", "tests/04-the-log/bugs.diff"]
+  const tree = makeFolder()
+  const path = "solutions/04-the-log/index.ts"
+  const diff = "tests/04-the-log/bugs.diff"
   const before = "const spare = 0\nconst limit = 5\nexport const fits = (n: number) => n <= limit && n > 0\n"
   const stuckOnes =
     "other-limit [1] b\n-const limit = 5\n+const limit = 6\nuses-spare [1] c\n const limit = 5\n+void spare\n"

@@ -14,7 +14,8 @@ import { skeletonIn } from "../../run/language.ts"
 import { judgeOptions, only } from "../helpers/fixtures.ts"
 import { styles, together, type Texts } from "./styles.ts"
 
-const [runner, judge] = [new SuiteRunner({ reuse: true }), new SubmissionJudge(judgeOptions)]
+const runner = new SuiteRunner({ reuse: true })
+const judge = new SubmissionJudge(judgeOptions)
 afterAll(() => {
   for (const each of [runner, judge]) each.close()
 })
@@ -122,7 +123,8 @@ describe("the way in which code is written", () => {
 
   test.each(Object.entries(mixes))("%s: test and grade give the same results", async (_, style) => {
     for (const { files, expected } of projects) {
-      const [rewritten, ids] = [await style(files), Object.keys(expected)]
+      const rewritten = await style(files)
+      const ids = Object.keys(expected)
       await expectResults(rewritten, expected)
       const graded = await judge.judge(
         stageOf(ids[0] ?? ""),
@@ -161,7 +163,8 @@ describe("what one has started is one's own", () => {
 
   test.each([
     ["in the same file", "handleAll", "", "not-written"],
-    ["through an import", "all", 'import { handleAll as all } from "./index.ts"\n', "threw"], // they call each other forever
+    // They call each other forever.
+    ["through an import", "all", 'import { handleAll as all } from "./index.ts"\n', "threw"],
     [
       "from our solution",
       "all",

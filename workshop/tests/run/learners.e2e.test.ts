@@ -64,7 +64,8 @@ test("a process in which a project left a timer is not reused for the next proje
 })
 
 test("interrupted code is retried in a new process", async () => {
-  const marker = JSON.stringify(join(makeFolder(), "slept")) // only the first call sleeps, so the retry has no deadline to meet
+  // Only the first call sleeps, so the retry has no deadline to meet.
+  const marker = JSON.stringify(join(makeFolder(), "slept"))
   const sleeps = `
     if (lastIndex.isBroken) throw new Error("it was interrupted")
     lastIndex.isBroken = true
@@ -84,7 +85,8 @@ test.each(["log-terms-as-text", "log-position-32-bit"])("%s is also found with a
   expect(checks.map(({ failure }) => failure?.kind)).toEqual([expect.stringMatching(/^(broken|threw)$/)])
 })
 
-// `verify` proves that the core needs no optional export. These rules are optional parts of exports that the core does need.
+// `verify` proves that the core needs no optional export. These rules are optional parts of exports that the core does
+// need.
 test.each([
   ["10", /^10[bd]/, ["journal-open-no-sync", "journal-name-not-synced", "trusts-match-index"]],
   ["11", /^11c/, ["snap-resends-every-heartbeat"]],

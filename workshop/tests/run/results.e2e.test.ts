@@ -7,7 +7,8 @@ import { LightClone } from "../helpers/clone.ts"
 import { only } from "../helpers/fixtures.ts"
 import { isWrong } from "../../run/outcome.ts"
 
-const [clone, runner] = [new LightClone(), new SuiteRunner()]
+const clone = new LightClone()
+const runner = new SuiteRunner()
 afterAll(() => runner.close())
 
 test("the board does not call a project done on the results of other code", async () => {

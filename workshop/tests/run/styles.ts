@@ -30,12 +30,12 @@ function withArrows(text: string): string {
   for (const statement of parse(code, { ecmaVersion: "latest", sourceType: "module" }).body) {
     const declared = statement.type === "ExportNamedDeclaration" ? statement.declaration : undefined
     if (declared?.type === "FunctionDeclaration" && !declared.generator) {
-      const [head, body] = [
-        code.slice(declared.id.end, declared.body.start),
-        code.slice(declared.body.start, declared.end),
-      ]
+      const head = code.slice(declared.id.end, declared.body.start)
+      const body = code.slice(declared.body.start, declared.end)
       arrows.push(`export const ${declared.id.name} = ${declared.async ? "async" : ""} ${head} => ${body};`)
-    } else rest.push(code.slice(statement.start, statement.end))
+    } else {
+      rest.push(code.slice(statement.start, statement.end))
+    }
   }
   return [...arrows, ...rest].join("\n")
 }

@@ -1,4 +1,7 @@
-/** Runs the suites as a user of Vitest would. Ours rely on an experimental option, which an upgrade may break: see ADR 54. */
+/**
+ * Runs the suites as a user of Vitest would. Ours rely on an experimental option, which an upgrade may break: see ADR
+ * 54.
+ */
 import { expect, onTestFinished, test } from "vitest"
 import { Clone, Terminal, toEnd } from "../helpers/clone.ts"
 

@@ -1,6 +1,6 @@
 /**
- * Follows the links of the site that `npm run docs` has built. Reading them is not enough: VitePress handles a click itself, and
- * shows its 404 page for a file that exists but is not one of its pages.
+ * Follows the links of the site that `npm run docs` has built. Reading them is not enough: VitePress handles a click
+ * itself, and shows its 404 page for a file that exists but is not one of its pages.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -31,7 +31,10 @@ interface Link {
   readonly kind: string
 }
 
-/** The links in a page's HTML that stay on the site. Two are of a kind if they look alike and lead to the same kind of place. */
+/**
+ * The links in a page's HTML that stay on the site. Two are of a kind if they look alike and lead to the same kind of
+ * place.
+ */
 function linksIn(from: string): readonly Link[] {
   return [...readFileSync(join(site, from), "utf8").matchAll(/<a [^>]*>/g)].flatMap(([tag]) => {
     const attribute = (name: string) => new RegExp(` ${name}="([^"]*)"`).exec(tag)?.[1] ?? ""
@@ -64,7 +67,8 @@ beforeAll(async () => {
   browser = await launchBrowser()
   context = await browser.newContext({ viewport: { width: 1500, height: 900 }, reducedMotion: "reduce" })
   context.setDefaultTimeout(patience)
-  await context.addInitScript("delete window.IntersectionObserver") // otherwise, VitePress fetches the page of every link in sight
+  // Otherwise, VitePress fetches the page of every link in sight.
+  await context.addInitScript("delete window.IntersectionObserver")
   await context.route("**", serve)
 })
 afterEach(async () => {
@@ -83,7 +87,10 @@ async function visit(path: string): Promise<Page> {
   return page
 }
 
-/** Follows a link, which must lead to the content of the file that it names. @returns the page that shows it */
+/**
+ * Follows a link, which must lead to the content of the file that it names.
+ * @returns the page that shows it
+ */
 async function follow(link: Locator): Promise<Page> {
   const from = link.page()
   const address = new URL((await link.getAttribute("href")) ?? "", from.url()).href

@@ -1,4 +1,6 @@
-/** A safety check ends a run that throws, and blames nobody. So a fault in a generator would only make the checks blind. */
+/**
+ * A safety check ends a run that throws, and blames nobody. So a fault in a generator would only make the checks blind.
+ */
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { oneService } from "../../../tests/06-consensus/service-runs.ts"

@@ -35,7 +35,9 @@ const indexesView = (columns: Columns): Markup =>
 
 export function rowView(row: Row, columns: Columns, choice?: Choice): Markup {
   const { id } = row
-  const [area, drawn] = [`0 ${-rowHeight / 2} ${columns.width} ${rowHeight}`, new Markup(drawRow(row, columns))] // it escapes all words
+  // it escapes all words
+  const area = `0 ${-rowHeight / 2} ${columns.width} ${rowHeight}`
+  const drawn = new Markup(drawRow(row, columns))
   const label = describeRow(row, columns.first)
   const drawing = html`<svg class="drawing" viewBox="${area}" data-place="${id}" role="img" aria-label="${label}">
     ${drawn}
@@ -48,6 +50,9 @@ export function rowView(row: Row, columns: Columns, choice?: Choice): Markup {
   </button>`
 }
 
-/** A line on the board for something other than a server. @param place  its name for messages that travel there */
+/**
+ * A line on the board for something other than a server.
+ * @param place  its name for messages that travel there
+ */
 export const sideView = (place: string, name: string, words: Markup, isHarmed = false): Markup =>
   html`<div class="side ${isHarmed && "bad"}"><b data-place="${place}">${name}</b> <span>${words}</span></div>`

@@ -1,4 +1,6 @@
-/** What a broken property looks like on the board. The game and the lab find it in their own ways, and mark it alike. */
+/**
+ * What a broken property looks like on the board. The game and the lab find it in their own ways, and mark it alike.
+ */
 import type { Entry, Index, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import { freshReads } from "../../raft/scenes/reads.ts"
 import { entryAt, firstViolation, lastIndexOf, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
@@ -52,9 +54,14 @@ export function markMissing(
   ]
 }
 
-/** The damage that can be seen after step `at` of a scene. The checkers decide whether there is any; this only finds its place. */
+/**
+ * The damage that can be seen after step `at` of a scene. The checkers decide whether there is any; this only finds its
+ * place.
+ */
 export function damageAt(states: readonly ClusterState[], at: number): readonly Mark[] {
-  const [first, past, state] = [firstViolation(states), states.slice(0, at + 1), states[at]]
+  const first = firstViolation(states)
+  const past = states.slice(0, at + 1)
+  const state = states[at]
   if (first === -1 || at < first || !state) return []
   const { action, frame } = state
   const violation = at === first ? violationOf(state) : frame?.broken

@@ -1,15 +1,21 @@
 /**
- * The one drawing of a server: a badge, its role and term, then its log. A colour stands for a term, but never alone: the term is
- * also written, and damage has words and a shape. Everything is SVG text, with the middle of the row at y = 0.
+ * The one drawing of a server: a badge, its role and term, then its log. A colour stands for a term, but never alone:
+ * the term is also written, and damage has words and a shape. Everything is SVG text, with the middle of the row at y =
+ * 0.
  */
 import type { Index } from "../../../projects/03-planning/contract.ts"
 import { endOf, type Mark, type Row, type ShownEntry, type ShownLog } from "./row.ts"
 import { box, boxHeight, group, moved, path, rect, termColour, text, type Place } from "./shapes.ts"
 
-export const [rowHeight, badgeX, labelX, logX] = [52, 24, 48, 140]
+export const rowHeight = 52
+export const badgeX = 24
+export const labelX = 48
+export const logX = 140
 
 /** The distance between two entries, when there is room and at the least, and the gap between them. */
-const [widePitch, leastPitch, gap] = [54, 18, 4]
+const widePitch = 54
+const leastPitch = 18
+const gap = 4
 
 /** All rows of a board have the same columns, so that entries with the same index are above each other. */
 export interface Columns {
@@ -100,10 +106,12 @@ export function drawLabels(x: number, all: readonly (readonly [words: string | u
 
 function drawLog(log: ShownLog, columns: Columns, mark: Mark | undefined): string {
   const { base, entries, commitIndex } = log
-  if (endOf(log) < columns.first && !mark?.missing)
+  if (endOf(log) < columns.first && !mark?.missing) {
     return text(columns.left, 4, "xs grey", endOf(log) === 0 ? "empty log" : `ends at entry ${endOf(log)}`)
+  }
   const drawn = indexesIn(columns).map((index) => {
-    const [entry, place] = [entries[index - base - 1], placeOf(columns, index)]
+    const entry = entries[index - base - 1]
+    const place = placeOf(columns, index)
     const found = entry ? drawEntry(entry, place, index <= commitIndex) : ""
     if (index !== mark?.index) return found
     if (index > endOf(log) && mark.missing) return drawMissing(mark.missing, place)
@@ -126,7 +134,8 @@ function drawMissing(entry: ShownEntry, place: Place): string {
 
 /** The command above the term, as far as they fit. */
 function wordsOf({ label, term }: ShownEntry, { width }: Place): readonly string[] {
-  const [letters, isWide] = [Math.floor(width / 7.5), width >= widePitch - gap]
+  const letters = Math.floor(width / 7.5)
+  const isWide = width >= widePitch - gap
   const command =
     label === undefined || label.length <= letters ? label : isWide ? `${label.slice(0, letters - 1)}…` : undefined
   const number = term === undefined ? undefined : isWide && term < 100 ? `term ${term}` : String(term)
@@ -139,7 +148,10 @@ function drawSnapshot(upTo: Index, columns: Columns): string {
   return group("grey full", box(place, words))
 }
 
-/** At the end of the row or, if the log reaches that far, on its upper edge. So it covers no entry, and nothing moves for it. */
+/**
+ * At the end of the row or, if the log reaches that far, on its upper edge. So it covers no entry, and nothing moves
+ * for it.
+ */
 function drawTag(words: string | undefined, style: string, used: number, width: number): string {
   if (words === undefined) return ""
   const shown = words.length > 42 ? `${words.slice(0, 41)}…` : words

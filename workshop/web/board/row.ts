@@ -1,4 +1,7 @@
-/** What the board shows of one server. Every page and picture fills in this description, and `draw-row.ts` draws it (ADR 51). */
+/**
+ * What the board shows of one server. Every page and picture fills in this description, and `draw-row.ts` draws it (ADR
+ * 51).
+ */
 import type { Entry, Index, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import { isProgramNode } from "../../raft/program/program-node.ts"
 import { commandName } from "../../raft/scenes/scene.ts"
@@ -86,7 +89,10 @@ export const voteOf = ({ id, votedFor }: RaftNode): string =>
 
 export const endOf = (log: ShownLog | undefined): Index => (log ? log.base + log.entries.length : 0)
 
-/** The same row in words, for a screen reader. @param first  the first index that is drawn */
+/**
+ * The same row in words, for a screen reader.
+ * @param first  the first index that is drawn
+ */
 export function describeRow({ id, role, term, detail, log, tag, mark }: Row, first = 1): string {
   const state = [id, role, term !== undefined && `term ${term}`, detail, tag, mark?.words].filter(Boolean).join(", ")
   if (!log) return `${state}.`

@@ -1,4 +1,7 @@
-/** The shapes that the board is made of, as SVG text. Their classes are in `page/drawing.css`. All lengths are in pixels. */
+/**
+ * The shapes that the board is made of, as SVG text. Their classes are in `page/drawing.css`. All lengths are in
+ * pixels.
+ */
 import { escape } from "../markup.ts"
 
 export const text = (x: number, y: number, style: string, words: string | number): string =>
@@ -30,7 +33,8 @@ export interface Place {
 
 /** One or two lines of text, in the middle of a place. */
 export function lines({ x, width }: Place, [first = "", second]: readonly string[]): string {
-  const [middle, style] = [x + width / 2, width < 100 && first.length * 9.5 > width ? "mid b xs" : "mid b"]
+  const middle = x + width / 2
+  const style = width < 100 && first.length * 9.5 > width ? "mid b xs" : "mid b"
   if (second === undefined) return text(middle, 5, style, first)
   return text(middle, -2, style, first) + text(middle, 13, "mid xs", second)
 }

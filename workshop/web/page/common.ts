@@ -44,13 +44,17 @@ export function onClick(name: string, handle: (value: string, event: MouseEvent)
   })
 }
 
-/** Sends a request to the lab's server. @throws Error with the server's message */
+/**
+ * Sends a request to the lab's server.
+ * @throws Error with the server's message
+ */
 export async function post(request: unknown): Promise<unknown> {
   const response = await fetch("api", { method: "POST", body: JSON.stringify(request) }).catch(() => null)
-  if (!response)
+  if (!response) {
     throw new Error(
       "The server has stopped. Run npx workshop lab or npx workshop play again. If it uses the same port, this page will reconnect.",
     )
+  }
   if (!response.ok) throw new Error(await response.text())
   return await response.json()
 }

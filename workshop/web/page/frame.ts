@@ -20,7 +20,9 @@ export function focusOn(...selectors: readonly string[]): void {
   found.find((element) => element !== null)?.focus({ preventScroll: true })
 }
 
-/** On a small screen, the dock may cover what was just said. Scrolls as far as needed, while the board stays in view. */
+/**
+ * On a small screen, the dock may cover what was just said. Scrolls as far as needed, while the board stays in view.
+ */
 export function uncoverStory(): void {
   const [table, story, dock] = ["#table", "#story", "#dock"].map((selector) =>
     document.querySelector(selector)?.getBoundingClientRect(),

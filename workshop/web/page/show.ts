@@ -25,14 +25,16 @@ export function show(id: string, markup: Markup): void {
   const popover = element.querySelector(":popover-open")?.id ?? ""
   element.innerHTML = markup.text
   if (popover !== "") document.getElementById(popover)?.showPopover()
-  for (const summary of element.querySelectorAll("summary"))
+  for (const summary of element.querySelectorAll("summary")) {
     if (open.includes(nameOf(summary))) summary.parentElement?.setAttribute("open", "")
+  }
   if (focused) restoreFocus(element, focused, { preventScroll: !isByKeyboard })
 }
 
 /**
- * Gives the focus back to the same control. If that is gone, or was inside `data-once`, the focus goes to the highlighted action or to
- * `parent`. It never goes to whatever took the control's place, because one more Enter could then crash a server.
+ * Gives the focus back to the same control. If that is gone, or was inside `data-once`, the focus goes to the
+ * highlighted action or to `parent`. It never goes to whatever took the control's place, because one more Enter could
+ * then crash a server.
  */
 function restoreFocus(parent: HTMLElement, old: Element, options: FocusOptions): void {
   const controls = old.closest("[data-once]") ? [] : [...parent.querySelectorAll<HTMLElement>(old.localName)]
@@ -53,5 +55,6 @@ const retries = new WeakMap<Element, number>()
 
 /** `:active` alone is not enough: on a touch screen, it lasts until well after the click. */
 let isPressed = false
-for (const type of ["pointerdown", "pointerup", "pointercancel", "keydown", "keyup"])
+for (const type of ["pointerdown", "pointerup", "pointercancel", "keydown", "keyup"]) {
   addEventListener(type, () => (isPressed = type.endsWith("down")), true)
+}

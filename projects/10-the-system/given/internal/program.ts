@@ -32,8 +32,9 @@ export async function runServer(
 }
 
 /**
- * Passes lines from standard input to the server's console. `quit`, Ctrl-C and SIGTERM stop the server. `npx workshop cluster` and
- * the suite type `quit` and `freeze FILE`, because Windows has no signals that stop or pause a process.
+ * Passes lines from standard input to the server's console. `quit`, Ctrl-C and SIGTERM stop the server.
+ * `npx workshop cluster` and the suite type `quit` and `freeze FILE`, because Windows has no signals that stop or pause
+ * a process.
  */
 function attend(server: RaftServer): void {
   const stop = (): void => {
@@ -41,12 +42,15 @@ function attend(server: RaftServer): void {
   }
   const terminal = createInterface({ input: process.stdin })
   terminal.on("line", (line) => {
-    if (line.trim() === "quit") stop()
-    else if (line.startsWith("freeze ")) freezeWhileExists(line.slice("freeze ".length))
-    else
+    if (line.trim() === "quit") {
+      stop()
+    } else if (line.startsWith("freeze ")) {
+      freezeWhileExists(line.slice("freeze ".length))
+    } else {
       void runLine(server.commands, line).then((text) => {
         if (text !== "") console.log(text)
       })
+    }
   })
   void server.ended.then((broken) => {
     if (broken) process.exitCode = 1
@@ -56,7 +60,10 @@ function attend(server: RaftServer): void {
   process.on("SIGINT", stop).on("SIGTERM", stop)
 }
 
-/** Blocks the whole process, like a long garbage collection: no timer fires and no socket is read, but the clock goes on. */
+/**
+ * Blocks the whole process, like a long garbage collection: no timer fires and no socket is read, but the clock goes
+ * on.
+ */
 function freezeWhileExists(file: string): void {
   const never = new Int32Array(new SharedArrayBuffer(4))
   while (existsSync(file)) Atomics.wait(never, 0, 0, 10)

@@ -2,8 +2,8 @@ import { closeSync, fsyncSync, mkdirSync, openSync } from "node:fs"
 import { dirname, resolve } from "node:path"
 
 /**
- * Given. Puts a folder's list of names on disk. Syncing a file saves only its contents: after a power failure, a new file
- * may be gone unless its folder was synced too.
+ * Given. Puts a folder's list of names on disk. Syncing a file saves only its contents: after a power failure, a new
+ * file may be gone unless its folder was synced too.
  */
 export function syncFolder(path: string): void {
   if (process.platform === "win32") return // Windows cannot sync a folder
@@ -23,7 +23,9 @@ export function makeFolder(path: string): void {
   for (let made = whole; made.length >= first.length; made = dirname(made)) syncFolder(dirname(made))
 }
 
-/** Given. Node names the file only if opening it fails. This adds it to errors from reading, writing and syncing too. */
+/**
+ * Given. Node names the file only if opening it fails. This adds it to errors from reading, writing and syncing too.
+ */
 export function naming<T>(path: string, work: () => T): T {
   try {
     return work()

@@ -25,7 +25,10 @@ export function restart({ id, currentTerm, votedFor, log, snapshot }: FullNode):
   return startNode(id, { currentTerm, votedFor, log, snapshot })
 }
 
-/** Chapter 5 has nothing to do before the first read. Leaving it out until then lets you use the lab before you write it. */
+/**
+ * Chapter 5 has nothing to do before the first read. Leaving it out until then lets you use the lab before you write
+ * it.
+ */
 function involvesReads({ reading }: FullNode, { type }: FullEvent): boolean {
   return ["read", "Confirm", "ConfirmResponse"].includes(type) || reading.round > 0 || reading.waiting.length > 0
 }

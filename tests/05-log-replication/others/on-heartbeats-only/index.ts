@@ -73,16 +73,18 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
     AppendEntriesResponse: (node, message) => {
       if (node.role !== "leader") return undefined
       const p = message.from
-      const [next, match] = [node.nextIndex[p], node.matchIndex[p]]
+      const next = node.nextIndex[p]
+      const match = node.matchIndex[p]
       if (next === undefined || match === undefined) return undefined
       if (message.success && message.matchIndex < match) return undefined
-      if (message.success)
+      if (message.success) {
         return {
           set: {
             matchIndex: { ...node.matchIndex, [p]: message.matchIndex },
             nextIndex: { ...node.nextIndex, [p]: message.matchIndex + 1 },
           },
         }
+      }
       if (next <= match + 1) return undefined
       return { set: { nextIndex: { ...node.nextIndex, [p]: next - 1 } } }
     },

@@ -23,9 +23,9 @@ export type { ReplicationEvent } from "../../../../projects/05-log-replication/c
 export const maxEntries = 100
 
 /**
- * Both sides of AppendEntries. Each event gets a new instance, made from the server's state and turned back into plain data.
- * There are no rules: each handler sends what has become necessary. At most one batch is in flight to a follower. The next
- * batch goes out after the answer, and a lost batch is sent again with a heartbeat.
+ * Both sides of AppendEntries. Each event gets a new instance, made from the server's state and turned back into plain
+ * data. There are no rules: each handler sends what has become necessary. At most one batch is in flight to a follower.
+ * The next batch goes out after the answer, and a lost batch is sent again with a heartbeat.
  */
 class Replicator {
   readonly #node: RaftNode
@@ -112,7 +112,8 @@ class Replicator {
       if (matchIndex < lastIndex(this.#log)) this.#send(from)
     }
     if (!success && next > match + 1) {
-      // Back to the index that the follower names, or halfway to matchIndex. The base is tried before a snapshot is sent.
+      // Back to the index that the follower names, or halfway to matchIndex. The base is tried before a snapshot is
+      // sent.
       const base = this.#log.base.index
       const least = Math.max(match, next > base + 1 ? base : 0) + 1
       const guess = conflict?.index ?? Math.floor((match + next) / 2)

@@ -23,7 +23,9 @@ import type { ElectionEvent } from "../../../../projects/07-leader-election/cont
 
 export type { ElectionEvent } from "../../../../projects/07-leader-election/contract.ts"
 
-/** A server's part in elections. Each event gets a new instance, made from the state and turned back into plain data. */
+/**
+ * A server's part in elections. Each event gets a new instance, made from the state and turned back into plain data.
+ */
 class Elector {
   readonly #node: RaftNode
   #currentTerm: Term
@@ -103,7 +105,10 @@ class Elector {
     return this.#close()
   }
 
-  /** A new leader appends an entry of its own at once, so that older entries are committed without waiting for a client (section 8). */
+  /**
+   * A new leader appends an entry of its own at once, so that older entries are committed without waiting for a client
+   * (section 8).
+   */
   win(): Change<RaftNode, Effect> | undefined {
     if (this.#role !== "candidate") return undefined
     if (!isQuorum(this.#node, (server) => this.#votesGranted.includes(server))) return undefined

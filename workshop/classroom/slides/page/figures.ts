@@ -54,7 +54,9 @@ const drawName = (id: string, x: number): string =>
     ? `<g class="drawing" transform="translate(${x} 28) scale(1.7)">${drawBadge({ id })}</g>`
     : `<text x="${x}" y="40" font-weight="700">${id}</text>`
 
-const [width, top, gap] = [1160, 58, 58]
+const width = 1160
+const top = 58
+const gap = 58
 
 function drawMessages(text: string): string {
   const [head = "", ...lines] = text.split("\n")

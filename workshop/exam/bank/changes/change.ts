@@ -11,8 +11,8 @@ export interface Change extends Item {
   readonly text: string
   readonly verdict: Verdict
   /**
-   * For an unsafe change, a story that ends in harm. The tests replay one on the planted bug of the same id. For the others, an
-   * argument that holds for every run, since a search that finds nothing proves nothing.
+   * For an unsafe change, a story that ends in harm. The tests replay one on the planted bug of the same id. For the
+   * others, an argument that holds for every run, since a search that finds nothing proves nothing.
    */
   readonly why: string
 }

@@ -18,8 +18,14 @@ export interface Go {
 
 /** Nothing is downloaded, and settings that the user has for other work do not apply. */
 const settings = {
-  ...{ GOTOOLCHAIN: "local", GOPROXY: "off", GOFLAGS: "-mod=readonly", GO111MODULE: "on", CGO_ENABLED: "0" },
-  ...{ GOWORK: "", GOOS: "", GOARCH: "" },
+  GOTOOLCHAIN: "local",
+  GOPROXY: "off",
+  GOFLAGS: "-mod=readonly",
+  GO111MODULE: "on",
+  CGO_ENABLED: "0",
+  GOWORK: "",
+  GOOS: "",
+  GOARCH: "",
 }
 
 const run = (command: string, args: readonly string[], cwd?: string) =>
@@ -32,8 +38,9 @@ export const needsGo = (problem: string): UsageError =>
 
 /** @throws UsageError that says what to install */
 export function findGo(): Go {
-  if (process.platform === "win32")
+  if (process.platform === "win32") {
     throw new UsageError("--mit does not run on Windows itself; use WSL, as the course does")
+  }
   const named = process.env.WORKSHOP_GO ?? ""
   const command = named === "" ? "go" : named.includes("/") ? resolve(named) : named // builds run in another folder
   const { status, stdout } = run(command, ["env", "GOVERSION", "GOROOT"])
@@ -44,7 +51,10 @@ export function findGo(): Go {
   return { command, version, root, isNew: minor > tried.newest }
 }
 
-/** Writes the patched files to `work`, where `goBuild` looks for them. @throws UsageError if a patch does not fit */
+/**
+ * Writes the patched files to `work`, where `goBuild` looks for them.
+ * @throws UsageError if a patch does not fit
+ */
 export function writeOverlay(go: Go, work: string): void {
   const files = new Map([["runtime/workshop.go", hooksInRuntime]])
   for (const { file, find, replace } of patches) {
@@ -58,7 +68,10 @@ export function writeOverlay(go: Go, work: string): void {
   writeFiles(work, [["overlay.json", JSON.stringify({ Replace: Object.fromEntries(paths) })]])
 }
 
-/** Builds the program in a subfolder of `work`. @returns the compiler's complaints, or `null` */
+/**
+ * Builds the program in a subfolder of `work`.
+ * @returns the compiler's complaints, or `null`
+ */
 export function goBuild(go: Go, work: string, folder: string, output: string): string | null {
   const flags = ["-trimpath", "-buildvcs=false", "-ldflags=-w", "-overlay", "overlay.json"]
   const { status, stderr } = run(go.command, ["build", ...flags, "-o", output, `./${folder}`], work)

@@ -46,8 +46,9 @@ const runOptions = { encoding: "utf8", timeout: 15_000, killSignal: "SIGKILL" } 
 export function buildMitAdapter(folder: string, fields: string): MitAdapter {
   const refusal = (problem: string): UsageError => new UsageError(`--mit ${folder}: ${problem.trim()}`)
   requireWellFormed(fields)
-  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
+  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) {
     throw refusal("expected the folder of a Raft, such as src/raft or src/raft1, but this is not a folder")
+  }
   const go = findGo()
   const work = makeTree("mit")
   writeFiles(work, readFiles(filesIn(".", sources), sources))
@@ -68,14 +69,15 @@ function selfTest(go: Go, work: string): void {
   const program = cachedBuild(go, work, "selftest")
   const run = () => spawnSync(program, runOptions)
   const first = run()
-  if (first.status !== 0 || [run(), run()].some(({ stdout }) => stdout !== first.stdout))
+  if (first.status !== 0 || [run(), run()].some(({ stdout }) => stdout !== first.stdout)) {
     throw needsGo(`${go.version} fails our self-test of determinism`)
+  }
   print(dim(`We have not tried --mit with ${go.version}, but it passes our self-test of determinism.`))
 }
 
 /**
- * Has the adapter recognize the fields. If the Raft brings the program down on the way, the rehearsal stops before that step
- * from then on, so that the search can tell the story.
+ * Has the adapter recognize the fields. If the Raft brings the program down on the way, the rehearsal stops before that
+ * step from then on, so that the search can tell the story.
  */
 function rehearse(
   adapter: string,
@@ -94,10 +96,11 @@ function rehearse(
 
 function requireWellFormed(fields: string): void {
   const isWellFormed = (pair: string): boolean => /^(log|term|commit|vote|first)=\S+$/.test(pair)
-  if (fields !== "" && !fields.split(",").every(isWellFormed))
+  if (fields !== "" && !fields.split(",").every(isWellFormed)) {
     throw new UsageError(
       `--fields ${fields}: expected pairs such as log=entries,commit=state.done; the keys are log, term, commit, vote and first`,
     )
+  }
 }
 
 /** Returns the path of a program, which is named after all that it is made from. */
@@ -108,8 +111,9 @@ function cachedBuild(go: Go, work: string, folder: string, refusal = (problem: s
     utimesSync(program, new Date(), new Date())
     return program
   }
-  if (folder === (go.isNew ? "selftest" : "prepare"))
+  if (folder === (go.isNew ? "selftest" : "prepare")) {
     process.stderr.write(dim("Building with Go. The first time, this takes about a minute.\n"))
+  }
   const built = join(work, "built")
   const complaints = goBuild(go, work, folder, built)
   if (complaints !== null) throw errorFor(go, complaints, refusal)
@@ -122,14 +126,16 @@ function cachedBuild(go: Go, work: string, folder: string, refusal = (problem: s
 /** Every edit of a Raft leaves a program of some megabytes. */
 function removeUnused(): void {
   const day = 24 * 60 * 60 * 1000
-  for (const path of readdirSync(cache).map((name) => join(cache, name)))
+  for (const path of readdirSync(cache).map((name) => join(cache, name))) {
     if ((statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) < Date.now() - day) rmSync(path, { force: true })
+  }
 }
 
 /** Puts the compiler's first complaint in one line. Columns are left out, since the hooks have moved them. */
 function errorFor(go: Go, complaints: string, refusal: (problem: string) => Error): Error {
-  if (/GOPROXY=off|missing go\.sum entry|no required module provides/.test(complaints))
+  if (/GOPROXY=off|missing go\.sum entry|no required module provides/.test(complaints)) {
     return refusal("the Raft imports a module that is not on this computer. Run `go mod download` in its folder")
+  }
   const [, place, what] = /^lab\/(\S+?:\d+)(?::\d+)?: (.*)/m.exec(complaints) ?? []
   if (place !== undefined) return refusal(`the Raft does not compile: ${place}: ${what ?? ""}`)
   if (go.isNew) return needsGo(`${go.version} cannot build our code: ${clip(complaints.trim(), 400)}`)

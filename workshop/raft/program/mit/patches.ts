@@ -1,6 +1,7 @@
 /**
- * What testing/synctest does not offer: goroutines that always run in the same order, and a way to catch their panics. These
- * patches are given to `go build -overlay`, so the installed Go is not changed. ADR 46 has the experiments behind them.
+ * What testing/synctest does not offer: goroutines that always run in the same order, and a way to catch their panics.
+ * These patches are given to `go build -overlay`, so the installed Go is not changed. ADR 46 has the experiments behind
+ * them.
  */
 
 export interface Patch {

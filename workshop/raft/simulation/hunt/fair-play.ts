@@ -15,16 +15,21 @@ export class Foul extends Error {
 /** More than every kind of attack on every server and message of a step. */
 const maxAttacks = 100
 
-/** The nemesis gets frozen data, and the simulator gets copies of its attacks. Those that are not in `attack.ts` cause a `Foul`. */
+/**
+ * The nemesis gets frozen data, and the simulator gets copies of its attacks. Those that are not in `attack.ts` cause a
+ * `Foul`.
+ */
 export function withFairPlay(create: CreateNemesis): CreateNemesis {
   return (random) => {
     const nemesis: unknown = create(diceOf(random))
-    if (typeof nemesis !== "function")
+    if (typeof nemesis !== "function") {
       throw new Foul(`expected a function that is called for every step, but got ${showOnOneLine(nemesis)}`)
+    }
     return (seen) => {
       const attacks: unknown = Reflect.apply(nemesis, undefined, [deepFreeze(seen)])
-      if (!Array.isArray(attacks) || attacks.length > maxAttacks)
+      if (!Array.isArray(attacks) || attacks.length > maxAttacks) {
         throw foul(seen, attacks, `expected a list of at most ${maxAttacks} attacks, or [] for none`)
+      }
       return Array.from(attacks, (attack) => parseAttack(attack, seen))
     }
   }
@@ -62,10 +67,12 @@ function parseAttack(value: unknown, seen: Seen): Attack {
     throw foul(seen, value, path.length === 0 || path[0] === "kind" ? why : `\`${String(path[0])}\`: ${why}`)
   }
   const attack = parsed.data
-  if ("message" in attack && !seen.sent.includes(attack.message))
+  if ("message" in attack && !seen.sent.includes(attack.message)) {
     throw foul(seen, value, "`message` must be one of those in `sent`, not a copy or the message of another step")
-  if ("server" in attack && !seen.after.voters.includes(attack.server))
+  }
+  if ("server" in attack && !seen.after.voters.includes(attack.server)) {
     throw foul(seen, value, `unknown server; expected one of ${seen.after.voters.join(", ")}`)
+  }
   return attack
 }
 

@@ -107,8 +107,9 @@ function describeLoss({ before, after }: Seen): string | undefined {
 function describeRoutine({ event, before, after }: Seen): string {
   const { id, log } = after
   if (isSnapshotCall({ before, after })) return `${id} is asked to take a snapshot`
-  if (before.log.entries.length !== log.entries.length)
+  if (before.log.entries.length !== log.entries.length) {
     return `${id} ${after.role === "leader" ? "appends" : "takes"} entry ${lastIndexOf(log)}`
+  }
   if (after.commitIndex > before.commitIndex) return `${id} commits up to ${after.commitIndex}`
   if ("from" in event) return `${id} hears from ${event.from}`
   return `${id}${{ propose: " refuses a client", heartbeatTimeout: "'s heartbeat is due", electionTimeout: "'s timer fires" }[event.type]}`

@@ -11,7 +11,10 @@ const loadShared = memoize(async () => ({
   hunting: await linkHunting(await linkRaft(reference)),
 }))
 
-/** A ticket, its Raft, and our simulator. None of it depends on the learner's code, so a seed means the same for everybody. */
+/**
+ * A ticket, its Raft, and our simulator. None of it depends on the learner's code, so a seed means the same for
+ * everybody.
+ */
 export async function loadTicket(name: TicketName): Promise<Omit<Contest, "nemesis"> & { readonly name: TicketName }> {
   const { tickets, hunting } = await loadShared(undefined)
   return { name, ticket: tickets[name], hunting, raft: raftIn(await raftText(tickets[name].bug)) }

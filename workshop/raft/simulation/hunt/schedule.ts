@@ -7,8 +7,8 @@ import { isSame } from "../../scenes/scene.ts"
 import { isSnapshotCall, snapshotCommand } from "../../program/program-node.ts"
 
 /**
- * Repeats the hunt's steps without its clock. The clients' commands get the short names that the lab uses, so the messages differ
- * from the hunt's, and are matched by their place among those that a step sends.
+ * Repeats the hunt's steps without its clock. The clients' commands get the short names that the lab uses, so the
+ * messages differ from the hunt's, and are matched by their place among those that a step sends.
  */
 export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, run: readonly Happening[]): Schedule {
   const servers = run[0]?.nodes.length ?? 1
@@ -19,8 +19,9 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
   const commands = new Map<string, string>()
 
   const actionOf = (happening: Happening, server: ServerId, event: RaftEvent): Action => {
-    if (happening.type === "step" && isSnapshotCall(happening.seen))
+    if (happening.type === "step" && isSnapshotCall(happening.seen)) {
       return { type: "propose", server, command: snapshotCommand }
+    }
     if (event.type === "electionTimeout") return { type: "timeout", server }
     if (event.type === "heartbeatTimeout") return { type: "heartbeat", server }
     if (event.type !== "propose") {
@@ -51,7 +52,10 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
   return { servers, actions }
 }
 
-/** Keeps the crashes, the steps that change something, and those that send a message to one that does. Most heartbeats go. */
+/**
+ * Keeps the crashes, the steps that change something, and those that send a message to one that does. Most heartbeats
+ * go.
+ */
 function withoutIdleSteps(run: readonly Happening[]): readonly Happening[] {
   const heard = new Set<RaftEvent>()
   const isNeeded = (happening: Happening): boolean => {

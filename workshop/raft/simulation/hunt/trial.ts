@@ -7,7 +7,8 @@ import { Foul, withFairPlay } from "./fair-play.ts"
 import type { Lead, Ticket } from "../../link/ticket.ts"
 
 /** Rules 61 to 63. The best nemeses that strike at random were lucky in about one run of ten: see ADR 40. */
-export const [runsPerTrial, runsToWin] = [20, 8]
+export const runsPerTrial = 20
+export const runsToWin = 8
 
 export interface Run extends Hunted {
   readonly seed: number
@@ -92,7 +93,10 @@ const summaryOf = ({ happenings, reached, lacksMajority }: Run) => ({
 
 export const isWon = ({ broken }: Trial): boolean => broken.length >= runsToWin
 
-/** Makes a trial on the ticket's own Raft, and one run again: a nemesis that left things to luck would get a different grade each time. */
+/**
+ * Makes a trial on the ticket's own Raft, and one run again: a nemesis that left things to luck would get a different
+ * grade each time.
+ */
 export function judgeTicket(ticket: Ticket, run: (seed: number) => Run, extent: Extent): Trial {
   const trial = runTrial(ticket, run, extent)
   const sample = trial.hit ?? trial.nearMiss

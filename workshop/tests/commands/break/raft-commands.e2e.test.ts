@@ -59,8 +59,9 @@ test("the first step that breaks a rule is reported, even if no Figure 3 propert
     "search --schedules 20",
     "exhaust --servers 2 --terms 1 --entries 2 --messages 2",
     "simulate --servers 1 --seconds 2 --faults none",
-  ])
+  ]) {
     await prints(`${args} --bug rep-repeated-command`, 1, "An accepted command is a new entry (project 5): broken")
+  }
 })
 
 test("unwritten functions are taken from our solution and listed; --on mine turns that off", async () => {
@@ -171,8 +172,9 @@ test("code that is not written is recognized, whatever its error says", async ()
   const thrower = "projects/not-implemented.ts"
   clone.write(thrower, clone.read(thrower).replace("is not written yet", "is missing").replace("see project", "in"))
   for (const name of ["03-planning", "05-log-replication", "06-consensus", "07-leader-election"]) clone.solve(name)
-  for (const words of ["search", "search --keep-going", "exhaust", "simulate"])
+  for (const words of ["search", "search --keep-going", "exhaust", "simulate"]) {
     await clone.prints(`${words} --on mine`, 2, /is missing: in 4.* omit --on mine/)
+  }
   const replication = "projects/05-log-replication/index.ts"
   clone.write(
     replication,
@@ -186,8 +188,9 @@ test("code that is not written is recognized, whatever its error says", async ()
     "05-log-replication",
     "08-testing",
     "09-simulation",
-  ])
+  ]) {
     clone.solve(name)
+  }
   const world = "projects/08-testing/world.ts"
   const stub = clone.read(world).replace(/export function restart.*/, '$& notImplemented("restart", "8, rule 13")')
   clone.write(world, `import { notImplemented } from "../not-implemented.ts"\n${stub}`)

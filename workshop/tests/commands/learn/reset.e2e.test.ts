@@ -16,7 +16,10 @@ function textsIn(folder: string): Readonly<Record<string, string>> {
   return Object.fromEntries(paths.map((path) => [path, clone.read(path)]))
 }
 
-/** Runs the command that an earlier one has printed for getting the work back. @returns its output */
+/**
+ * Runs the command that an earlier one has printed for getting the work back.
+ * @returns its output
+ */
 async function restore(printed: string): Promise<string> {
   const command = /To get it back: npx workshop (.*)/.exec(printed)?.[1] ?? expect.fail(`nothing was saved: ${printed}`)
   return await clone.prints(command, 0, "Project 4 is as it was")

@@ -1,4 +1,7 @@
-/** Follows learners who obey the board and the hints. `verify` proves the same for every project; this tests what they see. */
+/**
+ * Follows learners who obey the board and the hints. `verify` proves the same for every project; this tests what they
+ * see.
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
@@ -85,8 +88,9 @@ test("of the hints for a check, those for its last step come first", () => {
 
 test("a run of one group does not send a learner to a later step, or into optional work", async () => {
   clone.solve("10-the-system")
-  for (const file of ["journal.ts", "replica.ts"].map((name) => `projects/10-the-system/${name}`))
+  for (const file of ["journal.ts", "replica.ts"].map((name) => `projects/10-the-system/${name}`)) {
     clone.write(file, skeletonOf(file))
+  }
   const machine = "projects/10-the-system/machine.ts"
   edit(machine, "return open(state)", "return { state, result: error('ERR later') }")
   await clone.prints(

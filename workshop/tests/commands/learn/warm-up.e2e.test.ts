@@ -10,13 +10,15 @@ import { LightClone } from "../../helpers/clone.ts"
 import { prints } from "../../helpers/run-here.ts"
 
 const clone = new LightClone()
-const [kv, server] = ["projects/01-kv-server/kv.ts", "projects/01-kv-server/server.ts"]
+const kv = "projects/01-kv-server/kv.ts"
+const server = "projects/01-kv-server/server.ts"
 const plain = allChanges().filter(({ diff }) => diff === "tests/01-kv-server/smallest-core.diff")
 
 beforeEach(() => {
   clone.write(routeFile.path, routeFile.shipped)
-  for (const [path, edits] of plain.flatMap(({ edits }) => [...edits]))
+  for (const [path, edits] of plain.flatMap(({ edits }) => [...edits])) {
     clone.write(path, applyEdits(clone.read(path), edits, path))
+  }
 })
 
 function edit(file: string, find: string, replace: string): void {

@@ -4,8 +4,9 @@ import { isDangerous, setLamp, switchedOff } from "../../../commands/see/light.t
 describe("the light", () => {
   test("valid datagrams set lamps, and other text does not", () => {
     expect(setLamp(switchedOff, "NS-G")).toEqual({ NS: "G", EW: "off" })
-    for (const other of ["", "EW-B", "NS-X", "ns-g", "NS-G\n", "NS-GG", "\u0000"])
+    for (const other of ["", "EW-B", "NS-X", "ns-g", "NS-G\n", "NS-GG", "\u0000"]) {
       expect(setLamp(switchedOff, other)).toBe(undefined)
+    }
   })
 
   test("a state is dangerous if neither direction is red", () => {

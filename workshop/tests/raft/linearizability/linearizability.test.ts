@@ -73,13 +73,18 @@ function forget(operation: Operation): Operation {
   return operation.type === "cas" ? { ...operation, done: null, returned: null } : { ...operation, returned: null }
 }
 
-/** Generates a linearizable history: each operation takes effect one time unit after the previous one and overlaps with others. */
+/**
+ * Generates a linearizable history: each operation takes effect one time unit after the previous one and overlaps with
+ * others.
+ */
 function realHistory(count: number, clientCount: number, keys: number): readonly Operation[] {
   const random = new Random(7)
   const store = new Map<string, string>()
   const around = () => (clientCount / 2) * random.next()
   return Array.from({ length: count }, (_, i): Operation => {
-    const [key, value, isLost] = [`k${random.below(keys)}`, `v${i}`, i % 97 === 0]
+    const key = `k${random.below(keys)}`
+    const value = `v${i}`
+    const isLost = i % 97 === 0
     const times = { invoked: clientCount + i - around(), returned: isLost ? null : clientCount + i + around() }
     const base = { client: `c${i % clientCount}`, key, ...times }
     const before = store.get(key) ?? null
@@ -114,7 +119,8 @@ test.each([
 })
 
 test("a search that takes too long is inconclusive and does not count as a pass", () => {
-  // A valid order would be a path that uses each of these edges once. There is no such path, but there are many long dead ends.
+  // A valid order would be a path that uses each of these edges once. There is no such path, but there are many long
+  // dead ends.
   const names = ["0", "1", "2", "3", "4", "5", "6", "7"]
   const pairs = names.flatMap((from) => names.filter((to) => to !== from).map((to) => [from, to] as const))
   const changes = [[null, "0"] as const, ...pairs, ["1", "0"] as const, ["1", "0"] as const]

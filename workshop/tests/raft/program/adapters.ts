@@ -20,8 +20,9 @@ export type Edit = readonly [file: string, find: string, replace: string]
 
 function copyWith(from: string, to: string, edits: readonly Edit[]): void {
   cpSync(from, to, { recursive: true, dereference: true })
-  for (const [file, find, replace] of edits)
+  for (const [file, find, replace] of edits) {
     writeFileSync(join(to, file), applyEdits(readFileSync(join(to, file), "utf8"), [{ find, replace }], file))
+  }
 }
 
 /** Like `prints`, with a program. */

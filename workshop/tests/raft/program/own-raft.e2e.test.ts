@@ -233,10 +233,12 @@ describe("the pipe", () => {
     expect.poll(() => isRunning(Number(readFileSync(`${file}.pid`, "utf8"))), { timeout: patience }).toBe(false)
 
   test.for([false, true])("passes long and many lines, and ends what hangs (through the thread: %s)", async (relay) => {
-    const [links, file] = [new Links(join(root, "workshop/languages/pipe"), relay), echo()]
+    const links = new Links(join(root, "workshop/languages/pipe"), relay)
+    const file = echo()
     onTestFinished(links.close)
     const open = (...command: string[]): Pipe => new Pipe(links.open(command, root))
-    const [pipe, limits] = [open(process.execPath, file), { start: 60, reply: 5 }]
+    const pipe = open(process.execPath, file)
+    const limits = { start: 60, reply: 5 }
     const lines = ["é".repeat(500_000), ...Array.from({ length: 5_000 }, (_, i) => String(i).repeat(30))]
     expect(pipe.ask(lines, limits)).toEqual({ lines })
     expect(pipe.ask(["twice"], limits).fault).toEqual({ kind: "unasked", line: "b" })

@@ -13,7 +13,8 @@ function exchangesIn({ servers, actions }: Pick<Scene, "servers" | "actions">) {
   const { initial, frames } = replay({ servers, actions, seed: 1 })
   return applyFrames(initial, frames, actions).flatMap(({ action, frame }, at, states) => {
     const request = action?.type === "deliver" ? action.message : undefined
-    const [node, reply] = [states[at - 1]?.nodes.find(({ id }) => id === request?.to), frame?.sent[0]]
+    const node = states[at - 1]?.nodes.find(({ id }) => id === request?.to)
+    const reply = frame?.sent[0]
     const isRequest = request?.type === "RequestVote" || request?.type === "AppendEntries"
     return isRequest && node && reply ? [{ request, node, reply }] : []
   })

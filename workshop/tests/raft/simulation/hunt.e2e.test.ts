@@ -19,7 +19,8 @@ import { LightClone } from "../../helpers/clone.ts"
 import { prints, runHere } from "../../helpers/run-here.ts"
 
 const correct = await linkRaft(reference)
-const [hunting, solution] = [await linkHunting(correct), await linkSimulation(reference, correct)]
+const hunting = await linkHunting(correct)
+const solution = await linkSimulation(reference, correct)
 
 async function trial(name: TicketName, nemesis: CreateNemesis) {
   const contest = { ...(await loadTicket(name)), nemesis }
@@ -28,9 +29,11 @@ async function trial(name: TicketName, nemesis: CreateNemesis) {
 
 /** One attack of any kind, on any server or message. */
 function anyAttack({ after, sent }: Seen, random: Dice, times: readonly number[]): Attack {
-  const [time, server] = [random.pick(times) * random.next(), random.pick(after.voters)]
-  if (sent.length === 0 || random.chance(0.3))
+  const time = random.pick(times) * random.next()
+  const server = random.pick(after.voters)
+  if (sent.length === 0 || random.chance(0.3)) {
     return { kind: random.pick(["crash", "isolate", "hurry"] as const), server, for: time }
+  }
   const message = random.pick(sent)
   return random.pick<Attack>([
     { kind: "drop", message },
@@ -40,7 +43,8 @@ function anyAttack({ after, sent }: Seen, random: Dice, times: readonly number[]
 }
 
 const atRandom: CreateNemesis = (random) => {
-  const [often, times] = [random.pick([0.02, 0.2, 1]), random.pick([[10], [400], [10, 400, 3_000, Infinity]])]
+  const often = random.pick([0.02, 0.2, 1])
+  const times = random.pick([[10], [400], [10, 400, 3_000, Infinity]])
   return (seen) => (random.chance(often) ? [anyAttack(seen, random, times)] : [])
 }
 

@@ -13,7 +13,8 @@ test.each([
   ["State Machine Safety", "vote-any-log"],
 ])("%s is broken in the same step, and in the same words, by %s", async (name, id) => {
   const { stage, bug } = findBug(id)
-  const [raft, one] = [await linkMutant(stage, bug), properties.filter((each) => each.name === name)]
+  const raft = await linkMutant(stage, bug)
+  const one = properties.filter((each) => each.name === name)
   const findings = (wanted: readonly Property[]) =>
     Array.from({ length: 80 }, (_, seed) =>
       search({ raft, servers: 3, seed, schedules: 1, properties: wanted }),

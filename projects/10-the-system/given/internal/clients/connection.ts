@@ -7,9 +7,9 @@ import { asRedisCluster } from "../../redis-cluster.ts"
 import type { Room } from "./room.ts"
 
 /**
- * The maximum size of a command: the total length of its words, plus one byte per word. A message with a hundred commands must
- * fit in a project 3 frame, even if JSON needs six characters per byte. Otherwise a follower that missed those commands
- * could never catch up.
+ * The maximum size of a command: the total length of its words, plus one byte per word. A message with a hundred
+ * commands must fit in a project 3 frame, even if JSON needs six characters per byte. Otherwise a follower that missed
+ * those commands could never catch up.
  */
 export const usualCommandBytes = 12_000
 
@@ -17,8 +17,8 @@ export const usualCommandBytes = 12_000
 const maxFraming = 1024 * 1024
 
 /**
- * The maximum pattern length, in bytes. A pattern is tested against every key, so a long one with many near matches would
- * keep all servers busy for seconds.
+ * The maximum pattern length, in bytes. A pattern is tested against every key, so a long one with many near matches
+ * would keep all servers busy for seconds.
  */
 const maxPattern = 100
 
@@ -32,8 +32,8 @@ const maxSeconds = 30
 const maxOpen = 1_000
 
 /**
- * Replies are joined and written in chunks of about this many bytes, because one system call per reply would cost more than
- * everything else.
+ * Replies are joined and written in chunks of about this many bytes, because one system call per reply would cost more
+ * than everything else.
  */
 const pieceBytes = 65_536
 
@@ -99,7 +99,10 @@ export class Connection {
     })
   }
 
-  /** Handles a received chunk. Clients must take turns if their commands are long or if too many arrive at the same time. */
+  /**
+   * Handles a received chunk. Clients must take turns if their commands are long or if too many arrive at the same
+   * time.
+   */
   #arrive(chunk: Uint8Array): void {
     const { turns } = this.#room
     const isLong = this.#unfinishedBytes >= longBytes
@@ -114,7 +117,8 @@ export class Connection {
     }
     this.#unread = chunk
     this.#socket.pause()
-    turns.wait(read, !isLong || this.#unfinishedBytes >= 2 * longBytes) // a long command is finished before others start
+    // A long command is finished before others start.
+    turns.wait(read, !isLong || this.#unfinishedBytes >= 2 * longBytes)
   }
 
   #take(chunk: Uint8Array): void {
@@ -133,8 +137,11 @@ export class Connection {
     if (bytes === 0) {
       clearTimeout(this.#tooSlow)
       this.#tooSlow = undefined
-    } else if (bytes > this.#maxBytes + maxFraming) this.#hangUp(tooLong(this.#maxBytes))
-    else this.#tooSlow ??= this.#limit(1000 * maxSeconds)
+    } else if (bytes > this.#maxBytes + maxFraming) {
+      this.#hangUp(tooLong(this.#maxBytes))
+    } else {
+      this.#tooSlow ??= this.#limit(1000 * maxSeconds)
+    }
   }
 
   #limit(milliseconds: number): NodeJS.Timeout {
@@ -190,11 +197,15 @@ export class Connection {
       this.#isEnded = true
       this.#forget()
     }
-    if (!command) place.reply = error("ERR Protocol error: a command must be an array of bulk strings")
-    else if (bytes > this.#maxBytes) place.reply = error(tooLong(this.#maxBytes))
-    else if (patternOf(command).length > maxPattern)
+    if (!command) {
+      place.reply = error("ERR Protocol error: a command must be an array of bulk strings")
+    } else if (bytes > this.#maxBytes) {
+      place.reply = error(tooLong(this.#maxBytes))
+    } else if (patternOf(command).length > maxPattern) {
       place.reply = error(`ERR a pattern must not exceed ${String(maxPattern)} bytes`)
-    else if (!place.reply && !this.#send(command, bytes, place)) return false
+    } else if (!place.reply && !this.#send(command, bytes, place)) {
+      return false
+    }
     this.#line.push(place)
     this.#flushSoon()
     return true
@@ -218,7 +229,10 @@ export class Connection {
     return true
   }
 
-  /** Waits until the current callback has returned, so that replies that become ready at the same time are written together. */
+  /**
+   * Waits until the current callback has returned, so that replies that become ready at the same time are written
+   * together.
+   */
   #flushSoon(): void {
     if (this.#isFlushing) return
     this.#isFlushing = true
@@ -231,11 +245,13 @@ export class Connection {
   /** Writes the replies that are ready. If the client is not reading, writing stops and its remaining commands wait. */
   #flush(): void {
     while (this.#line[0]?.reply && !this.#socket.writableNeedDrain) this.#socket.write(this.#piece())
-    if (!this.#isEnded || this.#isMore) this.#goOn()
-    else if (this.#line.length === 0 && !this.#socket.writableEnded)
+    if (!this.#isEnded || this.#isMore) {
+      this.#goOn()
+    } else if (this.#line.length === 0 && !this.#socket.writableEnded) {
       this.#socket.resume().end(() => {
         setTimeout(() => this.#socket.destroy(), lingerMs).unref()
       })
+    }
   }
 
   #piece(): Uint8Array {
@@ -256,7 +272,9 @@ function tooLong(maxBytes: number): string {
   return `ERR a command must not exceed ${String(maxBytes)} bytes`
 }
 
-/** Returns the total length of all words plus one byte per word, because thousands of empty words also take up memory. */
+/**
+ * Returns the total length of all words plus one byte per word, because thousands of empty words also take up memory.
+ */
 function sizeOf({ name, args }: Command): number {
   return args.reduce((size, arg) => size + arg.length + 1, name.length + 1)
 }

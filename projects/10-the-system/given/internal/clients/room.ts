@@ -7,7 +7,8 @@ import { Turns } from "./turns.ts"
 const most = 1_000
 
 /** The initial and minimum number of commands accepted at a time. Commands accepted together share one disk write. */
-const [atFirst, atLeast] = [100, 20]
+const atFirst = 100
+const atLeast = 20
 
 /**
  * The 90th-percentile latency target, in milliseconds. If the target is missed, fewer commands are accepted at a time.

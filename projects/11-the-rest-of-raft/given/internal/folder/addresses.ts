@@ -1,6 +1,7 @@
 /**
- * Given. A folder serves only at its own addresses. The gate keeps a server on another cluster's folder away from the other
- * servers, but not from clients: if it is that cluster's only voter, it would answer their reads and acknowledge their writes.
+ * Given. A folder serves only at its own addresses. The gate keeps a server on another cluster's folder away from the
+ * other servers, but not from clients: if it is that cluster's only voter, it would answer their reads and acknowledge
+ * their writes.
  */
 import type { Address } from "../../../../10-the-system/contract.ts"
 import type { FullServerOptions } from "../../../contract.ts"
@@ -11,22 +12,26 @@ export type Place = Pick<FullServerOptions, "cluster" | "id" | "hasMoved">
 type Addresses = NonNullable<Identity["addresses"]>
 
 /**
- * Returns the identity of the folder `where`, with the addresses in the cluster file: the same object, if it has them already.
+ * Returns the identity of the folder `where`, with the addresses in the cluster file: the same object, if it has them
+ * already.
  * @throws Error if they have changed and the operator has not said so, or the other way round
  */
 export function withAddresses(identity: Identity, where: string, place: Place): Identity {
   const { id, hasMoved = false } = place
   const addresses = addressesOf(place)
   if (!identity.addresses) return { ...identity, addresses }
-  const [before, now] = [describe(identity.addresses), describe(addresses)]
-  if (before === now && hasMoved)
+  const before = describe(identity.addresses)
+  const now = describe(addresses)
+  if (before === now && hasMoved) {
     throw new Error(
       `--moved has no effect: ${where} already belongs at ${now}. Start ${id} without it, or check --cluster`,
     )
-  if (before !== now && !hasMoved)
+  }
+  if (before !== now && !hasMoved) {
     throw new Error(
       `${where} belongs at ${before}, not at ${now}, so it may be from another cluster. Check --data and --cluster. If ${id} has really changed its address, start it once with --moved`,
     )
+  }
   return hasMoved ? { ...identity, addresses } : identity
 }
 

@@ -13,8 +13,8 @@ import { firstSaved, startNode } from "../../node.ts"
 import { readOwnDisk, type Beginning } from "./own-disk.ts"
 
 /**
- * Given. A backup is one file: a line with a checksum, then the state machine's state. It has no votes and no log, so it cannot
- * be mistaken for a server's folder. Restoring it begins another cluster.
+ * Given. A backup is one file: a line with a checksum, then the state machine's state. It has no votes and no log, so
+ * it cannot be mistaken for a server's folder. Restoring it begins another cluster.
  */
 
 const heading = (data: string): string => `raft backup ${createHash("sha256").update(data).digest("hex")}\n`
@@ -28,9 +28,11 @@ export async function backUp(code: ServerCode, options: ServerOptions, file: str
   const taken = [file, draftOf(file)].find((path) => existsSync(path))
   if (taken !== undefined) throw new Error(`${taken} already exists: choose another name for the backup`)
   const saved = await readOwnDisk({ openStorage: code.openStorage, data, id, log })
-  if (lastIndex(saved.log) === 0)
+  if (lastIndex(saved.log) === 0) {
     throw new Error(`${id} has no entries yet, so a backup would be empty. Back up the leader`)
-  // The server does not know which of its entries are committed. Any of them may have been acknowledged, so all are applied.
+  }
+  // The server does not know which of its entries are committed. Any of them may have been acknowledged, so all are
+  // applied.
   const node = { ...startNode(id, saved), commitIndex: lastIndex(saved.log) }
   const means = { ...limits, step: code.stepWith([]), cluster, compactAt: Number.POSITIVE_INFINITY }
   const { replica } = code.handleAll(means, code.startFullReplica(node), [{ type: "heartbeatTimeout" }])
@@ -46,17 +48,19 @@ export async function backUp(code: ServerCode, options: ServerOptions, file: str
  * @throws Error if another server is still running, or the file is not a complete backup
  */
 export async function restoreFrom(file: string, { cluster, id }: ServerOptions): Promise<Beginning> {
-  for (const [other, { client }] of Object.entries(cluster))
-    if (other !== id && (await isListening(client)))
+  for (const [other, { client }] of Object.entries(cluster)) {
+    if (other !== id && (await isListening(client))) {
       throw new Error(
         `${other} is still running, so the cluster may still have writes that the backup lacks. If only ${id}'s folder is lost, do not restore. ${adviceFor(id)} To discard everything since the backup, stop all servers first: see "Backup and restore".`,
       )
+    }
+  }
   const text = readText(file)
   const state = text.slice(text.indexOf("\n") + 1)
   if (!text.startsWith(heading(state))) throw new Error(`${file} is damaged, or was not written by --backup`)
   const machine = read(state)
-  // Clients may still use sessions that were opened after the backup. No such name may be given out again, and only the clock
-  // knows how much has happened since.
+  // Clients may still use sessions that were opened after the backup. No such name may be given out again, and only the
+  // clock knows how much has happened since.
   const data = write({ ...machine, sessions: {}, opened: Math.max(machine.opened, 1_000 * Date.now()) })
   const member = newMember(id)
   const { snapshot } = firstSaved([member])

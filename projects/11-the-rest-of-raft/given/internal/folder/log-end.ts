@@ -1,6 +1,6 @@
 /**
- * Given. Damage to the end of a log looks like a save that a crash interrupted, and is dropped (rule 5). A server that stops
- * cleanly has no such save, so it notes where its log ends. The note is in a file that a `Folder` does not list.
+ * Given. Damage to the end of a log looks like a save that a crash interrupted, and is dropped (rule 5). A server that
+ * stops cleanly has no such save, so it notes where its log ends. The note is in a file that a `Folder` does not list.
  */
 import { lastIndex, lastTerm } from "#04-the-log"
 import { existsSync, rmSync } from "node:fs"
@@ -21,15 +21,20 @@ export function noteEnd(where: string, saved: Saved): void {
   replaceText(join(where, logEndName), endOf(saved))
 }
 
-/** Removes the note, if there is one, because the log is about to change. @throws Error if the log ends elsewhere */
+/**
+ * Removes the note, if there is one, because the log is about to change.
+ * @throws Error if the log ends elsewhere
+ */
 export function requireEnd(where: string, saved: Saved): void {
   const file = join(where, logEndName)
   if (!existsSync(file)) return
-  const [noted, found] = [readText(file), endOf(saved)]
-  if (found !== noted)
+  const noted = readText(file)
+  const found = endOf(saved)
+  if (found !== noted) {
     throw new Error(
       `${where} has lost the end of its log. ${withNames(`When the server stopped, it had ${noted}. Now it has ${found}`)}`,
     )
+  }
   rmSync(file)
   syncFolder(where)
 }

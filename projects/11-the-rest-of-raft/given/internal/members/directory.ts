@@ -13,8 +13,8 @@ interface DirectoryOptions {
 }
 
 /**
- * Given. Knows which member runs under each name in the cluster file, so that an operator can type names, and tells the operator
- * about servers that run on the wrong folder. Raft's messages do not depend on it.
+ * Given. Knows which member runs under each name in the cluster file, so that an operator can type names, and tells the
+ * operator about servers that run on the wrong folder. Raft's messages do not depend on it.
  */
 export class Directory {
   readonly #options: DirectoryOptions
@@ -32,7 +32,10 @@ export class Directory {
     return Object.keys(this.#options.clusterFile)
   }
 
-  /** The cluster file as the replica needs it: by id. It has every member that this server has heard from or has looked up. */
+  /**
+   * The cluster file as the replica needs it: by id. It has every member that this server has heard from or has looked
+   * up.
+   */
   get addresses(): Cluster {
     return this.#addresses
   }
@@ -42,8 +45,8 @@ export class Directory {
   }
 
   /**
-   * Returns the member that an operator means. A name stands for the member that last ran under it, unless that one is from
-   * another cluster, and otherwise for the voter with that name. An id stands for itself.
+   * Returns the member that an operator means. A name stands for the member that last ran under it, unless that one is
+   * from another cluster, and otherwise for the voter with that name. An id stands for itself.
    */
   find(word: string): ServerId | undefined {
     const { gate, node } = this.#options
@@ -54,18 +57,24 @@ export class Directory {
     return found !== undefined && this.#locate(found) ? found : undefined
   }
 
-  /** Call this regularly. Followers send each other nothing else, and nobody sends anything to a server that is no member yet. */
+  /**
+   * Call this regularly. Followers send each other nothing else, and nobody sends anything to a server that is no
+   * member yet.
+   */
   greet(): void {
     const { gate, node, send } = this.#options
-    const [{ member, cluster }, { role, voters }] = [gate.identity, node()]
+    const { member, cluster } = gate.identity
+    const { role, voters } = node()
     const from = nameOf(member)
     const stamp = { cluster, from: member, to: null }
-    for (const to of this.names)
+    for (const to of this.names) {
       if (to !== from) send({ type: "Hello", from, to, stamp, voters: role === "leader" ? voters : [] })
-    for (const name of voters.map(nameOf).filter((each) => !this.names.includes(each)))
+    }
+    for (const name of voters.map(nameOf).filter((each) => !this.names.includes(each))) {
       this.report(
         `${name} is a voter, but was not in the cluster file when ${from} started. Add it, and restart ${from}`,
       )
+    }
   }
 
   /** Call this with every packet. */
@@ -74,9 +83,11 @@ export class Directory {
     const { from, to, stamp } = packet
     this.#heard.set(from, stamp)
     this.#locate(stamp.from)
-    if (areStrangers(cluster, stamp.cluster)) this.report(describeStrangers(to, from))
-    else if (packet.type === "Hello" && packet.voters.length > 0 && !packet.voters.includes(member))
+    if (areStrangers(cluster, stamp.cluster)) {
+      this.report(describeStrangers(to, from))
+    } else if (packet.type === "Hello" && packet.voters.length > 0 && !packet.voters.includes(member)) {
       this.report(describeNonVoter(to, packet.voters.map(nameOf)))
+    }
   }
 
   /** Tells the operator about a problem, but only once. */
@@ -85,7 +96,10 @@ export class Directory {
     this.#reported.add(line)
   }
 
-  /** Adds a member to `addresses`. @returns whether its name is in the cluster file */
+  /**
+   * Adds a member to `addresses`.
+   * @returns whether its name is in the cluster file
+   */
   #locate(member: ServerId): boolean {
     if (Object.hasOwn(this.#addresses, member)) return true
     const [, address] = Object.entries(this.#options.clusterFile).find(([name]) => name === nameOf(member)) ?? []

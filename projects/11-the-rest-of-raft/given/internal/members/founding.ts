@@ -1,10 +1,10 @@
 /**
- * Given. How a cluster begins. Its first voters, the founders, do not know each other's ids until they run. So the first founder
- * by name collects the ids, and writes them into its log as entry 1. It is then the only server that can be elected, and Raft
- * copies the entry like any other.
+ * Given. How a cluster begins. Its first voters, the founders, do not know each other's ids until they run. So the
+ * first founder by name collects the ids, and writes them into its log as entry 1. It is then the only server that can
+ * be elected, and Raft copies the entry like any other.
  *
- * It waits until every founder has said that it is in no cluster. A majority would not do: a founder that has lost its folder
- * and one that has never started would begin a second cluster.
+ * It waits until every founder has said that it is in no cluster. A majority would not do: a founder that has lost its
+ * folder and one that has never started would begin a second cluster.
  */
 import type { FullNode, Saved } from "../../../contract.ts"
 import type { Directory } from "./directory.ts"
@@ -30,12 +30,14 @@ export function found(gate: Gate, directory: Directory, node: FullNode): Saved |
 /** @returns for whom this server is waiting, or null unless it is a founder that waits */
 export function describeWait({ identity }: Gate, directory: Directory, node: FullNode): string | null {
   if (!isWaiting(identity, node)) return null
-  const [name, first] = [nameOf(identity.member), firstOf(identity.founders)]
+  const name = nameOf(identity.member)
+  const first = firstOf(identity.founders)
   const taken = othersOf(identity).find((other) => directory.lastHeardFrom(other)?.cluster)
   if (taken !== undefined) return `${name} is waiting for a leader, since ${taken} is in a cluster already`
   const silent = othersOf(identity).filter((other) => !directory.lastHeardFrom(other))
-  if (silent.length > 0)
+  if (silent.length > 0) {
     return `${name} is waiting for ${silent.join(", ")}: a new cluster begins when all its voters are running`
+  }
   return first === name
     ? null
     : `${name} is waiting for ${first} to begin the cluster. Check that ${first} was first started with --new and the same --voters`

@@ -12,7 +12,9 @@ export interface Stamp {
   readonly to: ServerId | null
 }
 
-/** Says which member runs under the sender's name (see `Directory`). `voters` is empty unless the sender is the leader. */
+/**
+ * Says which member runs under the sender's name (see `Directory`). `voters` is empty unless the sender is the leader.
+ */
 type Hello = Addressed & { readonly type: "Hello"; readonly voters: readonly ServerId[] }
 
 export type Stamped = (FullMessage | Hello) & { readonly stamp: Stamp }
@@ -25,9 +27,9 @@ interface GateOptions {
 }
 
 /**
- * Given. Raft assumes that a server never forgets what it has saved. So a server that has lost its folder comes back as another
- * member, which is in no configuration, and whose vote nobody asks for. It still has the old member's name and address. The gate
- * therefore passes a packet to Raft only if it is for this member and from its cluster.
+ * Given. Raft assumes that a server never forgets what it has saved. So a server that has lost its folder comes back as
+ * another member, which is in no configuration, and whose vote nobody asks for. It still has the old member's name and
+ * address. The gate therefore passes a packet to Raft only if it is for this member and from its cluster.
  */
 export class Gate {
   readonly #options: GateOptions
@@ -50,7 +52,8 @@ export class Gate {
   }
 
   send(message: FullMessage): void {
-    const [from, to] = [nameOf(message.from), nameOf(message.to)]
+    const from = nameOf(message.from)
+    const to = nameOf(message.to)
     if (to === from) return // the member that this one replaces is not running
     const stamp = { cluster: this.#identity.cluster, from: message.from, to: message.to }
     this.#options.send({ stamp, ...message, from, to }) // several times faster than with the spread first

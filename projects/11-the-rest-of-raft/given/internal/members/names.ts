@@ -1,6 +1,6 @@
 /**
- * Given. People and the cluster file call a server by its name, such as `n3`. Raft uses a member's id, such as `n3@5f0c2a91`,
- * which is made with the server's folder and is never used again. These functions turn ids into names.
+ * Given. People and the cluster file call a server by its name, such as `n3`. Raft uses a member's id, such as
+ * `n3@5f0c2a91`, which is made with the server's folder and is never used again. These functions turn ids into names.
  */
 import { randomBytes } from "node:crypto"
 import type { ServerId } from "../../../../03-planning/contract.ts"

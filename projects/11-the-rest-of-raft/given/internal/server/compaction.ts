@@ -4,13 +4,16 @@ import { entryText } from "../../text.ts"
 /** The maximum log length, in characters, regardless of the snapshot's size. */
 const longestLog = 16 * 1024 * 1024
 
-/** The number of entries in a log, at least and at most. An upper limit is needed because each append copies the array. */
-const [fewestEntries, mostEntries] = [2_000, 20_000]
+/**
+ * The number of entries in a log, at least and at most. An upper limit is needed because each append copies the array.
+ */
+const fewestEntries = 2_000
+const mostEntries = 20_000
 
 /**
- * Given. Returns the default for `compactAt`. A snapshot always contains the whole state, so compaction waits until the log
- * is as long as the snapshot. This way, the total cost of snapshots is at most twice the data that would be written anyway
- * (section 7).
+ * Given. Returns the default for `compactAt`. A snapshot always contains the whole state, so compaction waits until the
+ * log is as long as the snapshot. This way, the total cost of snapshots is at most twice the data that would be written
+ * anyway (section 7).
  */
 export function worthCompacting({ snapshot, log }: Pick<FullNode, "snapshot" | "log">): number {
   const last = log.entries.slice(-8)

@@ -10,7 +10,10 @@ export interface Operated {
   request(request: Request, answer: (reply: RespValue) => void): void
 }
 
-/** Given. Returns the operator commands that this project adds to project 10's. The replica decides on those that change something. */
+/**
+ * Given. Returns the operator commands that this project adds to project 10's. The replica decides on those that change
+ * something.
+ */
 export function fullCommands(engine: Operated, directory: Directory): ConsoleCommands {
   const order = (what: string, ...words: readonly string[]): Promise<string> | string => {
     const unknown = words.find((word) => directory.find(word) === undefined)
@@ -51,8 +54,9 @@ export function fullCommands(engine: Operated, directory: Directory): ConsoleCom
 }
 
 function describeUnknown(word: string, { id }: FullNode, directory: Directory): string {
-  if (!directory.names.includes(word))
+  if (!directory.names.includes(word)) {
     return `${word} is not in the cluster file, which listed ${directory.names.join(", ")} when ${nameOf(id)} started. After editing the file, restart every server`
+  }
   return directory.lastHeardFrom(word)
     ? `${word} runs on a folder from another cluster. Check its --data`
     : `${nameOf(id)} has not heard from ${word}. Start it first, with --join if it is new`

@@ -23,7 +23,8 @@ function read(folder: Folder, name: string): Buffer {
 }
 
 function changes(before: RaftNode, after: RaftNode): z.infer<typeof line> {
-  const [old, now] = [before.log.entries, after.log.entries]
+  const old = before.log.entries
+  const now = after.log.entries
   let same = Math.min(old.length, now.length)
   while (same > 0 && old[same - 1]?.term !== now[same - 1]?.term) same--
   return {

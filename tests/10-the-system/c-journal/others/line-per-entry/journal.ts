@@ -19,7 +19,9 @@ function toLines(before: RaftNode, { currentTerm, votedFor, log: { entries } }: 
 
 /** Returns the saved node, and the number of bytes in the complete saves. */
 function replay(lines: readonly string[], fresh: RaftNode, file: string): readonly [RaftNode, number] {
-  let [node, end, at] = [fresh, 0, 0]
+  let node = fresh
+  let end = 0
+  let at = 0
   const entries: Entry[] = []
   const waiting: (readonly [number, Entry])[] = []
   for (const [i, line] of lines.entries()) {
@@ -27,9 +29,9 @@ function replay(lines: readonly string[], fresh: RaftNode, file: string): readon
     try {
       const [, word, a, b, rest = ""] = /^(entry|end) (\d+) (\d+) (.*)$/s.exec(line) ?? []
       const length = waiting.at(-1)?.[0] ?? entries.length
-      if (word === "entry" && Number(a) >= 1 && Number(a) <= length + 1)
+      if (word === "entry" && Number(a) >= 1 && Number(a) <= length + 1) {
         waiting.push([Number(a), { term: Number(b), command: json(rest) }])
-      else if (word === "end" && Number(b) <= length && rest.endsWith(".")) {
+      } else if (word === "end" && Number(b) <= length && rest.endsWith(".")) {
         const [votedFor] = z.tuple([z.string().nullable()]).parse(json(rest.slice(0, -1)))
         const first = waiting[0]?.[0] ?? 0
         if (waiting.some(([index], n) => index !== first + n)) throw new Error("the entries are not in order")
@@ -37,7 +39,9 @@ function replay(lines: readonly string[], fresh: RaftNode, file: string): readon
         entries.length = Number(b)
         node = { ...node, currentTerm: Number(a), votedFor }
         end = at
-      } else throw new Error("not a line of a journal")
+      } else {
+        throw new Error("not a line of a journal")
+      }
     } catch (cause) {
       throw new Error(`line ${String(i + 1)} of ${file} is damaged`, { cause })
     }

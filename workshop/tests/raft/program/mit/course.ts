@@ -89,8 +89,9 @@ export function makeCourse(year: Year, ...edits: readonly Edit[]): string {
   const files = new Map([...solution(), ...Object.entries(surroundings[year])])
   files.set("raft.go", read("workshop/tests/raft/program/mit/raft.go").replace("Sleep(50 *", "Sleep(usedByTheRaft *"))
   files.set("../go.mod", `module course\ngo ${year < 2025 ? "1.15" : "1.22"}\nrequire example.com/checker v1.0.0\n`)
-  for (const [file, find, replace] of edits)
+  for (const [file, find, replace] of edits) {
     files.set(file, applyEdits(files.get(file) ?? "", [{ find, replace }], file))
+  }
   const folder = join(makeFolder(), "my labs", year < 2025 ? "raft" : "raft1")
   const inYear = (text: string): string =>
     text

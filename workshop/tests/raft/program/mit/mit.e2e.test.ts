@@ -76,7 +76,10 @@ const crowded: readonly (readonly [what: string, options: string, ...Edit[]])[] 
   ],
 ]
 
-/** Uses a Go that claims to have this version and folder. @param build  what it does otherwise, in the shell's words */
+/**
+ * Uses a Go that claims to have this version and folder.
+ * @param build  what it does otherwise, in the shell's words
+ */
 function pretendGo(version: string, root = "/nowhere", build = ""): void {
   const script = `#!/bin/sh\nif [ $1 = env ]; then echo ${version}; echo "${root}"; exit; fi\n${build}`
   const go = join(makeFolder({ go: script }), "go")
@@ -168,7 +171,8 @@ describe.runIf(hasCurrentGo())("--mit", () => {
   })
 
   test("a newer Go is used if it passes the self-test, and the Raft is not blamed if it does not", async () => {
-    const [{ command, root }, folder] = [findGo(), makeCourse(2023)]
+    const { command, root } = findGo()
+    const folder = makeCourse(2023)
     const build = `exec "${command}" "$@"`
     pretendGo("go1.97rc1", root, build)
     await withMit(folder, "search --schedules 1", 0, /go1\.97rc1, but it passes our self-test.*no violation/)
