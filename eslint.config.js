@@ -2,6 +2,60 @@ import js from "@eslint/js"
 import { defineConfig, globalIgnores } from "eslint/config"
 import tseslint from "typescript-eslint"
 
+/** Prettier's `printWidth`. */
+const maxColumns = 120
+
+/** Prettier does not wrap comments. This rule reports those that reach too far, unless the line has a URL. */
+const commentWidth = {
+  create: (context) => ({
+    Program() {
+      for (const { loc } of context.sourceCode.getAllComments()) {
+        for (let line = loc.start.line; line <= loc.end.line; line++) {
+          const text = context.sourceCode.lines[line - 1]
+          if (text.length <= maxColumns || text.includes("://")) continue
+
+          context.report({ loc: { line, column: maxColumns }, message: `Wrap this comment at ${maxColumns} columns.` })
+        }
+      }
+    },
+  }),
+}
+
+const listOfValues = "ArrayExpression:not(:has(> SpreadElement))"
+
+/** The part of our style that a program can check. CONTRIBUTING.md shows the rest. */
+const plainCode = {
+  curly: ["error", "multi-line", "consistent"],
+  "no-cond-assign": ["error", "always"],
+  "no-duplicate-imports": "error",
+  "no-nested-ternary": "error",
+  "one-var": ["error", "never"],
+  "workshop/comment-width": "error",
+  "no-restricted-syntax": [
+    "error",
+    {
+      selector: `VariableDeclarator[id.type="ArrayPattern"] > ${listOfValues}`,
+      message: "Declare each variable on its own line.",
+    },
+    {
+      selector: `VariableDeclarator[id.type="ArrayPattern"] > TSAsExpression > ${listOfValues}`,
+      message: "Declare each variable on its own line.",
+    },
+    {
+      selector: `AssignmentExpression[left.type="ArrayPattern"] > ${listOfValues}`,
+      message: "Assign each variable on its own line.",
+    },
+    {
+      selector: ":not(ExpressionStatement, ForStatement, ArrowFunctionExpression) > AssignmentExpression",
+      message: "Make this assignment a statement of its own.",
+    },
+    {
+      selector: "SpreadElement > :matches(ArrayExpression, ObjectExpression)",
+      message: "List these values directly, or give the group a name.",
+    },
+  ],
+}
+
 export default defineConfig(
   globalIgnores([".workshop", "private", "submissions", "docs/.vitepress/.temp"]),
   js.configs.recommended,
@@ -15,6 +69,16 @@ export default defineConfig(
       "@typescript-eslint/consistent-type-imports": "error",
       "@typescript-eslint/no-unused-vars": ["error", { argsIgnorePattern: "^_", varsIgnorePattern: "^_" }],
     },
+  },
+  {
+    // Learners have a style of their own, so these rules apply only to the files that we write.
+    files: [
+      "{.ci,docs,solutions,tests,workshop}/**/*.{ts,js,cjs}",
+      "projects/*/{contract.ts,given/**/*.ts}",
+      "{eslint,stryker,vitest}.*.{ts,js}",
+    ],
+    plugins: { workshop: { rules: { "comment-width": commentWidth } } },
+    rules: plainCode,
   },
   {
     // Check groups are naturally long.
@@ -34,6 +98,7 @@ export default defineConfig(
   {
     files: ["workshop/tests/**/*.ts"],
     rules: {
+      "max-lines-per-function": "off", // a `describe` is a list of tests
       "no-restricted-properties": [
         "error",
         { object: "vi", property: "mock", message: "Test files share modules, so a mock depends on their order." },
