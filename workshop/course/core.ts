@@ -1,3 +1,4 @@
+/** Divides a project's checks into the core and the optional ("further") ones, and counts those that pass. */
 import type { Spec } from "./spec.ts"
 
 interface Checked {
@@ -29,19 +30,19 @@ export function splitCore<C extends Checked>(
   spec: Pick<Spec, "rules" | "isChoice">,
   checks: readonly C[],
 ): CoreAndFurther<C> {
-  const open = checks.filter((check) => !isFurther(spec, check))
-  const chapter = spec.isChoice ? mostDone(open) : undefined
-  const core = new Set(chapter === undefined ? open : open.filter((check) => groupOf(check) === chapter))
+  const candidates = checks.filter((check) => !isFurther(spec, check))
+  const chapter = spec.isChoice ? chapterWithBestPassRate(candidates) : undefined
+  const core = new Set(chapter === undefined ? candidates : candidates.filter((check) => groupOf(check) === chapter))
   return { core: [...core], further: checks.filter((check) => !core.has(check)) }
 }
 
 /** `11c` for check 11c.4. */
 export const groupOf = ({ id }: Pick<Checked, "id">): string => id.slice(0, id.indexOf("."))
 
-function mostDone(checks: readonly Checked[]): string | undefined {
+function chapterWithBestPassRate(checks: readonly Checked[]): string | undefined {
   const share = (chapter: string): number => {
-    const own = checks.filter((check) => groupOf(check) === chapter)
-    return passedOf(own) / own.length
+    const inChapter = checks.filter((check) => groupOf(check) === chapter)
+    return passedOf(inChapter) / inChapter.length
   }
   return [...new Set(checks.map(groupOf))].toSorted((a, b) => share(b) - share(a))[0]
 }
@@ -59,5 +60,7 @@ export function formatProgress({ core, further }: CoreAndFurther<Checked>): stri
   const share = (checks: readonly Checked[]): string => `${passedOf(checks)} of ${checks.length}`
   if (further.length === 0) return isComplete(core) ? "done" : `${share(core)} checks`
   if (isComplete([...core, ...further])) return "done, including the further checks"
-  return `core ${isComplete(core) ? "done" : `${share(core)} checks`} · further ${share(further)}`
+
+  const coreProgress = isComplete(core) ? "done" : `${share(core)} checks`
+  return `core ${coreProgress} · further ${share(further)}`
 }

@@ -11,6 +11,8 @@ export interface Cites {
 
 type Rules = Pick<Spec, "rules">
 
+const isLong = ({ timeFactor }: Cites): boolean => timeFactor > 1
+
 /**
  * The step of the spec after which a check can pass: that of its last rule, but none before its group begins. What a
  * long check meets depends on the learner's design, so it waits until its group ends.
@@ -18,17 +20,21 @@ type Rules = Pick<Spec, "rules">
 export function stepOf({ rules }: Rules, check: Cites): number {
   const cited = rules.filter(({ number }) => check.rules.includes(number))
   const steps = stepsOfGroup({ rules }, groupOf(check))
-  return Math.max(steps.at(check.timeFactor > 1 ? -1 : 0) ?? 0, ...cited.map(({ step }) => step))
+  const earliest = isLong(check) ? steps.at(-1) : steps[0]
+  return Math.max(earliest ?? 0, ...cited.map(({ step }) => step))
 }
 
 export const firstStepOf = (spec: Rules, group: string): number => stepsOfGroup(spec, group)[0] ?? 0
 
 /** A group that has no rules of its own, such as one of corner cases, follows the groups with earlier letters. */
 function stepsOfGroup({ rules }: Rules, group: string): readonly number[] {
-  const own = rules.filter((rule) => rule.group === group)
-  const core = own.filter(({ isFurther }) => !isFurther)
-  const before = rules.filter((rule) => rule.group < group && !rule.isFurther).slice(-1)
-  return ([core, own].find(({ length }) => length > 0) ?? before).map(({ step }) => step)
+  const inGroup = rules.filter((rule) => rule.group === group)
+  const core = inGroup.filter(({ isFurther }) => !isFurther)
+  if (core.length > 0) return core.map(({ step }) => step)
+  if (inGroup.length > 0) return inGroup.map(({ step }) => step)
+
+  const previous = rules.findLast((rule) => rule.group < group && !rule.isFurther)
+  return previous ? [previous.step] : []
 }
 
 /**
@@ -40,8 +46,9 @@ export function inPageOrder<C extends Cites>(spec: Rules, checks: readonly C[]):
   const placed = checks.map((check) => {
     const step = stepOf(spec, check)
     const hasWaited = !spec.rules.some((rule) => rule.step === step && rule.group === groupOf(check))
-    return { check, step, hasWaited: Number(hasWaited), isLong: Number(check.timeFactor > 1) }
+    return { check, step, hasWaited: Number(hasWaited), isLong: Number(isLong(check)) }
   })
+
   return placed
     .toSorted((a, b) => a.step - b.step || a.hasWaited - b.hasWaited || a.isLong - b.isLong)
     .map(({ check }) => check)
@@ -67,9 +74,11 @@ export function hintsFor(
   check: Omit<Cites, "timeFactor">,
 ): readonly Hint[] {
   const named = rules.filter(({ number }) => check.rules.includes(number))
-  const cited = named.filter(({ isFurther }) => isFurther === named.some((rule) => rule.isFurther))
-  const ranked = cited.toSorted(
-    (a, b) => Number(b.group === groupOf(check)) - Number(a.group === groupOf(check)) || b.step - a.step,
-  )
-  return [...new Set(ranked.flatMap(({ number }) => hints.filter((hint) => hint.rules.includes(number))))]
+  const optional = named.filter(({ isFurther }) => isFurther)
+  const cited = optional.length > 0 ? optional : named
+
+  const group = groupOf(check)
+  const ranked = cited.toSorted((a, b) => Number(b.group === group) - Number(a.group === group) || b.step - a.step)
+  const matching = ranked.flatMap(({ number }) => hints.filter((hint) => hint.rules.includes(number)))
+  return [...new Set(matching)]
 }

@@ -4,6 +4,7 @@ import { formatNumbered } from "../lib/text/list.ts"
 /** A file found only at the root of a kit: see `sealed/kit-info.ts`. */
 export const kitFile = "kit.json"
 
+/** One of the course's eleven projects. */
 export interface Stage {
   readonly n: number
   /** The folder's name in `projects/`, `tests/` and `solutions/`. */
@@ -40,15 +41,17 @@ export function parseStage(text: string): Stage {
 
 /** Parses `1-4` or `1,3,5-7`. */
 export function parseStages(text: string): readonly Stage[] {
-  const numbers = text.split(",").flatMap((part) => {
+  const selected = text.split(",").flatMap((part) => {
     const [first = "", last = first, ...more] = part.split("-")
     if (more.length > 0) throw new UsageError(`"${text}": expected projects such as 1-4 or 1,3,5-7`)
+
     const from = parseStage(first.trim()).n
     const to = parseStage(last.trim()).n
     if (from > to) throw new UsageError(`"${text}": ${from} comes after ${to}`)
     return stages.filter(({ n }) => from <= n && n <= to)
   })
-  return stages.filter((stage) => numbers.includes(stage))
+
+  return stages.filter((stage) => selected.includes(stage))
 }
 
 export function stagesOf(numbers: readonly number[]): readonly Stage[] {
@@ -62,4 +65,4 @@ export function folder(kind: "projects" | "solutions" | "tests", stage: Stage): 
 
 export const titleOf = ({ n, title }: Stage): string => `Project ${n} · ${title}`
 
-export const formatProjects = (some: readonly Stage[]): string => formatNumbered("project", some)
+export const formatProjects = (projects: readonly Stage[]): string => formatNumbered("project", projects)

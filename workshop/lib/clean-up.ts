@@ -4,7 +4,8 @@
  */
 export type After = (undo: () => unknown) => void
 
-const signals = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const
+/** By the shell's convention, 128 plus the signal's number. */
+const exitCodes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const
 
 /** The clean-up function for each active call to `withCleanUp`. Calls can be nested. */
 const running: (() => Promise<void>)[] = []
@@ -17,39 +18,43 @@ export function isInterrupted(): boolean {
 
 /** Runs `work`, then runs its clean-up steps in reverse order, even after an error or Ctrl-C. */
 export async function withCleanUp<T>(work: (after: After) => Promise<T>): Promise<T> {
-  const undoes: (() => unknown)[] = []
+  const steps: (() => unknown)[] = []
   let undoing: Promise<void> | undefined
-  const undo = (): Promise<void> => (undoing ??= undoAll(undoes))
-  if (running.length === 0) listen("on")
+  const undo = (): Promise<void> => (undoing ??= undoAll(steps))
+
+  if (running.length === 0) switchSignalHandlers("on")
   running.push(undo)
+
   try {
-    return await work((each) => {
-      undoes.push(each)
-      if (undoing) void undoAll(undoes) // registered during clean-up, so undo it immediately
+    return await work((step) => {
+      steps.push(step)
+      if (undoing) void undoAll(steps) // registered during clean-up, so undo it immediately
     })
   } finally {
     await undo()
+
     // The clean-up may have caused an error in `work`. That error is not reported because the process is about to exit.
     if (interrupted) await new Promise(() => undefined)
+
     running.splice(running.indexOf(undo), 1)
-    if (running.length === 0) listen("off")
+    if (running.length === 0) switchSignalHandlers("off")
   }
 }
 
-function listen(how: "on" | "off"): void {
-  for (const signal of ["SIGHUP", "SIGINT", "SIGTERM"] as const) process[how](signal, stop)
+function switchSignalHandlers(how: "on" | "off"): void {
+  for (const signal of ["SIGHUP", "SIGINT", "SIGTERM"] as const) process[how](signal, cleanUpAndExit)
 }
 
-function stop(signal: keyof typeof signals): void {
+function cleanUpAndExit(signal: keyof typeof exitCodes): void {
   interrupted = true
   void (async () => {
     for (const undo of running.toReversed()) await undo()
-    process.exit(signals[signal])
+    process.exit(exitCodes[signal])
   })()
 }
 
-async function undoAll(undoes: (() => unknown)[]): Promise<void> {
-  for (let undo = undoes.pop(); undo; undo = undoes.pop()) {
+async function undoAll(steps: (() => unknown)[]): Promise<void> {
+  for (let undo = steps.pop(); undo; undo = steps.pop()) {
     try {
       await undo()
     } catch (error) {

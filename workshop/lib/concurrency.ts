@@ -6,16 +6,17 @@ export async function inParallel<T>(list: T[], width: number, work: (item: T) =>
   const worker = async (): Promise<void> => {
     for (let item = list.shift(); item !== undefined; item = list.shift()) await work(item)
   }
-  const ends = await Promise.allSettled(Array.from({ length: width }, worker))
-  for (const end of ends) if (end.status === "rejected") throw end.reason
+
+  const results = await Promise.allSettled(Array.from({ length: width }, worker))
+  for (const result of results) if (result.status === "rejected") throw result.reason
 }
 
 /** Runs asynchronous functions one at a time, in call order, even if one fails. */
 export function createQueue(): <T>(work: () => Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve()
   return (work) => {
-    const mine = last.then(work)
-    last = mine.catch(() => undefined)
-    return mine
+    const result = last.then(work)
+    last = result.catch(() => undefined)
+    return result
   }
 }

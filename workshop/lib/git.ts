@@ -1,5 +1,7 @@
 import { execFileSync } from "node:child_process"
 
+const maxOutputBytes = 256 * 2 ** 20
+
 interface GitOptions {
   /** A file to use as the index, so that the user's index is not modified. */
   readonly index?: string
@@ -13,7 +15,14 @@ interface GitOptions {
  */
 export function git(cwd: string, args: readonly string[], { index, input }: GitOptions = {}): string {
   const env = { ...process.env, GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: index }
-  return execFileSync("git", args, { cwd, env, input, encoding: "utf8", stdio: "pipe", maxBuffer: 2 ** 28 }).trim()
+  return execFileSync("git", args, {
+    cwd,
+    env,
+    input,
+    encoding: "utf8",
+    stdio: "pipe",
+    maxBuffer: maxOutputBytes,
+  }).trim()
 }
 
 /** Like `git`, but returns `undefined` if it fails. */
@@ -28,5 +37,7 @@ export function tryGit(cwd: string, args: readonly string[]): string | undefined
 /** The reason that git gave for an error, in one line. */
 export function reasonOf(error: unknown): string {
   const text = error instanceof Error ? error.message : String(error)
-  return /^(?:fatal|error): (.*)/m.exec(text)?.[1] ?? text.trim().split("\n").at(-1) ?? ""
+  const fatalError = /^(?:fatal|error): (.*)/m.exec(text)?.[1]
+  const lastLine = text.trim().split("\n").at(-1) ?? ""
+  return fatalError ?? lastLine
 }

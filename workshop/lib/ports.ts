@@ -1,12 +1,18 @@
 import { once } from "node:events"
 import { createServer } from "node:net"
 
-let last = 0
+const lowestPort = 10_000
+const portsPerRange = 100
+const rangeCount = 220
+
+let attempts = 0
 
 /** Finds a free port. Each process has its own range, below the ports that the system uses for outgoing connections. */
 export async function freePort(): Promise<number> {
+  const rangeStart = lowestPort + (process.pid % rangeCount) * portsPerRange
   for (;;) {
-    const port = 10_000 + (process.pid % 220) * 100 + (last++ % 100)
+    const port = rangeStart + (attempts % portsPerRange)
+    attempts++
     if (await isFree(port)) return port
   }
 }
@@ -18,6 +24,7 @@ export async function isFree(port: number): Promise<boolean> {
   } catch {
     return false
   }
+
   await once(server.close(), "close")
   return true
 }

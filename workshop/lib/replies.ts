@@ -1,16 +1,26 @@
 /** Finds the replies in a server's output without parsing them, so that tests need no RESP decoder of a student's. */
 
+const crlf = "\r\n"
+
 /** Returns the end position of the reply that starts at `from`, or null if the reply is incomplete. */
 export function replyEnd(text: string, from: number): number | null {
-  const lineEnd = text.indexOf("\r\n", from)
+  const lineEnd = text.indexOf(crlf, from)
   if (lineEnd === -1) return null
+
+  const bodyStart = lineEnd + crlf.length
   const length = Number(text.slice(from + 1, lineEnd))
-  if (text[from] === "$" && length >= 0) {
-    const end = lineEnd + 2 + length + 2
+
+  const isBulkString = text[from] === "$" && length >= 0
+  if (isBulkString) {
+    const end = bodyStart + length + crlf.length
     return end <= text.length ? end : null
   }
-  let end: number | null = lineEnd + 2
-  if (text[from] === "*") for (let i = 0; i < length && end !== null; i++) end = replyEnd(text, end)
+
+  const isArray = text[from] === "*"
+  if (!isArray) return bodyStart
+
+  let end: number | null = bodyStart
+  for (let item = 0; item < length && end !== null; item++) end = replyEnd(text, end)
   return end
 }
 

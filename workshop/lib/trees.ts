@@ -10,18 +10,20 @@ import { root, scratch } from "./root.ts"
  */
 const trees = join(scratch, "trees")
 
-const made: string[] = []
+const createdTrees: string[] = []
 process.once("exit", () => {
-  made.forEach(removeTree)
+  createdTrees.forEach(removeTree)
 })
 
 /** Creates an empty tree. It is removed when this process exits. */
 export function makeTree(name: string): string {
-  if (made.length === 0) removeOldTrees()
+  if (createdTrees.length === 0) removeOldTrees()
+
   const tree = join(trees, `${name}-${randomBytes(4).toString("hex")}-${process.pid}`)
   const { type, imports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as Record<string, unknown>
   writeFiles(tree, [["package.json", JSON.stringify({ private: true, type, imports })]])
-  made.push(tree)
+
+  createdTrees.push(tree)
   return tree
 }
 
@@ -31,8 +33,11 @@ export function removeTree(tree: string): void {
 
 /** Removes trees left behind by killed processes. */
 function removeOldTrees(): void {
-  for (const name of existsSync(trees) ? readdirSync(trees) : []) {
-    if (!isRunning(Number(name.split("-").at(-1)))) removeTree(join(trees, name))
+  if (!existsSync(trees)) return
+
+  for (const name of readdirSync(trees)) {
+    const ownerPid = Number(name.split("-").at(-1))
+    if (!isRunning(ownerPid)) removeTree(join(trees, name))
   }
 }
 

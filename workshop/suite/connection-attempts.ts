@@ -4,9 +4,10 @@ import { inspect } from "node:util"
 /** Called with the address of every connection attempt, including failed ones. */
 const listeners = new Set<(address: string) => void>()
 
-// All connections go through `Socket`. It is patched before a project is loaded, since a cage freezes it.
+// All connections go through `Socket`. It is patched before a project is loaded, since the grader's sandbox freezes it.
 const connect: unknown = Reflect.get(Socket.prototype, "connect")
 if (typeof connect !== "function") throw new Error("Socket.prototype.connect is not a function")
+
 Reflect.set(Socket.prototype, "connect", function (this: Socket, ...args: readonly unknown[]): unknown {
   for (const listener of listeners) listener(inspect(args))
   return Reflect.apply(connect, this, args)
@@ -18,6 +19,7 @@ export function countConnections(after: (undo: () => unknown) => void, port: num
   const listener = (address: string) => {
     if (new RegExp(`\\b${port}\\b`).test(address)) attempts.count++
   }
+
   listeners.add(listener)
   after(() => listeners.delete(listener))
   return attempts

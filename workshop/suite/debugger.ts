@@ -16,7 +16,10 @@ const usualPort = 9229
 export async function waitForDebugger(announce: (url: string) => void): Promise<void> {
   const inspector = await import("node:inspector")
   if (inspector.url() !== undefined) return
-  for (const port of [usualPort, 0]) if (inspector.url() === undefined) inspector.open(port) // the first may be in use
+
+  inspector.open(usualPort)
+  if (inspector.url() === undefined) inspector.open(0) // the usual port is in use, so take any free one
+
   announce(inspector.url() ?? "")
   inspector.waitForDebugger()
 }
@@ -26,38 +29,43 @@ export async function waitForDebugger(announce: (url: string) => void): Promise<
  * `step = compose(…)` is, so every one of their lines gets a breakpoint. All of these go when the first is reached.
  */
 export async function stopInOwnCode(): Promise<void> {
-  const session = new (await import("node:inspector")).Session()
+  const inspector = await import("node:inspector")
+  const session = new inspector.Session()
   const scripts: Debugger.ScriptParsedEventDataType[] = []
+
   session.connect()
   session.on("Debugger.scriptParsed", ({ params }) => scripts.push(params))
   session.once("Debugger.paused", () => {
     session.post("Debugger.disable") // the student's debugger has its own session, and stays paused
   })
   session.post("Debugger.enable") // a session in the same thread answers at once
+
   const bundles = dirname(settings().module) + sep
   for (const script of scripts) {
-    if (script.url.startsWith("file:") && fileURLToPath(script.url).startsWith(bundles)) breakIn(session, script)
+    if (script.url.startsWith("file:") && fileURLToPath(script.url).startsWith(bundles)) setBreakpoints(session, script)
   }
 }
 
-function breakIn(session: Session, { url, scriptId, endLine }: Debugger.ScriptParsedEventDataType): void {
+function setBreakpoints(session: Session, { url, scriptId, endLine }: Debugger.ScriptParsedEventDataType): void {
   const { tree, kind, stage } = settings()
   const folder = join(tree, kind, stages[stage - 1]?.name ?? "") + sep
   const map = findSourceMap(url)
-  const isOwn = (line: number): boolean => {
+
+  const isStudentLine = (line: number): boolean => {
     const entry = map?.findEntry(line, Number.MAX_SAFE_INTEGER)
     if (!entry || !("originalSource" in entry) || entry.generatedLine !== line) return false
     const file = entry.originalSource.startsWith("file:") ? fileURLToPath(entry.originalSource) : ""
     return file.startsWith(folder) && !file.startsWith(`${folder}given${sep}`)
   }
+
   for (let lineNumber = 0; lineNumber <= endLine; lineNumber++) {
-    if (isOwn(lineNumber)) {
-      session.post("Debugger.setBreakpoint", { location: { scriptId, lineNumber } }, (error, set) => {
-        // A breakpoint on a line without code moves on, perhaps to another file.
-        if (!error && !isOwn(set.actualLocation.lineNumber)) {
-          session.post("Debugger.removeBreakpoint", { breakpointId: set.breakpointId })
-        }
-      })
-    }
+    if (!isStudentLine(lineNumber)) continue
+
+    session.post("Debugger.setBreakpoint", { location: { scriptId, lineNumber } }, (error, breakpoint) => {
+      // A breakpoint on a line without code moves on, perhaps to another file.
+      if (!error && !isStudentLine(breakpoint.actualLocation.lineNumber)) {
+        session.post("Debugger.removeBreakpoint", { breakpointId: breakpoint.breakpointId })
+      }
+    })
   }
 }

@@ -12,29 +12,37 @@ const room = { whole: 100, part: 60 }
 /** How many equal characters are shown before the first that differs. */
 const context = 15
 
+// In characters.
+const maxPathLength = 40
+const maxExcerptLength = 200
+
 /** @param isPattern  whether `got` may have more fields than `wanted`: see `matches` */
 export function describeDifference(
   got: unknown,
   wanted: unknown,
   isPattern: boolean,
 ): readonly [expected: string, got: string] {
-  const values = [unmarked(wanted), got] as const
-  const expected = showOnOneLine(values[0])
+  const wantedData = unmarked(wanted)
+  const expected = showOnOneLine(wantedData)
   const actual = showOnOneLine(got)
   if (Math.max(expected.length, actual.length) <= room.whole || [expected, actual].includes("[]")) {
     return [expected, actual]
   }
-  let parts: readonly unknown[] = values
+
+  // Descend towards the first difference, until both parts are short enough to show.
+  let parts: readonly unknown[] = [wantedData, got]
   let path = ""
   for (const key of firstDifference(got, wanted, isPattern)) {
     path += Array.isArray(parts[0]) ? `[${key}]` : `.${key}`
     parts = parts.map((part) => childOf(part, key))
     if (parts.every(isShort)) break
   }
-  const [left = "", right = ""] = parts.every(isShort) ? parts.map(describePart) : excerpts(parts)
-  if (path === "") return [left, right]
-  const place = path.length > 40 ? `…${path.slice(-40)}` : path.replace(/^\./, "")
-  return [`${place}: ${left}\nin ${expected}`, `${place}: ${right}\nin ${actual}`]
+
+  const [expectedPart = "", actualPart = ""] = parts.every(isShort) ? parts.map(describePart) : excerpts(parts)
+  if (path === "") return [expectedPart, actualPart]
+
+  const place = path.length > maxPathLength ? `…${path.slice(-maxPathLength)}` : path.replace(/^\./, "")
+  return [`${place}: ${expectedPart}\nin ${expected}`, `${place}: ${actualPart}\nin ${actual}`]
 }
 
 /** Stands for an item or a field that only the other value has. */
@@ -49,16 +57,18 @@ const isShort = (part: unknown): boolean => describePart(part).length <= room.pa
 
 /** Cuts long strings, bytes, maps and the like shortly before their first difference. */
 function excerpts(parts: readonly unknown[]): readonly string[] {
-  const texts = parts.map(inFull)
+  const texts = parts.map(formatInFull)
   const [one = "", other = ""] = texts
   let equal = 0
   while (equal < one.length && one[equal] === other[equal]) equal++
+
   const start = equal < 2 * context ? 0 : equal - context
   const before = start === 0 ? "" : `(${start} equal characters) …`
-  return texts.map((text) => `${before}${text.slice(start, start + 200)}${text.length > start + 200 ? "…" : ""}`)
+  const end = start + maxExcerptLength
+  return texts.map((text) => before + text.slice(start, end) + (text.length > end ? "…" : ""))
 }
 
-function inFull(part: unknown): string {
+function formatInFull(part: unknown): string {
   if (part === missing) return describePart(part)
   if (types.isUint8Array(part)) return `bytes ${JSON.stringify(Buffer.from(part).toString("latin1"))}`
   const unlimited = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Infinity }

@@ -6,16 +6,24 @@
  */
 export function deepFreeze<T>(value: T): T {
   if (typeof value !== "object" || value === null || !isPlain(value)) return value
-  if (!Object.isFrozen(value)) freezeAll(value)
-  else if (!Array.isArray(value)) for (const key in value) freezeAll(value[key])
+
+  if (!Object.isFrozen(value)) {
+    freezeAll(value)
+  } else if (!Array.isArray(value)) {
+    for (const key in value) freezeAll(value[key])
+  }
   return value
 }
 
 function freezeAll<T>(value: T): void {
   if (typeof value !== "object" || value === null || Object.isFrozen(value) || !isPlain(value)) return
+
   Object.freeze(value)
-  if (Array.isArray(value)) for (const part of value) freezeAll(part)
-  else for (const key in value) freezeAll(value[key]) // faster than `Object.values`
+  if (Array.isArray(value)) {
+    for (const part of value) freezeAll(part)
+  } else {
+    for (const key in value) freezeAll(value[key]) // faster than `Object.values`
+  }
 }
 
 function isPlain(value: object): boolean {

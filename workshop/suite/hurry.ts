@@ -12,18 +12,19 @@ import type { After } from "../lib/clean-up.ts"
  * @returns a function that waits for the given milliseconds, in real time
  */
 export function hurryTimers(after: After, limit: number): (milliseconds: number) => Promise<void> {
-  let isOurs = false
+  let isRealTimer = false
   const hook = createHook({
     init: (_id, type, _trigger, timer) => {
-      if (type !== "Timeout" || isOurs) return
+      if (type !== "Timeout" || isRealTimer) return
       if (Number(Reflect.get(timer, "_idleTimeout")) < limit) Reflect.set(timer, "_idleTimeout", 1)
     },
   }).enable()
   after(() => hook.disable())
+
   return (milliseconds) => {
-    isOurs = true
+    isRealTimer = true
     const waited = sleep(milliseconds)
-    isOurs = false
+    isRealTimer = false
     return waited
   }
 }

@@ -7,6 +7,7 @@ import { Socket } from "node:net"
 /** Resources that only react to events from elsewhere, so they do not count as pending. */
 const passive = /^(TCPSocketWrap|TCPServerWrap|PipeWrap|PipeServerWrap|UDPWrap|TTYWrap|SignalWrap|MessagePort)$/
 
+// Node does not export the class of its timers, so its prototype has to come from an instance.
 const probe = setTimeout(() => undefined, 0)
 clearTimeout(probe)
 const prototype = Object.getPrototypeOf(probe) as Pick<NodeJS.Timeout, "unref">

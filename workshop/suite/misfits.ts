@@ -11,10 +11,10 @@ import { show } from "./show.ts"
 /** Where a value came from: a call, a promise that a call returned, or an export or property. */
 export type Origin = "result" | "resolved" | "property"
 
-const verbs: Readonly<Record<Origin, readonly [did: string, must: string]>> = {
-  result: ["returned", "return"],
-  resolved: ["resolved to", "resolve to"],
-  property: ["is", "be"],
+const verbs: Readonly<Record<Origin, { readonly did: string; readonly must: string }>> = {
+  result: { did: "returned", must: "return" },
+  resolved: { did: "resolved to", must: "resolve to" },
+  property: { did: "is", must: "be" },
 }
 
 /**
@@ -25,13 +25,15 @@ export function shapeFailure(name: string, origin: Origin, value: unknown, shape
   const misfit = misfitOf(value, shape)
   if (!misfit) return undefined
   if (types.isPromise(value)) value.catch(() => undefined) // nobody will await it
-  const [did, must] = verbs[origin]
+
+  const { did, must } = verbs[origin]
   const { path, expected } = misfit
   const got = types.isPromise(misfit.value) ? "a Promise" : clip(show(misfit.value), 80)
   if (path === "") {
     const advice = origin === "property" ? "" : adviceFor(value, shape)
     return { kind: "shape", summary: `\`${name}\` ${did} ${got}, but it must ${must} ${expected}${advice}` }
   }
+
   const summary = `\`${name}\` ${did} a value in which \`${path}\` is ${got}, but that must be ${expected}`
   return { kind: "shape", summary, got: show(value) }
 }
@@ -50,19 +52,25 @@ function fits(value: unknown, shape: Shape): boolean {
       return typeof value === "function"
     case "promise":
       return types.isPromise(value)
-    case "object": {
-      // `push`, `apply`.
-      const builtIn = Array.isArray(value) ? [] : typeof value === "function" ? Function.prototype : {}
-      return (
-        Object(value) === value && Object.keys(shape.members).some((key) => key in Object(value) && !(key in builtIn))
-      )
-    }
+    case "object":
+      return Object.keys(shape.members).some((key) => hasMember(value, key))
   }
+}
+
+/** Whether a value has a member. Built-in ones, such as an array's `push` or a function's `apply`, do not count. */
+function hasMember(value: unknown, key: string): boolean {
+  if (typeof value === "function") return key in value && !(key in Function.prototype)
+  if (typeof value !== "object" || value === null) return false
+
+  const builtIn = Array.isArray(value) ? Array.prototype : Object.prototype
+  return key in value && !(key in builtIn)
 }
 
 function adviceFor(value: unknown, shape: Shape): string {
   if (!isData(shape) && shape.kind === "promise") return ": declare it `async`"
   if (types.isPromise(value)) return ": it must not be `async`"
   if (value !== undefined) return ""
-  return misfitOf(null, shape) ? ": is a `return` missing?" : ", which is not the same as undefined"
+
+  const allowsNull = misfitOf(null, shape) === undefined
+  return allowsNull ? ", which is not the same as undefined" : ": is a `return` missing?"
 }

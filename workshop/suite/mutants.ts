@@ -1,3 +1,5 @@
+/** Parses and applies mutants: small changes to our solutions, which are either planted bugs or correct variants. */
+
 /** Replaces text in a reference solution file. `find` must match exactly once. */
 export interface Edit {
   /** Relative to `solutions/NN-name/`. Default: `index.ts`. */
@@ -42,19 +44,26 @@ export function isNamed({ id, aliases = [] }: Pick<Bug, "id" | "aliases">, name:
 export const staleAdvice = "If the file has changed, run npm run carry"
 
 export function applyEdits(text: string, edits: readonly Edit[], where: string): string {
-  return edits.reduce((edited, { find, replace, origin }) => {
-    const matches = edited.split(find).length - 1
-    if (matches === 1) return edited.replace(find, () => replace)
-    const problem = `expected one match but found ${matches}: ${find.trim().split("\n")[0] ?? ""}`
-    throw new Error(
-      origin === undefined ? `${where}: ${problem}` : `${origin} does not fit ${where}: ${problem}. ${staleAdvice}`,
-    )
-  }, text)
+  let edited = text
+  for (const edit of edits) edited = applyEdit(edited, edit, where)
+  return edited
+}
+
+function applyEdit(text: string, { find, replace, origin }: Edit, where: string): string {
+  const matches = text.split(find).length - 1
+  if (matches === 1) return text.replace(find, () => replace) // a function, so that `$` has no special meaning
+
+  const [firstLine = ""] = find.trim().split("\n")
+  const problem = `expected one match but found ${matches}: ${firstLine}`
+  throw new Error(
+    origin === undefined ? `${where}: ${problem}` : `${origin} does not fit ${where}: ${problem}. ${staleAdvice}`,
+  )
 }
 
 /** `name [rules] file: what it does`. Variants have no rules. */
 const heading = /^([a-z0-9]\S*)(?: \[([\d, ]+)\])?(?: ([\w/-]+\.ts):)? (.+)$/
 
+/** Returns an edit that replaces all of `file` with a file that lies beside the diff. */
 export type Swap = (file: string, beside: string) => Pick<Edit, "find" | "replace">
 
 interface Draft extends Variant {
@@ -72,42 +81,56 @@ interface Draft extends Variant {
  */
 export function parseMutants(text: string, where: string, swap?: Swap): readonly Bug[] {
   const mutants: Draft[] = []
+
   for (const [i, line] of text.split("\n").entries()) {
+    if (line === "") continue
+
+    const place = `${where}:${i + 1}`
     const [, id, rules = "", file = "index.ts", what] = heading.exec(line) ?? []
-    const mutant = mutants.at(-1)
-    const edit = mutant?.edit.at(-1)
-    const reason = reasonsToLimit.find((each) => line === `# ${each}`)
-    const blank = (name: string) => ({
-      file: name,
-      find: "",
-      replace: "",
-      origin: `${where}:${i + 1}: ${id ?? mutant?.id ?? ""}`,
-    })
     if (id !== undefined && what !== undefined) {
       const breaks = rules === "" ? [] : rules.split(",").map(Number)
-      mutants.push({ id, what, why: "", breaks, edit: [blank(file)], line: i + 1 })
-    } else if (line === "") {
-      continue
-    } else if (!mutant || !edit) {
-      throw new Error(`${where}:${i + 1}: expected "name [rules] what it does"`)
-    } else if (/^# unsafe with \d+ servers$/.test(line)) {
-      mutant.unsafe = Number(line.split(" ")[3])
-    } else if (reason !== undefined) {
-      mutant.limitsMark = reason
-    } else if (line.startsWith("# also known as ")) {
-      mutant.aliases = line.slice(16).split(", ")
-    } else if (line.startsWith("# ")) {
-      mutant.why = `${mutant.why} ${line.slice(2)}`.trim()
-    } else if (line.startsWith("@@ ")) {
-      mutant.edit.push(blank(line.slice(3)))
-    } else if (swap && line.startsWith("<< ")) {
-      Object.assign(edit, swap(edit.file, line.slice(3)))
-    } else if (!/^[-+ ]/.test(line)) {
-      throw new Error(`${where}:${i + 1}: expected a line with - or +`)
+      mutants.push({ id, what, why: "", breaks, edit: [emptyEdit(file, place, id)], line: i + 1 })
     } else {
-      if (!line.startsWith("+")) edit.find += `${line.slice(1)}\n`
-      if (!line.startsWith("-")) edit.replace += `${line.slice(1)}\n`
+      addBodyLine(mutants.at(-1), line, place, swap)
     }
   }
+
   return mutants
+}
+
+const emptyEdit = (file: string, place: string, id: string) => ({
+  file,
+  find: "",
+  replace: "",
+  origin: `${place}: ${id}`,
+})
+
+/** Adds a line below a heading to that heading's mutant. */
+function addBodyLine(mutant: Draft | undefined, line: string, place: string, swap: Swap | undefined): void {
+  const edit = mutant?.edit.at(-1)
+  if (!mutant || !edit) throw new Error(`${place}: expected "name [rules] what it does"`)
+
+  if (line.startsWith("# ")) {
+    addComment(mutant, line.slice("# ".length))
+  } else if (line.startsWith("@@ ")) {
+    mutant.edit.push(emptyEdit(line.slice("@@ ".length), place, mutant.id))
+  } else if (swap && line.startsWith("<< ")) {
+    Object.assign(edit, swap(edit.file, line.slice("<< ".length)))
+  } else if (/^[-+ ]/.test(line)) {
+    if (!line.startsWith("+")) edit.find += `${line.slice(1)}\n`
+    if (!line.startsWith("-")) edit.replace += `${line.slice(1)}\n`
+  } else {
+    throw new Error(`${place}: expected a line with - or +`)
+  }
+}
+
+/** A comment is either a mark that tools read, or a part of the explanation. */
+function addComment(mutant: Draft, comment: string): void {
+  const servers = /^unsafe with (\d+) servers$/.exec(comment)?.[1]
+  const reason = reasonsToLimit.find((known) => known === comment)
+
+  if (servers !== undefined) mutant.unsafe = Number(servers)
+  else if (reason !== undefined) mutant.limitsMark = reason
+  else if (comment.startsWith("also known as ")) mutant.aliases = comment.slice(14).split(", ")
+  else mutant.why = `${mutant.why} ${comment}`.trim()
 }

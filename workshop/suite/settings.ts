@@ -15,9 +15,9 @@ export function setSettings(to: RunSettings): void {
 
 /** A value that is created on first use for each project under test. */
 export function perProject<T extends object>(make: () => T): () => T {
-  let made: { readonly value: T; readonly generation: number } | undefined
+  let cached: { readonly value: T; readonly generation: number } | undefined
   return () => {
-    if (made?.generation !== generation) made = { value: make(), generation }
-    return made.value
+    if (cached?.generation !== generation) cached = { value: make(), generation }
+    return cached.value
   }
 }

@@ -76,27 +76,32 @@ export function describeShape(shape: Shape): string {
 function describeData(schema: z.core.$ZodType): string {
   const { description } = z.globalRegistry.get(schema) ?? {}
   if (description !== undefined) return description
+
   if (schema instanceof z.ZodNullable) return `${describeData(schema.unwrap())} or null`
   if (schema instanceof z.ZodOptional || schema instanceof z.ZodLazy) return describeData(schema.unwrap())
   if (schema instanceof z.ZodObject) return `{ ${Object.keys(schema.shape).join(", ")} }`
+
   if (schema instanceof z.ZodDiscriminatedUnion) {
     const { discriminator } = schema.def
     const kinds = schema.options.flatMap((option) => fieldOf(option, discriminator) ?? []).map(describeData)
     return `an object whose \`${discriminator}\` is ${kinds.join(" or ")}`
   }
+
   if (schema instanceof z.ZodLiteral) return [...schema.values].map((value) => JSON.stringify(value)).join(" or ")
   if (schema instanceof z.ZodEnum) return schema.options.map((value) => JSON.stringify(value)).join(" or ")
+
   if (schema instanceof z.ZodNumber) {
     const { minValue } = schema
     const least = minValue !== null && minValue >= 0 ? ` (${minValue} or more)` : ""
     return `${schema.format === "safeint" ? "a whole number" : "a number"}${least}`
   }
+
   const { type } = schema._zod.def
   return words[type] ?? `a ${type}`
 }
 
 const words: Readonly<Record<string, string>> = {
-  unknown: "there",
+  unknown: "there", // as in "but that must be there"
   array: "an array",
   tuple: "an array",
   record: "an object",
@@ -118,13 +123,15 @@ export interface Misfit {
 export function findMisfit(data: unknown, whole: z.ZodType): Misfit | undefined {
   const [issue] = whole.safeParse(data).error?.issues ?? []
   if (!issue) return undefined
+
   let path = ""
   let value: unknown = data
   let schema: z.core.$ZodType = whole
   for (const key of issue.path) {
     const part = partOf(schema, value, key)
     if (!part) break
-    path += typeof key === "number" ? `[${key}]` : `${path === "" ? "" : "."}${String(key)}`
+    if (typeof key === "number") path += `[${key}]`
+    else path += path === "" ? String(key) : `.${String(key)}`
     value = Reflect.get(Object(value), key)
     schema = part
   }
@@ -139,9 +146,11 @@ function partOf(schema: z.core.$ZodType, value: unknown, key: PropertyKey): z.co
   if (schema instanceof z.ZodArray) return schema.element
   if (schema instanceof z.ZodRecord) return schema.valueType
   if (!(schema instanceof z.ZodDiscriminatedUnion)) return fieldOf(schema, key)
+
   const { discriminator } = schema.def
-  const isMeant = (option: z.core.$ZodType): boolean =>
-    z.safeParse(fieldOf(option, discriminator) ?? z.never(), Reflect.get(Object(value), discriminator)).success
-  const meant = schema.options.find(isMeant)
-  return meant && fieldOf(meant, key)
+  const tag: unknown = Reflect.get(Object(value), discriminator)
+  const matching = schema.options.find(
+    (option) => z.safeParse(fieldOf(option, discriminator) ?? z.never(), tag).success,
+  )
+  return matching && fieldOf(matching, key)
 }

@@ -1,3 +1,4 @@
+/** Interrupts synchronous code that runs for too long, such as an infinite loop. */
 import { types } from "node:util"
 import { createContext, Script, type RunningScriptOptions } from "node:vm"
 import { now, running } from "./calls.ts"
@@ -6,12 +7,13 @@ import { cutShort } from "./protocol.ts"
 import { perProject, settings } from "./settings.ts"
 import { cpuTime, guarded, usedTime } from "./watchdog.ts"
 
-let body: () => unknown
+let currentBody: () => unknown
+
 /** Only code in a `Script` can have a timeout. This script has its own global object, which a project cannot change. */
 const script = new Script("body()")
 const context = createContext({
   get body() {
-    return body
+    return currentBody
   },
 })
 
@@ -21,8 +23,10 @@ const context = createContext({
  */
 export const timeouts = perProject(() => ({ waits: 0, loops: 0, looping: new Set<string>() }))
 
+const isTimedByParent = (): boolean => usedTime() !== undefined
+
 export function countLateWait(): void {
-  if (usedTime() === undefined) timeouts().waits++
+  if (!isTimedByParent()) timeouts().waits++
 }
 
 /**
@@ -40,29 +44,45 @@ let started = 0
 /** After a timeout: whether one call has taken most of the time, as an endless loop does. */
 export const isInOneCall = (): boolean => running.calls.length > 0 && now() - running.since > running.since - started
 
+/** The limit for a first try, in milliseconds. It falls after the first infinite loop, and again after the third. */
+function firstLimit(usual: number): number {
+  const { loops, looping } = timeouts()
+  if (looping.size === 0) return usual
+  return Math.min(usual, loops < 3 ? 300 : 100)
+}
+
 /** Runs `body` and fails the check if it does not return. A function that has looped before gets less time. */
 export function bounded<T>(body: () => T, timeFactor = 1): T {
   if (settings().inspect) return body()
+
   const { computing } = settings().timeLimits
   const { loops, looping } = timeouts()
   const scale = timeFactor * Math.max(1, settings().thoroughness)
   const culprit = (): string => running.calls[0]?.name ?? "the check"
-  const short = looping.size === 0 ? computing : Math.min(computing, loops < 3 ? 300 : 100)
-  let end = runWithin(body, scale * short)
-  const wasCut = short < computing && looping.has(culprit())
-  if (!end && short < computing && !wasCut) {
+
+  const limit = firstLimit(computing)
+  const isShortened = limit < computing
+  let result = runWithin(body, scale * limit)
+
+  const wasCut = isShortened && looping.has(culprit())
+  if (!result && isShortened && !wasCut) {
     interrupted.ever = true
-    end = runWithin(body, scale * computing) // this function has done nothing wrong so far
+    result = runWithin(body, scale * computing) // this function has done nothing wrong so far
   }
-  if (!end && !wasCut && !isInOneCall()) {
+  if (!result && !wasCut && !isInOneCall()) {
     interrupted.ever = true
-    end = runWithin(body, slowness * scale * computing)
+    result = runWithin(body, slowness * scale * computing)
   }
-  if (end) return end.value
-  if (usedTime() === undefined) {
+  if (result) return result.value
+
+  if (!isTimedByParent()) {
     timeouts().loops++
     if (isInOneCall() || loops >= 2) looping.add(culprit())
   }
+  return failAsHung(wasCut)
+}
+
+function failAsHung(wasCut: boolean): never {
   const [outer, ...inner] = running.calls
   const name = outer ? `\`${outer.name}\`` : "the check"
   const where = inner.length === 0 ? "" : `, last running \`${inner.at(-1)?.name ?? ""}\``
@@ -73,19 +93,27 @@ export function bounded<T>(body: () => T, timeFactor = 1): T {
 const maxStretch = 50
 
 /** Once `body` has used this fraction of the usual limit, it is considered to have timed out. */
-const nearly = 0.9
+const timeoutFraction = 0.9
+
+/** The longest timeout that is passed to Node, in milliseconds: the largest 32-bit integer. */
+const maxTimeout = 2 ** 31 - 1
 
 /**
  * Runs `body` for at most `usual` ms of CPU time. Returns null on a timeout. On a busy machine, `body` may run more
  * than once.
  */
 export function runWithin<T>(body: () => T, usual: number): { readonly value: T } | null {
-  if (usedTime() !== undefined) return runUntil({ breakOnSigint: true }, usual, body) // the parent interrupts it
-  for (let time = usual; time <= maxStretch * usual;) {
+  if (isTimedByParent()) return runUntil({ breakOnSigint: true }, usual, body) // the parent interrupts it
+
+  let time = usual
+  while (time <= maxStretch * usual) {
     const before = cpuTime()
-    const end = runUntil({ timeout: Math.min(Math.ceil(time), 2 ** 31 - 1) }, usual, body)
+    const result = runUntil({ timeout: Math.min(Math.ceil(time), maxTimeout) }, usual, body)
+
     const computed = cpuTime() - before
-    if (end || computed > nearly * usual) return end
+    if (result || computed > timeoutFraction * usual) return result
+
+    // Other processes took much of the time. Try again with a timeout that makes up for their share.
     interrupted.ever = true
     time *= Math.min(10, Math.max(2, usual / computed))
   }
@@ -93,10 +121,11 @@ export function runWithin<T>(body: () => T, usual: number): { readonly value: T 
 }
 
 /** @returns null if it was stopped by `stop` */
-function runUntil<T>(stop: RunningScriptOptions, limit: number, toRun: () => T): { readonly value: T } | null {
-  body = toRun
+function runUntil<T>(stop: RunningScriptOptions, limit: number, body: () => T): { readonly value: T } | null {
+  currentBody = body
   running.calls = []
   started = now()
+
   try {
     return { value: guarded(limit, () => script.runInContext(context, { ...stop, displayErrors: false }) as T) }
   } catch (error) {

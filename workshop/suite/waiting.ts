@@ -2,7 +2,7 @@ import { countLateWait, timeouts } from "./time-limit.ts"
 import { lastAwaited, running, type Call } from "./calls.ts"
 import { CheckFailure } from "./failure.ts"
 import { every, isIdle } from "./idle.ts"
-import { cutShort } from "./protocol.ts"
+import { cutShort, type Failure } from "./protocol.ts"
 import { settings } from "./settings.ts"
 import { usedTime } from "./watchdog.ts"
 
@@ -26,6 +26,7 @@ export async function until(what: string, condition: () => boolean): Promise<voi
   await awaiting(what, wait())
 }
 
+/** The functions that cancel the timers of the pauses in progress. */
 const pauses = new Set<() => void>()
 
 /**
@@ -59,7 +60,7 @@ export async function turn(): Promise<void> {
   await pause(setImmediate, clearImmediate)
 }
 
-/** In milliseconds. */
+/** How often a deadline is checked, in milliseconds. */
 const tick = 10
 
 /**
@@ -68,44 +69,63 @@ const tick = 10
  */
 const silenceIn = (waiting: number): number => Math.max(200, waiting / 20)
 
+/** Once a wait has timed out, later ones get at most this many milliseconds. */
+const shortenedWait = 1000
+
+/** For a `withDeadline` that nothing else can end. */
+export const neverAborted = (): Promise<never> => new Promise(() => undefined)
+
 /**
  * Waits for `promise` until a deadline. Time is counted in event loop turns, so the deadline is later on a busy
  * machine.
  */
 export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<never>, timeFactor = 1): Promise<T> {
+  const {
+    timeLimits: { waiting },
+    inspect,
+  } = settings()
+  const silence = silenceIn(waiting)
+  const baseLimit = timeouts().waits > 0 ? Math.min(waiting, shortenedWait) : waiting
+  const limit = inspect ? Infinity : timeFactor * baseLimit
+
   let timer: NodeJS.Timeout | undefined
-  const { timeLimits: patience } = settings()
-  const silence = silenceIn(patience.waiting)
-  const most = settings().inspect
-    ? Infinity
-    : timeFactor * (timeouts().waits > 0 ? Math.min(patience.waiting, 1000) : patience.waiting)
   const deadline = new Promise<never>((_, reject) => {
     let waited = 0
     let silent = 0
     const start = usedTime() ?? 0
-    const isLate = (): boolean => waited >= most && (usedTime() ?? Infinity) - start >= most
+    const isLate = (): boolean => waited >= limit && (usedTime() ?? Infinity) - start >= limit
+
     timer = every(tick, () => {
       waited += tick
       silent = isIdle() ? silent + tick : 0
-      if (!isLate() && silent < silence) return
-      const awaited = lastAwaited() ?? "it"
-      const what = typeof awaited === "string" ? awaited : `the Promise that \`${awaited.name}\` returned`
+
       if (silent >= silence) {
-        const summary =
-          typeof awaited === "string"
-            ? `your code has stopped doing anything, but the check is still waiting for ${what}`
-            : `${what} never settles: nothing is left that would resolve or reject it`
-        reject(new CheckFailure({ kind: "stuck", summary }))
-        return
+        reject(new CheckFailure(stuckFailure()))
+      } else if (isLate()) {
+        countLateWait()
+        const note = limit < timeFactor * waiting ? cutShort : ""
+        reject(new CheckFailure({ kind: "late", summary: `waited ${limit / 1000} s for ${describeAwaited()}${note}` }))
       }
-      countLateWait()
-      const note = most < timeFactor * patience.waiting ? cutShort : ""
-      reject(new CheckFailure({ kind: "late", summary: `waited ${most / 1000} s for ${what}${note}` }))
     })
   })
+
   try {
     return await Promise.race([promise, deadline, aborted])
   } finally {
     clearInterval(timer)
   }
+}
+
+function describeAwaited(): string {
+  const awaited = lastAwaited() ?? "it"
+  return typeof awaited === "string" ? awaited : `the Promise that \`${awaited.name}\` returned`
+}
+
+function stuckFailure(): Failure {
+  const what = describeAwaited()
+  const isCall = typeof lastAwaited() === "object"
+  const summary = isCall
+    ? `${what} never settles: nothing is left that would resolve or reject it`
+    : `your code has stopped doing anything, but the check is still waiting for ${what}`
+  return { kind: "stuck", summary }
 }

@@ -1,3 +1,7 @@
+/**
+ * An infinite loop in a callback blocks all timers, so the parent kills a suite's process if it stops sending
+ * heartbeats.
+ */
 import { every } from "./idle.ts"
 
 /** The CPU time used by this process, in milliseconds. Other processes do not affect it. */
@@ -6,10 +10,9 @@ export function cpuTime(): number {
   return (user + system) / 1000
 }
 
-/**
- * An infinite loop in a callback blocks all timers, so the parent kills a suite's process if it stops sending
- * heartbeats.
- */
+// In milliseconds.
+const heartbeatInterval = 200
+const limitForOurWork = 120_000
 
 let notifyParent: (callLimit: number | null) => void = () => undefined
 let callLimit: number | null = null
@@ -19,23 +22,28 @@ const now = performance.now.bind(performance) // a check may temporarily replace
 /** @param notify  tells the parent that this process is alive, and the time limit of the call that is running */
 export function watchFromOutside(notify: typeof notifyParent): void {
   notifyParent = notify
-  every(200, keepAlive)
+  every(heartbeatInterval, keepAlive)
+}
+
+function setCallLimit(limit: number | null): void {
+  callLimit = limit
+  notifyParent(limit)
 }
 
 /** Runs code that has its own time limit, in milliseconds. */
 export function guarded<T>(limit: number, body: () => T): T {
   const outer = callLimit
-  notifyParent((callLimit = limit))
+  setCallLimit(limit)
   try {
     return body()
   } finally {
-    notifyParent((callLimit = outer))
+    setCallLimit(outer)
   }
 }
 
 /** Tells the parent that this process is alive. Long synchronous code must call it. */
 export function keepAlive(): void {
-  if (now() - lastBeat < 200) return
+  if (now() - lastBeat < heartbeatInterval) return
   lastBeat = now()
   notifyParent(callLimit)
 }
@@ -57,13 +65,13 @@ export function setUsedTime(milliseconds: number): void {
  * seconds.
  */
 export async function ourOwn<T>(work: () => Promise<T>): Promise<T> {
-  notifyParent((callLimit = 120_000))
+  setCallLimit(limitForOurWork)
   // Under Vitest, an import waits for another process, which looks idle.
   const pending = setInterval(() => undefined, 60_000)
   try {
     return await work()
   } finally {
     clearInterval(pending)
-    notifyParent((callLimit = null))
+    setCallLimit(null)
   }
 }

@@ -1,3 +1,7 @@
+/**
+ * Reads `kit.json`. A kit is the copy of the course that an instructor hands out, with our solutions packed or left
+ * out.
+ */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
@@ -27,9 +31,10 @@ export type Kit = Readonly<z.infer<typeof schema>>
 export function readKit(folder: string): Kit | undefined {
   const file = join(folder, kitFile)
   if (!existsSync(file)) return undefined
-  const read = schema.safeParse(JSON.parse(readFileSync(file, "utf8")))
-  if (!read.success) throw new UsageError(`${file} is corrupt: ${read.error.issues[0]?.message ?? ""}`)
-  return read.data
+
+  const parsed = schema.safeParse(JSON.parse(readFileSync(file, "utf8")))
+  if (!parsed.success) throw new UsageError(`${file} is corrupt: ${parsed.error.issues[0]?.message ?? ""}`)
+  return parsed.data
 }
 
 /** The kit that contains this command; `undefined` in the full repository. */

@@ -15,7 +15,10 @@ const unsealed = memoize((stage: Stage) => unseal(readFileSync(join(root, sealed
  * @returns `undefined` if there is no such file, or if this kit does not have the solution
  */
 export function solutionFile(stage: Stage, file: string): string | undefined {
-  if (kit && !kit.released.includes(stage.n)) return kit.sealed.includes(stage.n) ? unsealed(stage)[file] : undefined
+  if (kit && !kit.released.includes(stage.n)) {
+    return kit.sealed.includes(stage.n) ? unsealed(stage)[file] : undefined
+  }
+
   const path = join(root, folder("solutions", stage), file)
   return existsSync(path) ? readFileSync(path, "utf8") : undefined
 }

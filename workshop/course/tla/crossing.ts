@@ -1,3 +1,8 @@
+/**
+ * Compares your crossing (or ours, with `--subject ours`) with its specification. Quint generates random runs of
+ * `docs/tla/TrafficLight.qnt`. Given the same events, the crossing must show the same lights.
+ * `npx workshop run workshop/course/tla/crossing.ts`
+ */
 import { execFileSync } from "node:child_process"
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -7,12 +12,6 @@ import { initial, lights, step } from "#02-traffic-light"
 import { root } from "../../lib/root.ts"
 import { findDifference, type SpecStep } from "./find-difference.ts"
 import { messageOf } from "../../lib/text/style.ts"
-
-/**
- * Compares your crossing (or ours, with `--subject ours`) with its specification. Quint generates random runs of
- * `docs/tla/TrafficLight.qnt`. Given the same events, the crossing must show the same lights.
- * `npx workshop run workshop/course/tla/crossing.ts`
- */
 
 const quint = join(root, "node_modules/@informalsystems/quint/dist/src/cli.js")
 
@@ -56,12 +55,13 @@ function randomRuns(): readonly (readonly SpecStep[])[] {
 try {
   const runs = randomRuns()
   const differences = runs.flatMap((run) => findDifference(run, { initial, lights, step }) ?? [])
-  const [nearest] = differences.toSorted((a, b) => a.events - b.events)
+  const [earliest] = differences.toSorted((a, b) => a.events - b.events)
+
   console.log(
-    nearest?.text ??
+    earliest?.text ??
       `The lights are the same after each of ${runs.flat().length} events, in ${runs.length} random runs.`,
   )
-  process.exitCode = nearest ? 1 : 0
+  process.exitCode = earliest ? 1 : 0
 } catch (error) {
   console.error(messageOf(error)) // for example, a function that is not written yet
   process.exitCode = 1

@@ -20,14 +20,31 @@ export function findDifference<State>(
     state = step(state, event).state
     const [specification, crossing] = [expected, lights(state)].map(({ NS, EW }) => `NS ${NS}, EW ${EW}`)
     if (specification === crossing) continue
-    const events = run.slice(0, i + 1).map((each) => (each.event.type === "tick" ? "." : each.event.direction))
-    const described = (events.join("").match(/\.+|NS|EW/g) ?? []).map((part) =>
-      part.startsWith(".") ? count(part.length, "tick") : `the ${part} button`,
-    )
-    const text = `The lights differ after ${described.join(", ")}:
+
+    const events = run.slice(0, i + 1).map(({ event }) => event)
+    const text = `The lights differ after ${describeEvents(events)}:
   the specification  ${specification}
   the crossing       ${crossing}`
     return { events: events.length, text }
   }
   return undefined
+}
+
+/** Describes events, as in `3 ticks, the NS button, 1 tick`. */
+function describeEvents(events: readonly CrossingEvent[]): string {
+  const parts: string[] = []
+  let ticks = 0
+
+  for (const event of events) {
+    if (event.type === "tick") {
+      ticks++
+      continue
+    }
+    if (ticks > 0) parts.push(count(ticks, "tick"))
+    parts.push(`the ${event.direction} button`)
+    ticks = 0
+  }
+
+  if (ticks > 0) parts.push(count(ticks, "tick"))
+  return parts.join(", ")
 }

@@ -36,26 +36,37 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
   const history = versionsIn(repository, course)
   const committed = treeOf(repository, "HEAD")
   const copies = [committed, stagedIn(repository), onDisk(repository, [...history.keys()])]
-  const once = historyOf(repository, ["--first-parent", "HEAD", "--"])
-  const changes = new Map<string, Version | undefined>()
-  const first = withLanguages(repository, historyOf(repository, ["--max-parents=0", course, "--"]))
+
+  const committedHere = historyOf(repository, ["--first-parent", "HEAD", "--"])
+  const firstRelease = withLanguages(repository, historyOf(repository, ["--max-parents=0", course, "--"]))
   const fetched = withLanguages(
     repository,
     historyOf(repository, ["--full-history", "HEAD", "--", "projects", "workshop/languages"]),
   )
+
+  const changes = new Map<string, Version | undefined>()
   const kept: string[] = []
   const keptWork: string[] = []
+
   for (const [path, known] of history) {
     const wanted = latest.get(path)
-    const own = copies.map((copy) => copy.get(path)?.hash)
-    if (own.every((hash) => hash === wanted?.hash)) continue
-    const isChanged = own.some((hash) => hash !== undefined && hash !== wanted?.hash && !known.has(hash))
-    const isDeleted = own.at(-1) === undefined && once.has(path) && !isNeeded(path)
-    if (isGenerated(path) || !(isChanged || isDeleted)) changes.set(path, wanted)
-    else if (!wanted || has(first, path, wanted) || has(once, path, wanted)) continue
-    else if (!isSkeleton(path)) kept.push(path)
+    const localHashes = copies.map((copy) => copy.get(path)?.hash)
+    if (localHashes.every((hash) => hash === wanted?.hash)) continue
+
+    const isChanged = localHashes.some((hash) => hash !== undefined && hash !== wanted?.hash && !known.has(hash))
+    const isOnDisk = localHashes.at(-1) !== undefined
+    const isDeleted = !isOnDisk && committedHere.has(path) && !isNeeded(path)
+    if (isGenerated(path) || !(isChanged || isDeleted)) {
+      changes.set(path, wanted)
+      continue
+    }
+
+    // The local file stays. It is listed only if the course has a version that this repository never had.
+    if (!wanted || has(firstRelease, path, wanted) || has(committedHere, path, wanted)) continue
+    if (!isSkeleton(path)) kept.push(path)
     else if (!has(fetched, path, wanted)) keptWork.push(path)
   }
+
   return { changes, kept, keptWork }
 }
 
@@ -66,9 +77,10 @@ const has = (history: History, path: string, { hash }: Version): boolean => hist
  */
 function isSkeleton(path: string): boolean {
   if (/^projects\/\d\d-/.test(path)) return /(\.ts|\/PLAN\.md)$/.test(path) && !isNeeded(path)
-  return stages.some(
-    ({ name }) => path.startsWith("projects/") && parse(path).name === name.slice(3).replaceAll("-", "_"),
-  )
+  if (!path.startsWith("projects/")) return false
+
+  const fileNames = stages.map(({ name }) => name.slice("NN-".length).replaceAll("-", "_"))
+  return fileNames.includes(parse(path).name)
 }
 
 /** Whether the suites or the command cannot do without this file. */
@@ -82,10 +94,12 @@ const isNeeded = (path: string): boolean =>
 function versionsIn(repository: string, course: string): History {
   const all = historyOf(repository, [course, "--"])
   const shipped = historyOf(repository, ["--full-diff", "--full-history", course, "--", "workshop/lib/skeletons.txt"])
-  const known = [...all].map(
-    ([path, hashes]) => [path, isSkeleton(path) ? (shipped.get(path) ?? new Set<string>()) : hashes] as const,
-  )
-  return withLanguages(repository, new Map(known))
+
+  const known = new Map(all)
+  for (const path of all.keys()) {
+    if (isSkeleton(path)) known.set(path, shipped.get(path) ?? new Set())
+  }
+  return withLanguages(repository, known)
 }
 
 /**
@@ -95,16 +109,20 @@ function versionsIn(repository: string, course: string): History {
 function withLanguages<T>(repository: string, files: ReadonlyMap<string, T>): ReadonlyMap<string, T> {
   const languages = ["python", "go"]
   const used = languages.filter((language) => existsSync(join(repository, "projects", language)))
-  const copies = [...files].flatMap(([path, value]) => {
+  const withCopies = new Map(files)
+
+  for (const [path, value] of files) {
     const [workshop, folder, ...rest] = path.split("/")
-    if (workshop !== "workshop" || folder !== "languages") return []
+    if (workshop !== "workshop" || folder !== "languages") continue
+
     const isShared = !languages.includes(rest[0] ?? "")
-    return used.flatMap((language) => {
-      if (isShared) return [[["projects", language, ...rest].join("/"), value] as const]
-      return rest[0] === language ? [[["projects", ...rest].join("/"), value] as const] : []
-    })
-  })
-  return new Map([...files, ...copies])
+    for (const language of used) {
+      if (isShared) withCopies.set(["projects", language, ...rest].join("/"), value)
+      else if (rest[0] === language) withCopies.set(["projects", ...rest].join("/"), value)
+    }
+  }
+
+  return withCopies
 }
 
 function treeOf(repository: string, commit: string): ReadonlyMap<string, Version> {
@@ -119,18 +137,24 @@ function stagedIn(repository: string): ReadonlyMap<string, Pick<Version, "hash">
 
 /** Git converts line endings before it computes a hash. A folder in place of a file counts as a version of its own. */
 function onDisk(repository: string, paths: readonly string[]): ReadonlyMap<string, Pick<Version, "hash">> {
-  const there = paths.filter((path) => existsSync(join(repository, path)))
-  const files = there.filter((path) => statSync(join(repository, path)).isFile())
+  const existing = paths.filter((path) => existsSync(join(repository, path)))
+  const files = existing.filter((path) => statSync(join(repository, path)).isFile())
   const hashes = git(repository, ["hash-object", "--stdin-paths"], { input: files.join("\n") }).split("\n")
   const byPath = new Map(files.map((path, i) => [path, hashes[i]]))
-  return new Map(there.map((path) => [path, { hash: byPath.get(path) ?? "a folder" }]))
+  return new Map(existing.map((path) => [path, { hash: byPath.get(path) ?? "a folder" }]))
 }
 
 /** @param selection  arguments for `git log` that select commits */
 function historyOf(repository: string, selection: readonly string[]): History {
   const format = ["--format=", "--raw", "-z", "--no-abbrev", "--no-renames", "--root", "-m"]
-  const history = new Map<string, Set<string>>()
+  // An entry reads `:OLD-MODE NEW-MODE OLD-HASH NEW-HASH STATUS\0PATH`. The mode of a regular file starts with 100.
   const entries = git(repository, ["log", ...format, ...selection]).matchAll(/:\d+ 100\d+ \w+ (\w+) \w\0([^\0]+)/g)
-  for (const [, hash = "", path = ""] of entries) history.set(path, (history.get(path) ?? new Set<string>()).add(hash))
+
+  const history = new Map<string, Set<string>>()
+  for (const [, hash = "", path = ""] of entries) {
+    const hashes = history.get(path) ?? new Set<string>()
+    hashes.add(hash)
+    history.set(path, hashes)
+  }
   return history
 }

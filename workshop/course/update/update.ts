@@ -13,13 +13,16 @@ export class CannotUpdate extends UsageError {
 
 /** Throws unless the folder is the top of a repository that can take a new commit. */
 export function requireReadyToCommit(repository: string): void {
-  if (tryGit(repository, ["rev-parse", "--show-prefix", "--verify", "--quiet", "HEAD"])?.includes("/") !== false) {
+  // In a subfolder of a repository, the output begins with that folder's path.
+  const head = tryGit(repository, ["rev-parse", "--show-prefix", "--verify", "--quiet", "HEAD"])
+  if (head === undefined || head.includes("/")) {
     throw new CannotUpdate(`${repository} is not a git repository with a commit. Updates need one, made by git clone`)
   }
-  const isBusy = ["MERGE_HEAD", "CHERRY_PICK_HEAD"].some((name) =>
+
+  const isMerging = ["MERGE_HEAD", "CHERRY_PICK_HEAD"].some((name) =>
     tryGit(repository, ["rev-parse", "--verify", "--quiet", name]),
   )
-  if (isBusy || git(repository, ["ls-files", "--unmerged"]) !== "") {
+  if (isMerging || git(repository, ["ls-files", "--unmerged"]) !== "") {
     throw new CannotUpdate("git is in the middle of a merge. Finish it first: git status says how")
   }
 }
@@ -38,21 +41,28 @@ export function takeUpdate(
 ): Plan {
   const plan = planUpdate(repository, course, isGenerated)
   if (plan.changes.size === 0) return plan
-  const input = [...plan.changes]
-    .map(([path, version]) => `${version?.mode ?? "0"} ${version?.hash ?? "0".repeat(course.length)}\t${path}\0`)
-    .join("")
-  const stage = (options: { readonly index?: string }): void =>
-    void git(repository, ["update-index", "-z", "--index-info"], { ...options, input })
+
+  const removal = { mode: "0", hash: "0".repeat(course.length) }
+  const input = [...plan.changes].map(([path, { mode, hash } = removal]) => `${mode} ${hash}\t${path}\0`).join("")
+  const stageChanges = (options: { readonly index?: string }): void => {
+    git(repository, ["update-index", "-z", "--index-info"], { ...options, input })
+  }
+
   const tree = treeFrom(repository, (index) => {
     git(repository, ["read-tree", "HEAD"], { index })
-    stage({ index })
+    stageChanges({ index })
   })
   const commit = commitFor(repository, tree, course)
+
   // If this is interrupted, every file is still a version from the course, so the next update finishes the job.
-  stage({})
-  const written = [...plan.changes].flatMap(([path, version]) => (version ? [`${path}\0`] : []))
-  for (const [path, version] of plan.changes) if (!version) rmSync(join(repository, path), { force: true })
+  stageChanges({})
+  const written: string[] = []
+  for (const [path, version] of plan.changes) {
+    if (version) written.push(`${path}\0`)
+    else rmSync(join(repository, path), { force: true })
+  }
   git(repository, ["checkout-index", "--force", "--index", "-z", "--stdin"], { input: written.join("") })
+
   git(repository, ["update-ref", "-m", "workshop update", "HEAD", commit])
   return plan
 }
@@ -73,6 +83,7 @@ export function treeFrom(repository: string, fill: (index: string) => void): str
 function commitFor(repository: string, tree: string, course: string): string {
   const isAncestor = (a: string, b: string) => tryGit(repository, ["merge-base", "--is-ancestor", a, b]) !== undefined
   if (isAncestor("HEAD", course) && tree === git(repository, ["rev-parse", `${course}^{tree}`])) return course
+
   const parents = isAncestor(course, "HEAD") ? ["HEAD"] : ["HEAD", course]
   return commitTree(repository, tree, parents, "Update from the course")
 }

@@ -16,7 +16,9 @@ interface Start {
 /** The command that runs the program in `folder`. */
 export function commandIn(folder: string): readonly string[] {
   const { names, args, main } = JSON.parse(readFileSync(join(folder, "start.json"), "utf8")) as Start
+
   // On Windows, `python3` may exist only to advertise the app store.
   const works = (name: string): boolean => names.length === 1 || spawnSync(name, ["--version"]).status === 0
-  return [names.find(works) ?? names[0] ?? "", ...args, join(folder, main)]
+  const executable = names.find(works) ?? names[0] ?? ""
+  return [executable, ...args, join(folder, main)]
 }

@@ -7,12 +7,14 @@ import { setTimeout } from "node:timers/promises"
 /** @type {Set<number>} */
 const groups = new Set()
 for await (const line of createInterface({ input: process.stdin })) {
-  if (!groups.delete(-Number(line))) groups.add(Number(line))
+  const id = Number(line)
+  if (groups.has(-id)) groups.delete(-id)
+  else groups.add(id)
 }
 
 /**
- * Forgets the groups that no longer exist.
- * @param {"SIGKILL" | 0} signal  0 only tests that
+ * Sends a signal to every group, and forgets the groups that no longer exist.
+ * @param {"SIGKILL" | 0} signal  0 only tests whether a group exists
  */
 function send(signal) {
   for (const group of groups) {
@@ -24,6 +26,9 @@ function send(signal) {
   }
 }
 
-// Their input has ended too, so most exit by themselves, and remove their temporary files.
-for (let tries = 0; tries < 10 && groups.size > 0; tries++) await setTimeout(50).then(() => send(0))
+// The programs' input has ended too. Within half a second, most exit by themselves and remove their temporary files.
+for (let tries = 0; tries < 10 && groups.size > 0; tries++) {
+  await setTimeout(50)
+  send(0)
+}
 send("SIGKILL")

@@ -36,12 +36,16 @@ export interface Answers {
   readonly stop: Ending
 }
 
-/** Numbers that both threads see. */
+/** Numbers that both threads see. Each is an array of one element, since `Atomics` works only on arrays. */
 export interface Shared {
   /** The number of the last request that was answered. */
   readonly answered: Int32Array
-  /** The program that is being timed (0 for none), its limit in milliseconds, and how often the clock has been set. */
-  readonly clock: Int32Array
+  /** The program that is being timed, or 0 for none. */
+  readonly timedProgram: Int32Array
+  /** That program's time limit, in milliseconds. */
+  readonly timeLimit: Int32Array
+  /** How often the clock has been set. */
+  readonly clockResets: Int32Array
 }
 
 export interface Link {
@@ -55,8 +59,11 @@ export interface Link {
   stop(grace: number): Ending
 }
 
-const numbers = (length: number): Int32Array => new Int32Array(new SharedArrayBuffer(4 * length))
-const buffer = Buffer.alloc(1 << 16)
+/** How long a program may take to exit after its input has ended, in milliseconds. */
+export const exitGrace = 1000
+
+const sharedNumber = (): Int32Array => new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
+const buffer = Buffer.alloc(64 * 1024)
 
 /**
  * Starts programs. Calls to them block, because `step` is synchronous, so a second thread has to own the programs and
@@ -66,7 +73,12 @@ const buffer = Buffer.alloc(1 << 16)
 export class Links {
   readonly #thread: Worker
   readonly #port: MessagePort
-  readonly #shared: Shared = { answered: numbers(1), clock: numbers(3) }
+  readonly #shared: Shared = {
+    answered: sharedNumber(),
+    timedProgram: sharedNumber(),
+    timeLimit: sharedNumber(),
+    clockResets: sharedNumber(),
+  }
   readonly #relay: boolean
   readonly #open = new Map<number, Link>()
   #requests = 0
@@ -80,6 +92,7 @@ export class Links {
     const workerData = { port: port2, ...this.#shared }
     this.#port = port1
     this.#relay = relay
+
     this.#thread = new Worker(join(folder, "thread.js"), { execArgv: [], workerData, transferList: [port2] })
     this.#thread.unref()
     process.on("exit", this.close)
@@ -89,23 +102,21 @@ export class Links {
   open(command: Command, cwd: string, stderr: Stderr = "inherit"): Link {
     const program = this.#requests + 1
     const files = this.#request({ type: "start", program, command, cwd, stderr, relay: this.#relay })
-    const { clock } = this.#shared
+    const exchange = files
+      ? exchangeDirectly(...files)
+      : (write: string) => this.#request({ type: "read", program, write })
+
     let ending: Ending | undefined
-    const exchange = files ? direct(...files) : (write: string) => this.#request({ type: "read", program, write })
     const link: Link = {
       exchange: (text) => (ending ? null : exchange(text)),
-      allow: (seconds) => {
-        const timed = Atomics.exchange(clock, 0, 0)
-        if (timed !== program) this.#open.get(timed)?.stop(0) // its caller was interrupted in the middle of a call
-        Atomics.store(clock, 1, 1000 * (seconds ?? 0))
-        Atomics.add(clock, 2, 1)
-        if (seconds !== null) Atomics.store(clock, 0, program)
-      },
+      allow: (seconds) => this.#setClock(program, seconds),
       stop: (grace) => {
         this.#open.delete(program)
-        return (ending ??= this.#request({ type: "stop", program, grace }))
+        ending ??= this.#request({ type: "stop", program, grace })
+        return ending
       },
     }
+
     this.#open.set(program, link)
     return link
   }
@@ -113,25 +124,44 @@ export class Links {
   /** Stops every program, and ends the thread. */
   readonly close = (): void => {
     process.off("exit", this.close)
-    for (const link of this.#open.values()) link.stop(1000)
+    for (const link of this.#open.values()) link.stop(exitGrace)
     void this.#thread.terminate()
   }
 
+  #setClock(program: number, seconds: number | null): void {
+    const { timedProgram, timeLimit, clockResets } = this.#shared
+
+    // If another program is still being timed, its caller was interrupted in the middle of a call.
+    const previous = Atomics.exchange(timedProgram, 0, 0)
+    if (previous !== program) this.#open.get(previous)?.stop(0)
+
+    Atomics.store(timeLimit, 0, 1000 * (seconds ?? 0))
+    Atomics.add(clockResets, 0, 1)
+    if (seconds !== null) Atomics.store(timedProgram, 0, program)
+  }
+
+  /** Sends a request to the thread, and blocks until it is answered. */
   #request<R extends Request>(request: R): Answers[R["type"]] {
     const number = ++this.#requests
     this.#port.postMessage([number, request])
+
     for (;;) {
       const answered = Atomics.load(this.#shared.answered, 0)
-      const got = receiveMessageOnPort(this.#port)?.message as [number, Answers[R["type"]] | Error] | undefined
-      if (!got) Atomics.wait(this.#shared.answered, 0, answered)
-      else if (got[1] instanceof Error) throw got[1]
-      else if (got[0] === number) return got[1] // other answers are for callers that were interrupted
+      const message = receiveMessageOnPort(this.#port)?.message as [number, Answers[R["type"]] | Error] | undefined
+      if (!message) {
+        Atomics.wait(this.#shared.answered, 0, answered)
+        continue
+      }
+
+      const [requestNumber, answer] = message
+      if (answer instanceof Error) throw answer
+      if (requestNumber === number) return answer // other answers are for callers that were interrupted
     }
   }
 }
 
-/** This is several times faster than going through the thread. */
-function direct(input: number, output: number): Link["exchange"] {
+/** Uses a program's file descriptors, which is several times faster than going through the thread. */
+function exchangeDirectly(input: number, output: number): Link["exchange"] {
   const decoder = new StringDecoder()
   return (text) => {
     try {

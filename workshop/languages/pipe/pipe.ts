@@ -1,6 +1,6 @@
 // Given. Exchanges lines with another program, for projects in other languages and for `--program`.
 
-import type { Ending, Link } from "./link.ts"
+import { exitGrace, type Ending, type Link } from "./link.ts"
 
 /** Why a program gave no more replies. It is no longer running. */
 export type Fault = Ending | { readonly kind: "unasked"; readonly line: string }
@@ -25,6 +25,7 @@ export interface Limits {
  * read.
  */
 const batchSize = 2_000
+
 /** In characters. A program that never ends its line must not fill our memory. */
 const longestLine = 100_000_000
 
@@ -42,28 +43,34 @@ export class Pipe {
     const lines: string[] = []
     let sent = 0
     let busy = ""
+
     this.#link.allow(this.#hasWritten ? limits.reply : limits.start)
     while (lines.length < calls.length) {
-      const batch = sent === lines.length ? batchFrom(calls, sent) : []
+      const isAllAnswered = sent === lines.length
+      const batch = isAllAnswered ? batchFrom(calls, sent) : []
       sent += batch.length
       const text = this.#link.exchange(batch.length === 0 ? "" : `${batch.join("\n")}\n`)
       if (text === null) return { lines, fault: this.close(), busy }
+
       for (const line of this.#linesIn(text)) {
-        const isNote = line.startsWith('{"busy":')
-        if (!isNote && lines.length === sent) return { lines, fault: this.#reject(line) }
-        if (!isNote || !this.#hasWritten) this.#link.allow(limits.reply)
+        const isBusyLine = line.startsWith('{"busy":')
+        if (!isBusyLine && lines.length === sent) return { lines, fault: this.#reject(line) }
+
+        if (!isBusyLine || !this.#hasWritten) this.#link.allow(limits.reply)
         this.#hasWritten = true
-        if (isNote) busy = line
+
+        if (isBusyLine) busy = line
         else lines.push(line)
       }
     }
+
     this.#link.allow(null)
     return { lines }
   }
 
   /** Ends the program's input, and waits until it has exited. After a second, it is killed with all that it started. */
   close(): Ending {
-    return this.#link.stop(1000)
+    return this.#link.stop(exitGrace)
   }
 
   #reject(line: string): Fault {
@@ -79,10 +86,14 @@ export class Pipe {
   }
 }
 
+/** The calls from position `from` on that fit in `batchSize`, but at least one. */
 function batchFrom(calls: readonly string[], from: number): readonly string[] {
   let to = from + 1
   let size = calls[from]?.length ?? 0
-  while (to < calls.length && (size += calls[to]?.length ?? 0) < batchSize) to++
+  for (; to < calls.length; to++) {
+    size += calls[to]?.length ?? 0
+    if (size >= batchSize) break
+  }
   return calls.slice(from, to)
 }
 

@@ -10,17 +10,18 @@ import { workerData } from "node:worker_threads"
 /** @import { Answers, Command, Ending, Request, Shared, Stderr } from "./link.ts" */
 
 /** @type {Shared & { port: import("node:worker_threads").MessagePort }} */
-const { port, answered, clock } = workerData
+const { port, answered, timedProgram, timeLimit, clockResets } = workerData
 const isWindows = process.platform === "win32"
 
 /** Kills the programs if this process dies first. On Windows, Node itself does that. */
-const guard = isWindows
-  ? undefined
-  : spawn(process.execPath, [fileURLToPath(new URL("guard.js", import.meta.url))], {
-      detached: true,
-      env: {},
-      stdio: ["pipe", "ignore", "ignore"],
-    }).stdin.on("error", () => undefined)
+const guard = isWindows ? undefined : startGuard()
+
+/** Starts guard.js, and returns its input. */
+function startGuard() {
+  const script = fileURLToPath(new URL("guard.js", import.meta.url))
+  const { stdin } = spawn(process.execPath, [script], { detached: true, env: {}, stdio: ["pipe", "ignore", "ignore"] })
+  return stdin.on("error", () => undefined)
+}
 
 class Program {
   /** @type {Ending | undefined} */
@@ -39,10 +40,12 @@ class Program {
     // `detached` makes it the leader of a process group, so that everything it starts can be killed with it.
     const child = spawn(file, args, { cwd, shell, detached: !isWindows, stdio: ["pipe", "pipe", stderr] })
     const { pid } = child
+
     this.child = child
-    this.input = child.stdin.on("error", () => undefined) // it shows when the output ends
+    this.input = child.stdin.on("error", () => undefined) // a failed write is noticed when the output ends
     this.output = child.stdout
     if (pid !== undefined) guard?.write(`${pid}\n`)
+
     /** @type {Promise<Ending>} */
     this.ended = new Promise((resolve) => {
       child.on("error", ({ message }) => resolve({ kind: "missing", reason: message }))
@@ -63,6 +66,7 @@ class Program {
     const [input, output] = [this.input, this.output].map((stream) => Reflect.get(stream, "_handle"))
     if (![input, output].every((handle) => handle?.fd >= 0 && handle.setBlocking && handle.readStop)) return null
     if (this.child.pid === undefined) return null
+
     output.readStop()
     for (const handle of [input, output]) handle.setBlocking(true)
     Object.assign(this.child, { stdin: null, stdio: [] }) // or Node would close them on exit, while they are in use
@@ -76,13 +80,15 @@ class Program {
   async read(write) {
     if (write !== "") this.input.write(write)
     this.#chunks ??= this.output.setEncoding("utf8")[Symbol.asyncIterator]()
-    return (await this.#chunks.next().catch(() => undefined))?.value ?? null
+    const chunk = await this.#chunks.next().catch(() => undefined)
+    return chunk?.value ?? null
   }
 
   /** @param {Ending} [why] */
   kill(why) {
     const { pid, exitCode, signalCode } = this.child
     this.#ending ??= why
+
     if (pid !== undefined && exitCode === null && signalCode === null) {
       if (isWindows) spawnSync("taskkill", ["/pid", String(pid), "/t", "/f"], { stdio: "ignore" })
       else killGroup(pid)
@@ -121,15 +127,18 @@ async function handle(request) {
     programs.set(request.program, program)
     return request.relay ? null : program.handOver()
   }
+
   const program = programs.get(request.program)
   if (!program) throw new Error("this program was stopped")
   if (request.type === "read") return await program.read(request.write)
+
   programs.delete(request.program)
   return await program.stop(request.grace)
 }
 
 port.on("message", async (/** @type {[number, Request]} */ [number, request]) => {
-  port.postMessage([number, await handle(request).catch((error) => new Error(String(error)))])
+  const answer = await handle(request).catch((error) => new Error(String(error)))
+  port.postMessage([number, answer])
   Atomics.store(answered, 0, number)
   Atomics.notify(answered, 0)
 })
@@ -146,17 +155,33 @@ const tick = 200
 function availableTime() {
   const began = performance.now()
   const before = process.cpuUsage()
-  while (performance.now() < began + tick / 4);
+  while (performance.now() < began + tick / 4) {
+    // keep the processor busy
+  }
+
   const { user, system } = process.cpuUsage(before)
-  return tick * Math.min(1, (user + system) / 1000 / (performance.now() - began))
+  const computed = (user + system) / 1000
+  const elapsed = performance.now() - began
+  return tick * Math.min(1, computed / elapsed)
 }
 
-let lastSet = 0
+let lastResets = 0
+/** The processor time that the timed program has had since the clock was set, in milliseconds. */
 let used = 0
-setInterval(() => {
-  const [timed = 0, limit = 0, set = 0] = [0, 1, 2].map((at) => Atomics.load(clock, at))
-  const program = programs.get(timed)
-  if (!program || set !== lastSet) [lastSet, used] = [set, 0]
-  else if (used < limit) used += availableTime()
-  else program.kill({ kind: "stuck", seconds: limit / 1000 })
-}, tick)
+
+function enforceTimeLimit() {
+  const program = programs.get(Atomics.load(timedProgram, 0))
+  const limit = Atomics.load(timeLimit, 0)
+  const resets = Atomics.load(clockResets, 0)
+
+  if (!program || resets !== lastResets) {
+    lastResets = resets
+    used = 0
+  } else if (used < limit) {
+    used += availableTime()
+  } else {
+    program.kill({ kind: "stuck", seconds: limit / 1000 })
+  }
+}
+
+setInterval(enforceTimeLimit, tick)

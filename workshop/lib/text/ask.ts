@@ -11,6 +11,7 @@ export async function confirm(question: string, yes = false): Promise<boolean> {
     process.stdout.write(`${question} This is not a terminal: use --yes.\n`)
     return false
   }
+
   const terminal = createInterface({ input: process.stdin, output: process.stdout })
   // Ctrl-C and Ctrl-D count as "no".
   const answer = await terminal.question(`${question} [y/N] `).catch(() => "")

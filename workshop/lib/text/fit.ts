@@ -15,8 +15,11 @@ export interface Block {
 
 /** A block that loses its last lines. By default, it loses none. */
 export function block(lines: readonly string[], least = lines.length, weight = 1): Block {
-  const shortenedTo = (size: number): readonly string[] =>
-    lines.slice(0, size).map((line, i) => (i === size - 1 && size < lines.length ? withEllipsis(line) : line))
+  const shortenedTo = (size: number): readonly string[] => {
+    const kept = lines.slice(0, size)
+    const last = kept.at(-1)
+    return size < lines.length && last !== undefined ? kept.with(-1, withEllipsis(last)) : kept
+  }
   return { size: lines.length, least, weight, shortenedTo }
 }
 
@@ -24,9 +27,12 @@ export function block(lines: readonly string[], least = lines.length, weight = 1
 export function hollowBlock(lines: readonly string[], indent: number, weight: number): Block {
   const shortenedTo = (size: number): readonly string[] => {
     if (size === lines.length) return lines
-    const first = Math.ceil((size - 1) / 3)
-    const gap = " ".repeat(indent) + dim(`… ${count(lines.length - size + 1, "line")} …`)
-    return [...lines.slice(0, first), gap, ...lines.slice(lines.length - (size - 1 - first))]
+
+    const kept = size - 1 // one line says how many are left out
+    const head = Math.ceil(kept / 3)
+    const tail = kept - head
+    const omission = " ".repeat(indent) + dim(`… ${count(lines.length - kept, "line")} …`)
+    return [...lines.slice(0, head), omission, ...lines.slice(lines.length - tail)]
   }
   return { size: lines.length, least: 3, weight, shortenedTo }
 }
@@ -42,32 +48,40 @@ function withEllipsis(line: string): string {
 /** @returns at most `height` lines, and whether any text was left out */
 export function fit(blocks: readonly Block[], height: number): { lines: readonly string[]; isShortened: boolean } {
   const shown = blocks.map((block) => ({ block, size: Math.min(block.size, height) }))
-  const excess = (): number => shown.reduce((sum, { size }) => sum + size, -height)
-  while (excess() > 0) {
+  const isTooTall = (): boolean => shown.reduce((sum, { size }) => sum + size, 0) > height
+
+  while (isTooTall()) {
     const [longest] = shown
       .filter(({ block, size }) => size > block.least)
       .toSorted((a, b) => b.size / b.block.weight - a.size / a.block.weight)
     if (!longest) break
     longest.size--
   }
+
   const lines = shown.flatMap(({ block, size }) => block.shortenedTo(size)).slice(0, height)
-  return { lines, isShortened: excess() > 0 || shown.some(({ block, size }) => block !== gap && size < block.size) }
+  const hasLostText = shown.some(({ block, size }) => block !== gap && size < block.size)
+  return { lines, isShortened: isTooTall() || hasLostText }
 }
+
+const controlsExceptNewline = /[\0-\x09\x0b-\x1f\x7f]/g
 
 /** Splits text without colours into lines of at most `width` characters: between words if possible. */
 export function linesOf(text: string, width: number): readonly string[] {
-  const harmless = stripVTControlCharacters(text)
-    .replaceAll("\t", "  ")
-    .replace(/[\0-\x09\x0b-\x1f\x7f]/g, "")
-  return harmless.split("\n").flatMap((paragraph) => {
-    const lines: string[] = []
-    let at = 0
-    while (paragraph.length - at > width) {
-      const space = paragraph.slice(at, at + width + 1).lastIndexOf(" ")
-      const length = space > width / 4 ? space : width
-      lines.push(paragraph.slice(at, at + length))
-      at += length + (length === space ? 1 : 0)
-    }
-    return [...lines, paragraph.slice(at)]
-  })
+  const harmless = stripVTControlCharacters(text).replaceAll("\t", "  ").replace(controlsExceptNewline, "")
+  return harmless.split("\n").flatMap((paragraph) => splitParagraph(paragraph, width))
+}
+
+function splitParagraph(paragraph: string, width: number): readonly string[] {
+  const lines: string[] = []
+  let at = 0
+
+  while (paragraph.length - at > width) {
+    const space = paragraph.slice(at, at + width + 1).lastIndexOf(" ")
+    const breaksAtSpace = space > width / 4 // an earlier space would leave the line almost empty
+    const length = breaksAtSpace ? space : width
+    lines.push(paragraph.slice(at, at + length))
+    at += breaksAtSpace ? length + 1 : length
+  }
+
+  return [...lines, paragraph.slice(at)]
 }

@@ -1,5 +1,8 @@
 import { Socket } from "node:net"
 
+const ctrlC = "\x03"
+const ctrlD = "\x04"
+
 /**
  * Handles key presses until `q`. Ctrl-C, Ctrl-D and end of input count as `q`. This does not keep the process alive.
  */
@@ -7,9 +10,10 @@ export async function handleKeys(onKey: (key: string) => void): Promise<void> {
   const { stdin } = process
   if (stdin.isTTY) stdin.setRawMode(true) // Node resets it when the process ends
   if (stdin instanceof Socket) stdin.unref()
+
   for await (const data of stdin) {
     for (const key of String(data)) {
-      if (/[q\x03\x04]/.test(key)) return
+      if (["q", ctrlC, ctrlD].includes(key)) return
       onKey(key)
     }
   }

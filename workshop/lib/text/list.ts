@@ -1,10 +1,14 @@
-// Apart from `style.ts`, since pages in a browser need it too.
+// Formats lists in English. Unlike `style.ts`, this file imports nothing from Node, so pages in a browser can use it.
+
+/** A word, or something that is known by its number, such as a project. */
+type Item = string | { readonly n: number }
 
 /** `4`, `4 and 6`, `4, 5 and 6` */
-export function formatList(all: readonly (string | { readonly n: number })[]): string {
-  return new Intl.ListFormat("en-GB").format(all.map((each) => (typeof each === "string" ? each : String(each.n))))
+export function formatList(all: readonly Item[]): string {
+  const words = all.map((item) => (typeof item === "string" ? item : String(item.n)))
+  return new Intl.ListFormat("en-GB").format(words)
 }
 
 /** `rule 3`, or `projects 4 and 5`. */
-export const formatNumbered = (noun: string, all: Parameters<typeof formatList>[0]): string =>
+export const formatNumbered = (noun: string, all: readonly Item[]): string =>
   `${noun}${all.length === 1 ? "" : "s"} ${formatList(all)}`

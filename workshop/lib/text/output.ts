@@ -10,23 +10,27 @@ export function print(text: string): void {
 const redrawInterval = 100
 const logInterval = 15_000
 
+const clearLine = "\r\x1b[K"
+
 /**
  * A progress line that is updated in place. Without a terminal, it goes to standard error, and only if the work is
  * long.
  */
 export function progressLine(): { show(text: () => string): void; clear(): void } {
   const { stdout, stderr } = process
-  let last = stdout.isTTY ? 0 : performance.now()
+  let lastShownAt = stdout.isTTY ? 0 : performance.now()
+
   return {
     show: (text) => {
       const now = performance.now()
-      if (now - last < (stdout.isTTY ? redrawInterval : logInterval)) return
-      last = now
-      if (stdout.isTTY) stdout.write(`\r\x1b[K${dim(text())}`)
+      if (now - lastShownAt < (stdout.isTTY ? redrawInterval : logInterval)) return
+
+      lastShownAt = now
+      if (stdout.isTTY) stdout.write(clearLine + dim(text()))
       else stderr.write(`${text()}\n`)
     },
     clear: () => {
-      if (stdout.isTTY) stdout.write("\r\x1b[K")
+      if (stdout.isTTY) stdout.write(clearLine)
     },
   }
 }

@@ -1,5 +1,13 @@
 import { print } from "./output.ts"
 
+// ANSI escape sequences.
+const clearAll = "\x1b[2J"
+const home = "\x1b[H"
+const clearLine = "\x1b[2K"
+const clearBelow = "\x1b[J"
+const noWrapping = "\x1b[?7l"
+const wrapping = "\x1b[?7h"
+
 /** A screen that is redrawn in place. If the output is not a terminal, each picture is printed below the last one. */
 export class Screen {
   readonly isTerminal = process.stdout.isTTY === true
@@ -16,14 +24,10 @@ export class Screen {
       print(`${lines.join("\n")}\n`)
       return
     }
-    const clearAll = "\x1b[2J"
-    const home = "\x1b[H"
-    const clearLine = "\x1b[2K"
-    const clearBelow = "\x1b[J"
-    const noWrapping = "\x1b[?7l"
-    const wrapping = "\x1b[?7h"
+
     const rows = lines.slice(0, this.height).map((line) => clearLine + line)
     const picture = `${home}${noWrapping}${rows.join("\r\n")}${wrapping}${clearBelow}`
+
     // A picture that stays the same is not drawn again, so that its text can be selected.
     if (picture !== this.#shown) process.stdout.write(this.#shown === undefined ? clearAll + picture : picture)
     this.#shown = picture

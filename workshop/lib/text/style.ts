@@ -12,9 +12,12 @@ export const mark = {
 
 export const { bold, dim, red, green, yellow, cyan } = pc
 
+const defaultColumns = 80
+const maxColumns = 110
+
 /** The terminal's width, up to a limit, since long lines are hard to read. */
 export function columns(): number {
-  return Math.min(process.stdout.columns || 80, 110)
+  return Math.min(process.stdout.columns || defaultColumns, maxColumns)
 }
 
 /** Wraps text at `width` and indents all lines but the first. */
@@ -23,7 +26,7 @@ export function wrap(text: string, indent: number, width = columns()): string {
   for (const paragraph of text.split("\n")) {
     let line = ""
     for (const word of paragraph.split(/ (?=\S)/)) {
-      if (line !== "" && visible(line) + visible(word) + 1 > width - indent) {
+      if (line !== "" && visibleLength(line) + visibleLength(word) + 1 > width - indent) {
         lines.push(line)
         line = word
       } else {
@@ -35,7 +38,7 @@ export function wrap(text: string, indent: number, width = columns()): string {
   return lines.join("\n" + " ".repeat(indent))
 }
 
-function visible(text: string): number {
+function visibleLength(text: string): number {
   return stripVTControlCharacters(text).length
 }
 
@@ -65,7 +68,9 @@ export { formatList }
 
 /** `a, b, c, d, e and 3 more` */
 export function formatSome(all: readonly string[]): string {
-  return formatList(all.length > 5 ? [...all.slice(0, 5), `${all.length - 5} more`] : all)
+  const shown = all.slice(0, 5)
+  const omitted = all.length - shown.length
+  return formatList(omitted > 0 ? [...shown, `${omitted} more`] : shown)
 }
 
 /**
@@ -74,6 +79,10 @@ export function formatSome(all: readonly string[]): string {
  */
 export function wrapForTerminal(text: string): string {
   if (!process.stdout.isTTY) return text
-  const fit = (line: string): string => wrap(line, /^\s*\S*\s*/.exec(line)?.[0].length ?? 0)
-  return text.replace(/^.+$/gm, (line) => (line.includes("|") ? line : fit(line)))
+
+  return text.replace(/^.+$/gm, (line) => {
+    const isTableRow = line.includes("|")
+    const firstWordWithSpaces = /^\s*\S*\s*/.exec(line)?.[0] ?? ""
+    return isTableRow ? line : wrap(line, firstWordWithSpaces.length)
+  })
 }
