@@ -14,10 +14,13 @@ type RunAlone = (
   isEnough: (check: CheckOutcome) => boolean,
 ) => Promise<readonly CheckOutcome[]>
 
-/** A timeout has had its second try already. */
-const kinds: ReadonlySet<FailureKind | undefined> = new Set(["broken", "threw", "shape", "mutated", "stuck"])
+/** The failures that leftover state can cause. A timeout is not listed, since it has had its second try already. */
+const suspectKinds: ReadonlySet<FailureKind | undefined> = new Set(["broken", "threw", "shape", "mutated", "stuck"])
 
-/** @param tries  most failures have other causes, so this gives up if so many checks fail alone before any passes */
+/**
+ * Returns the checks, with `passesAlone` set on those that fail only after other checks.
+ * @param tries  most failures have other causes, so this gives up if so many checks fail alone before any passes
+ */
 export async function markPassingAlone(
   stage: Stage,
   checks: readonly CheckOutcome[],
@@ -25,17 +28,22 @@ export async function markPassingAlone(
   runAlone: RunAlone,
 ): Promise<readonly CheckOutcome[]> {
   if (tries === 0 || checks.length < 2) return checks
+
   const failed = inPageOrder(readSpec(stage), failuresOf({ stage, subject: "mine", checks }))
-  // Of the long checks, only the one that will be shown is worth the wait. Programs share no modules.
-  const suspects = failed.filter(
-    ({ failure, timeFactor, startsPrograms, afterPrevious }, i) =>
-      kinds.has(failure?.kind) && (timeFactor === 1 || i === 0) && !startsPrograms && !afterPrevious,
-  )
+  const suspects = failed.filter(({ failure, timeFactor, startsPrograms, afterPrevious }, i) => {
+    const isWorthTheWait = timeFactor === 1 || i === 0 // of the long checks, only the one that will be shown
+    const canRunAlone = !afterPrevious
+    const sharesModules = !startsPrograms
+    return suspectKinds.has(failure?.kind) && isWorthTheWait && canRunAlone && sharesModules
+  })
+
   const passing = new Set<string>()
   let tried = 0
   await runAlone(suspects, ({ id, failure }) => {
     if (!failure) passing.add(id)
-    return ++tried >= tries && passing.size === 0
+    tried++
+    return tried >= tries && passing.size === 0
   })
+
   return checks.map((check) => (passing.has(check.id) ? { ...check, passesAlone: true } : check))
 }

@@ -27,47 +27,68 @@ export async function bundleForChecks(
   stage: Stage,
   source: CodeSource,
   checks: Checks | Promise<Checks>,
-  place: string,
+  outputFolder: string,
   options: BundleOptions,
 ): Promise<Builds> {
-  const { filledIn, ...usual } = await bundleProject(stage, source, place, options)
+  const { filledIn, ...usual } = await bundleProject(stage, source, outputFolder, options)
   const byCheck: Record<string, MixedBuild | Failure> = {}
   if (source.fillIn !== stage.n) return { ...usual, byCheck }
+
   const finished = await finishedParts(stage, source)
   const unfinished = filledIn.filter(({ project }) => project === stage.n)
   const parts = await partsOf(stage)
-  const made = new Map<string, Build | Failure>()
-  const bundle = async (asItStands: readonly string[], ours: readonly string[]): Promise<Build | Failure> => {
-    const key = JSON.stringify([asItStands, ours])
-    const heldBack = [...(source.heldBack ?? []), ...ours.map((file) => `${folder("projects", stage)}/${file}`)]
-    const make = () => bundleProject(stage, { ...source, asItStands, heldBack }, join(place, `${made.size}`), options)
-    const build = made.get(key) ?? (await make().then(({ module, server }) => ({ module, server }), toLoadFailure))
-    made.set(key, build)
-    return build
-  }
+  const bundle = createPartsBundler(stage, source, outputFolder, options)
+
   for (const { id, rules } of await checks) {
     const tested = parts.filter((part) => part.rules.some((rule) => rules.includes(rule)))
-    const own = unfinished.filter(({ file }) => tested.some((part) => part.file === file))
-    const untouched = own.filter(({ isUntouched }) => isUntouched)
+    const unfinishedTested = unfinished.filter(({ file }) => tested.some((part) => part.file === file))
+    const untouched = unfinishedTested.filter(({ isUntouched }) => isUntouched)
     const ours = partsKeptOut(stage, parts, tested, rules).filter((file) => finished.includes(file))
+
     if (untouched.length > 0) {
       byCheck[id] = notWritten(stage, untouched, rules)
-    } else if (own.length > 0 || ours.length > 0) {
-      const build = await bundle([...new Set(own.map(({ file }) => file))], ours)
+    } else if (unfinishedTested.length > 0 || ours.length > 0) {
+      const asItStands = [...new Set(unfinishedTested.map(({ file }) => file))]
+      const build = await bundle(asItStands, ours)
+
       // Chapters are independent by their spec. A core and its optional parts are not, so ours may be unable to stand
       // in.
       if (ours.length === 0 || readSpec(stage).isChoice) byCheck[id] = build
       else if ("module" in build) byCheck[id] = { ...build, mayNotFit: true }
     }
   }
+
   return { ...usual, byCheck }
+}
+
+/**
+ * Returns a function that bundles the project with a choice of parts, once for each choice. It takes the files in which
+ * nothing is filled in, and the files whose parts are replaced with ours.
+ */
+function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: string, options: BundleOptions) {
+  const builds = new Map<string, Build | Failure>()
+
+  return async (asItStands: readonly string[], ours: readonly string[]): Promise<Build | Failure> => {
+    const key = JSON.stringify([asItStands, ours])
+    const cached = builds.get(key)
+    if (cached) return cached
+
+    const ourPaths = ours.map((file) => `${folder("projects", stage)}/${file}`)
+    const mixed = { ...source, asItStands, heldBack: [...(source.heldBack ?? []), ...ourPaths] }
+    const bundling = bundleProject(stage, mixed, join(outputFolder, String(builds.size)), options)
+    const build = await bundling.then(({ module, server }) => ({ module, server }), toLoadFailure)
+
+    builds.set(key, build)
+    return build
+  }
 }
 
 /** The files with an optional export that is finished, and that we could replace. */
 async function finishedParts(stage: Stage, source: CodeSource): Promise<readonly string[]> {
   if (languageOf(stage, source.tree) !== undefined) return []
   const attempts = await new StudentFiles(source.tree, source.edits).attempts(stage)
-  return attempts.filter((each) => each.state === "finished" && mayFillIn(source, stage, each)).map(({ file }) => file)
+  const replaceable = attempts.filter((attempt) => attempt.state === "finished" && mayFillIn(source, stage, attempt))
+  return replaceable.map(({ file }) => file)
 }
 
 /** The files whose parts must have no effect on a check: other chapters, or for a check of the core, all of them. */
@@ -84,9 +105,10 @@ function partsKeptOut(
 
 /** What a skeleton would throw. Saying so at once saves a bundle for each part that the student has not touched. */
 function notWritten({ n }: Stage, untouched: readonly FilledIn[], checked: readonly number[]): Failure {
-  const stubs = untouched.flatMap((each) => each.stubs)
-  const { what = "", rules = [] } =
-    stubs.find(({ rules }) => rules.some((rule) => checked.includes(rule))) ?? stubs[0] ?? {}
+  const stubs = untouched.flatMap(({ stubs }) => stubs)
+  const stubForCheck = stubs.find(({ rules }) => rules.some((rule) => checked.includes(rule)))
+  const { what = "", rules = [] } = stubForCheck ?? stubs[0] ?? {}
+
   const common = rules.filter((rule) => checked.includes(rule))
   const named = common.length > 0 ? common : rules
   const where = formatNumbered("rule", named.map(String))

@@ -1,3 +1,4 @@
+/** Sets up a project in Python or Go. Its TypeScript files then only forward calls to the student's program. */
 import { cpSync, readFileSync } from "node:fs"
 import { basename, join } from "node:path"
 import { filesIn } from "../lib/files.ts"
@@ -16,16 +17,17 @@ const templates = "workshop/languages"
  * `language`.
  */
 export function fileIn(language: string | undefined, stage: Stage): string | undefined {
-  const begin = `${stage.name.slice(3).replaceAll("-", "_")}.`
-  const file = filesIn(`${templates}/${language ?? "typescript"}`).find((path) => basename(path).startsWith(begin))
+  const prefix = `${stage.name.slice("NN-".length).replaceAll("-", "_")}.` // such as `the_log.`
+  const files = filesIn(`${templates}/${language ?? "typescript"}`)
+  const file = files.find((path) => basename(path).startsWith(prefix))
   return file?.replace(templates, "projects")
 }
 
 /** The language of the last project the student started, if `stage` is also available in that language. */
 export function languageFor(stage: Stage): string | undefined {
-  const before = stages.findLast((each) => each.n < stage.n && isStarted(each))
-  const language = before && languageOf(before)
-  return fileIn(language, stage) && language
+  const previous = stages.findLast((other) => other.n < stage.n && isStarted(other))
+  const language = previous && languageOf(previous)
+  return fileIn(language, stage) === undefined ? undefined : language
 }
 
 /** A project's skeleton files in the given language, by path. `undefined` means TypeScript. */
@@ -33,28 +35,50 @@ export function skeletonIn(language: string | undefined, stage: Stage): Skeleton
   const path = folder("projects", stage)
   const shipped = readSkeletons(path)
   if (language === undefined) return shipped
-  const own = fileIn(language, stage)
-  if (own === undefined) {
+
+  const studentFile = fileIn(language, stage)
+  if (studentFile === undefined) {
     throw new UsageError(`--language ${language}: not available for project ${stage.n}; see docs/learn/languages.md`)
   }
-  const given = `/** Given. This project is in ${language}: see ${own}. */\n`
-  const forward = (names: readonly string[]): string => `${given}import { functionsIn } from "../${language}/bridge.ts"
-import type { Project } from "./contract.ts"
 
-export type * from "./contract.ts"
-export const { ${names.join(", ")} } = functionsIn<Project>("${basename(own).split(".")[0] ?? ""}")
-`
+  const given = `/** Given. This project is in ${language}: see ${studentFile}. */\n`
+  const forward = (names: readonly string[]): string => given + forwardingModule(language, studentFile, names)
+
   const index = `${path}/index.ts`
   const server = `${path}/server.ts`
-  const files = { ...shipped, [own]: readFileSync(join(root, own.replace("projects", templates)), "utf8") }
+  const files = {
+    ...shipped,
+    [studentFile]: readFileSync(join(root, studentFile.replace("projects", templates)), "utf8"),
+  }
+
   // In projects 1 and 10, only the server is in the other language. In project 10, it is a standalone program that the
   // suite starts.
   if (stage.n === 1) return { ...files, [server]: forward(["startServer"]) }
   if (stage.n === 10) return { ...files, [index]: given + (shipped[index] ?? "") }
-  const [, contract = ""] = (shipped[`${path}/contract.ts`] ?? "").split("export interface Project")
-  const names = [...contract.matchAll(/^ {2}(?:readonly )?(\w+)[:(<](?! Feature)/gm)].map(([, name = ""]) => name)
+
+  const names = exportsIn(shipped[`${path}/contract.ts`] ?? "")
   const kept = Object.entries(files).filter(([file]) => !file.endsWith(".ts") || /\/(given\/|contract)/.test(file))
   return { ...Object.fromEntries(kept), [index]: forward(names) }
+}
+
+/** The text of a module whose exports call the functions in a file of another language. */
+function forwardingModule(language: string, file: string, names: readonly string[]): string {
+  const [moduleName = ""] = basename(file).split(".")
+  return `import { functionsIn } from "../${language}/bridge.ts"
+import type { Project } from "./contract.ts"
+
+export type * from "./contract.ts"
+export const { ${names.join(", ")} } = functionsIn<Project>("${moduleName}")
+`
+}
+
+/** Matches a member of an interface, unless it is a `Feature`, which only TypeScript has. */
+const memberName = /^ {2}(?:readonly )?(\w+)[:(<](?! Feature)/gm
+
+/** The names in a contract's `Project` interface. */
+function exportsIn(contract: string): readonly string[] {
+  const [, members = ""] = contract.split("export interface Project")
+  return [...members.matchAll(memberName)].map(([, name = ""]) => name)
 }
 
 /** Adds a language's shared files, unless they already exist. */
@@ -69,7 +93,8 @@ export function addShared(language: string, tree = root): void {
  * What replaces the first paragraph of a spec's first step, where that is about features, which only TypeScript has.
  */
 export function firstStepIn(language: string, { n }: Stage): string | undefined {
-  const [replicate, commit] = language === "go" ? ["replicate", "commit"] : ["step", "step"]
+  const replicate = language === "go" ? "replicate" : "step"
+  const commit = language === "go" ? "commit" : "step"
   const steps: Readonly<Record<number, string>> = {
     5: 'start with lead, which makes a server the leader. Return the node with its role set to "leader" and its leader set to its own id, and no effects.',
     6: `write isQuorum and the obvious version of ${commit}: call project 5's ${replicate}, then let a leader set its commitIndex to the highest index stored on a majority.`,

@@ -1,3 +1,7 @@
+/**
+ * Loads mutants: the planted bugs and correct variants of our solutions. A kit has no `bugs.diff` or `variants.diff`.
+ * Instead, it has pre-linked Rafts and mutant descriptions, keyed by stage name.
+ */
 import { existsSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { filesIn } from "../lib/files.ts"
@@ -6,28 +10,23 @@ import { unseal, type Texts } from "../course/sealed/seal.ts"
 import { folder, parseStage, stages, type Stage } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
 import { root } from "../lib/root.ts"
-import { parseMutants, type Bug, type Variant } from "../suite/mutants.ts"
+import { parseMutants, type Bug, type Swap, type Variant } from "../suite/mutants.ts"
 import { editsIn, reference, type Edits, type CodeSource } from "./code-source.ts"
-
-/**
- * A kit has no `bugs.diff` or `variants.diff`. Instead, it has pre-linked Rafts and mutant descriptions, keyed by stage
- * name.
- */
 
 /** The name of the linked Raft with this mutant. */
 export function nameOf(stage: Stage, { id }: Bug | Variant): string {
   return `${stage.n}/${id}`
 }
 
-let opened: Texts | undefined
+let unsealed: Texts | undefined
 
 /** Returns the linked code stored under `name`, or `undefined` in a kit without linked Rafts. */
 export function sealedLink(name: string): string | undefined {
-  if (!opened) {
+  if (!unsealed) {
     const file = join(root, sealedPath.rafts)
-    opened = existsSync(file) ? unseal(readFileSync(file)) : {}
+    unsealed = existsSync(file) ? unseal(readFileSync(file)) : {}
   }
-  return opened[name]
+  return unsealed[name]
 }
 
 /** The stages that make up Raft. Their mutants are linked into complete Raft implementations. */
@@ -48,33 +47,40 @@ export function loadMutants(stage: Stage): Mutants {
     }
     return JSON.parse(sealedLink(stage.name) ?? '{ "bugs": [], "variants": [] }') as Mutants
   }
-  const textOf = (...path: readonly string[]): string => readFileSync(join(root, ...path), "utf8")
-  const read = (kind: string): readonly Bug[] =>
-    filesIn(folder("tests", stage))
-      .filter((path) => path.endsWith(".diff") && path.includes(`/${kind}`))
-      .flatMap((path) =>
-        parseMutants(textOf(path), path, (file, beside) => ({
-          find: textOf(folder("solutions", stage), file),
-          replace: textOf(dirname(path), beside),
-        })),
-      )
-  const bugs = read("bugs")
-  const variants = read("variants")
+
+  const bugs = readDiffs(stage, "bugs")
+  const variants = readDiffs(stage, "variants")
+
   const ids = [...bugs, ...variants].flatMap(({ id, aliases = [] }) => [id, ...aliases])
-  const twice = ids.find((id, i) => ids.indexOf(id) !== i)
-  if (twice !== undefined) throw new Error(`project ${stage.n} has two mutants named ${twice}`)
+  const duplicate = ids.find((id, i) => ids.indexOf(id) !== i)
+  if (duplicate !== undefined) throw new Error(`project ${stage.n} has two mutants named ${duplicate}`)
+
   return { bugs, variants }
 }
 
+function readDiffs(stage: Stage, kind: keyof Mutants): readonly Bug[] {
+  const textOf = (...path: readonly string[]): string => readFileSync(join(root, ...path), "utf8")
+  const diffs = filesIn(folder("tests", stage)).filter((path) => path.endsWith(".diff") && path.includes(`/${kind}`))
+
+  return diffs.flatMap((path) => {
+    const swap: Swap = (file, beside) => ({
+      find: textOf(folder("solutions", stage), file),
+      replace: textOf(dirname(path), beside),
+    })
+    return parseMutants(textOf(path), path, swap)
+  })
+}
+
 /** Planted bugs from an instructor's private folder: see `grade --private`. */
-export function privateBugs(own = process.env.WORKSHOP_PRIVATE ?? ""): readonly { stage: Stage; bug: Bug }[] {
+export function privateBugs(privateFolder = process.env.WORKSHOP_PRIVATE ?? ""): readonly { stage: Stage; bug: Bug }[] {
   return raftStages.flatMap((stage) => {
-    const file = join(own, "bugs", `${stage.name}.diff`)
-    if (own === "" || !existsSync(file)) return []
+    const file = join(privateFolder, "bugs", `${stage.name}.diff`)
+    if (privateFolder === "" || !existsSync(file)) return []
     return parseMutants(readFileSync(file, "utf8"), file).map((bug) => ({ stage, bug }))
   })
 }
 
+/** Our solutions, with a mutant's edits. */
 export function codeSourceOf(stage: Stage, mutant: Pick<Variant, "edit">): CodeSource {
   const folderOf = (file: string): string => folder(file.startsWith("given/") ? "projects" : "solutions", stage)
   return { ...reference, edits: editsIn(folderOf, mutant.edit) }
@@ -99,19 +105,19 @@ export interface Mixture {
  */
 export function mixtures(): readonly Mixture[] {
   const all = raftMutants()
-  const most = Math.max(...all.map(({ variants }) => variants.length))
-  return Array.from({ length: most }, (_, i) => {
-    const chosen = all.flatMap(({ stage, variants }) =>
-      variants
-        .toReversed()
-        .slice(i, i + 1)
-        .map((variant) => ({ stage, variant })),
-    )
-    const edits = chosen.map(({ stage, variant }) => codeSourceOf(stage, variant).edits)
-    return {
-      name: `mixture/${i}`,
-      choices: chosen.map(({ stage, variant }) => nameOf(stage, variant)),
-      source: { ...reference, edits: edits.reduce<Edits>((all, some) => ({ ...all, ...some }), {}) },
+  const length = Math.max(...all.map(({ variants }) => variants.length))
+
+  return Array.from({ length }, (_, i) => {
+    const choices: string[] = []
+    let edits: Edits = {}
+
+    for (const { stage, variants } of all) {
+      const variant = variants.toReversed()[i]
+      if (!variant) continue
+      choices.push(nameOf(stage, variant))
+      edits = { ...edits, ...codeSourceOf(stage, variant).edits }
     }
+
+    return { name: `mixture/${i}`, choices, source: { ...reference, edits } }
   })
 }

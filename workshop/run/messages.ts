@@ -1,3 +1,4 @@
+/** The messages between a suite's process and its parent. */
 import { randomUUID } from "node:crypto"
 import { writeSync } from "node:fs"
 import { createInterface, type Interface } from "node:readline"
@@ -5,8 +6,6 @@ import { hasCode } from "../lib/files.ts"
 import { usualOptions, type CheckInfo, type Failure, type RunSettings } from "../suite/protocol.ts"
 import { setUsedTime } from "../suite/watchdog.ts"
 import type { CodeSource } from "./code-source.ts"
-
-/** The messages between a suite's process and its parent. */
 
 /** What a suite's process is asked to do: load a project, or run a check. */
 export type Task = { readonly load: RunSettings } | { readonly run: string }
@@ -62,19 +61,23 @@ const mark = "\0"
  */
 const secret = randomUUID()
 const write = writeSync // a check may temporarily replace the original
+const stdoutDescriptor = 1
 
 /** Sends a report to the parent. The first one is sent before any project is loaded. */
 export function report(what: Report): void {
   // Avoid Buffer, because buffers share a memory pool that a project could read.
   const bytes = new TextEncoder().encode(`${mark}${secret}${JSON.stringify(what)}\n`)
-  for (let at = 0; at < bytes.length;) {
+
+  let written = 0
+  while (written < bytes.length) {
     try {
-      at += write(1, bytes, at)
+      written += write(stdoutDescriptor, bytes, written)
     } catch (error) {
       if (!hasCode(error, ["EAGAIN"])) throw error // the pipe is full: the parent has not read all of the output yet
     }
   }
-  bytes.fill(0)
+
+  bytes.fill(0) // so that the secret does not stay in memory
 }
 
 const maxReportLength = 64 * 2 ** 20
@@ -89,38 +92,50 @@ export function reportReader(
 ): (text: string) => boolean {
   let unread = ""
   /** Taken from the first report, which is sent before any project is loaded. */
-  let known: string | undefined
-  return (text) => {
-    // Searching from the start for each chunk of a long report would take minutes.
-    const isWithin = unread !== "" && !text.includes("\n")
-    unread += text
-    if (isWithin) return unread.length < maxReportLength
+  let childSecret: string | undefined
+
+  const readReport = (line: string): void => {
+    const report = line.slice(line.lastIndexOf(mark) + 1) // the project may have printed the same byte before it
+    childSecret ??= report.slice(0, secret.length)
+    if (report.startsWith(childSecret)) onReport(JSON.parse(report.slice(secret.length)) as Report)
+  }
+
+  const drain = (): void => {
     for (;;) {
       const start = unread.indexOf(mark)
-      const end = start === -1 ? -1 : unread.indexOf("\n", start)
-      const before = unread.slice(0, start === -1 ? undefined : start)
-      if (before !== "") onPrinted(before)
-      unread = start === -1 ? "" : unread.slice(start)
-      if (end === -1) return unread.length < maxReportLength
-      const line = unread.slice(1, end - start)
-      unread = unread.slice(end - start + 1)
-      const report = line.slice(line.lastIndexOf(mark) + 1) // the project may have printed the same byte before it
-      known ??= report.slice(0, 36)
-      if (report.startsWith(known)) onReport(JSON.parse(report.slice(36)) as Report)
+      const printed = start === -1 ? unread : unread.slice(0, start)
+      if (printed !== "") onPrinted(printed)
+      unread = unread.slice(printed.length)
+
+      const end = unread.indexOf("\n")
+      if (end === -1) return
+
+      const line = unread.slice(0, end)
+      unread = unread.slice(end + 1)
+      readReport(line)
     }
+  }
+
+  return (text) => {
+    // Searching from the start for each chunk of a long report would take minutes.
+    const isInsideReport = unread !== "" && !text.includes("\n")
+    unread += text
+    if (!isInsideReport) drain()
+    return unread.length < maxReportLength
   }
 }
 
-const linked: ((text: string) => void)[] = []
+/** The callbacks that wait for linked texts. A request's number is its position here. */
+const linkCallbacks: ((text: string) => void)[] = []
 let handle: (task: Task) => void = () => undefined
 let input: Interface | undefined
 
 /** Reads the parent's requests. When the parent exits, so does this process, along with every process it started. */
-function read(): void {
+function readRequests(): void {
   input ??= createInterface(process.stdin)
     .on("line", (line) => {
       const request = JSON.parse(line) as Request
-      if ("linked" in request) linked[request.linked]?.(request.text)
+      if ("linked" in request) linkCallbacks[request.linked]?.(request.text)
       else if ("used" in request) setUsedTime(request.used)
       else handle(request)
     })
@@ -132,18 +147,19 @@ function read(): void {
     })
 }
 
-export function listen(answer: typeof handle): void {
-  handle = answer
-  read()
+export function listen(onTask: typeof handle): void {
+  handle = onTask
+  readRequests()
 }
 
 /** Asks the parent to call `linkedText` and send back the result (see `raft/link/link.ts`). */
 export async function linkedByParent(source: CodeSource, entry: string): Promise<string> {
-  read()
+  readRequests()
   const busy = setInterval(() => undefined, 60_000) // for `isIdle`: a reply is pending
   try {
     return await new Promise((resolve) => {
-      report({ link: linked.push(resolve) - 1, source, entry })
+      linkCallbacks.push(resolve)
+      report({ link: linkCallbacks.length - 1, source, entry })
     })
   } finally {
     clearInterval(busy)

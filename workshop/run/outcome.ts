@@ -1,3 +1,4 @@
+/** The results of a suite, and which failure the learner should look at next. */
 import { groupOf, pointsOf, splitCore, type CoreAndFurther } from "../course/core.ts"
 import { inPageOrder, waitsFor } from "../course/page-order.ts"
 import { readSpec, rulesIn } from "../course/spec.ts"
@@ -59,23 +60,25 @@ export function isDue({ stage, subject }: Outcome, { rules }: CheckOutcome): boo
 export function nextToFix(outcome: Outcome): CheckOutcome | undefined {
   const { core, further } = splitOutcome(outcome)
   const spec = readSpec(outcome.stage)
+
   const failed = (checks: readonly CheckOutcome[]): readonly CheckOutcome[] => {
-    const placed = checks.flatMap((check) =>
-      check.failure && !isUndecided(check.failure)
-        ? [{ ...check, check, rules: [...check.rules, ...brokenRules(outcome, check)] }]
-        : [],
-    )
+    const decided = checks.filter(({ failure }) => failure && !isUndecided(failure))
+    // A check is also placed by the rules that it has found broken.
+    const placed = decided.map((check) => ({
+      ...check,
+      check,
+      rules: [...check.rules, ...brokenRules(outcome, check)],
+    }))
     return inPageOrder(spec, placed).map(({ check }) => check)
   }
+
   const [first] = failed(core)
   if (first) return first
+
   const begun = new Set(failuresOf(outcome).map(groupOf))
   const optional = failed(further)
-  return (
-    optional.find((check) => begun.has(groupOf(check)) && isDue(outcome, check)) ??
-    optional[0] ??
-    failuresOf(outcome)[0]
-  )
+  const firstBegun = optional.find((check) => begun.has(groupOf(check)) && isDue(outcome, check))
+  return firstBegun ?? optional[0] ?? failuresOf(outcome)[0]
 }
 
 /** Whether `compose` has refused a feature, such as one whose rule never ends. */
@@ -92,14 +95,18 @@ export function brokenRules(
 ): readonly number[] {
   const { rules, failure } = check
   if (failure && (failure.kind === "missing" || isFromKernel(failure))) return []
+
   if (failure?.kind === "shape") {
     // A result that has the wrong shape only in some cases is a mistake about those cases.
     const others = checks.filter((other) => other.id !== check.id && groupOf(other) === groupOf(check))
     if (others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "shape")) return []
   }
+
   if (failure?.kind === "mutated") {
-    return readSpec(stage).rules.flatMap(({ number, text }) => (/^(Pure|Plain data)/.test(text) ? [number] : []))
+    const aboutPurity = readSpec(stage).rules.filter(({ text }) => /^(Pure|Plain data)/.test(text))
+    return aboutPurity.map(({ number }) => number)
   }
+
   const named = new RegExp(`\\((?:project ${stage.n}, )?(rules? \\d[^()]*)\\)$`)
   const found = [failure?.expected, failure?.scenario].flatMap((text) => named.exec(text ?? "")?.[1] ?? [])
   return found[0] === undefined ? rules : rulesIn(found[0])
@@ -123,8 +130,28 @@ export function whatIsNext(outcome: Outcome, only: readonly string[], open: read
   if (!check) return { kind: "nothing" }
   if (only.includes(check.id) || doesNotLoad(outcome)) return { kind: "fix", check }
   if (passes(outcome) && splitOutcome(outcome).core.length > 0) return { kind: "optional", check }
+
   const first = waitsFor(readSpec(outcome.stage), check, open)
   return first ? { kind: "later", check, first } : { kind: "fix", check }
+}
+
+interface CheckJson extends Pick<CheckInfo, "id" | "title" | "points"> {
+  status: "failed" | "passed"
+  further?: true
+  undecided?: true
+  passesAlone?: true
+  message?: string
+}
+
+function checkToJson({ id, title, points, failure, passesAlone }: CheckOutcome, isFurther: boolean): CheckJson {
+  const json: CheckJson = { id, title, status: failure ? "failed" : "passed", points }
+  if (isFurther) json.further = true
+  if (isUndecided(failure)) json.undecided = true
+  if (passesAlone) json.passesAlone = true
+  if (failure) {
+    json.message = failure.scenario === undefined ? failure.summary : `${failure.scenario}: ${failure.summary}`
+  }
+  return json
 }
 
 export type OutcomeJson = ReturnType<typeof toJson>
@@ -132,18 +159,8 @@ export type OutcomeJson = ReturnType<typeof toJson>
 /** The format of `--json`. In `tests`, `points` is what a check is worth, whether or not it passes. */
 export function toJson(outcome: Outcome) {
   const further = new Set(splitOutcome(outcome).further.map(({ id }) => id))
-  const tests = outcome.checks.map(({ id, title, points, failure, passesAlone }) => ({
-    id,
-    title,
-    status: failure ? ("failed" as const) : ("passed" as const),
-    points,
-    ...(further.has(id) && { further: true as const }),
-    ...(isUndecided(failure) && { undecided: true as const }),
-    ...(passesAlone && { passesAlone }),
-    ...(failure && {
-      message: failure.scenario === undefined ? failure.summary : `${failure.scenario}: ${failure.summary}`,
-    }),
-  }))
+  const tests = outcome.checks.map((check) => checkToJson(check, further.has(check.id)))
+
   const passed = tests.filter(({ status }) => status === "passed")
   return {
     stage: outcome.stage.n,
@@ -156,7 +173,7 @@ export function toJson(outcome: Outcome) {
   }
 }
 
-/** `localeCompare` with options would make a new one for every comparison. */
+/** One collator for all comparisons. `localeCompare` with options would create a new one each time. */
 const idOrder = new Intl.Collator("en", { numeric: true })
 
 /** `4a.2` before `4a.10`, `4a` before `4b`. */

@@ -22,13 +22,17 @@ const isGiven = (file: string): boolean => /\/given\/|\/(contract|not-implemente
 
 function linesIn(stage: Stage, files: Iterable<readonly [string, string | Buffer]>): readonly Line[] {
   const foreign = ownFileOf(stage)
-  return [...files]
-    .filter(([file]) => (foreign === undefined ? !isGiven(file) : file === foreign))
-    .flatMap(([file, all]) =>
-      String(all)
-        .split(/\r?\n/)
-        .map((text, i) => ({ file, text, place: `${file}:${i + 1}` })),
-    )
+  const lines: Line[] = []
+
+  for (const [file, contents] of files) {
+    const isLearners = foreign === undefined ? !isGiven(file) : file === foreign
+    if (!isLearners) continue
+
+    const texts = String(contents).split(/\r?\n/)
+    for (const [i, text] of texts.entries()) lines.push({ file, text, place: `${file}:${i + 1}` })
+  }
+
+  return lines
 }
 
 const ownLines = (stage: Stage): readonly Line[] => linesIn(stage, readFiles(ownFiles(stage)))
@@ -51,12 +55,18 @@ interface Task {
 }
 
 function tasksOf(stage: Stage): readonly Task[] {
+  const skeleton = linesIn(stage, Object.entries(skeletonIn(languageOf(stage), stage)))
+  // Matches a stub's reference to the spec, such as `5, rules 1 to 4`, in a line that is not a comment.
+  const citation = new RegExp(`^\\s*[^\\s/*#].*?\\b${stage.n}[a-z]?, (rules? [^"]*)`)
+
+  const tasks: Task[] = []
   let name = ""
-  return linesIn(stage, Object.entries(skeletonIn(languageOf(stage), stage))).flatMap((line) => {
+  for (const line of skeleton) {
     name = declaredIn(line) ?? name
-    const rules = new RegExp(`^\\s*[^\\s/*#].*?\\b${stage.n}[a-z]?, (rules? [^"]*)`).exec(line.text)?.[1]
-    return rules === undefined ? [] : [{ file: line.file, name, rules: rulesIn(rules) }]
-  })
+    const rules = citation.exec(line.text)?.[1]
+    if (rules !== undefined) tasks.push({ file: line.file, name, rules: rulesIn(rules) })
+  }
+  return tasks
 }
 
 /** The functions that a failure is most likely about. There are several if nothing tells them apart. */
@@ -65,20 +75,23 @@ function suspectsOf(outcome: Outcome, check: CheckOutcome): readonly Task[] {
   const broken = brokenRules(outcome, check)
   const inGroup = rules.filter(({ group }) => group === groupOf(check)).map(({ number }) => number)
   const { summary = "", scenario = "" } = check.failure ?? {}
-  const signs = ({ name, rules: own }: Task): readonly boolean[] => [
+
+  const signs = ({ name, rules: taskRules }: Task): readonly boolean[] => [
     summary.split("`")[1]?.split(".").at(-1) === name,
-    own.some((rule) => broken.includes(rule) && inGroup.includes(rule)),
-    own.some((rule) => broken.includes(rule)),
-    own.some((rule) => inGroup.includes(rule)),
+    taskRules.some((rule) => broken.includes(rule) && inGroup.includes(rule)),
+    taskRules.some((rule) => broken.includes(rule)),
+    taskRules.some((rule) => inGroup.includes(rule)),
     new RegExp(`\\b${name}\\b`).test(scenario.split("\n").at(-1) ?? ""),
   ]
   // Each sign counts for more than all those after it.
   const scoreOf = (task: Task): number => signs(task).reduce((score, sign) => 2 * score + Number(sign), 0)
-  const covered = (task: Task): readonly number[] => task.rules.filter((rule) => broken.includes(rule))
+
   const [first, ...rest] = tasksOf(outcome.stage)
     .filter((task) => scoreOf(task) > 0)
     .toSorted((a, b) => scoreOf(b) - scoreOf(a) || a.rules.length - b.rules.length)
   if (!first) return []
+
+  const covered = (task: Task): readonly number[] => task.rules.filter((rule) => broken.includes(rule))
   const isRival = (task: Task): boolean =>
     scoreOf(task) === scoreOf(first) && covered(task).some((rule) => !first.rules.includes(rule))
   return [first, ...rest.filter(isRival)]
@@ -91,12 +104,16 @@ function suspectsOf(outcome: Outcome, check: CheckOutcome): readonly Task[] {
 export function placeToFix(outcome: Outcome, check: CheckOutcome): string {
   const { stage } = outcome
   const { at = "", kind, summary = "" } = check.failure ?? {}
+
   const [state] = check.passesAlone ? stateInModules(stage) : []
   if (state) return state.place
+
   const thrown = /^projects\/\S+:\d+/.exec(at)?.[0]
   if (thrown !== undefined && (kind === "load" || !isGiven(thrown))) return thrown
+
   const [task, rival] = kind === "load" ? [] : suspectsOf(outcome, check)
   const lines = ownLines(stage).toSorted((a, b) => Number(b.file === task?.file) - Number(a.file === task?.file))
+
   const stub = `notImplemented("${summary.split("`")[1] ?? ""}"`
   const name = rival ? undefined : task?.name
   const line =

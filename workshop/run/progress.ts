@@ -1,3 +1,4 @@
+/** Which projects the learner has started and finished, and which one a command means by default. */
 import { passingWork, savedResult } from "./saved-results.ts"
 import { isComplete, splitCore } from "../course/core.ts"
 import { modifiedAt } from "../lib/files.ts"
@@ -19,8 +20,12 @@ export function isDone(stage: Stage): boolean {
 /** Whether the core passed in the last run: on the current files, or on an earlier version of them. */
 export function wasDone(stage: Stage): "as it is" | "before" | false {
   if (isDone(stage)) return "as it is"
+
   const result = savedResult(stage)
-  return result !== undefined && isComplete(splitCore(readSpec(stage), result.checks).core) && "before"
+  if (!result) return false
+
+  const { core } = splitCore(readSpec(stage), result.checks)
+  return isComplete(core) ? "before" : false
 }
 
 export function isStarted(stage: Stage, tree?: string): boolean {
@@ -34,10 +39,10 @@ export function isStarted(stage: Stage, tree?: string): boolean {
 export class NothingWritten extends UsageError {
   override readonly exitCode = 1
 
-  constructor(own: readonly Stage[]) {
-    const first = String(own[0]?.n ?? 1)
+  constructor(unwritten: readonly Stage[]) {
+    const first = String(unwritten[0]?.n ?? 1)
     super(
-      `your ${formatProjects(own)} ${own.length === 1 ? "is" : "are"} not written yet, so only our code would run. To run ours, use --subject ours. To get started, run npx workshop start ${first}`,
+      `your ${formatProjects(unwritten)} ${unwritten.length === 1 ? "is" : "are"} not written yet, so only our code would run. To run ours, use --subject ours. To get started, run npx workshop start ${first}`,
     )
   }
 }
@@ -72,13 +77,18 @@ export function stageAfter(done: Stage | undefined): Stage | undefined {
 
 /** The only project that a path, the name of a file, or the id of a check belongs to. */
 function stageMeantBy(text: string): Stage | undefined {
-  const words = text.replace(/(:\d+)+$/, "").split(/[\\/]/)
+  const withoutLine = text.replace(/(:\d+)+$/, "")
+  const segments = withoutLine.split(/[\\/]/)
+  const projectOfCheck = /^(\d+)[a-z](\.\d+)?$/.exec(text)?.[1] // 4 in `4a` or `4a.1`
+
   const named = stages.find(
-    ({ n, name }) =>
-      words.includes(name) || text === name.slice(3) || /^(\d+)[a-z](\.\d+)?$/.exec(text)?.[1] === String(n),
+    ({ n, name }) => segments.includes(name) || text === name.slice("NN-".length) || projectOfCheck === String(n),
   )
-  if (named ?? !text.includes(".")) return named
-  const owners = stages.filter((stage) => ownFiles(stage).some((path) => path.endsWith(`/${words.at(-1) ?? ""}`)))
+  if (named) return named
+  if (!text.includes(".")) return undefined
+
+  const fileName = segments.at(-1) ?? ""
+  const owners = stages.filter((stage) => ownFiles(stage).some((path) => path.endsWith(`/${fileName}`)))
   if (owners.length > 1) throw new UsageError(`${text}: ${formatProjects(owners)} have such a file; give the number`)
   return owners[0]
 }

@@ -14,7 +14,7 @@ import { partsOf } from "./compile/parts.ts"
 import { passingWork } from "./saved-results.ts"
 import type { Work } from "./work.ts"
 
-/** Where a learner stands. */
+/** A learner's route, and their progress on it. */
 export interface Standing {
   readonly route: readonly Stage[]
   /** What has passed its own checks in a project. */
@@ -26,23 +26,27 @@ const learner = (): Standing => ({ route: stagesOnRoute(), passing: passingWork 
 /** The projects that `stage` imports, that come after it on the route, and whose cores do not pass yet. */
 export function laterProjects(stage: Stage, { route, passing } = learner(), tree = root): readonly Stage[] {
   const later = route.slice(route.indexOf(stage) + 1)
-  return importedStages(stage, tree).filter(
-    (each) => later.includes(each) && !passing(each).some(({ kind }) => kind === "core"),
-  )
+  const isDone = (project: Stage): boolean => passing(project).some(({ kind }) => kind === "core")
+  return importedStages(stage, tree).filter((project) => later.includes(project) && !isDone(project))
 }
 
 /** The other projects that `stage` imports: those in which a mistake of the learner's can fail its checks. */
 export function projectsInUse(stage: Stage): readonly Stage[] {
   const later = laterProjects(stage)
-  return importedStages(stage).filter((each) => !later.includes(each))
+  return importedStages(stage).filter((project) => !later.includes(project))
 }
 
 /** Adds our stand-ins to the code for a project's checks. Those that a kit does not have are left out. */
 export async function withStandIns(source: CodeSource, stage: Stage, standing = learner()): Promise<CodeSource> {
   const later = laterProjects(stage, standing, source.tree).filter(hasReference)
   const reference = [...new Set([...source.reference, ...later.map(({ n }) => n)])]
-  const own = importedStages(stage, source.tree).filter((each) => !reference.includes(each.n) && hasReference(each))
-  const heldBack = await Promise.all(own.map((each) => openParts(each, source.tree, standing.passing(each))))
+
+  const written = importedStages(stage, source.tree).filter(
+    (project) => !reference.includes(project.n) && hasReference(project),
+  )
+  const heldBack = await Promise.all(
+    written.map((project) => openParts(project, source.tree, standing.passing(project))),
+  )
   return { ...source, reference, heldBack: heldBack.flat() }
 }
 
@@ -50,6 +54,8 @@ export async function withStandIns(source: CodeSource, stage: Stage, standing = 
 async function openParts(stage: Stage, tree: string, passing: readonly Work[]): Promise<readonly string[]> {
   const changed = languageOf(stage, tree) === undefined ? changedFiles(stage, tree) : []
   if (changed.length === 0) return []
-  const open = (await partsOf(stage)).filter(({ file }) => !passing.some(({ name }) => name === file))
+
+  const parts = await partsOf(stage)
+  const open = parts.filter(({ file }) => !passing.some(({ name }) => name === file))
   return open.map(({ file }) => `${folder("projects", stage)}/${file}`).filter((path) => changed.includes(path))
 }

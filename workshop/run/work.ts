@@ -14,28 +14,37 @@ export interface Work {
   readonly ignored: readonly string[]
 }
 
-/** @returns each piece of work with the ids of its checks. It has passed when all of them have */
-export async function workIn(
-  stage: Stage,
-  all: readonly CheckInfo[],
-): Promise<readonly (Work & { readonly checks: readonly string[] })[]> {
+interface CheckedWork extends Work {
+  /** The ids of its checks. The work has passed when all of them have. */
+  readonly checks: readonly string[]
+}
+
+/** Returns the pieces of work that have any checks. */
+export async function workIn(stage: Stage, all: readonly CheckInfo[]): Promise<readonly CheckedWork[]> {
   const spec = readSpec(stage)
   const parts = await partsOf(stage)
-  const work = (kind: Work["kind"], name: string, checks: readonly CheckInfo[], isOwn: (part: Part) => boolean) => {
-    const others = parts.filter((part) => part.isWholeFile && !isOwn(part))
-    const ignored = others.map(({ file }) => `${folder("projects", stage)}/${file}`)
-    return checks.length === 0 ? [] : [{ kind, name, ignored, checks: checks.map(({ id }) => id) }]
-  }
   const core = all.filter((check) => !isFurther(spec, check))
-  if (spec.isChoice) {
-    return [...new Set(core.map(groupOf))].flatMap((chapter) => {
-      const checks = core.filter((check) => groupOf(check) === chapter)
-      return work("core", chapter, checks, ({ group }) => group === chapter)
-    })
+
+  const pieces: CheckedWork[] = []
+  const add = (kind: Work["kind"], name: string, checks: readonly CheckInfo[], included: readonly Part[]): void => {
+    const others = parts.filter((part) => part.isWholeFile && !included.includes(part))
+    const ignored = others.map(({ file }) => `${folder("projects", stage)}/${file}`)
+    if (checks.length > 0) pieces.push({ kind, name, ignored, checks: checks.map(({ id }) => id) })
   }
-  const optional = parts.flatMap((part) => {
+
+  if (spec.isChoice) {
+    for (const chapter of new Set(core.map(groupOf))) {
+      const checks = core.filter((check) => groupOf(check) === chapter)
+      const chapterParts = parts.filter(({ group }) => group === chapter)
+      add("core", chapter, checks, chapterParts)
+    }
+    return pieces
+  }
+
+  add("core", "core", core, [])
+  for (const part of parts) {
     const checks = all.filter(({ rules }) => rules.some((rule) => part.rules.includes(rule)))
-    return work("part", part.file, checks, (other) => other === part)
-  })
-  return [...work("core", "core", core, () => false), ...optional]
+    add("part", part.file, checks, [part])
+  }
+  return pieces
 }

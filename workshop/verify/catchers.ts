@@ -25,15 +25,22 @@ export interface PlantedBug extends Bug {
 export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "isChoice">): PlantedBug {
   const further = furtherRules(spec)
   const core = spec.rules.filter(({ number }) => bug.breaks.includes(number) && !further.has(number))
+
   if (core.length === 0) {
     const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) =>
       !isSafetyId(id) && rules.some((rule) => bug.breaks.includes(rule))
     return { ...bug, isCatcher, catcher: `check for rule ${bug.breaks.join(" or ")}` }
   }
-  const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) =>
-    isSafetyId(id) === (bug.limitsMark === "endangers data in a rare run") &&
-    !isFurther(spec, { rules }) &&
-    core.some(({ number, group }) => rules.includes(number) && (!spec.isChoice || id.startsWith(`${group}.`)))
+
+  const needsSafetyCheck = bug.limitsMark === "endangers data in a rare run"
+  const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) => {
+    if (isSafetyId(id) !== needsSafetyCheck || isFurther(spec, { rules })) return false
+
+    const cited = core.filter(({ number }) => rules.includes(number))
+    return spec.isChoice ? cited.some(({ group }) => id.startsWith(`${group}.`)) : cited.length > 0
+  }
+
   const kind = further.size > 0 || spec.isChoice ? "core check" : "check"
-  return { ...bug, isCatcher, catcher: `${kind} for rule ${core.map(({ number }) => number).join(" or ")}` }
+  const numbers = core.map(({ number }) => number).join(" or ")
+  return { ...bug, isCatcher, catcher: `${kind} for rule ${numbers}` }
 }

@@ -1,12 +1,13 @@
 /** Every change that a `.diff` file under `tests/` describes: planted bugs, variants, steps and learners' mistakes. */
 
 import { existsSync, readFileSync } from "node:fs"
-import { join, posix } from "node:path"
+import { join } from "node:path"
 import { filesIn } from "../lib/files.ts"
 import { skeletonOf } from "../course/skeletons.ts"
 import { folder, parseStage, type Stage } from "../course/stages.ts"
 import { root } from "../lib/root.ts"
 import { messageOf } from "../lib/text/style.ts"
+import { editsIn } from "../run/code-source.ts"
 import { applyEdits, parseMutants, type Edit } from "../suite/mutants.ts"
 
 export interface Change {
@@ -23,55 +24,65 @@ export interface Change {
   readonly isCumulative: boolean
 }
 
-/** These change the skeletons. All others change our solutions, or a given file. */
+/** The diffs that change the skeletons. All others change our solutions, or a given file. */
 const onSkeletons = /(first-steps|smallest-core)\.diff$/
 
 export function allChanges(tree = root): readonly Change[] {
   return filesIn("tests", tree)
     .filter((diff) => diff.endsWith(".diff"))
-    .flatMap((diff) => {
-      const isCumulative = diff === "tests/steps.diff" // it takes away the last step first
-      const parsed = parseMutants(readFileSync(join(tree, diff), "utf8"), diff, () => ({ find: "", replace: "" }))
-      return (isCumulative ? parsed.toReversed() : parsed).map(({ id, edit, line = 0 }): Change => {
-        const stage = parseStage(/^tests\/(\d+)/.exec(diff)?.[1] ?? String(parseInt(id, 10)))
-        const edits = new Map<string, readonly Edit[]>()
-        for (const each of edit.filter(({ find }) => find !== "")) {
-          const { file = "index.ts" } = each
-          const kind = onSkeletons.test(diff) || file.startsWith("given/") ? "projects" : "solutions"
-          const path = posix.join(folder(kind, stage), file)
-          edits.set(path, [...(edits.get(path) ?? []), each])
-        }
-        return {
-          id,
-          stage,
-          diff,
-          line,
-          edits,
-          firstFile: edit[0]?.find === "" ? undefined : edit[0]?.file,
-          isCumulative,
-        }
-      })
-    })
+    .flatMap((diff) => changesIn(tree, diff))
+}
+
+function changesIn(tree: string, diff: string): readonly Change[] {
+  const ignoreWholeFile = () => ({ find: "", replace: "" })
+  const parsed = parseMutants(readFileSync(join(tree, diff), "utf8"), diff, ignoreWholeFile)
+
+  const isCumulative = diff === "tests/steps.diff"
+  const inOrder = isCumulative ? parsed.toReversed() : parsed // steps are taken away from the last to the first
+
+  // A diff is either in a project's folder, or each of its ids begins with a project's number.
+  const projectOfFolder = /^tests\/(\d+)/.exec(diff)?.[1]
+
+  return inOrder.map(({ id, edit, line = 0 }) => {
+    const stage = parseStage(projectOfFolder ?? String(parseInt(id, 10)))
+    const firstFile = edit[0]?.find === "" ? undefined : edit[0]?.file
+    return { id, stage, diff, line, edits: editsByPath(diff, stage, edit), firstFile, isCumulative }
+  })
+}
+
+function editsByPath(diff: string, stage: Stage, all: readonly Edit[]): Change["edits"] {
+  const folderOf = (file: string): string => {
+    const kind = onSkeletons.test(diff) || file.startsWith("given/") ? "projects" : "solutions"
+    return folder(kind, stage)
+  }
+
+  const partial = all.filter(({ find }) => find !== "")
+  return new Map(Object.entries(editsIn(folderOf, partial)))
 }
 
 /** Returns a line for each change that no longer fits the file that it was written for. */
 export function staleChanges(stages: readonly Stage[]): readonly string[] {
-  const left = new Map<string, string>()
   const changes = allChanges().filter(({ stage }) => stages.includes(stage))
-  return changes.flatMap(({ edits, isCumulative }) =>
-    [...edits].flatMap(([path, some]) => {
+  /** By path: the text after the cumulative changes so far. */
+  const accumulated = new Map<string, string>()
+  const problems: string[] = []
+
+  for (const { edits, isCumulative } of changes) {
+    for (const [path, fileEdits] of edits) {
       try {
-        const text = applyEdits((isCumulative ? left.get(path) : undefined) ?? textOf(path), some, path)
-        if (isCumulative) left.set(path, text)
-        return []
+        const edited = isCumulative ? accumulated.get(path) : undefined
+        const text = applyEdits(edited ?? textOf(path), fileEdits, path)
+        if (isCumulative) accumulated.set(path, text)
       } catch (error) {
-        return [messageOf(error)]
+        problems.push(messageOf(error))
       }
-    }),
-  )
+    }
+  }
+
+  return problems
 }
 
-/** A learner's work in `projects/` is not what the changes were written for. */
+/** The text that a change was written for. In `projects/`, that is the skeleton, and not a learner's work. */
 function textOf(path: string): string {
   if (path.startsWith("projects/") && !path.includes("/given/")) return skeletonOf(path)
   return existsSync(join(root, path)) ? readFileSync(join(root, path), "utf8") : ""

@@ -31,13 +31,15 @@ export function coresOf(stage: Stage): readonly Core[] {
 }
 
 export function rulesOfCore({ stage, chapter }: Core): readonly Rule[] {
-  return readSpec(stage).rules.filter(({ isFurther, group }) => !isFurther && group === (chapter ?? group))
+  const required = readSpec(stage).rules.filter(({ isFurther }) => !isFurther)
+  return chapter === undefined ? required : required.filter(({ group }) => group === chapter)
 }
 
 /** The checks that the board counts as the core of a student who has chosen this one. */
 export function checksOfCore({ stage, chapter = "" }: Core, all: readonly CheckInfo[]): readonly CheckInfo[] {
-  const hoped = all.map((check) => ({ ...check, passed: groupOf(check) === chapter }))
-  return splitCore(readSpec(stage), hoped).core
+  // `splitCore` chooses the chapter with the best pass rate, so pretend that only this one passes.
+  const results = all.map((check) => ({ ...check, passed: groupOf(check) === chapter }))
+  return splitCore(readSpec(stage), results).core
 }
 
 /**
@@ -47,7 +49,10 @@ export function checksOfCore({ stage, chapter = "" }: Core, all: readonly CheckI
 export function checksOnRoute(core: Core & { readonly route: Route }, all: readonly CheckInfo[]): readonly CheckInfo[] {
   const checks = checksOfCore(core, all)
   if (core.route === "whole") return checks
-  return checks.filter((check) => checks.find((first) => groupOf(first) === groupOf(check)) === check)
+
+  const isFirstOfGroup = (check: CheckInfo): boolean =>
+    checks.find((other) => groupOf(other) === groupOf(check)) === check
+  return checks.filter(isFirstOfGroup)
 }
 
 /**
@@ -59,19 +64,22 @@ export async function coreAmongBrokenWork(core: Core & { readonly route: Route }
   const route = stagesOnRoute(core.route)
   const later = route.slice(route.indexOf(core.stage) + 1)
   const numbers = rulesOfCore(core).map(({ number }) => number)
+
   const tree = await makeStudentTree((stage, promised) => {
     if (stage === core.stage && rulesOf(promised).some((rule) => numbers.includes(rule))) return "ours"
     return promised.isOptional || later.includes(stage) ? "broken" : "skeleton"
   })
+
   return await withStandIns({ tree, reference: [], fillIn: core.stage.n }, core.stage, { route, passing: () => [] })
 }
 
 /** Where a student's export comes from. A broken one has no stub left, so it looks finished. */
 type Version = "ours" | "skeleton" | "broken"
 
-/** The copy of one of our files in such a tree. */
+/** The name that one of our files has in a tree from `makeStudentTree`. */
 export const copyOf = (file: string): string => `ours-${file}`
 
+/** Code that declares `broken`, a value that throws however it is used. */
 const broken = `const fail = () => { throw new Error("other work, which is half written, was used") }
 const broken = new Proxy(function () {}, { get: fail, apply: fail, construct: fail })\n`
 
@@ -81,37 +89,47 @@ const broken = new Proxy(function () {}, { get: fail, apply: fail, construct: fa
 export async function makeStudentTree(choose: (stage: Stage, promised: Promised) => Version): Promise<string> {
   const tree = makeTree("student")
   writeFiles(tree, Object.entries(readSkeletons()))
+
   for (const stage of stages) {
     const stubs = (await promisedBy(stage)).filter(({ stubs }) => stubs.length > 0)
-    const versions = stubs.map((each) => ({ ...each, version: choose(stage, each) }))
+    const versions = stubs.map((promised) => ({ ...promised, version: choose(stage, promised) }))
+    if (versions.every(({ version }) => version === "skeleton")) continue
+
     const place = join(tree, folder("projects", stage))
     if (versions.some(({ version }) => version === "ours")) {
+      // Copy all our files, since some are helpers that the skeleton lacks.
       const ours = sourcesIn(".", join(root, folder("solutions", stage)))
-      writeFiles(
-        place,
-        ours.map((file) => [file, solutionFile(stage, file) ?? ""] as const),
-      ) // with the helpers
-    } else if (versions.every(({ version }) => version === "skeleton")) {
-      continue
+      const texts = new Map(ours.map((file) => [file, solutionFile(stage, file) ?? ""]))
+      writeFiles(place, texts)
     }
+
     for (const file of new Set(stubs.map(({ file }) => file))) {
-      const named = (wanted: Version): readonly string[] =>
-        versions.filter((each) => each.file === file && each.version === wanted).map(({ name }) => name)
-      writeFiles(place, mixedFile(stage, file, named))
+      const namesFrom = (wanted: Version): readonly string[] =>
+        versions.filter((promised) => promised.file === file && promised.version === wanted).map(({ name }) => name)
+      writeFiles(place, mixedFile(stage, file, namesFrom))
     }
   }
+
   return tree
 }
 
-function mixedFile(stage: Stage, file: string, named: (version: Version) => readonly string[]): Map<string, string> {
+/** A file that takes each export from its chosen version, and the two copies that it imports, by name. */
+function mixedFile(
+  stage: Stage,
+  file: string,
+  namesFrom: (version: Version) => readonly string[],
+): Map<string, string> {
   const skeleton = skeletonText(stage, file)
-  if (named("ours").length + named("broken").length === 0) return new Map([[file, skeleton]])
+  if (namesFrom("ours").length + namesFrom("broken").length === 0) return new Map([[file, skeleton]])
+
+  const base = namesFrom("ours").length > 0 ? copyOf(file) : `skeleton-${file}`
   const lines = [
-    `export * from "./${named("ours").length > 0 ? copyOf(file) : `skeleton-${file}`}"\n`,
-    ...named("skeleton").map((name) => `export { ${name} } from "./skeleton-${file}"\n`),
+    `export * from "./${base}"\n`,
+    ...namesFrom("skeleton").map((name) => `export { ${name} } from "./skeleton-${file}"\n`),
     broken,
-    ...named("broken").map((name) => `export const ${name} = broken\n`),
+    ...namesFrom("broken").map((name) => `export const ${name} = broken\n`),
   ]
+
   const mayUseStubs = 'import { notImplemented } from "../not-implemented.ts"\n' // see `steps.ts`
   return new Map([
     [file, lines.join("")],

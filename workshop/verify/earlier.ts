@@ -1,22 +1,25 @@
 /** Project 11 runs on the student's own projects 4 to 7, so its suite must also pass on their variants. */
 import { folder, type Stage } from "../course/stages.ts"
-import type { Variant } from "../suite/mutants.ts"
+import type { Edit, Variant } from "../suite/mutants.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
 import { nameOf, raftMutants } from "../run/load-mutants.ts"
 
 /** The variants of projects 4 to 7, as variants of `stage`. */
 export function earlierVariants(stage: Stage): readonly Variant[] {
   if (stage.n !== 11) return []
+
   return raftMutants().flatMap(({ stage: earlier, variants }) =>
     variants.map((variant) => ({
       ...variant,
       id: nameOf(earlier, variant),
-      edit: variant.edit.map((edit) => ({
-        ...edit,
-        file: `../../${folder("solutions", earlier)}/${edit.file ?? "index.ts"}`,
-      })),
+      edit: variant.edit.map((edit) => fromOtherProject(earlier, edit)),
     })),
   )
+}
+
+/** The same edit of `stage`, with a path that is relative to the folder of any other solution. */
+function fromOtherProject(stage: Stage, edit: Edit): Edit {
+  return { ...edit, file: `../../${folder("solutions", stage)}/${edit.file ?? "index.ts"}` }
 }
 
 /**
@@ -28,6 +31,7 @@ export function checksOnEarlier(
   full: boolean,
   all: readonly CheckInfo[],
 ): readonly CheckInfo[] {
-  const groups = !full && variants.every(({ id }) => id.startsWith("5/")) ? /^11[bg]\./ : /^11[b-h]\./
+  const isOnlyProject5 = variants.every(({ id }) => id.startsWith("5/"))
+  const groups = isOnlyProject5 && !full ? /^11[bg]\./ : /^11[b-h]\./
   return all.filter(({ id, expensive }) => groups.test(id) && !expensive)
 }

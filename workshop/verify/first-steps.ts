@@ -17,6 +17,12 @@ import { checksOfCore } from "./cores.ts"
 
 const path = "tests/first-steps.diff"
 
+/** Captures the first id of a check after the words "turn green". */
+const checkAfterGreen = / turns? green[^]*?\b(\d+[a-z]\.\d+)/
+
+/** Matches `6a.1` or `6a.1 to 6a.7`, and captures the group and the numbers. */
+const checkRange = /\b(\d+[a-z])\.(\d+)(?: to \1\.(\d+))?/g
+
 export interface FirstStep {
   /** The page of the spec that describes it. */
   readonly page: string
@@ -33,32 +39,38 @@ export interface FirstStep {
 export function firstStepsOf(stage: Stage): readonly FirstStep[] {
   const steps = parseMutants(readFileSync(join(root, path), "utf8"), path)
   const pages = readSpec(stage).pages.filter(({ firstStep }) => firstStep !== "")
+
   return pages.map((page) => {
     const green = greenIn(page.firstStep)
-    const step = steps.find(({ id }) => id.split(",")[0] === green[0])
-    const next = / turns? green[^]*?\b(\d+[a-z]\.\d+)/.exec(page.firstStep)?.[1]
+    const next = checkAfterGreen.exec(page.firstStep)?.[1]
     const group = /--check (\w+)/.exec(page.firstStep)?.[1]
-    return { page: page.path, green, next, group, edits: step && editsIn(() => folder("projects", stage), step.edit) }
+
+    const step = steps.find(({ id }) => id.split(",")[0] === green[0])
+    const edits = step && editsIn(() => folder("projects", stage), step.edit)
+    return { page: page.path, green, next, group, edits }
   })
 }
 
 /** The checks that a text names before it says "green", as in "Checks 6a.1 to 6a.7 turn green". */
 function greenIn(text: string): readonly string[] {
-  const named = text.slice(0, text.search(/ turns? green/)).matchAll(/\b(\d+[a-z])\.(\d+)(?: to \1\.(\d+))?/g)
-  const ids = [...named].flatMap(([, group = "", first, last = first]) =>
-    Array.from({ length: Number(last) - Number(first) + 1 }, (_, i) => `${group}.${Number(first) + i}`),
-  )
-  return [...new Set(ids)]
+  const beforeGreen = text.slice(0, text.search(/ turns? green/))
+
+  const ids = new Set<string>()
+  for (const [, group = "", first, last = first] of beforeGreen.matchAll(checkRange)) {
+    for (let number = Number(first); number <= Number(last); number++) ids.add(`${group}.${number}`)
+  }
+  return [...ids]
 }
 
 /** The checks that must turn green, and then the others in the order in which their failures are shown. */
 export function checksOfFirstStep(stage: Stage, step: FirstStep, all: readonly CheckInfo[]): readonly CheckInfo[] {
   const { green, group } = step
-  const run =
+  const selected =
     group === undefined
       ? checksOfCore({ stage, chapter: undefined }, all)
       : all.filter((check) => groupOf(check) === group)
-  const rest = inPageOrder(readSpec(stage), run).filter(({ id }) => !green.includes(id))
+
+  const rest = inPageOrder(readSpec(stage), selected).filter(({ id }) => !green.includes(id))
   return [...all.filter(({ id }) => green.includes(id)), ...rest]
 }
 
@@ -70,15 +82,18 @@ export function firstStepProblems(
   const where = `${page}: the first step`
   if (green.length === 0) return [`${where} does not say which checks turn green`]
   if (!edits) return [`${where} has no code in ${path}: add a change named ${green.join(",")}`]
+
   const unknown = green.filter((named) => !checks.some(({ id }) => id === named))
   const red = checks.filter(({ id, failure }) => failure && green.includes(id))
-  const shown = checks.find(({ id, failure }) => failure && !green.includes(id))
-  const sees = shown ? `${shown.id} (${shown.title})` : "none"
-  return [
+  const problems = [
     ...unknown.map((id) => `${where} names ${id}, which is not in the suite`),
     ...red.map(({ id, failure }) => `${where} leaves ${id} red: ${failure?.summary ?? ""}`),
-    ...(shown && shown.id === next
-      ? []
-      : [`${where} announces ${next ?? "no check"} as the next failure, but it is ${sees}`]),
   ]
+
+  const shown = checks.find(({ id, failure }) => failure && !green.includes(id))
+  if (!shown || shown.id !== next) {
+    const actual = shown ? `${shown.id} (${shown.title})` : "none"
+    problems.push(`${where} announces ${next ?? "no check"} as the next failure, but it is ${actual}`)
+  }
+  return problems
 }

@@ -1,3 +1,4 @@
+/** Lists the runs that `verify` makes of a suite, and the code for each. */
 import { reference, type CodeSource } from "../run/code-source.ts"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -36,36 +37,39 @@ export type Job = { readonly stage: Stage } & (
 
 /** `4 reference`, `4 truncate-always`. */
 export function jobName(job: Job): string {
-  const { kind, stage } = job
-  const ids = kind === "bug" ? [job.bug.id] : kind === "variants" ? job.variants.map(({ id }) => id) : [kind]
-  return `${stage.n} ${ids.join(" with ")}`
+  const { n } = job.stage
+  if (job.kind === "bug") return `${n} ${job.bug.id}`
+  if (job.kind === "variants") return `${n} ${job.variants.map(({ id }) => id).join(" with ")}`
+  return `${n} ${job.kind}`
 }
 
 /** The jobs for a stage, longest first. If `apart` is set, each variant runs separately. */
 export function jobsOf(stage: Stage, apart = false): readonly Job[] {
   const { bugs, variants } = loadMutants(stage)
   const caughtBy = readCaughtBy(stage)
-  const groupsOf = (some: readonly Variant[]) => (apart ? some.map((variant) => [variant]) : combine(stage, some))
-  return [
-    { stage, kind: "reference" },
-    ...groupsOf(variants).map((group): Job => ({ stage, kind: "variants", variants: group })),
-    ...groupsOf(earlierVariants(stage)).map((group): Job => ({
-      stage,
-      kind: "variants",
-      variants: group,
-      isEarlier: true,
-    })),
-    ...coresOf(stage).flatMap((core) => routes.map((route): Job => ({ ...core, route, kind: "core" }))),
-    ...coresOf(stage).flatMap((core) => stepsOf(core).map((step): Job => ({ ...step, kind: "step" }))),
-    { stage, kind: "skeleton" },
-    ...firstStepsOf(stage).map((step): Job => ({ ...step, stage, kind: "first step" })),
-    ...bugs.map((bug): Job => ({
-      stage,
-      kind: "bug",
-      bug: withCatchers(bug, readSpec(stage)),
-      caughtBy: caughtBy.get(bug.id),
-    })),
-  ]
+  const cores = coresOf(stage)
+  const groupsOf = (all: readonly Variant[]) => (apart ? all.map((variant) => [variant]) : combine(stage, all))
+
+  const jobs: Job[] = [{ stage, kind: "reference" }]
+  for (const group of groupsOf(variants)) {
+    jobs.push({ stage, kind: "variants", variants: group })
+  }
+  for (const group of groupsOf(earlierVariants(stage))) {
+    jobs.push({ stage, kind: "variants", variants: group, isEarlier: true })
+  }
+
+  for (const core of cores) {
+    for (const route of routes) jobs.push({ ...core, route, kind: "core" })
+  }
+  for (const step of cores.flatMap(stepsOf)) jobs.push({ ...step, kind: "step" })
+
+  jobs.push({ stage, kind: "skeleton" })
+  for (const step of firstStepsOf(stage)) jobs.push({ ...step, stage, kind: "first step" })
+
+  for (const bug of bugs) {
+    jobs.push({ stage, kind: "bug", bug: withCatchers(bug, readSpec(stage)), caughtBy: caughtBy.get(bug.id) })
+  }
+  return jobs
 }
 
 /** @param skeletons  a tree from `makeSkeletonTree` */
@@ -96,7 +100,7 @@ export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource>
 function combine(stage: Stage, variants: readonly Variant[]): readonly (readonly Variant[])[] {
   const groups: Variant[][] = []
   for (const variant of variants) {
-    const group = groups.find((each) => canCombine(stage, [...each, variant]))
+    const group = groups.find((members) => canCombine(stage, [...members, variant]))
     if (group) group.push(variant)
     else groups.push([variant])
   }
@@ -107,7 +111,9 @@ function combine(stage: Stage, variants: readonly Variant[]): readonly (readonly
 function canCombine(stage: Stage, variants: readonly Variant[]): boolean {
   const { edits = {} } = codeSourceOf(stage, { edit: variants.flatMap(({ edit }) => edit) })
   try {
-    for (const [path, some] of Object.entries(edits)) applyEdits(readFileSync(join(root, path), "utf8"), some, path)
+    for (const [path, fileEdits] of Object.entries(edits)) {
+      applyEdits(readFileSync(join(root, path), "utf8"), fileEdits, path)
+    }
     return true
   } catch {
     return false
@@ -120,10 +126,9 @@ function canCombine(stage: Stage, variants: readonly Variant[]): boolean {
  */
 export function makeSkeletonTree(): string {
   const tree = makeTree("skeletons")
-  const touched = (path: string, text: string): string => (path.endsWith(".ts") ? `${text}// touched\n` : text)
-  writeFiles(
-    tree,
-    Object.entries(readSkeletons()).map(([path, text]) => [path, touched(path, text)] as const),
-  )
+  for (const [path, text] of Object.entries(readSkeletons())) {
+    const touched = path.endsWith(".ts") ? `${text}// touched\n` : text
+    writeFiles(tree, [[path, touched]])
+  }
   return tree
 }

@@ -1,3 +1,4 @@
+/** Turns the results of `verify`'s runs into a verdict on a suite, with a line for each problem. */
 import { readSpec, type Spec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import type { Bug } from "../suite/mutants.ts"
@@ -32,23 +33,60 @@ export interface StageVerdict {
 
 type Checks = readonly CheckOutcome[]
 
+type Problems = readonly string[]
+
+/** What one stage's jobs have shown, by the kind of job. */
+class Findings {
+  reference: Checks = []
+  skeleton: Checks = []
+  readonly bugs: (PlantedBug & { readonly survival: string | undefined })[] = []
+  readonly variants: { readonly id: string; readonly failures: Problems }[] = []
+  readonly cores: Problems[] = []
+  readonly firstSteps: Problems[] = []
+  readonly steps: Problems[] = []
+  readonly safety: string[] = []
+  readonly harness: string[] = []
+
+  add(job: Job, checks: Checks): void {
+    this.harness.push(...harnessProblems(jobName(job), checks))
+
+    switch (job.kind) {
+      case "reference":
+      case "skeleton":
+        this[job.kind] = checks
+        break
+      case "bug": {
+        this.bugs.push({ ...job.bug, survival: whySurvived(checks, job.bug) })
+        const problem = safetyProblem(job.bug, checks)
+        if (problem !== undefined) this.safety.push(problem)
+        break
+      }
+      case "variants":
+        for (const { id } of job.variants) this.variants.push({ id, failures: failuresIn(jobName(job), checks) })
+        break
+      case "core":
+        this.cores.push(coreProblems(job, checks))
+        break
+      case "first step":
+        this.firstSteps.push(firstStepProblems(job, checks))
+        break
+      case "step":
+        this.steps.push(stepProblems(job, checks))
+    }
+  }
+}
+
 /** Judges a stage by the results of its jobs. */
 export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVerdict {
-  const own = [...results].filter(([job]) => job.stage === stage)
-  const checksOf = (kind: "reference" | "skeleton"): Checks => own.find(([job]) => job.kind === kind)?.[1] ?? []
-  const reference = checksOf("reference")
-  const skeleton = checksOf("skeleton")
-  const bugs = own.flatMap(([job, checks]) =>
-    job.kind === "bug" ? [{ ...job.bug, survival: whySurvived(checks, job.bug) }] : [],
-  )
+  const findings = new Findings()
+  for (const [job, checks] of results) {
+    if (job.stage === stage) findings.add(job, checks)
+  }
+
+  const { reference, skeleton, bugs, variants, cores, firstSteps, steps } = findings
   const survivors = bugs.filter(({ survival }) => survival !== undefined)
-  const variants = own.flatMap(([job, checks]) =>
-    job.kind === "variants" ? job.variants.map(({ id }) => ({ id, failures: failuresIn(jobName(job), checks) })) : [],
-  )
   const failed = variants.filter(({ failures }) => failures.length > 0)
-  const cores = own.flatMap(([job, checks]) => (job.kind === "core" ? [coreProblems(job, checks)] : []))
-  const firsts = own.flatMap(([job, checks]) => (job.kind === "first step" ? [firstStepProblems(job, checks)] : []))
-  const steps = own.flatMap(([job, checks]) => (job.kind === "step" ? [stepProblems(job, checks)] : []))
+
   return {
     stage: stage.n,
     reference: tally(reference, ({ failure }) => !failure),
@@ -56,21 +94,32 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVer
     bugs: { total: bugs.length, killed: bugs.length - survivors.length, survivors: survivors.map(({ id }) => id) },
     variants: { total: variants.length, passed: variants.length - failed.length, failed: failed.map(({ id }) => id) },
     cores: tally(cores, ({ length }) => length === 0),
-    firstSteps: tally(firsts, ({ length }) => length === 0),
+    firstSteps: tally(firstSteps, ({ length }) => length === 0),
     steps: tally(steps, ({ length }) => length === 0),
-    problems: [
-      ...own.flatMap(([job, checks]) => harnessProblems(jobName(job), checks)).slice(0, 1), // it recurs in most runs
-      ...failuresIn(`${stage.n} ours`, reference),
-      ...ruleProblems(readSpec(stage), reference, bugs),
-      ...skeletonProblems(skeleton),
-      ...[...cores, ...firsts, ...steps].flat(),
-      ...(readSpec(stage).firstStep === "" ? [`${readSpec(stage).path} has no first step`] : []),
-      ...survivors.map(({ id, survival }) => `${id} ${survival ?? ""}`),
-      ...own.flatMap(([job, checks]) => (job.kind === "bug" ? (safetyProblem(job.bug, checks) ?? []) : [])),
-      ...failed.flatMap(({ failures }) => failures),
-      ...(bugs.length === 0 ? ["no planted bugs: nothing shows that the suite can catch bugs"] : []),
-    ],
+    problems: listProblems(stage, findings),
   }
+}
+
+function listProblems(stage: Stage, findings: Findings): Problems {
+  const { reference, skeleton, bugs, variants, cores, firstSteps, steps, safety, harness } = findings
+  const spec = readSpec(stage)
+
+  const problems = [
+    ...harness.slice(0, 1), // an error in the suite recurs in most runs
+    ...failuresIn(`${stage.n} ours`, reference),
+    ...ruleProblems(spec, reference, bugs),
+    ...skeletonProblems(skeleton),
+    ...[...cores, ...firstSteps, ...steps].flat(),
+  ]
+  if (spec.firstStep === "") problems.push(`${spec.path} has no first step`)
+
+  for (const { id, survival } of bugs) {
+    if (survival !== undefined) problems.push(`${id} ${survival}`)
+  }
+  problems.push(...safety, ...variants.flatMap(({ failures }) => failures))
+  if (bugs.length === 0) problems.push("no planted bugs: nothing shows that the suite can catch bugs")
+
+  return problems
 }
 
 function tally<T>(all: readonly T[], passes: (one: T) => boolean): Tally {
@@ -110,9 +159,11 @@ export function whySurvived(checks: Checks, { isCatcher, catcher }: PlantedBug):
   if (failed.length > 0) {
     return `survives: none of the failing checks (${failed.map(({ id }) => id).join(", ")}) is a ${catcher}`
   }
+
   const other = checks.find(({ failure }) => failure)
-  if (other?.failure?.kind === "load") return `cannot be run: ${other.failure.summary}`
-  return `survives: no ${catcher} fails${other ? ` except ${other.id}, which is inconclusive: ${other.failure?.summary ?? ""}` : ""}`
+  if (!other?.failure) return `survives: no ${catcher} fails`
+  if (other.failure.kind === "load") return `cannot be run: ${other.failure.summary}`
+  return `survives: no ${catcher} fails except ${other.id}, which is inconclusive: ${other.failure.summary}`
 }
 
 export function harnessProblems(name: string, checks: Checks): readonly string[] {
@@ -129,6 +180,7 @@ function failuresIn(name: string, checks: Checks): readonly string[] {
       reasons.set(failure.summary, [...(reasons.get(failure.summary) ?? []), id])
     }
   }
+
   return [...reasons].map(([reason, [first = "", ...others]]) => {
     const more = others.length > 0 ? ` and ${others.length} more` : ""
     return `${name}: ${first}${more}: ${reason}`
@@ -139,7 +191,7 @@ function failuresIn(name: string, checks: Checks): readonly string[] {
 export function skeletonProblems(checks: Checks): readonly string[] {
   return checks
     .filter(({ failure }) => failure?.kind !== "not-written")
-    .map(({ id, failure }) => `skeleton: ${id} ${failure ? `fails with "${failure.summary}"` : "passes"}`)
+    .map(({ id, failure }) => (failure ? `skeleton: ${id} fails with "${failure.summary}"` : `skeleton: ${id} passes`))
 }
 
 /** Compares the rules in the spec with those in the suite, and checks the ids. */
@@ -150,28 +202,35 @@ export function ruleProblems(
 ): readonly string[] {
   const problems: string[] = []
   const numbers = spec.rules.map(({ number }) => number)
+
   for (const [i, { number, path }] of spec.rules.entries()) {
     if (numbers.indexOf(number) !== i) problems.push(`${path}: rule ${number} appears twice`)
   }
+
   const checked = new Set(checks.flatMap(({ rules }) => rules))
   for (const { number, path } of spec.rules) {
     if (!checked.has(number)) problems.push(`${path}: no check covers rule ${number}`)
   }
+
   for (const { id, rules, group } of checks) {
     if (rules.length === 0) problems.push(`check ${id} covers no rule`)
     for (const rule of rules) {
       if (!numbers.includes(rule)) problems.push(`check ${id} refers to rule ${rule}, which is not in the spec`)
     }
-    if (!id.startsWith(`${group.split(" ")[0] ?? ""}.`)) problems.push(`check ${id} is in group "${group}"`)
+    const [groupId = ""] = group.split(" ")
+    if (!id.startsWith(`${groupId}.`)) problems.push(`check ${id} is in group "${group}"`)
   }
+
   for (const { title, rules } of spec.hints ?? []) {
     if (rules.length === 0 || rules.some((rule) => !numbers.includes(rule))) {
       problems.push(`the hint "${title}" must name rules of the spec, as in: Hint 2 (rules 7 to 9): …`)
     }
   }
+
   for (const { id, breaks } of bugs) {
     const unknown = breaks.filter((rule) => !numbers.includes(rule))
     if (unknown.length > 0) problems.push(`bug ${id} breaks rule ${unknown.join(", ")}, which is not in the spec`)
   }
+
   return problems
 }

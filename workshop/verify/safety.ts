@@ -8,17 +8,21 @@ import type { CheckOutcome } from "../run/outcome.ts"
 
 /** Describes how the results of the safety checks contradict what `bugs.diff` says about a bug. */
 export function safetyProblem({ id, unsafe, limitsMark }: Bug, checks: readonly CheckOutcome[]): string | undefined {
-  const own = checks.filter((check) => isSafetyId(check.id))
-  if (own.length === 0) return undefined // only projects 4 to 7 have them
-  const danger = own.find((check) => showsDanger(check.id, check.failure))
-  const failed = danger ?? own.find(({ failure }) => failure)
-  if (unsafe !== undefined || limitsMark?.startsWith("endangers data") === true) {
-    return danger
-      ? undefined
-      : `${id} endangers data, but no safety check finds that: give one a situation that shows it`
+  const safetyChecks = checks.filter((check) => isSafetyId(check.id))
+  if (safetyChecks.length === 0) return undefined // only projects 4 to 7 have them
+
+  const danger = safetyChecks.find((check) => showsDanger(check.id, check.failure))
+  const failed = danger ?? safetyChecks.find(({ failure }) => failure)
+
+  const isMarkedDangerous = unsafe !== undefined || limitsMark?.startsWith("endangers data") === true
+  if (isMarkedDangerous) {
+    if (danger) return undefined
+    return `${id} endangers data, but no safety check finds that: give one a situation that shows it`
   }
+
   if (!failed) return limitsMark && `${id} passes the safety checks: remove its line "# ${limitsMark}"`
   if (!danger && limitsMark !== undefined) return undefined
+
   const mark = danger ? "endangers data" : "too broken to be judged safe"
   return `${id} fails ${failed.id}, which limits the mark (${failed.failure?.summary ?? ""}): correct the check, or add "# ${mark}" to the bug`
 }

@@ -35,25 +35,30 @@ const nameOf = ({ stage, first }: Omit<Step, "edits">): string => `${stage.n}/${
 /** The steps of a core that ask for code, except its first. */
 export function stepsOf(core: Core): readonly Step[] {
   const written = parseMutants(readFileSync(join(root, path), "utf8"), path)
-  const firsts = rulesOfCore(core).filter(
-    (rule, i, all) => i > 0 && all.find(({ step }) => step === rule.step) === rule,
-  )
-  const removals = firsts.map((first) => written.find(({ id }) => id === nameOf({ ...core, first })))
-  return firsts.flatMap((first, i) => {
-    if (removals[i]?.what.startsWith("nothing to write") === true) return []
-    const edits = removals
-      .slice(i)
-      .toReversed()
-      .flatMap((removal) => removal?.edit ?? [])
-    return [{ ...core, first, edits: removals[i] && edits.filter(({ find }) => find !== "") }]
-  })
+  const rules = rulesOfCore(core)
+  const beginsStep = (rule: Rule): boolean => rules.find(({ step }) => step === rule.step) === rule
+  const firstRules = rules.filter(beginsStep).slice(1)
+
+  // Go backwards, since the code before a step also lacks all later steps.
+  const steps: Step[] = []
+  let edits: readonly Edit[] = []
+  for (const first of firstRules.toReversed()) {
+    const removal = written.find(({ id }) => id === nameOf({ ...core, first }))
+    if (removal) edits = [...edits, ...removal.edit.filter(({ find }) => find !== "")]
+
+    if (removal?.what.startsWith("nothing to write") === true) continue
+    steps.unshift({ ...core, first, edits: removal ? edits : undefined })
+  }
+  return steps
 }
 
+/** The code of a learner who has followed the page up to this step. */
 export async function codeBefore(step: Step): Promise<CodeSource> {
   const asked = rulesOfCore(step).filter((rule) => rule.step < step.first.step)
   const tree = await makeStudentTree((stage, promised) =>
     stage === step.stage && asked.some(({ number }) => rulesOf(promised).includes(number)) ? "ours" : "skeleton",
   )
+
   const edits = (step.edits ?? []).map((edit) => ({ ...edit, file: copyOf(edit.file ?? "index.ts") }))
   return { tree, reference: [], fillIn: step.stage.n, edits: editsIn(() => folder("projects", step.stage), edits) }
 }
@@ -70,11 +75,13 @@ export function checksUpTo(step: Step, all: readonly CheckInfo[]): readonly Chec
 export function stepProblems(step: Step, checks: readonly CheckOutcome[]): readonly string[] {
   const { number, path: page } = step.first
   if (!step.edits) return [`${page}: the step that begins with rule ${number} is not in ${path}: add ${nameOf(step)}`]
+
   const failed = checks.filter(({ failure }) => failure)
   const early = failed.filter((check) => !isOfStep(step, check))
   const why = `${page}: shown before rule ${number}, but cannot pass yet. Cite the later rule that it needs`
-  return [
-    ...early.map(({ id, failure }) => `${why}: ${id}: ${failure?.summary ?? ""}`),
-    ...(failed.length > early.length ? [] : [`${path}: no check notices what ${nameOf(step)} takes away`]),
-  ]
+  const problems = early.map(({ id, failure }) => `${why}: ${id}: ${failure?.summary ?? ""}`)
+
+  const failsInStep = failed.length > early.length
+  if (!failsInStep) problems.push(`${path}: no check notices what ${nameOf(step)} takes away`)
+  return problems
 }

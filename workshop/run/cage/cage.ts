@@ -1,3 +1,4 @@
+/** The cage is the sandbox in which `grade` runs a submission. This file has its folder and its command line. */
 import { readdirSync, rmSync, symlinkSync, mkdtempSync, realpathSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -38,7 +39,7 @@ export function openCage(after: After, options: Omit<Cage, "folder">): Cage {
 
 export const withoutEval = "--disallow-code-generation-from-strings"
 
-const known = process.allowedNodeEnvironmentFlags
+const supportedFlags = process.allowedNodeEnvironmentFlags
 
 /**
  * While the suite is loading, it reads our files, such as planted bugs and packages, through this link. The link is
@@ -48,7 +49,7 @@ const repositoryLink = ({ folder }: Cage): string => `${folder}-ours`
 
 export function linkRepository(cage: Cage): void {
   unlinkRepository(cage)
-  // Left by an earlier process.
+  // An earlier process may have left files in the cage.
   for (const name of readdirSync(cage.folder)) rmSync(join(cage.folder, name), { recursive: true })
   symlinkSync(root, repositoryLink(cage))
 }
@@ -69,17 +70,25 @@ const reservedForCode = parseInt(process.versions.node) >= 24 ? 512 : 0
  */
 export function cagedCommand(cage: Cage, args: readonly string[]): readonly [string, readonly string[]] {
   const { folder, readable, memory, seconds } = cage
-  const limits = `ulimit -c 0; ulimit -f 200000; ulimit -t ${seconds}; ulimit -d ${(memory + reservedForCode) * 1024}; exec "$@"`
+  const limits = [
+    "ulimit -c 0", // no core dumps
+    "ulimit -f 200000", // the size of a file, in blocks
+    `ulimit -t ${seconds}`, // CPU time
+    `ulimit -d ${(memory + reservedForCode) * 1024}`, // memory, in KiB
+  ]
+  const script = `${limits.join("; ")}; exec "$@"`
+
   const files = [folder, repositoryLink(cage), join(root, "node_modules"), ...readable]
   const flags = [
-    known.has("--permission") ? "--permission" : "--experimental-permission",
+    supportedFlags.has("--permission") ? "--permission" : "--experimental-permission",
     ...files.map((path) => `--allow-fs-read=${path}`),
     `--allow-fs-write=${folder}`,
-    ...(known.has("--allow-net") ? ["--allow-net"] : []), // older versions of Node do not restrict the network
+    ...(supportedFlags.has("--allow-net") ? ["--allow-net"] : []), // older versions of Node do not restrict the network
     withoutEval,
     `--max-old-space-size=${Math.floor(memory / 2)}`,
   ]
-  return ["/bin/sh", ["-c", limits, "sh", process.execPath, ...flags, ...args]]
+
+  return ["/bin/sh", ["-c", script, "sh", process.execPath, ...flags, ...args]]
 }
 
 /** The environment variables for a caged process. None of ours are inherited. */

@@ -2,7 +2,17 @@
 import { lstatSync, readdirSync } from "node:fs"
 import { join, posix } from "node:path"
 
-export const limits = { files: 2_000, source: 250_000, bytes: 20 * 2 ** 20, depth: 17 }
+export const limits = {
+  files: 2_000,
+  /** The size of one source file, in bytes. */
+  source: 250_000,
+  /** The size of all source files together. */
+  bytes: 20 * 2 ** 20,
+  /** The number of segments in a path. */
+  depth: 17,
+}
+
+const forbiddenCharacter = /[^\p{L}\p{M}\p{N}_./ @()+,~-]/u
 
 /** Files created by tools rather than by the student, and paths that lead out of a folder. */
 const unwanted = /(^|\/)(node_modules|\.?venv|__pycache__|\.git|\.workshop|__MACOSX|\.DS_Store|\._[^/]*|\.\.)(\/|$)/
@@ -19,7 +29,7 @@ export const isSource = (path: string): boolean => /\.([cm]?[jt]s|[jt]sx|json|tx
  * @param size  `null` for a link or a special file
  */
 export function whyIgnored(path: string, size: number | null): string | undefined {
-  if (posix.normalize(path) !== path || /[^\p{L}\p{M}\p{N}_./ @()+,~-]/u.test(path)) {
+  if (posix.normalize(path) !== path || forbiddenCharacter.test(path)) {
     return "its path may contain only letters, digits, spaces and _./@()+,~-"
   }
   if (size === null) return "it is a link or a special file; use a copy"
@@ -30,9 +40,15 @@ export function whyIgnored(path: string, size: number | null): string | undefine
 export function whyNotRead(tree: string, path: string): string | undefined {
   if (!isWanted(path)) return "its path is too deep, or has a name that tools use, such as node_modules; move it"
   if (!isSource(path)) return "its name must end in .ts, .js, .json or .txt"
-  const isLinked = (at: string): boolean =>
-    at !== "projects" && (lstatSync(join(tree, at)).isSymbolicLink() || isLinked(posix.dirname(at)))
-  return whyIgnored(path, isLinked(path) ? null : lstatSync(join(tree, path)).size)
+
+  const size = passesThroughLink(tree, path) ? null : lstatSync(join(tree, path)).size
+  return whyIgnored(path, size)
+}
+
+/** Whether a file, or one of its folders below `projects/`, is a symbolic link. */
+function passesThroughLink(tree: string, path: string): boolean {
+  if (path === "projects") return false
+  return lstatSync(join(tree, path)).isSymbolicLink() || passesThroughLink(tree, posix.dirname(path))
 }
 
 /** The sources in a folder of `tree`, including links. */
@@ -40,7 +56,8 @@ export function sourcesBelow(tree: string, folder: string): readonly string[] {
   return readdirSync(join(tree, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = `${folder}/${entry.name}`
     if (!isWanted(path)) return []
-    return entry.isDirectory() ? sourcesBelow(tree, path) : isSource(path) ? [path] : []
+    if (entry.isDirectory()) return sourcesBelow(tree, path)
+    return isSource(path) ? [path] : []
   })
 }
 
@@ -49,5 +66,6 @@ export function isTooLarge(tree: string): boolean {
   const sizes = sourcesBelow(tree, "projects")
     .map((path) => lstatSync(join(tree, path), { throwIfNoEntry: false })?.size ?? 0)
     .filter((size) => size <= limits.source)
-  return sizes.length > limits.files || sizes.reduce((sum, size) => sum + size, 0) > limits.bytes
+  const totalSize = sizes.reduce((sum, size) => sum + size, 0)
+  return sizes.length > limits.files || totalSize > limits.bytes
 }

@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs"
 import { isBuiltin } from "node:module"
 import { dirname, isAbsolute, join, relative, sep } from "node:path"
-import type { OnResolveArgs, PartialMessage, Plugin } from "esbuild"
+import type { Metafile, OnResolveArgs, PartialMessage, Plugin } from "esbuild"
 import { importedStages, languageOf } from "../../course/project-files.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../code-source.ts"
@@ -14,19 +14,25 @@ import { isAvailable, isZod, refuse } from "./fence.ts"
 import { isTooLarge, limits, sourcesBelow, whyNotRead } from "./graded-files.ts"
 
 /**
- * Those of the student's projects in a build of `stage` that fit. Usually none does, which saves reading what they
- * import.
+ * The student's projects in a build of `stage` that match a predicate. It is tested first: usually none matches, which
+ * saves reading what they import.
  */
-function projectsThat(fits: (each: Stage) => boolean, { tree, reference }: CodeSource, stage: Stage): readonly Stage[] {
-  const own = stages.slice(0, stage.n).filter((each) => !reference.includes(each.n) && fits(each))
+function projectsThat(
+  matches: (project: Stage) => boolean,
+  { tree, reference }: CodeSource,
+  stage: Stage,
+): readonly Stage[] {
+  const written = stages.slice(0, stage.n).filter((project) => !reference.includes(project.n) && matches(project))
   // Every later project uses the log, if only through our optional parts, which no file of the student's names.
-  return own.filter((each) => each === stage || each.n === 4 || importedStages(stage, tree).includes(each))
+  return written.filter(
+    (project) => project === stage || project.n === 4 || importedStages(stage, tree).includes(project),
+  )
 }
 
 /** The languages other than TypeScript that a project needs. With any of them, it is graded outside the cage. */
 export function languagesOf(source: CodeSource, stage: Stage): readonly string[] {
-  const foreign = projectsThat((each) => languageOf(each, source.tree) !== undefined, source, stage)
-  return [...new Set(foreign.flatMap((each) => languageOf(each, source.tree) ?? []))]
+  const foreign = projectsThat((project) => languageOf(project, source.tree) !== undefined, source, stage)
+  return [...new Set(foreign.flatMap((project) => languageOf(project, source.tree) ?? []))]
 }
 
 /**
@@ -35,25 +41,19 @@ export function languagesOf(source: CodeSource, stage: Stage): readonly string[]
  */
 export function importRules(tree: string, isForCage: boolean): Plugin {
   const files = new StudentFiles(tree)
+
   const whyRefused = ({ path, importer }: OnResolveArgs): string | undefined => {
     if (!files.has(importer) || /^#\d/.test(path) || isZod(path)) return undefined
     if (isAbsolute(path)) return "it is outside projects/ on the grader's machine; use a relative path"
-    if (path.startsWith(".")) return whyNoFile(importer, path)
+    if (path.startsWith(".")) return whyFileIsRefused(tree, files, importer, path)
+
     if (!isForCage) return undefined
     if (!isBuiltin(path)) return "during grading, the only available package is zod"
     return isAvailable(path)
       ? undefined
       : "not available during grading; docs/learn/in-a-course.md lists the modules that are"
   }
-  const whyNoFile = (importer: string, path: string): string | undefined => {
-    if (/[?#]/.test(path)) return "a path must not contain ? or #"
-    if (!files.has(join(dirname(importer), path, sep))) {
-      return `it is outside projects/, ${path.includes("/solutions/") ? "in our solution" : "and no other folder is graded"}`
-    }
-    const found = files.find(importer, path)
-    const why = found && whyNotRead(tree, relative(tree, found).replaceAll(sep, "/"))
-    return why && `the grader does not read this file: ${why}`
-  }
+
   return {
     name: "import rules",
     setup: (builder) => {
@@ -61,41 +61,65 @@ export function importRules(tree: string, isForCage: boolean): Plugin {
         const why = whyRefused(args)
         return why === undefined ? undefined : refuse(args, why)
       })
-      // For `import(`../${name}.ts`)`, the bundler includes all files that match, without consulting plugins.
-      builder.onEnd(({ metafile }) => {
-        for (const [file, { imports }] of Object.entries(metafile?.inputs ?? {})) {
-          for (const { path } of imports) {
-            if (path.includes("*") && !files.has(join(tree, dirname(file), path))) {
-              return { errors: [{ text: `${file}: cannot import "${path}": it is outside projects/` }] }
-            }
-          }
-        }
-        return undefined
-      })
+
+      builder.onEnd(({ metafile }) => ({ errors: wildcardErrors(tree, files, metafile) }))
     },
   }
 }
 
+/** Why a relative import is refused, if it is. */
+function whyFileIsRefused(tree: string, files: StudentFiles, importer: string, path: string): string | undefined {
+  if (/[?#]/.test(path)) return "a path must not contain ? or #"
+  if (!files.has(join(dirname(importer), path, sep))) {
+    const detail = path.includes("/solutions/") ? "in our solution" : "and no other folder is graded"
+    return `it is outside projects/, ${detail}`
+  }
+
+  const found = files.find(importer, path)
+  const why = found && whyNotRead(tree, relative(tree, found).replaceAll(sep, "/"))
+  return why && `the grader does not read this file: ${why}`
+}
+
+/** For an `import()` of a template, the bundler includes all files that match, without consulting plugins. */
+function wildcardErrors(tree: string, files: StudentFiles, metafile: Metafile | undefined): PartialMessage[] {
+  for (const [file, { imports }] of Object.entries(metafile?.inputs ?? {})) {
+    const outside = imports.find(({ path }) => path.includes("*") && !files.has(join(tree, dirname(file), path)))
+    if (outside) return [{ text: `${file}: cannot import "${outside.path}": it is outside projects/` }]
+  }
+  return []
+}
+
 /**
- * For `test`: refuses what `grade` would not read, and no import names: an `index.ts`, or a file in another language.
+ * For `test`: refuses the files that `grade` would not read and that `importRules` never sees, because nothing imports
+ * them by path. These are a project's `index.ts`, and files in another language.
  */
 export function fileRules(source: CodeSource, stage: Stage): Plugin {
+  return { name: "file rules", setup: (builder) => builder.onStart(() => ({ errors: fileErrors(source, stage) })) }
+}
+
+function fileErrors(source: CodeSource, stage: Stage): PartialMessage[] {
   const { tree } = source
-  const exists = (path: string): boolean => existsSync(join(tree, path))
-  const problemsIn = (file: string): PartialMessage[] => {
-    const why = exists(file) && whyNotRead(tree, file)
-    return why ? [{ text: `the grader does not read this file: ${why}`, location: { file, line: 1 } }] : []
+  if (isTooLarge(tree)) {
+    const limit = `${limits.files} source files and ${limits.bytes / 2 ** 20} MiB`
+    return [{ text: `the grader reads at most ${limit}; move the rest out of projects/` }]
   }
-  const inIndex = (each: Stage): PartialMessage[] => problemsIn(`${folder("projects", each)}/index.ts`)
-  const problems = (): PartialMessage[] => {
-    const most = `${limits.files} source files and ${limits.bytes / 2 ** 20} MiB`
-    if (isTooLarge(tree)) return [{ text: `the grader reads at most ${most}; move the rest out of projects/` }]
-    const folders = languagesOf(source, stage).map((language) => `projects/${language}`)
-    const foreign = folders.filter(exists).flatMap((each) => sourcesBelow(tree, each))
-    return [
-      ...projectsThat((each) => inIndex(each).length > 0, source, stage).flatMap(inIndex),
-      ...foreign.filter((path) => /\.(py|go)$/.test(path)).flatMap(problemsIn),
-    ]
-  }
-  return { name: "file rules", setup: (builder) => builder.onStart(() => ({ errors: problems() })) }
+
+  const indexOf = (project: Stage): string => `${folder("projects", project)}/index.ts`
+  const hasBadIndex = (project: Stage): boolean => errorsIn(tree, indexOf(project)).length > 0
+  const badIndexes = projectsThat(hasBadIndex, source, stage).map(indexOf)
+
+  const foreignFiles = languagesOf(source, stage)
+    .map((language) => `projects/${language}`)
+    .filter((path) => existsSync(join(tree, path)))
+    .flatMap((path) => sourcesBelow(tree, path))
+    .filter((path) => /\.(py|go)$/.test(path))
+
+  return [...badIndexes, ...foreignFiles].flatMap((file) => errorsIn(tree, file))
+}
+
+function errorsIn(tree: string, file: string): PartialMessage[] {
+  if (!existsSync(join(tree, file))) return []
+
+  const why = whyNotRead(tree, file)
+  return why ? [{ text: `the grader does not read this file: ${why}`, location: { file, line: 1 } }] : []
 }

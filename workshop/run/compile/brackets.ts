@@ -1,9 +1,9 @@
-/** A compiler notices a missing bracket only much later. The indentation shows where the author meant one to be. */
+/** Finds an unmatched bracket. A compiler notices it only much later, but the indentation shows where it is. */
 
 interface Token {
   readonly text: string
   readonly line: number
-  /** That of its line. */
+  /** The indentation of the token's line. */
   readonly indent: number
   readonly beginsLine: boolean
 }
@@ -20,27 +20,30 @@ const isCloser = ({ text }: Token): boolean => ["}", ")", "]"].includes(text)
 /** @returns `undefined` if there are as many closing brackets as opening ones */
 export async function findUnmatched(text: string): Promise<Unmatched | undefined> {
   const tokens = await tokensOf(text)
-  const missing = tokens.filter(isOpener).length - tokens.filter(isCloser).length
-  if (missing === 0) return undefined
+  const missingClosers = tokens.filter(isOpener).length - tokens.filter(isCloser).length
+  if (missingClosers === 0) return undefined
+
   const open: Token[] = []
   let suspect: Token | undefined
   for (const token of tokens) {
-    const last = open.at(-1)
-    if (missing < 0 && isCloser(token) && (!last || (token.beginsLine && token.indent > last.indent))) {
+    const innermost = open.at(-1)
+    const looksExtra = isCloser(token) && (!innermost || (token.beginsLine && token.indent > innermost.indent))
+    if (missingClosers < 0 && looksExtra) {
       return { line: token.line, advice: `the ${token.text} in this line seems to close nothing` }
     }
-    if (last && isOutside(token, last)) suspect ??= last
+
+    if (innermost && isOutside(token, innermost)) suspect ??= innermost
     if (isOpener(token)) open.push(token)
     if (isCloser(token)) open.pop()
     if (open.length === 0) suspect = undefined // all is closed so far, so that was only an unusual layout
   }
+
   suspect ??= open.at(-1)
-  return (
-    suspect && {
-      line: suspect.line,
-      advice: `the ${suspect.text} in this line seems to lack its ${closers[suspect.text] ?? ""}`,
-    }
-  )
+  if (!suspect) return undefined
+  return {
+    line: suspect.line,
+    advice: `the ${suspect.text} in this line seems to lack its ${closers[suspect.text] ?? ""}`,
+  }
 }
 
 /** Whether a token looks as if the bracket had been closed before it. */
@@ -53,6 +56,7 @@ function isOutside(token: Token, opener: Token): boolean {
 async function tokensOf(text: string): Promise<readonly Token[]> {
   const { tokenizer } = await import("acorn")
   const indents = text.split("\n").map((line) => line.search(/\S/))
+
   try {
     return [...tokenizer(text, { ecmaVersion: "latest", locations: true })].map(({ type, loc }) => {
       const { line = 1, column } = loc?.start ?? {}

@@ -17,8 +17,10 @@ const limits = { computed: 15_000, memory: 1024 }
  * @returns a function that lifts the limit. It applies to this process too, and every thread uses up a large part of it
  */
 export async function limitBundler(): Promise<() => void> {
-  const setLimit = (bytes: number | "unlimited"): void =>
-    void spawnSync("prlimit", [`--pid=${process.pid}`, `--data=${bytes}:`])
+  const setLimit = (bytes: number | "unlimited"): void => {
+    spawnSync("prlimit", [`--pid=${process.pid}`, `--data=${bytes}:`])
+  }
+
   await stopBundler() // the bundler may already be running
   setLimit(4 * limits.memory * 2 ** 20)
   return () => setLimit("unlimited")
@@ -28,6 +30,7 @@ export async function limitBundler(): Promise<() => void> {
 export async function orRestart<T>(build: Promise<T | null>): Promise<T> {
   const built = await build.catch(nullIfDied)
   if (built !== null) return built
+
   await stopBundler()
   const errors = [{ text: "the bundler cannot read these files", pluginName: "compile", location: null }]
   throw Object.assign(new Error("the bundler has stopped"), { errors })
@@ -55,6 +58,7 @@ async function stopBundler(): Promise<void> {
   await stop()
 }
 
+/** When esbuild's process dies, its error begins with "The service". Any other error is rethrown. */
 function nullIfDied(error: unknown): null {
   if (error instanceof Error && error.message.startsWith("The service")) return null
   throw error
@@ -64,6 +68,7 @@ function nullIfDied(error: unknown): null {
 async function limitExceeded(signal: AbortSignal): Promise<null> {
   const stopwatch = new Stopwatch(process.pid, ({ name }) => name.endsWith("esbuild"))
   const sample = () => wait(samplingInterval, undefined, { signal }).then(() => stopwatch.sample())
+
   const start = await sample()
   for (;;) {
     const now = await sample()

@@ -1,6 +1,5 @@
 /**
- * Turns "whose code, with which edits, filled in how" into JavaScript, for suites, tools, the lab, servers, grading and
- * kits.
+ * Compiles a `CodeSource` to JavaScript. Suites, tools, the lab, servers, grading and kits all build through this file.
  */
 import { join } from "node:path"
 import type * as esbuild from "esbuild"
@@ -51,6 +50,7 @@ const enqueue = createQueue()
  */
 export function compile(source: CodeSource, options: CompileOptions): Promise<Compiled> {
   const { rules = [], plugins = [], formatPath = JSON.stringify, hasLimits = false, ...rest } = options
+
   return enqueue(async () => {
     const { build } = await import("esbuild") // most processes that import this module bundle nothing
     const imports = new Imports(source, rest.external)
@@ -62,10 +62,13 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
       metafile: true,
       write: false,
     })
-    const built = await (hasLimits ? withinLimits(building) : orRestart(building)).catch(async (error: unknown) => {
+
+    const supervised = hasLimits ? withinLimits(building) : orRestart(building)
+    const built = await supervised.catch(async (error: unknown) => {
       await pointToBracket(source, firstErrorOf(error))
       throw error
     })
+
     saveOutlines()
     return { ...built, filledIn: imports.filledIn(built.metafile) }
   })
@@ -77,9 +80,12 @@ export const firstErrorOf = (error: unknown): esbuild.Message | undefined =>
 /** If a syntax error comes from a bracket further up, moves the error there. */
 async function pointToBracket({ tree, edits }: CodeSource, error: esbuild.Message | undefined): Promise<void> {
   if (!error?.location || error.pluginName !== "") return
+
   const { file, line } = error.location
-  const bracket = await findUnmatched(new StudentFiles(tree, edits).text(join(tree, file)))
+  const text = new StudentFiles(tree, edits).text(join(tree, file))
+  const bracket = await findUnmatched(text)
   if (!bracket || bracket.line >= line) return
+
   error.text = `${bracket.advice}. In line ${line}: ${error.text}`
   error.location.line = bracket.line
 }

@@ -24,9 +24,11 @@ export interface FilledIn extends Promised, Pick<Attempt, "isBegun"> {
 export function mayFillIn({ fillIn, asItStands = [], tree }: CodeSource, stage: Stage, promised: Promised): boolean {
   if (fillIn === undefined || solutionFile(stage, promised.file) === undefined) return false
   if (fillIn === "all") return true
+
   // In another language, project 10 is only the server. The suite needs a client to talk to it.
   if (stage.n === 10 && promised.file === "client.ts" && languageOf(stage, tree) !== undefined) return true
   if (fillIn === stage.n) return promised.isOptional && !asItStands.includes(promised.file)
+
   // With our Raft at hand, project 8's checks could find every planted bug by comparing the two.
   if (fillIn === 8 && (stage.n > 4 || promised.name === "appendEntries")) return false
   return stage.n < fillIn
@@ -39,11 +41,13 @@ export function mayFillIn({ fillIn, asItStands = [], tree }: CodeSource, stage: 
 export function toReplace(source: CodeSource, stage: Stage, attempts: readonly Attempt[]): readonly Attempt[] {
   const isHeldBack = ({ file, isOptional }: Attempt): boolean =>
     isOptional && source.heldBack?.includes(`${folder("projects", stage)}/${file}`) === true
-  const isReplaced = (each: Attempt): boolean =>
-    (each.state !== "finished" || isHeldBack(each)) && mayFillIn(source, stage, each)
-  return attempts.filter((each) => {
-    if (each.stubs.length > 0) return isReplaced(each)
-    const code = attempts.filter(({ file, stubs }) => file === each.file && stubs.length > 0)
+  const isReplaced = (attempt: Attempt): boolean =>
+    (attempt.state !== "finished" || isHeldBack(attempt)) && mayFillIn(source, stage, attempt)
+
+  return attempts.filter((attempt) => {
+    if (attempt.stubs.length > 0) return isReplaced(attempt)
+
+    const code = attempts.filter(({ file, stubs }) => file === attempt.file && stubs.length > 0)
     return code.length > 0 && code.every(isReplaced) && languageOf(stage, source.tree) === undefined
   })
 }
@@ -55,28 +59,36 @@ export function toReplace(source: CodeSource, stage: Stage, attempts: readonly A
 export function describeFilledIn(all: readonly FilledIn[]): string {
   const skipped = skippedProjects()
   const filledIn = all.filter(({ project, isUntouched }) => !isUntouched || !skipped.includes(project))
-  const own = filledIn.filter(({ language, isUntouched }) => language === undefined || isUntouched)
-  const unwritten = own.filter(({ isBegun }) => !isBegun)
-  const begun = own.filter(({ isBegun }) => isBegun)
-  const projects = [...new Set(unwritten.map(({ project }) => project))].toSorted((a, b) => a - b)
-  const parts = projects.map((project) => {
-    const names = [...new Set(unwritten.filter((each) => each.project === project).map(({ name }) => name))]
-    return `${names.length > (projects.length === 1 ? 4 : 2) ? `${names.length} functions` : formatList(names)} in project ${project}`
-  })
-  const foreign = filledIn
-    .filter((each) => !own.includes(each))
-    .map(
-      ({ name, project, language = "" }) =>
-        `; ${name} in project ${project} is ours, since only later projects in ${language} can build on yours`,
-    )
-  return [
-    ...(parts.length === 0 ? [] : [`; not written yet, so taken from our solution: ${parts.join(", ")}`]),
-    ...foreign,
-    ...(begun.length === 0 ? [] : [`. ${describeBegun(begun)}`]),
-  ].join("")
+
+  const foreign = filledIn.filter(({ language, isUntouched }) => language !== undefined && !isUntouched)
+  const inTypeScript = filledIn.filter((item) => !foreign.includes(item))
+  const unwritten = inTypeScript.filter(({ isBegun }) => !isBegun)
+  const begun = inTypeScript.filter(({ isBegun }) => isBegun)
+
+  let text = ""
+  if (unwritten.length > 0) text += `; not written yet, so taken from our solution: ${describeByProject(unwritten)}`
+  for (const { name, project, language = "" } of foreign) {
+    text += `; ${name} in project ${project} is ours, since only later projects in ${language} can build on yours`
+  }
+  if (begun.length > 0) text += `. ${describeBegun(begun)}`
+  return text
 }
 
-/** Someone who has begun a function takes its answers for their own, so each is named. */
+/** `termAt and lastIndex in project 4, 3 functions in project 5` */
+function describeByProject(unwritten: readonly FilledIn[]): string {
+  const projects = [...new Set(unwritten.map(({ project }) => project))].toSorted((a, b) => a - b)
+  const maxNamed = projects.length === 1 ? 4 : 2
+
+  const parts = projects.map((project) => {
+    const inProject = unwritten.filter((item) => item.project === project)
+    const names = [...new Set(inProject.map(({ name }) => name))]
+    const what = names.length > maxNamed ? `${names.length} functions` : formatList(names)
+    return `${what} in project ${project}`
+  })
+  return parts.join(", ")
+}
+
+/** Names every begun function that ours replaces. Otherwise the student would take our results for their own. */
 export function describeBegun(begun: readonly Pick<FilledIn, "name" | "file" | "project">[]): string {
   const names = [...new Set(begun.map(({ name, file, project }) => `\`${name}\` (project ${project}, ${file})`))]
   return `Our code runs in place of your ${formatList(names)}, because yours still calls notImplemented`

@@ -30,7 +30,7 @@ interface ProjectFile {
 
 export function projectFileAt(path: string, tree: string, kind: "projects" | "solutions"): ProjectFile | undefined {
   const folderOf = (stage: Stage): string => join(tree, folder(kind, stage))
-  const stage = stages.find((each) => path.startsWith(folderOf(each) + sep))
+  const stage = stages.find((candidate) => path.startsWith(folderOf(candidate) + sep))
   return stage && { stage, file: relative(folderOf(stage), path).replaceAll(sep, "/") }
 }
 
@@ -60,14 +60,16 @@ export class Imports {
   readonly plugin: Plugin = {
     name: "imports",
     setup: (builder) => {
+      // A facade imports "0", "1" and so on: the position of the line whose `from` says where that leads.
       builder.onResolve({ filter: /.*/, namespace: "facade" }, ({ path, importer }) => {
         return this.#facades.get(importer)?.[Number(path)]?.from
       })
       builder.onResolve({ filter: /^#\d/ }, (args) =>
-        this.#external.includes(args.path) ? undefined : this.#project(args),
+        this.#external.includes(args.path) ? undefined : this.#resolveProject(args),
       )
       // Our own code needs no help with its files, and `verify` builds it a thousand times.
-      if (kit || !isAllOurs(this.#source)) builder.onResolve({ filter: /^\./ }, (args) => this.#relative(args))
+      if (kit || !isAllOurs(this.#source)) builder.onResolve({ filter: /^\./ }, (args) => this.#resolveRelative(args))
+
       builder.onLoad({ filter: /.*/, namespace: "facade" }, ({ path }) => {
         const lines = this.#facades.get(path)?.map(({ what }, i) => `export ${what} from "${i}"`)
         return { contents: lines?.join("\n") ?? "" }
@@ -84,93 +86,118 @@ export class Imports {
     const { tree } = this.#source
     const inputs = Object.values(outputs).flatMap((output) => Object.entries(output.inputs))
     const used = new Set(inputs.filter(([, input]) => input.bytesInOutput > 0).map(([path]) => resolve(tree, path)))
-    const all = [...this.#taken].flatMap(([attempt, stage]): FilledIn[] => {
+
+    const all: FilledIn[] = []
+    for (const [attempt, stage] of this.#taken) {
       const { name, file, stubs, isOptional, isBegun } = attempt
-      if (stubs.length === 0 || !used.has(ourPath({ stage, file }))) return []
+      if (stubs.length === 0 || !used.has(ourPath({ stage, file }))) continue
+
       const text = attempt.state === "missing" ? "" : this.#files.text(attempt.at.path)
       const isUntouched = isShipped(`${folder("projects", stage)}/${file}`, text)
-      return [
-        { name, file, stubs, isOptional, isBegun, project: stage.n, isUntouched, language: languageOf(stage, tree) },
-      ]
-    })
+      const language = languageOf(stage, tree)
+      all.push({ name, file, stubs, isOptional, isBegun, project: stage.n, isUntouched, language })
+    }
+
     return all.toSorted((a, b) => a.project - b.project || a.name.localeCompare(b.name, "en"))
   }
 
   /** `#NN-name`, wherever it is imported: a `package.json` of the student's own has no effect. */
-  async #project({ path, importer }: OnResolveArgs): Promise<OnResolveResult> {
+  async #resolveProject({ path, importer }: OnResolveArgs): Promise<OnResolveResult> {
     const stage = stages.find(({ name }) => path === `#${name}`)
     if (!stage) return refuse(`unknown project "${path}": use its folder name, such as "#04-the-log"`)
     if (this.#source.reference.includes(stage.n)) return ours({ stage, file: "index.ts" })
+
     const index = this.#files.pathOf(stage, "index.ts")
     const { fillIn } = this.#source
-    if (fillIn === undefined || fillIn === stage.n) return (await this.#filled(index)) ?? { path: index }
+    if (fillIn === undefined || fillIn === stage.n) return (await this.#facadeFor(index)) ?? { path: index }
+
     // A project in another language has no `replication`, for example, but a later one in TypeScript needs it.
     const missing = (await this.#replaced(stage)).filter(({ state }) => state === "missing")
     const wanted = missing.length === 0 ? [] : await this.#namesImported(importer, path)
-    const added = missing.filter(({ name }) => wanted.includes(name)).map((each) => this.#take(stage, each, each.name))
-    const own = (await this.#filled(index)) ?? { path: index }
-    if (added.length === 0) return own
-    return this.#facade(`${path} with ${wanted.join()}`, [{ what: "*", from: own }, ...added])
+    const added = missing
+      .filter(({ name }) => wanted.includes(name))
+      .map((attempt) => this.#reexportOurs(stage, attempt, attempt.name))
+
+    const studentModule = (await this.#facadeFor(index)) ?? { path: index }
+    if (added.length === 0) return studentModule
+    return this.#addFacade(`${path} with ${wanted.join()}`, [{ what: "*", from: studentModule }, ...added])
   }
 
   /** @returns `undefined` if the bundler can resolve the import itself */
-  async #relative({ path, importer }: OnResolveArgs): Promise<OnResolveResult | undefined> {
+  async #resolveRelative({ path, importer }: OnResolveArgs): Promise<OnResolveResult | undefined> {
     const target = join(dirname(importer), path)
     const solution = projectFileAt(target, root, "solutions")
-    if (projectFileAt(importer, root, "solutions")) {
+
+    const isImporterOurs = projectFileAt(importer, root, "solutions") !== undefined
+    if (isImporterOurs) {
       if (!solution) return { path: join(this.#source.tree, relative(root, target)) } // a given file
       if (this.#source.fillIn === undefined || this.#source.reference.includes(solution.stage.n)) return ours(solution)
-      return await this.#fromOurs(solution, await this.#namesImported(importer, path))
+      return await this.#resolveFromOurs(solution, await this.#namesImported(importer, path))
     }
+
     if (!this.#files.has(importer)) return undefined
     // Editors offer this import, since our solutions export the same names.
     if (solution ?? projectFileAt(target, this.#source.tree, "solutions")) {
       return refuse(`cannot import "${path}": it is outside projects/, in our solution`)
     }
-    const own = this.#files.find(importer, path)
-    if (own === undefined) return undefined
-    const isAsWritten = candidatesFor(target).includes(own)
-    return (await this.#filled(own)) ?? (isAsWritten ? undefined : { path: own })
+
+    const found = this.#files.find(importer, path)
+    if (found === undefined) return undefined
+
+    const facade = await this.#facadeFor(found)
+    if (facade) return facade
+
+    const isSpelledAsOnDisk = candidatesFor(target).includes(found)
+    return isSpelledAsOnDisk ? undefined : { path: found }
   }
 
   /** The facade for a student's file, or `undefined` if nothing in it is replaced. */
-  async #filled(path: string): Promise<OnResolveResult | undefined> {
+  async #facadeFor(path: string): Promise<OnResolveResult | undefined> {
     const { tree, fillIn, reference } = this.#source
     const at = projectFileAt(path, tree, "projects")
     if (!at || fillIn === undefined || reference.includes(at.stage.n)) return undefined
-    const replaced = (await this.#replaced(at.stage)).flatMap((each) =>
-      each.state !== "missing" && each.at.path === path ? [this.#take(at.stage, each, each.at.name)] : [],
-    )
+
+    const replaced: Reexport[] = []
+    let isDefaultReplaced = false
+    for (const attempt of await this.#replaced(at.stage)) {
+      if (attempt.state === "missing" || attempt.at.path !== path) continue
+      replaced.push(this.#reexportOurs(at.stage, attempt, attempt.at.name))
+      if (attempt.at.name === "default") isDefaultReplaced = true
+    }
     if (replaced.length === 0) return undefined
-    const kept = [...((await this.#files.outline(path))?.exports.keys() ?? [])]
+
+    const outline = await this.#files.outline(path)
+    const exported = [...(outline?.exports.keys() ?? [])]
     // If everything is replaced, the file does not run at all, so an error at its top level cannot reach other checks.
-    const from = { path, sideEffects: kept.length > replaced.length }
-    const needsDefault = kept.includes("default") && !replaced.some(({ what }) => what.endsWith(' as "default" }'))
-    const own = (needsDefault ? ["*", "{ default }"] : ["*"]).map((what) => ({ what, from }))
-    return this.#facade(relative(tree, path), [...own, ...replaced])
+    const from = { path, sideEffects: exported.length > replaced.length }
+
+    const kept: Reexport[] = [{ what: "*", from }]
+    if (exported.includes("default") && !isDefaultReplaced) kept.push({ what: "{ default }", from }) // `*` omits it
+    return this.#addFacade(relative(tree, path), [...kept, ...replaced])
   }
 
   /**
    * An import between two of our files leads to the student's code, unless it needs more than the skeleton promises.
    */
-  async #fromOurs(target: ProjectFile, names: readonly string[]): Promise<OnResolveResult> {
+  async #resolveFromOurs(target: ProjectFile, names: readonly string[]): Promise<OnResolveResult> {
     const { stage, file } = target
-    const attempts = (await this.#files.attempts(stage)).filter(
-      (each) => each.file === file && names.includes(each.name),
-    )
-    if (attempts.length === 0 || !names.every((name) => attempts.some((each) => each.name === name))) {
-      return ours(target)
-    }
-    const lines = attempts.map(async (each): Promise<Reexport> => {
-      if (each.state !== "missing") {
-        const { path, name } = each.at
-        return { what: renamed(name, each.name), from: (await this.#filled(path)) ?? { path } }
+    const all = await this.#files.attempts(stage)
+    const attempts = all.filter((attempt) => attempt.file === file && names.includes(attempt.name))
+    const areAllPromised = names.every((name) => attempts.some((attempt) => attempt.name === name))
+    if (attempts.length === 0 || !areAllPromised) return ours(target)
+
+    const lines = attempts.map(async (attempt): Promise<Reexport> => {
+      if (attempt.state !== "missing") {
+        const { path, name } = attempt.at
+        return { what: renamed(name, attempt.name), from: (await this.#facadeFor(path)) ?? { path } }
       }
-      if (each.stubs.length === 0 || mayFillIn(this.#source, stage, each)) return this.#take(stage, each, each.name)
+      if (attempt.stubs.length === 0 || mayFillIn(this.#source, stage, attempt)) {
+        return this.#reexportOurs(stage, attempt, attempt.name)
+      }
       // Our code never stands in for the code under test, even if the student has deleted it.
-      return { what: `{ ${each.name} }`, from: { path: this.#files.pathOf(stage, file), namespace: "skeleton" } }
+      return { what: `{ ${attempt.name} }`, from: { path: this.#files.pathOf(stage, file), namespace: "skeleton" } }
     })
-    return this.#facade(`${names.join()} of ${stage.name}/${file}`, await Promise.all(lines))
+    return this.#addFacade(`${names.join()} of ${stage.name}/${file}`, await Promise.all(lines))
   }
 
   readonly #replaced = memoize(async (stage: Stage) =>
@@ -183,12 +210,12 @@ export class Imports {
     return namesFrom(await outlineOf(text ?? ""), path)
   }
 
-  #take(stage: Stage, attempt: Attempt, as: string): Reexport {
+  #reexportOurs(stage: Stage, attempt: Attempt, as: string): Reexport {
     this.#taken.set(attempt, stage)
     return { what: renamed(attempt.name, as), from: ours({ stage, file: attempt.file }) }
   }
 
-  #facade(name: string, lines: readonly Reexport[]): OnResolveResult {
+  #addFacade(name: string, lines: readonly Reexport[]): OnResolveResult {
     this.#facades.set(name, lines)
     return { path: name, namespace: "facade" }
   }

@@ -15,27 +15,32 @@ const file = join(scratch, "outlines.bin")
 const maxKept = 500
 
 /** By a hash of the text and of the code that outlines it, most recently used last. */
-let kept: Map<string, Outline> | undefined
-let parser: Buffer | undefined
+let cache: Map<string, Outline> | undefined
+let parserSource: Buffer | undefined
 let hasNew = false
 
 /** @returns `undefined` if the text does not parse. The bundler reports why */
 export const outlineOf = memoize(async (text: string): Promise<Outline | undefined> => {
-  kept ??= load()
-  parser ??= readFileSync(join(root, "workshop/run/compile/outline.ts"))
-  const key = hashFiles([[text, parser]])
-  hasNew ||= !kept.has(key)
-  const outline = kept.get(key) ?? (await parseOutline(text))
-  kept.delete(key)
-  if (outline) kept.set(key, outline)
+  cache ??= load()
+  parserSource ??= readFileSync(join(root, "workshop/run/compile/outline.ts"))
+  const key = hashFiles([[text, parserSource]])
+
+  hasNew ||= !cache.has(key)
+  const outline = cache.get(key) ?? (await parseOutline(text))
+
+  // Deleting the key first moves it to the end of the map.
+  cache.delete(key)
+  if (outline) cache.set(key, outline)
   return outline
 })
 
 export function saveOutlines(): void {
   if (!hasNew) return
   hasNew = false
+
   try {
-    writeAtomically(file, serialize(new Map([...(kept ?? [])].slice(-maxKept))))
+    const mostRecent = new Map([...(cache ?? [])].slice(-maxKept))
+    writeAtomically(file, serialize(mostRecent))
   } catch {
     // the folder is read-only, or another command is writing the file
   }

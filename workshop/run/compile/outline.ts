@@ -2,7 +2,7 @@
  * Parses one file into an outline: what it imports, declares and exports. This is the only module that reads a
  * student's code.
  */
-import type { AnyNode, Program } from "acorn"
+import type { AnyNode, ImportDeclaration, Program } from "acorn"
 
 export interface Outline {
   /** The local name behind each exported name. */
@@ -53,21 +53,26 @@ export async function parseOutline(text: string): Promise<Outline | undefined> {
 
 /** The names that a file imports from `path`. */
 export function namesFrom(file: Outline | undefined, path: string): readonly string[] {
-  return [...(file?.imports.values() ?? [])].flatMap((each) => (each.path === path ? [each.name] : []))
+  const imports = [...(file?.imports.values() ?? [])]
+  return imports.filter((imported) => imported.path === path).map(({ name }) => name)
 }
 
 /** The declaration behind an export, and those in the same file that it uses. */
 export function codeOf(file: Outline | undefined, exported: string): readonly Declaration[] {
+  // The loop also visits the names that it adds.
   const used = new Set([file?.exports.get(exported) ?? ""])
-  for (const name of used) for (const next of file?.declarations.get(name)?.uses ?? []) used.add(next)
+  for (const name of used) {
+    for (const next of file?.declarations.get(name)?.uses ?? []) used.add(next)
+  }
   return [...used].flatMap((name) => file?.declarations.get(name) ?? [])
 }
 
 /** The top-level variables of a bundle that start as an object or an array. */
 export async function constantsIn(javaScript: string): Promise<readonly string[]> {
   const { parse } = await import("acorn")
-  return parse(javaScript, { ecmaVersion: "latest" })
-    .body.flatMap((statement) => (statement.type === "VariableDeclaration" ? statement.declarations : []))
+  const { body } = parse(javaScript, { ecmaVersion: "latest" })
+  return body
+    .flatMap((statement) => (statement.type === "VariableDeclaration" ? statement.declarations : []))
     .filter(({ init }) => init?.type === "ObjectExpression" || init?.type === "ArrayExpression")
     .flatMap(declaredBy)
 }
@@ -77,54 +82,73 @@ function outline({ body }: Program): Outline {
   const stars: string[] = []
   const imports = new Map<string, Import>()
   const bare = new Set<string>()
-  const declarations = new Map<string, Declaration>()
   const code: AnyNode[] = []
+
   for (const statement of body) {
     if (statement.type === "ImportDeclaration") {
       const path = nameOf(statement.source)
       if (statement.specifiers.length === 0) bare.add(path)
-      for (const each of statement.specifiers) {
-        const whole = each.type === "ImportDefaultSpecifier" ? "default" : "*"
-        imports.set(each.local.name, { path, name: each.type === "ImportSpecifier" ? nameOf(each.imported) : whole })
+      for (const specifier of statement.specifiers) {
+        imports.set(specifier.local.name, { path, name: importedName(specifier) })
       }
     } else if (statement.type === "ExportNamedDeclaration") {
       for (const { exported, local } of statement.specifiers) exports.set(nameOf(exported), nameOf(local))
     } else if (statement.type === "ExportAllDeclaration") {
       stars.push(nameOf(statement.source))
+    } else if (statement.type === "VariableDeclaration") {
+      code.push(...statement.declarations)
     } else {
-      code.push(...(statement.type === "VariableDeclaration" ? statement.declarations : [statement]))
+      code.push(statement)
     }
   }
+
+  return { exports, stars, imports, bare, declarations: declarationsIn(code, imports) }
+}
+
+function importedName(specifier: ImportDeclaration["specifiers"][number]): string {
+  if (specifier.type === "ImportSpecifier") return nameOf(specifier.imported)
+  return specifier.type === "ImportDefaultSpecifier" ? "default" : "*"
+}
+
+/** Outlines the top-level code. Like `scan`, this may add to `imports`. */
+function declarationsIn(code: readonly AnyNode[], imports: Map<string, Import>): Outline["declarations"] {
+  const declarations = new Map<string, Declaration>()
   for (const name of code.flatMap(declaredBy)) declarations.set(name, { uses: new Set(), stubs: [], size: 0 })
+
   for (const node of code) {
-    const { uses, stubs, size } = read(node, imports)
+    const { uses, stubs, size } = scan(node, imports)
     // A statement such as `table.put = …` may change anything that it mentions.
     const declared = declaredBy(node)
     for (const name of declared.length > 0 ? declared : uses) {
       const declaration = declarations.get(name)
       if (!declaration) continue
+
       for (const used of uses) declaration.uses.add(used)
       declaration.stubs.push(...stubs)
       declaration.size += size
     }
   }
-  return { exports, stars, imports, bare, declarations }
+
+  return declarations
 }
 
 function declaredBy(node: AnyNode): readonly string[] {
   const isDeclaration = ["VariableDeclarator", "FunctionDeclaration", "ClassDeclaration"].includes(node.type)
-  return isDeclaration && "id" in node && node.id ? [...read(node.id, new Map()).uses] : []
+  return isDeclaration && "id" in node && node.id ? [...scan(node.id, new Map()).uses] : []
 }
 
 /** Finds what a piece of code mentions. What it takes from a whole module is added to `imports`. */
-function read(top: AnyNode, imports: Map<string, Import>): Declaration {
+function scan(top: AnyNode, imports: Map<string, Import>): Declaration {
   const found: Declaration = { uses: new Set(), stubs: [], size: 0 }
+
   const useImport = (local: string, imported: Import): void => {
     imports.set(local, imported)
     found.uses.add(local)
   }
+
   const visit = (node: AnyNode): void => {
     found.size++
+
     if (node.type === "MemberExpression" && node.object.type === "Identifier" && !node.computed) {
       const module = imports.get(node.object.name)
       const name = nameOf(node.property)
@@ -133,16 +157,19 @@ function read(top: AnyNode, imports: Map<string, Import>): Declaration {
         return
       }
     }
+
     if (node.type === "Identifier") found.uses.add(node.name)
     if (node.type === "ImportExpression" && node.source.type === "Literal") {
       useImport(`import(${nameOf(node.source)})`, { path: nameOf(node.source), name: "*" })
     }
     if (node.type === "CallExpression" && nameOf(node.callee) === "notImplemented") {
-      const [what, where = ""] = node.arguments.map((each) => (each.type === "Literal" ? nameOf(each) : undefined))
+      const [what, where = ""] = node.arguments.map((arg) => (arg.type === "Literal" ? nameOf(arg) : undefined))
       found.stubs.push({ what, where })
     }
+
     childrenOf(node).forEach(visit)
   }
+
   visit(top)
   return found
 }
@@ -151,16 +178,23 @@ function read(top: AnyNode, imports: Map<string, Import>): Declaration {
 function childrenOf(node: AnyNode): readonly AnyNode[] {
   const isNamed = "computed" in node && !node.computed
   const children: AnyNode[] = []
+
   for (const key in node) {
     const value: unknown = Reflect.get(node, key)
-    if (Array.isArray(value)) for (const each of value.filter(isNode)) children.push(each)
-    else if (isNode(value) && !(isNamed && (key === "key" || key === "property"))) children.push(value)
+    const isPropertyName = isNamed && (key === "key" || key === "property")
+    if (Array.isArray(value)) {
+      for (const child of value.filter(isNode)) children.push(child)
+    } else if (isNode(value) && !isPropertyName) {
+      children.push(value)
+    }
   }
+
   return children
 }
 
 const isNode = (value: unknown): value is AnyNode => typeof value === "object" && value !== null && "type" in value
 
 function nameOf(node: AnyNode): string {
-  return node.type === "Identifier" ? node.name : node.type === "Literal" ? String(node.value) : ""
+  if (node.type === "Identifier") return node.name
+  return node.type === "Literal" ? String(node.value) : ""
 }

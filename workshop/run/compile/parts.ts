@@ -1,3 +1,4 @@
+/** Finds a project's optional parts, from the stubs in its skeleton. */
 import { memoize } from "../../lib/memoize.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
@@ -22,14 +23,17 @@ export const partsOf = memoize(async (stage: Stage): Promise<readonly Part[]> =>
   const promised = (await promisedBy(stage)).filter(({ stubs }) => stubs.length > 0)
   const listed = new Set(promised.flatMap(rulesOf))
   const aboutAll = [...optionalRules(stage)].filter((rule) => !listed.has(rule))
+
   const optional = promised.filter(({ isOptional }) => isOptional)
-  return [...new Set(optional.map(({ file }) => file))].map((file) => {
-    const own = optional.filter((each) => each.file === file).flatMap(rulesOf)
+  const files = [...new Set(optional.map(({ file }) => file))]
+
+  return files.map((file) => {
+    const rules = optional.filter((exported) => exported.file === file).flatMap(rulesOf)
     return {
       file,
-      rules: [...own, ...aboutAll],
-      group: readSpec(stage).rules.find(({ number }) => own.includes(number))?.group ?? "",
-      isWholeFile: promised.every((each) => each.file !== file || each.isOptional),
+      rules: [...rules, ...aboutAll],
+      group: readSpec(stage).rules.find(({ number }) => rules.includes(number))?.group ?? "",
+      isWholeFile: promised.every((exported) => exported.file !== file || exported.isOptional),
     }
   })
 })

@@ -18,21 +18,28 @@ export interface Promised {
 }
 
 export const promisedBy = memoize(async (stage: Stage): Promise<readonly Promised[]> => {
-  const optional = optionalRules(stage)
   const files = skeletonFiles(stage).filter((file) => file.endsWith(".ts") && !file.startsWith("given/"))
-  const all = files.map(async (file) => {
-    const outline = file === "contract.ts" ? undefined : await outlineOf(skeletonText(stage, file))
-    return [...(outline?.exports ?? [])].flatMap(([name, local]): Promised[] => {
-      if (!outline?.declarations.has(local)) return [] // it is exported again from another file
-      const stubs = codeOf(outline, name)
-        .flatMap(({ stubs }) => stubs)
-        .map(({ what = name, where }) => ({ what, rules: rulesIn(where) }))
-      const isOptional = stubs.length > 0 && rulesOf({ stubs }).every((rule) => optional.has(rule))
-      return [{ name, file, stubs, isOptional }]
-    })
-  })
-  return (await Promise.all(all)).flat()
+  const byFile = await Promise.all(files.map((file) => promisedIn(stage, file)))
+  return byFile.flat()
 })
+
+async function promisedIn(stage: Stage, file: string): Promise<readonly Promised[]> {
+  const outline = file === "contract.ts" ? undefined : await outlineOf(skeletonText(stage, file))
+  if (!outline) return []
+
+  const optional = optionalRules(stage)
+  const promised: Promised[] = []
+  for (const [name, local] of outline.exports) {
+    if (!outline.declarations.has(local)) continue // it is exported again from another file
+
+    const stubs = codeOf(outline, name)
+      .flatMap(({ stubs }) => stubs)
+      .map(({ what = name, where }) => ({ what, rules: rulesIn(where) }))
+    const isOptional = stubs.length > 0 && rulesOf({ stubs }).every((rule) => optional.has(rule))
+    promised.push({ name, file, stubs, isOptional })
+  }
+  return promised
+}
 
 export const skeletonText = (stage: Stage, file: string): string => skeletonOf(`${folder("projects", stage)}/${file}`)
 

@@ -25,6 +25,7 @@ export const samplingInterval = isLinux ? 50 : 200
 export async function processesFrom(pid: number): Promise<readonly ProcessInfo[] | undefined> {
   if (isLinux && existsSync(`/proc/${process.pid}/task/${process.pid}/children`)) return fromProc(pid)
   if (process.platform === "win32") return fromWindows(pid)
+
   const columns = ["pid", "ppid", "state", "time", "rss", "comm"].flatMap((name) => ["-o", `${name}=`])
   const options = { env: { ...process.env, LC_ALL: "C" }, maxBuffer: 2 ** 26 }
   const listed = await promisify(execFile)("ps", ["-A", ...columns], options).catch(() => undefined)
@@ -42,23 +43,36 @@ function fromWindows(pid: number): readonly ProcessInfo[] | undefined {
 /** Sleeping, idle, or already exited. */
 const isAsleep = (state: string): boolean => /^[SIZX]/.test(state)
 
-/** See proc_pid_stat(5). Times are in hundredths of a second, and include those of children that have exited. */
+const millisecondsPerTick = 10
+
+/** Parses a `stat` file: see proc_pid_stat(5). The CPU time includes that of children that have exited. */
+function parseStat(stat: string): { readonly name: string; readonly state: string; readonly cpu: number } {
+  const nameEnd = stat.lastIndexOf(")")
+  const name = stat.slice(stat.indexOf("(") + 1, nameEnd)
+  const fields = stat.slice(nameEnd + ") ".length).split(" ")
+
+  const times = fields.slice(11, 15) // utime, stime, cutime and cstime
+  const ticks = times.reduce((sum, time) => sum + Number(time), 0)
+  return { name, state: fields[0] ?? "", cpu: millisecondsPerTick * ticks }
+}
+
 function fromProc(pid: number): readonly ProcessInfo[] {
   const read = (path: string): string => readFileSync(`/proc/${pid}/${path}`, "latin1")
-  const fieldsOf = (stat: string): readonly string[] => stat.slice(stat.lastIndexOf(")") + 2).split(" ")
+
   try {
-    const stat = read("stat")
+    const { name, cpu } = parseStat(read("stat"))
     const threads = readdirSync(`/proc/${pid}/task`)
-    const times = fieldsOf(stat).slice(11, 15)
-    const own: ProcessInfo = {
-      name: stat.slice(stat.indexOf("(") + 1, stat.lastIndexOf(")")),
-      cpu: 10 * times.reduce((sum, time) => sum + Number(time), 0),
-      precision: 10,
-      memory: Number(/^VmRSS:\s*(\d+)/m.exec(read("status"))?.[1] ?? 0) / 1024,
-      isAsleep: threads.every((thread) => isAsleep(fieldsOf(read(`task/${thread}/stat`))[0] ?? "")),
+    const kibibytes = Number(/^VmRSS:\s*(\d+)/m.exec(read("status"))?.[1] ?? 0)
+    const info: ProcessInfo = {
+      name,
+      cpu,
+      precision: millisecondsPerTick,
+      memory: kibibytes / 1024,
+      isAsleep: threads.every((thread) => isAsleep(parseStat(read(`task/${thread}/stat`)).state)),
     }
+
     const children = threads.flatMap((thread) => read(`task/${thread}/children`).match(/\d+/g) ?? [])
-    return [own, ...children.flatMap((child) => fromProc(Number(child)))]
+    return [info, ...children.flatMap((child) => fromProc(Number(child)))]
   } catch {
     return [] // the process or one of its threads has just exited
   }
@@ -67,8 +81,9 @@ function fromProc(pid: number): readonly ProcessInfo[] {
 /** Parses the output of `ps`. macOS prints times as `1:02.34`, and Linux as `00:01:02`. */
 export function parsePs(text: string, pid: number): readonly ProcessInfo[] {
   const rows = text.split("\n").map((line) => line.trim().split(/\s+/))
+
   const withDescendants = (row: readonly string[]): readonly ProcessInfo[] => {
-    const [own, , state = "", time = "", kibibytes, ...name] = row
+    const [id, , state = "", time = "", kibibytes, ...name] = row
     const seconds = time.split(":").reduce((sum, part) => 60 * sum + parseFloat(part), 0)
     const info: ProcessInfo = {
       name: name.join(" "),
@@ -77,7 +92,9 @@ export function parsePs(text: string, pid: number): readonly ProcessInfo[] {
       memory: Number(kibibytes) / 1024,
       isAsleep: isAsleep(state),
     }
-    return [info, ...rows.filter(([, parent]) => parent === own).flatMap(withDescendants)]
+    const children = rows.filter(([, parent]) => parent === id)
+    return [info, ...children.flatMap(withDescendants)]
   }
-  return rows.filter(([own]) => own === String(pid)).flatMap(withDescendants)
+
+  return rows.filter(([id]) => id === String(pid)).flatMap(withDescendants)
 }

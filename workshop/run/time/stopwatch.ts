@@ -40,13 +40,14 @@ export const canMeasureTime = async (): Promise<boolean> => (await processesFrom
 /** Adds up the time of a process and its descendants. */
 export class Stopwatch {
   readonly #pid: number
-  readonly #counts: (process: ProcessInfo) => boolean
+  readonly #includes: (process: ProcessInfo) => boolean
   #cpu = 0
   #times = noTime
 
-  constructor(pid: number, counts: (process: ProcessInfo) => boolean = () => true) {
+  /** @param includes  selects the processes whose time counts */
+  constructor(pid: number, includes: (process: ProcessInfo) => boolean = () => true) {
     this.#pid = pid
-    this.#counts = counts
+    this.#includes = includes
   }
 
   /**
@@ -55,23 +56,32 @@ export class Stopwatch {
    * @param isWaitingForUs  if so, sleeping is not the process's own doing
    */
   async sample(isWaitingForUs = false): Promise<Sample> {
-    const all = (await processesFrom(this.#pid))?.filter(this.#counts)
-    if (all === undefined) return this.#add(samplingInterval / 4, (3 * samplingInterval) / 4, []) // a cautious guess
-    if (all.length === 0) return this.#add(0, 0, [])
-    const cpu = all.reduce((sum, each) => sum + each.cpu, 0)
+    const all = (await processesFrom(this.#pid))?.filter(this.#includes)
+    // If the system cannot tell, make a cautious guess.
+    if (all === undefined) return this.#add({ computed: 0.25 * samplingInterval, slept: 0.75 * samplingInterval }, [])
+    if (all.length === 0) return this.#add({ computed: 0, slept: 0 }, [])
+
+    const cpu = all.reduce((sum, info) => sum + info.cpu, 0)
     const computed = Math.max(0, cpu - this.#cpu) // the sum can drop when a descendant exits
     this.#cpu += computed
-    return this.#add(computed, all.every(({ isAsleep }) => isAsleep) && !isWaitingForUs ? samplingInterval : 0, all)
+
+    const hasSlept = all.every(({ isAsleep }) => isAsleep) && !isWaitingForUs
+    return this.#add({ computed, slept: hasSlept ? samplingInterval : 0 }, all)
   }
 
-  #add(computed: number, slept: number, all: readonly ProcessInfo[]): Sample {
+  #add(
+    { computed, slept }: { readonly computed: number; readonly slept: number },
+    all: readonly ProcessInfo[],
+  ): Sample {
     const before = this.#times
     this.#times = {
       computed: before.computed + computed,
       used: before.used + computed + slept,
       heldBack: before.heldBack + Math.max(0, samplingInterval - computed - slept),
     }
-    const precision = Math.max(0, ...all.map((each) => each.precision))
-    return { ...this.#times, precision, memory: all.reduce((sum, each) => sum + each.memory, 0) }
+
+    const precision = Math.max(0, ...all.map((info) => info.precision))
+    const memory = all.reduce((sum, info) => sum + info.memory, 0)
+    return { ...this.#times, precision, memory }
   }
 }

@@ -26,6 +26,14 @@ interface Listener {
 /** A process that has sent a heartbeat within this many milliseconds is not blocked. */
 const maxSilence = 400
 
+/** When a silent process counts as blocked, in multiples of the time limit. */
+const blockedAfter = {
+  computing: 1.2,
+  computingOrSleeping: 10,
+  /** In a call whose limit the process enforces itself. */
+  inTimedCall: 100,
+}
+
 export class Watchdog {
   readonly #stopwatch: Stopwatch
   /** The time limit of the call that is running, if it has one. */
@@ -43,6 +51,7 @@ export class Watchdog {
   beat(callLimit: number | null): void {
     this.#lastBeat = performance.now()
     if (callLimit !== null && callLimit === this.#callLimit) return // the same call is still running
+
     this.#callLimit = callLimit
     this.#start = undefined
     this.#hasInterrupted = false
@@ -54,17 +63,28 @@ export class Watchdog {
   async watch<T>(work: Promise<T>, limit: number, listener: Listener): Promise<T> {
     const { onAlarm, onSample, isWaitingForUs } = listener
     let isOver = false
-    const look = async (): Promise<void> => {
+
+    const poll = async (): Promise<void> => {
       await turn() // first read any reports that have already arrived
-      if (isOver || (!onSample && performance.now() - this.#lastBeat < maxSilence)) return
+      const hasRecentBeat = performance.now() - this.#lastBeat < maxSilence
+      if (isOver || (!onSample && hasRecentBeat)) return
+
       const sample = await this.#stopwatch.sample(isWaitingForUs())
       if (isOver) return
       onSample?.(sample)
-      const alarm = this.#alarmFor(between((this.#start ??= sample), sample), limit, onSample !== undefined)
+
+      this.#start ??= sample
+      const alarm = this.#alarmFor(between(this.#start, sample), limit, onSample !== undefined)
       if (alarm === "too slow") this.#hasInterrupted = true
       if (alarm !== undefined) onAlarm(alarm)
     }
-    const timer = setTimeout(() => void look().then(() => isOver || timer.refresh()), samplingInterval)
+
+    const pollAndRepeat = async (): Promise<void> => {
+      await poll()
+      if (!isOver) timer.refresh()
+    }
+    const timer = setTimeout(() => void pollAndRepeat(), samplingInterval)
+
     this.beat(null)
     try {
       return await work
@@ -74,11 +94,16 @@ export class Watchdog {
     }
   }
 
-  #alarmFor(times: Times, limit: number, timesCalls: boolean): Alarm | undefined {
+  #alarmFor(times: Times, limit: number, enforcesCallLimit: boolean): Alarm | undefined {
     const { computed, used } = times
     if (isStarved(times)) return "starved"
-    if (this.#callLimit === null) return computed > 1.2 * limit || used > 10 * limit ? "blocked" : undefined
-    if (!timesCalls) return used > 100 * limit ? "blocked" : undefined
+
+    if (this.#callLimit === null) {
+      const isBlocked = computed > blockedAfter.computing * limit || used > blockedAfter.computingOrSleeping * limit
+      return isBlocked ? "blocked" : undefined
+    }
+
+    if (!enforcesCallLimit) return used > blockedAfter.inTimedCall * limit ? "blocked" : undefined
     if (!this.#hasInterrupted) return used > this.#callLimit ? "too slow" : undefined
     return used > this.#callLimit + limit ? "blocked" : undefined // a system call cannot be interrupted
   }
