@@ -1,3 +1,4 @@
+/** Loads the Raft and the tools that a command's options select. */
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { isStarted, wasDone } from "../../run/progress.ts"
 import { type CodeSource, reference } from "../../run/code-source.ts"
@@ -30,6 +31,7 @@ export interface Choice extends ProgramChoice {
 export interface Chosen {
   /** Includes project 6, because a simulation replies to clients using that project's `serve`. */
   readonly raft: Raft & Pick<RaftUnderTest, "consensus">
+  /** Describes the Raft, for the heading of a report. */
   readonly what: string
   /** The command-line options that reproduce this selection. */
   readonly again: string
@@ -56,10 +58,12 @@ export interface Chosen {
 export async function chooseRaft(choice: Choice): Promise<Chosen> {
   const chosen = await load(choice)
   const { raft, unwritten } = watchForUnwritten(chosen.raft)
+
   const verify = (): void => {
     chosen.program?.verify()
     if (unwritten()) throw unwritten()
   }
+
   const canVary = !chosen.program && !("restart" in raft) && choice.subject?.includes("=") !== true
   return { ...chosen, raft, unwritten, verify, canVary }
 }
@@ -75,35 +79,58 @@ export function inClusterOf<C extends Pick<Chosen, "canVary" | "unusual"> & { re
   return { ...chosen, raft: { ...chosen.raft, ...raft }, unusual: what }
 }
 
-async function load(choice: Choice): Promise<Omit<Chosen, "unwritten" | "verify" | "canVary">> {
+type Loaded = Omit<Chosen, "unwritten" | "verify" | "canVary">
+
+async function load(choice: Choice): Promise<Loaded> {
   const { subject, on, bug, servers } = choice
   const program = openProgram(choice)
   if (program) {
     const { consensus } = await linkRaft(reference)
     return { raft: { ...program.raft, consensus }, what: program.what, again: formatProgramChoice(choice), program }
   }
-  const earlier = on === undefined ? "" : ` --on ${on}` // `--on` also applies to the tools
+
+  const onOption = on === undefined ? "" : ` --on ${on}` // `--on` also applies to the tools
   if (bug !== undefined) {
     refuseOtherSubject(choice)
-    return { ...(await loadChange(findChange(bug))), again: ` --bug ${bug}${earlier}` }
+    const changed = await loadChange(findChange(bug))
+    return { ...changed, again: ` --bug ${bug}${onOption}` }
   }
-  if (subject === undefined) return { ...(await chooseOne("mine", on)), again: earlier }
-  if (!subject.includes("=")) return { ...(await chooseOne(subject, on)), again: ` --subject ${subject}${earlier}` }
-  const named = new Map(subject.split(",").map(parsePair))
-  const unknown = [...named.keys()].find((id) => Number(id.slice(1)) > servers)
+
+  if (subject?.includes("=") === true) {
+    const mixed = await loadMixed(subject, servers, on)
+    return { ...mixed, again: mixed.again + onOption }
+  }
+
+  const loaded = await loadSubject(subject ?? "mine", on)
+  const subjectOption = subject === undefined ? "" : ` --subject ${subject}`
+  return { ...loaded, again: subjectOption + onOption }
+}
+
+/** Loads a cluster whose servers run different code, such as `n1=mine,n2=ours`. */
+async function loadMixed(subject: string, servers: number, on: Whose | undefined): Promise<Loaded> {
+  const subjectByServer = new Map(subject.split(",").map(parsePair))
+  const unknown = [...subjectByServer.keys()].find((id) => Number(id.slice(1)) > servers)
   if (unknown !== undefined) {
     throw new UsageError(`--subject ${subject}: unknown server ${unknown}; the cluster has ${servers} servers`)
   }
-  const different = new Map<string, One>()
-  for (const name of new Set(named.values())) different.set(name, await chooseOne(name, on))
-  const unnamed = different.get("mine") ?? [...different.values()][0]
-  if (!unnamed) throw new UsageError(`--subject ${subject}: expected SERVER=SUBJECT, as in n1=mine,n2=ours`)
-  const mixed = mixRafts((id) => (different.get(named.get(id) ?? "") ?? unnamed).raft)
-  const rest = named.size < servers ? [`the others: ${unnamed.name}`] : []
-  const filledIn = describeFilledIn([...different.values()].flatMap((each) => each.filledIn))
-  const what = [...[...named].map(([id, name]) => `${id}: ${name}`), ...rest].join(", ") + filledIn
-  const again = ` --subject "${[...named].map((pair) => pair.join("=")).join()}"${earlier}`
-  return { raft: { ...mixed, consensus: unnamed.raft.consensus }, what, again }
+
+  const bySubject = new Map<string, LoadedSubject>()
+  for (const name of new Set(subjectByServer.values())) bySubject.set(name, await loadSubject(name, on))
+  const all = [...bySubject.values()]
+
+  const fallback = bySubject.get("mine") ?? all[0] // for the servers that are not listed
+  if (!fallback) throw new UsageError(`--subject ${subject}: expected SERVER=SUBJECT, as in n1=mine,n2=ours`)
+  const mixed = mixRafts((id) => {
+    const listed = bySubject.get(subjectByServer.get(id) ?? "")
+    return (listed ?? fallback).raft
+  })
+
+  const labels = [...subjectByServer].map(([id, name]) => `${id}: ${name}`)
+  if (subjectByServer.size < servers) labels.push(`the others: ${fallback.name}`)
+  const what = labels.join(", ") + describeFilledIn(all.flatMap(({ filledIn }) => filledIn))
+
+  const pairs = [...subjectByServer].map(([id, name]) => `${id}=${name}`)
+  return { raft: { ...mixed, consensus: fallback.raft.consensus }, what, again: ` --subject "${pairs.join()}"` }
 }
 
 export function refuseOtherSubject({ bug, subject = "ours" }: Pick<Choice, "bug" | "subject">): void {
@@ -113,17 +140,17 @@ export function refuseOtherSubject({ bug, subject = "ours" }: Pick<Choice, "bug"
 }
 
 async function loadChange(change: Change): Promise<Pick<Chosen, "raft" | "what" | "advice">> {
-  const {
-    raft: { what, isSafe },
-    planted,
-  } = change
-  const raft = raftIn(await change.link())
+  const { planted } = change
+  const { isSafe } = change.raft
+
+  // A Raft whose flaw is in the disk does not export project 6.
+  const linked = raftIn(await change.link())
+  const { consensus } = planted ? linked : await linkRaft(reference)
+  const raft = { ...linked, consensus }
+
   const where = planted ? `project ${planted.stage.n}` : "its disk"
-  return {
-    raft: planted ? raft : { ...raft, consensus: (await linkRaft(reference)).consensus },
-    what: `our solution with ${isSafe ? "a harmless change" : "a planted bug"} in ${where}: ${what}`,
-    ...(!isSafe && { advice: adviceFor(change) }),
-  }
+  const what = `our solution with ${isSafe ? "a harmless change" : "a planted bug"} in ${where}: ${change.raft.what}`
+  return isSafe ? { raft, what } : { raft, what, advice: adviceFor(change) }
 }
 
 function adviceFor({ raft: { id }, unsafe }: Change): string {
@@ -138,16 +165,17 @@ function parsePair(text: string): readonly [id: string, subject: string] {
   throw new UsageError(`--subject ${text}: expected SERVER=SUBJECT, as in n1=mine,n2=ours`)
 }
 
-interface One extends Pick<Chosen, "raft" | "what"> {
+interface LoadedSubject extends Pick<Chosen, "raft" | "what"> {
   readonly name: string
   readonly filledIn: readonly FilledIn[]
 }
 
-async function chooseOne(name: string, on: Whose | undefined): Promise<One> {
+async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedSubject> {
   const first = skippedProjects().includes(3) && !isStarted(parseStage("3")) ? 4 : 3
   const yours = on === "ours" ? "your project 7" : `your projects ${first} to 7`
   const what = { ours: "our solution", mine: yours }[name] ?? name
   const onOurs = on === "ours" && name !== "ours" ? ", with our earlier projects" : ""
+
   const raft = await linkRaft(findCode(name, parseStage("7"), on))
   const consensus = { ...raft.consensus, serve: withPlaces(raft.consensus.serve) }
   const filledIn = filledInFor(raft)
@@ -171,12 +199,15 @@ export function chooseTools(
   if (whose === "mine" || (whose === undefined && done !== false)) {
     const below = on === "ours" ? reference.reference.filter((n) => n < stage.n) : []
     const changed = done === "before" ? ", changed since its suite ran" : ""
-    const onOurs = below.length > 0 ? `${changed}, with our earlier projects` : changed
+    const onOurs = below.length > 0 ? ", with our earlier projects" : ""
+
+    const source: CodeSource = { tree: root, reference: below }
     return {
-      source: { tree: root, reference: below, ...(on !== "mine" && { fillIn: "all" }) },
-      what: `your project ${stage.n}${onOurs}`,
+      source: on === "mine" ? source : { ...source, fillIn: "all" },
+      what: `your project ${stage.n}${changed}${onOurs}`,
     }
   }
+
   const when = isStarted(stage) ? " (yours once its core is done, or with --tools mine)" : " (until you write it)"
   const why = whose === undefined ? when : ""
   return { source: reference, what: `our project ${stage.n}${why}` }

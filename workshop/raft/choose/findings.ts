@@ -12,14 +12,14 @@ const stepThrows = "step throws"
 const isFailure = (property: string): boolean =>
   property === stepThrows || Object.values(failureRules).includes(property)
 
-/**
- * The worst has the lowest rank: Figure 3, other harm to the data, a server that stops, and a rule that is broken
- * without harm.
- */
+/** The kinds of violation, worst first. */
+const ranks = { figure3: 0, otherHarmToData: 1, serverStops: 2, ruleBrokenWithoutHarm: 3 }
+
+/** The worst violation has the lowest rank. */
 export function rankOf({ property }: Violation, { laws }: TestingWithLaws): number {
-  if (meanings.has(property)) return 0
-  if (laws.some(({ name }) => name === property)) return 3
-  return isFailure(property) ? 2 : 1
+  if (meanings.has(property)) return ranks.figure3
+  if (laws.some(({ name }) => name === property)) return ranks.ruleBrokenWithoutHarm
+  return isFailure(property) ? ranks.serverStops : ranks.otherHarmToData
 }
 
 /**
@@ -28,13 +28,15 @@ export function rankOf({ property }: Violation, { laws }: TestingWithLaws): numb
  */
 export function kindOf({ property, what }: Violation): string {
   if (!isFailure(property)) return property
-  return `${property}: ${placeIn(what) ?? what.replace(/\d+/g, "")}`
+
+  const withoutNumbers = what.replace(/\d+/g, "")
+  return `${property}: ${placeIn(what) ?? withoutNumbers}`
 }
 
 export interface Focus<R extends Raft> {
   readonly raft: R
   readonly properties: readonly Property[]
-  /** It replays, shrinks and explains with these properties. */
+  /** Tools that replay, shrink and explain with these properties. */
   readonly testing: Testing
 }
 
@@ -57,6 +59,7 @@ export function focusOn<R extends Raft>(
       },
     }
   })
+
   const step: Raft["step"] = (state, event) => {
     try {
       return raft.step(state, event)
@@ -66,6 +69,7 @@ export function focusOn<R extends Raft>(
       return { state, effects: [], because: [] }
     }
   }
+
   const testing: Testing = {
     ...tools,
     replay: (subject, schedule) => tools.replay(subject, schedule, properties),

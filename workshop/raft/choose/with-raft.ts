@@ -32,15 +32,18 @@ export async function withRaft<T, Tools extends object>(
     if (hasOwnDisk && options.tools === "mine") {
       throw new UsageError("--tools mine: this bug is in the disk, which only our tools can replace. Omit --tools")
     }
+
     const { source, what } = chooseTools(stage, hasOwnDisk ? "ours" : options.tools, options.on)
     const tools = await link(source, chosen)
-    // The rest are listed on the Raft line.
+
+    // What was filled in for other projects is listed on the line about the Raft.
     const filledIn = filledInFor(tools).filter(({ project }) => project === stage.n)
     const facts = [`Raft: ${chosen.what}`, `Tools: ${what}${describeFilledIn(filledIn)}`].map((fact) => wrap(fact, 2))
-    const shown = chosen.program ? facts.slice(0, 1) : facts // its author may know nothing of our projects
+    const shown = chosen.program ? facts.slice(0, 1) : facts // a program's author may know nothing of our projects
     process.stdout.write(`${bold(title)}\n${dim(shown.join("\n"))}\n\n`)
-    const again = options.tools === undefined ? "" : ` --tools ${options.tools}`
-    return await work({ ...chosen, again: chosen.again + again }, tools, source)
+
+    const toolsOption = options.tools === undefined ? "" : ` --tools ${options.tools}`
+    return await work({ ...chosen, again: chosen.again + toolsOption }, tools, source)
   } catch (error) {
     throw withAdvice(error, options)
   } finally {

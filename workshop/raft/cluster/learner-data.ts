@@ -42,6 +42,7 @@ export function filesOfServer(folder: string, id: string): readonly string[] {
  */
 export function withoutOperatorAdvice(line: string): string {
   const isAdvice = (sentence: string): boolean => / --[a-z]|operating\.md/.test(sentence)
-  const [what = "", ...more] = line.split(/(?<=\.) (?=[A-Z])/)
-  return [what, ...more.filter((sentence) => !isAdvice(sentence))].join(" ")
+  const betweenSentences = /(?<=\.) (?=[A-Z])/
+  const [first = "", ...rest] = line.split(betweenSentences)
+  return [first, ...rest.filter((sentence) => !isAdvice(sentence))].join(" ")
 }

@@ -1,3 +1,4 @@
+/** Puts a load on a cluster of real servers, and checks that their replies are linearizable. */
 import { setTimeout as wait } from "node:timers/promises"
 import type { Address, Project, RespValue } from "../../../projects/10-the-system/contract.ts"
 import type { After } from "../../lib/clean-up.ts"
@@ -38,7 +39,9 @@ interface Epoch {
 
 /** Runs clients that send GET, SET, CAS and INCR commands until they are stopped, and checks what they observe. */
 export class Load {
+  /** The number of requests that got a reply. */
   answered = 0
+  /** The number of requests whose outcome is unknown. */
   unknown = 0
   /** The number of operations verified as linearizable. */
   checked = 0
@@ -49,27 +52,32 @@ export class Load {
   readonly #requests: Promise<void>[] = []
   /** When each client sent its current request; Infinity while it is idle. */
   readonly #sentAt: number[] = []
-  #epoch = begin(1)
+  #epoch = newEpoch(1)
   #epochs = 1
   #isOver = false
   #isClosed = false
-  /** The number of INCR commands sent, and their replies. */
-  #sent = 0
+  /** The number of INCR commands sent. */
+  #incrementsSent = 0
+  /** The values that they returned. */
   readonly #counts = new Set<number>()
-  #largest = 0
+  #largestCount = 0
 
   constructor(after: After, { connect, addresses, pause, seed = 0, patience }: Options) {
     this.pause = pause
     this.#patience = patience
+
     this.#clients = sessions.map((once, i) => {
-      return connect({ addresses: [...addresses.slice(i), ...addresses.slice(0, i)], once })
+      const rotated = [...addresses.slice(i), ...addresses.slice(0, i)] // each client tries another server first
+      return connect({ addresses: rotated, once })
     })
     after(async () => {
-      this.#isOver = this.#isClosed = true
+      this.#isOver = true
+      this.#isClosed = true
       await Promise.all(this.#clients.map((client) => client.close()))
     })
-    // `check` reports the error.
-    for (const i of sessions.keys()) this.#work(i, new Random(100 * seed + i)).catch(() => undefined)
+
+    // If a client fails, `check` reports the error.
+    for (const i of sessions.keys()) this.#runClient(i, new Random(100 * seed + i)).catch(() => undefined)
   }
 
   /** How long each client has been waiting for a reply, in milliseconds. */
@@ -101,7 +109,10 @@ export class Load {
    */
   async checkDuring(work: Promise<unknown>): Promise<void> {
     let isDone = false
-    const done = work.then(() => (isDone = true))
+    const done = work.then(() => {
+      isDone = true
+    })
+
     try {
       while (!this.#isOver) {
         await Promise.race([done, wait(checkInterval, undefined, { ref: false })])
@@ -119,76 +130,87 @@ export class Load {
    */
   async check(): Promise<void> {
     const { keys, history } = this.#epoch
-    this.#epoch = begin(++this.#epochs)
+    this.#epoch = newEpoch(++this.#epochs)
     await Promise.all(this.#requests)
+
     for (const key of keys) {
       const invoked = performance.now()
       const result = await this.#read(key)
       history.push({ client: "checker", key, type: "read", invoked, returned: performance.now(), result })
     }
+
     const verdict = checkLinearizable(history)
     if (!verdict.linearizable) {
       throw new Violation(`operations on ${verdict.key} are not linearizable\n${verdict.explanation}`, history)
     }
+
     this.checked += history.length
     await this.#checkCounter()
   }
 
   async #checkCounter(): Promise<void> {
-    const least = this.#largest
+    const least = this.#largestCount
     const value = Number((await this.#read(counter)) ?? 0)
+
     const counted = `the counter is ${value}`
     if (value < least) throw new Violation(`${counted}, but an INCR returned ${least}: some INCRs were lost`)
-    if (value > this.#sent) throw new Violation(`${counted} after ${this.#sent} INCRs: some were applied twice`)
+    if (value > this.#incrementsSent) {
+      throw new Violation(`${counted} after ${this.#incrementsSent} INCRs: some were applied twice`)
+    }
   }
 
   async #read(key: string): Promise<string | null> {
     const [client] = this.#clients
-    const look = (): Promise<RespValue | null> | undefined => {
+    const poll = (): Promise<RespValue | null> | undefined => {
       if (this.#isClosed) throw new Error("the clients are closed")
-      return client && ask(client, "GET", key)
+      return client && sendCommand(client, "GET", key)
     }
-    return textOf(await until(`a reply to GET ${key}`, look, this.#patience))
+    return textOf(await until(`a reply to GET ${key}`, poll, this.#patience))
   }
 
-  async #work(i: number, random: Random): Promise<void> {
+  async #runClient(i: number, random: Random): Promise<void> {
     const client = this.#clients[i]
     while (client && !this.#isOver) {
-      const counts = sessions[i] === true && random.chance(0.5)
+      const increments = sessions[i] === true && random.chance(0.5)
       this.#sentAt[i] = performance.now()
-      await (this.#requests[i] = counts ? this.#count(client) : this.#use(client, `c${i + 1}`, random))
+      this.#requests[i] = increments ? this.#increment(client) : this.#accessRandomKey(client, `c${i + 1}`, random)
+      await this.#requests[i]
+
       this.#sentAt[i] = Infinity
       await wait(2 * random.next() * this.pause)
     }
   }
 
   async #request(client: Client, ...words: readonly string[]): Promise<RespValue | null> {
-    const reply = await ask(client, ...words)
+    const reply = await sendCommand(client, ...words)
     if (reply) this.answered++
     else this.unknown++
     return reply
   }
 
-  async #count(client: Client): Promise<void> {
-    this.#sent++
+  async #increment(client: Client): Promise<void> {
+    this.#incrementsSent++
     const reply = await this.#request(client, "INCR", counter)
     if (!reply) return
+
     const count = integerOf(reply)
     if (this.#counts.has(count)) throw new Violation(`two INCRs returned ${count}: one of them was lost`)
     this.#counts.add(count)
-    this.#largest = Math.max(this.#largest, count)
+    this.#largestCount = Math.max(this.#largestCount, count)
   }
 
-  async #use(client: Client, name: string, random: Random): Promise<void> {
+  async #accessRandomKey(client: Client, name: string, random: Random): Promise<void> {
     const { keys, history, seen } = this.#epoch
     const key = random.pick(keys)
     const expected = seen.get(key) ?? ""
     const value = `${name}.${history.length}`
     const type = random.pick(["read", "read", "write", "cas"] as const)
     const words = { read: ["GET", key], write: ["SET", key, value], cas: ["CAS", key, expected, value] }[type]
+
     const invoked = performance.now()
     const reply = await this.#request(client, ...words)
     const base = { client: name, key, invoked, returned: reply && performance.now() }
+
     switch (type) {
       case "read": {
         const result = reply && textOf(reply)
@@ -205,7 +227,7 @@ export class Load {
   }
 }
 
-function begin(epoch: number): Epoch {
+function newEpoch(epoch: number): Epoch {
   return { keys: ["a", "b"].map((letter) => `${letter}${epoch}`), history: [], seen: new Map() }
 }
 
@@ -214,7 +236,7 @@ function begin(epoch: number): Epoch {
  * @returns `null` if its outcome is unknown
  * @throws Violation on an error reply
  */
-async function ask(client: Client, ...words: readonly string[]): Promise<RespValue | null> {
+async function sendCommand(client: Client, ...words: readonly string[]): Promise<RespValue | null> {
   try {
     const reply = await client.command(...words)
     if (reply.type !== "error") return reply

@@ -1,3 +1,4 @@
+/** A minimal client for local servers. It does not depend on a student's RESP code. */
 import { createConnection } from "node:net"
 import * as z from "zod"
 import { repliesIn } from "../../lib/replies.ts"
@@ -34,12 +35,15 @@ export async function askStatus(port: number, timeout: number): Promise<Status |
  * @returns `null` on error or after `timeout` milliseconds
  */
 export async function askConsole(port: number, words: readonly string[], timeout: number): Promise<string | null> {
-  const parse = (reply: string): string | null => {
-    const [, length, answer] = /^\$(\d+)\r\n([^]*)\r\n$/.exec(reply) ?? []
-    return answer?.length === Number(length) ? answer : null
-  }
-  const isComplete = (reply: string): boolean => !reply.startsWith("$") || parse(reply) !== null
-  return parse(await send(port, encodeCommand("RAFT", ...words), isComplete, timeout))
+  const isComplete = (reply: string): boolean => !reply.startsWith("$") || parseBulkString(reply) !== null
+  const reply = await send(port, encodeCommand("RAFT", ...words), isComplete, timeout)
+  return parseBulkString(reply)
+}
+
+/** @returns `null` if the reply is incomplete, or of another type */
+function parseBulkString(reply: string): string | null {
+  const [, length, answer] = /^\$(\d+)\r\n([^]*)\r\n$/.exec(reply) ?? []
+  return answer?.length === Number(length) ? answer : null
 }
 
 /**
@@ -56,17 +60,20 @@ export async function send(
     .setEncoding("latin1")
     .on("error", () => undefined)
   socket.setTimeout(timeout, () => socket.destroy()).write(bytes, "latin1")
+
   let reply = ""
   socket.on("data", (text: string) => {
     reply += text
     if (isComplete(reply)) socket.destroy()
   })
+
   await new Promise((resolve) => socket.on("close", resolve))
   return reply
 }
 
 export function encodeCommand(...words: readonly string[]): string {
-  return [`*${words.length}`, ...words.flatMap((word) => [`$${word.length}`, word]), ""].join("\r\n")
+  const bulkStrings = words.map((word) => `$${word.length}\r\n${word}\r\n`)
+  return `*${words.length}\r\n${bulkStrings.join("")}`
 }
 
 /**
@@ -79,5 +86,6 @@ export async function pipeline(
   timeout?: number,
 ): Promise<readonly string[]> {
   const bytes = commands.map((words) => encodeCommand(...words)).join("")
-  return repliesIn(await send(port, bytes, (text) => repliesIn(text).length === commands.length, timeout))
+  const hasAllReplies = (text: string): boolean => repliesIn(text).length === commands.length
+  return repliesIn(await send(port, bytes, hasAllReplies, timeout))
 }

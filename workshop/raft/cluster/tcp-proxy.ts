@@ -31,7 +31,9 @@ export class TcpProxy {
   /** While this is true, existing connections are closed and new ones refused. */
   set isCut(cut: boolean) {
     this.#cut = cut
-    if (cut) for (const socket of this.#ends.keys()) socket.destroy()
+    if (cut) {
+      for (const socket of this.#ends.keys()) socket.destroy()
+    }
   }
 
   /** While this is true, connections stay open but data is delayed, as if TCP had to retransmit it. */
@@ -50,17 +52,17 @@ export class TcpProxy {
 
   #join(incoming: Socket, outgoing: Socket): void {
     if (this.onData) incoming.on("data", this.onData)
-    for (const [socket, other] of [
-      [incoming, outgoing],
-      [outgoing, incoming],
-    ] as const) {
-      this.#ends.set(socket, other)
-      socket.on("error", () => undefined)
-      socket.on("close", () => {
-        this.#ends.delete(socket)
-        other.destroy()
-      })
-      if (!this.#silent) socket.pipe(other)
-    }
+    this.#forward(incoming, outgoing)
+    this.#forward(outgoing, incoming)
+  }
+
+  #forward(socket: Socket, other: Socket): void {
+    this.#ends.set(socket, other)
+    socket.on("error", () => undefined)
+    socket.on("close", () => {
+      this.#ends.delete(socket)
+      other.destroy()
+    })
+    if (!this.#silent) socket.pipe(other)
   }
 }

@@ -26,14 +26,18 @@ export async function until<T>(
   poll: () => Promise<T | null | undefined> | T | null | undefined,
   timeout = 60_000,
 ): Promise<T> {
-  for (let waited = 0; waited < timeout;) {
+  let waited = 0
+  while (waited < timeout) {
     const began = performance.now()
     const found = await poll()
     if (found !== null && found !== undefined) return found
-    const slept = performance.now()
+
+    const sleepBegan = performance.now()
     await wait(pollInterval)
     const now = performance.now()
-    if (now - slept < 3 * pollInterval) waited += now - began
+    const wokeOnTime = now - sleepBegan < 3 * pollInterval
+    if (wokeOnTime) waited += now - began
   }
+
   throw new Violation(`waited ${timeout / 1000} s for ${what}`)
 }

@@ -1,3 +1,4 @@
+/** Restates the operations on one key in the form that the search for a linearizable order works with. */
 import type { Operation } from "../../../projects/09-simulation/contract.ts"
 
 /** `null`: the key does not exist (the initial state). */
@@ -24,6 +25,7 @@ export function toClaim(operation: Operation): Claim {
   const { invoked, returned } = operation
   const required = returned !== null
   const claim = { operation, invoked, returned, required, needs: undefined, refuses: undefined, leaves: undefined }
+
   switch (operation.type) {
     case "read":
       return { ...claim, needs: required ? operation.result : undefined }
@@ -61,16 +63,18 @@ export function weaken({ claims, starts }: Problem, kept: ReadonlySet<Claim>): P
     begin = Math.min(begin, invoked)
     end = Math.max(end, returned ?? Infinity)
   }
+
   const others: Claim[] = []
   /** The possible values at `begin`, each with the last time at which it may have been written. */
-  const left = new Map(starts.map((value) => [value, -1]))
+  const lastWritten = new Map(starts.map((value) => [value, -1]))
   for (const claim of claims) {
     const { invoked, returned, leaves } = claim
     if (leaves === undefined || kept.has(claim) || invoked > end) continue
     if (returned === null || returned >= begin) others.push({ ...claim, required: false })
-    else left.set(leaves, Math.max(returned, left.get(leaves) ?? -1))
+    else lastWritten.set(leaves, Math.max(returned, lastWritten.get(leaves) ?? -1))
   }
-  const latestFirst = [...left].sort(([, a], [, b]) => b - a)
+
+  const latestFirst = [...lastWritten].sort(([, a], [, b]) => b - a)
   return { claims: [...others, ...kept], starts: latestFirst.map(([value]) => value) }
 }
 
@@ -86,8 +90,8 @@ export function weaken({ claims, starts }: Problem, kept: ReadonlySet<Claim>): P
 export function usefulClaims({ claims, starts }: Problem): readonly Claim[] {
   const useful = new Set(claims.filter(({ required }) => required))
   const optional = claims.filter(({ required, leaves }) => !required && leaves !== undefined)
-  const leaving = groupBy<Claim, Value | undefined>(optional, ({ leaves }) => leaves)
-  const changing = groupBy(optional, ({ needs }) => needs)
+  const byValueLeft = groupBy<Claim, Value | undefined>(optional, ({ leaves }) => leaves)
+  const byValueNeeded = groupBy(optional, ({ needs }) => needs)
   const possible = new Set<Value | undefined>([...starts, ...claims.map(({ leaves }) => leaves)])
 
   const add = (more: readonly Claim[] = []) => {
@@ -95,22 +99,22 @@ export function usefulClaims({ claims, starts }: Problem): readonly Claim[] {
   }
   // The set grows during this loop, since anything a useful operation needs is also useful.
   for (const { needs, refuses } of useful) {
-    if (needs !== undefined) add(leaving.get(needs))
+    if (needs !== undefined) add(byValueLeft.get(needs))
     if (refuses !== undefined && possible.has(refuses)) {
-      add(changing.get(refuses))
-      add(changing.get(undefined)) // overwrites
+      add(byValueNeeded.get(refuses))
+      add(byValueNeeded.get(undefined)) // overwrites
     }
   }
   return claims.filter((claim) => useful.has(claim))
 }
 
-export function groupBy<T, Name>(list: readonly T[], nameOf: (each: T) => Name): ReadonlyMap<Name, readonly T[]> {
-  const groups = new Map<Name, T[]>()
-  for (const each of list) {
-    const name = nameOf(each)
-    const group = groups.get(name)
-    if (group) group.push(each)
-    else groups.set(name, [each])
+export function groupBy<T, Key>(list: readonly T[], keyOf: (item: T) => Key): ReadonlyMap<Key, readonly T[]> {
+  const groups = new Map<Key, T[]>()
+  for (const item of list) {
+    const key = keyOf(item)
+    const group = groups.get(key)
+    if (group) group.push(item)
+    else groups.set(key, [item])
   }
   return groups
 }

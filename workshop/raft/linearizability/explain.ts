@@ -7,10 +7,12 @@ const columns = 64
  * time axis, from `[` to `]`, or to `…` if there was no reply. A description of each operation follows.
  */
 export function explain(part: readonly Operation[]): string {
-  const ends = part.flatMap(({ invoked, returned }) => [invoked, returned ?? invoked])
-  const start = Math.min(...ends)
-  const end = Math.max(...ends)
-  const column = (time: number) => Math.round(((time - start) / Math.max(end - start, 1e-9)) * (columns - 1))
+  const times = part.flatMap(({ invoked, returned }) => [invoked, returned ?? invoked])
+  const start = Math.min(...times)
+  const end = Math.max(...times)
+  const duration = Math.max(end - start, 1e-9) // never zero
+  const column = (time: number) => Math.round(((time - start) / duration) * (columns - 1))
+
   const clients = [...new Set(part.map(({ client }) => client))]
   const widest = Math.max(...clients.map(({ length }) => length))
   const lines = clients.map((client) => {
@@ -20,18 +22,21 @@ export function explain(part: readonly Operation[]): string {
     }
     return `${client.padEnd(widest)} ${line.join("").trimEnd()}`
   })
-  const words = part.map((operation, i) => `${i + 1}. ${describe(operation)}`)
-  return ["These operations have no valid order, whatever else happened to this key:", "", ...lines, "", ...words].join(
-    "\n",
-  )
+
+  const heading = "These operations have no valid order, whatever else happened to this key:"
+  const descriptions = part.map((operation, i) => `${i + 1}. ${describe(operation)}`)
+  return [heading, "", ...lines, "", ...descriptions].join("\n")
 }
 
 function draw(line: string[], { invoked, returned }: Operation, name: string, column: (time: number) => number): void {
   const from = column(invoked)
   const to = returned === null ? columns - 1 : column(returned)
   for (let at = from; at <= to; at++) line[at] = "-"
-  const at = to - from > name.length ? from : to // a short operation's number is shown after it
-  for (let i = 0; i < name.length; i++) line[at + 1 + i] = name.charAt(i)
+
+  const fitsInside = to - from > name.length
+  const nameStart = fitsInside ? from + 1 : to + 1
+  for (let i = 0; i < name.length; i++) line[nameStart + i] = name.charAt(i)
+
   line[to] = returned === null ? "…" : "]"
   line[from] = "["
 }
@@ -51,8 +56,9 @@ function describeCommand(operation: Operation): string {
     case "write":
       return `writes ${formatValue(operation.value)} to ${key}`
     case "cas": {
-      const outcome = operation.done === null ? "" : operation.done ? ": succeeded" : ": failed"
-      return `sets ${key} from ${formatValue(operation.expected)} to ${formatValue(operation.value)}${outcome}`
+      const command = `sets ${key} from ${formatValue(operation.expected)} to ${formatValue(operation.value)}`
+      if (operation.done === null) return command
+      return `${command}: ${operation.done ? "succeeded" : "failed"}`
     }
   }
 }

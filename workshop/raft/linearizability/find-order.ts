@@ -9,6 +9,7 @@ interface Event {
 
 /** The state of a partially built order just before an event. */
 interface SearchState {
+  /** The position of that event. */
   readonly at: number
   readonly value: Value
   /** The pending operations that can still change the value. */
@@ -43,57 +44,69 @@ interface Result {
 export function findOrder(problem: Problem, maxSteps: number): Result {
   const events = eventsOf(usefulClaims(problem))
   /** The states to continue from; the most promising one is last. */
-  const places: SearchState[] = problem.starts.toReversed().map((value) => ({ at: 0, value, can: [], must: [] }))
+  const stack: SearchState[] = problem.starts.toReversed().map((value) => ({ at: 0, value, can: [], must: [] }))
   const seen = new Map<string, SearchState[]>()
   let furthest = 0
+
   for (let steps = 0; steps < maxSteps; steps++) {
-    let place = places.pop()
-    if (!place) return { found: false, stuck: events[furthest]?.claim }
-    let event = events[place.at]
-    for (; event?.isCall; event = events[place.at]) place = call(event.claim, place)
+    let state = stack.pop()
+    if (!state) return { found: false, stuck: events[furthest]?.claim }
+
+    let event = events[state.at]
+    while (event?.isCall) {
+      state = afterCall(event.claim, state)
+      event = events[state.at]
+    }
     if (!event) return { found: true }
-    furthest = Math.max(furthest, place.at)
-    const next = movesAt(event.claim, place).filter((each) => isNew(each, seen))
-    places.push(...next.reverse())
+
+    furthest = Math.max(furthest, state.at)
+    const next = movesAt(event.claim, state).filter((successor) => recordIfNew(successor, seen))
+    stack.push(...next.reverse())
   }
+
   return { stuck: events[furthest]?.claim }
 }
 
-/** Rule 3. */
-function isNew(place: SearchState, all: Map<string, SearchState[]>): boolean {
-  const name = `${place.at} ${JSON.stringify(place.value)}`
+const isSubset = (part: readonly Claim[], whole: readonly Claim[]): boolean =>
+  part.every((claim) => whole.includes(claim))
+
+/** Records a state, unless rule 3 of `findOrder` lets the search skip it. Returns whether it was recorded. */
+function recordIfNew(state: SearchState, all: Map<string, SearchState[]>): boolean {
+  const name = `${state.at} ${JSON.stringify(state.value)}`
   const seen = all.get(name) ?? []
-  const isIn = (some: readonly Claim[], others: readonly Claim[]): boolean =>
-    some.every((each) => others.includes(each))
-  if (seen.some(({ can, must }) => isIn(place.can, can) && isIn(must, place.must))) return false
-  all.set(name, [...seen, place])
+  if (seen.some(({ can, must }) => isSubset(state.can, can) && isSubset(must, state.must))) return false
+
+  all.set(name, [...seen, state])
   return true
 }
 
-function call(claim: Claim, { at, value, can, must }: SearchState): SearchState {
-  const observes = claim.leaves === undefined
-  const isDone = !claim.required || (observes && allows(value, claim))
-  return { at: at + 1, value, can: observes ? can : [...can, claim], must: isDone ? must : [...must, claim] }
+/** The state after an operation is invoked. */
+function afterCall(claim: Claim, { at, value, can, must }: SearchState): SearchState {
+  const isReadOnly = claim.leaves === undefined
+  const isDone = !claim.required || (isReadOnly && allows(value, claim))
+  return { at: at + 1, value, can: isReadOnly ? can : [...can, claim], must: isDone ? must : [...must, claim] }
 }
 
 /** The states that can follow when an operation returns, with the most promising one first. */
-function movesAt(claim: Claim, place: SearchState): readonly SearchState[] {
-  const { at, value, can, must } = place
-  const later = { ...place, at: at + 1, can: can.filter((each) => each !== claim) }
+function movesAt(claim: Claim, state: SearchState): readonly SearchState[] {
+  const { at, value, can, must } = state
+  const later = { ...state, at: at + 1, can: can.filter((other) => other !== claim) }
   if (!can.includes(claim) && !must.includes(claim)) return [later]
-  const moves = can.flatMap((each) =>
-    each.leaves !== undefined && allows(value, each) ? [take(each, each.leaves, place)] : [],
-  )
+
+  const moves: SearchState[] = []
+  for (const pending of can) {
+    if (pending.leaves !== undefined && allows(value, pending)) moves.push(apply(pending, pending.leaves, state))
+  }
   return must.includes(claim) ? moves : [...moves, later]
 }
 
 /** Applies an operation, along with the read-only operations that observe its value and the writes it overwrites. */
-function take(claim: Claim, value: string, { at, can, must }: SearchState): SearchState {
-  const left = must.filter((each) => {
-    if (each.leaves === undefined) return !allows(value, each)
-    return each !== claim && !(overwrites(claim) && overwrites(each))
+function apply(claim: Claim, value: string, { at, can, must }: SearchState): SearchState {
+  const stillRequired = must.filter((other) => {
+    if (other.leaves === undefined) return !allows(value, other)
+    return other !== claim && !(overwrites(claim) && overwrites(other))
   })
-  return { at, value, can: can.filter((each) => each !== claim), must: left }
+  return { at, value, can: can.filter((other) => other !== claim), must: stillRequired }
 }
 
 /** Whether an operation sets the value unconditionally. */

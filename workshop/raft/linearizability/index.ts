@@ -28,17 +28,21 @@ const defaultSteps = 100_000
  */
 export function checkLinearizable(history: readonly Operation[], steps = defaultSteps): Verdict {
   let verdict: Verdict = { linearizable: true }
+
   for (const [key, operations] of groupBy(history, (operation) => operation.key)) {
     const problem = { claims: operations.map(toClaim), starts: [null] }
     const result = linearize(problem, steps)
     if (result === "linearizable") continue
+
     if (result) {
       const claims = smallestPart(problem, result).toSorted((a, b) => a.invoked - b.invoked)
       const part = claims.map(({ operation }) => operation)
       return { linearizable: false, key, part, explanation: explain(part) }
     }
+
     const explanation = `Gave up after ${steps.toLocaleString("en-US")} steps without finding an order or proving that none exists.`
     verdict = { linearizable: null, key, part: [], explanation } // another key may still have a violation
   }
+
   return verdict
 }

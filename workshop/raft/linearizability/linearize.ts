@@ -1,6 +1,12 @@
 import { weaken, type Claim, type Problem } from "./claim.ts"
 import { findOrder } from "./find-order.ts"
 
+/** More operations than this are too many for a useful explanation. */
+const maxExplained = 64
+
+/** The search steps allowed for each attempt to remove an operation from an explanation. */
+const stepsPerRemoval = 20_000
+
 /**
  * Searches for a valid order. If there is none, returns some operations that have no valid order no matter which others
  * happened, sorted by return time.
@@ -12,9 +18,11 @@ import { findOrder } from "./find-order.ts"
  * @returns `undefined` if the result is unknown after `steps` steps
  */
 export function linearize(problem: Problem, steps: number): "linearizable" | readonly Claim[] | undefined {
-  for (const maxSteps of [steps / 20, steps]) {
+  const shortSearch = steps / 20
+  for (const maxSteps of [shortSearch, steps]) {
     const { found, stuck } = findOrder(problem, maxSteps)
     if (found === true || !stuck) return "linearizable"
+
     const part = findSuspects(problem, stuck, maxSteps / 2)
     if (part) return part
     if (found === false) return requiredUpTo(stuck, problem)
@@ -27,10 +35,13 @@ function findSuspects(problem: Problem, stuck: Claim, maxSteps: number): readonl
   const before = requiredUpTo(stuck, problem).slice(0, -1)
   // The operations that had returned before the stuck one was invoked. With many clients, the operations that
   // returned most recently are all concurrent with it.
-  const over = before.filter(({ returned }) => returned !== null && returned < stuck.invoked)
+  const completed = before.filter(({ returned }) => returned !== null && returned < stuck.invoked)
+
+  // Try the last 0, 1, 2, 4, … operations.
   for (let size = 0; size <= before.length; size = Math.max(1, size * 2)) {
-    for (const list of [over, before]) {
-      const part = [...(size === 0 ? [] : list.slice(-size)), stuck]
+    for (const list of [completed, before]) {
+      const latest = size === 0 ? [] : list.slice(-size)
+      const part = [...latest, stuck]
       if (hasNoOrder(part, problem, maxSteps)) return part
     }
   }
@@ -39,12 +50,10 @@ function findSuspects(problem: Problem, stuck: Claim, maxSteps: number): readonl
 
 /** All required operations that return before `last`, sorted by return time, followed by `last`. */
 function requiredUpTo(last: Claim, { claims }: Problem): readonly Claim[] {
-  const end = last.returned ?? Infinity
-  const until = claims.flatMap((claim) => {
-    const { required, returned } = claim
-    return required && claim !== last && returned !== null && returned <= end ? [{ claim, returned }] : []
-  })
-  return [...until.sort((a, b) => a.returned - b.returned).map(({ claim }) => claim), last]
+  const returnTime = ({ returned }: Claim): number => returned ?? Infinity
+  const others = claims.filter((claim) => claim.required && claim !== last && claim.returned !== null)
+  const earlier = others.filter((claim) => returnTime(claim) <= returnTime(last))
+  return [...earlier.toSorted((a, b) => returnTime(a) - returnTime(b)), last]
 }
 
 function hasNoOrder(part: readonly Claim[], problem: Problem, maxSteps: number): boolean {
@@ -58,11 +67,12 @@ function hasNoOrder(part: readonly Claim[], problem: Problem, maxSteps: number):
  * @param part  operations without a valid order, sorted by return time
  */
 export function smallestPart(problem: Problem, part: readonly Claim[]): readonly Claim[] {
-  if (part.length > 64) return part // too many for a useful explanation
+  if (part.length > maxExplained) return part
+
   let kept = part
   for (const claim of part) {
-    const fewer = kept.filter((each) => each !== claim)
-    if (fewer.length > 0 && hasNoOrder(fewer, problem, 20_000)) kept = fewer
+    const fewer = kept.filter((other) => other !== claim)
+    if (fewer.length > 0 && hasNoOrder(fewer, problem, stepsPerRemoval)) kept = fewer
   }
   return kept
 }

@@ -35,7 +35,7 @@ export interface Planted {
 
 const linkableStages = [...raftStages, fullStage]
 
-/** The correct variants on the list. They look like bugs. */
+/** The correct variants that `changedRafts` lists. They look like bugs. */
 const safeVariants = ["silent-to-the-past"]
 
 /** The chapters that `as-raft.ts` enables. A bug in another of project 11's files would change nothing in the lab. */
@@ -47,7 +47,10 @@ const voteNotSaved: Change = {
   link: () => linkedText(reference, "forgetful"),
 }
 
-/** It is only for the scene of a hunt that is won. On the list or in a search, it would be given away. */
+/**
+ * The Raft of project 9's first ticket, for the scene of a hunt that is won. A list or a search would give its bug
+ * away.
+ */
 const ticketA: Change = {
   raft: { id: "ticket-a", what: "the one in project 9's first ticket", isFull: false, isSafe: false },
   unsafe: 3,
@@ -74,6 +77,7 @@ function changesIn(stage: Stage): readonly Change[] {
  */
 export function findChange(id: string, among = raftStages): Change {
   const known = [voteNotSaved.raft.id]
+
   for (const stage of new Set([...among, ...stages])) {
     const changes = changesIn(stage)
     const found = [voteNotSaved, ...changes].find(({ raft, planted }) =>
@@ -85,10 +89,12 @@ export function findChange(id: string, among = raftStages): Change {
         `--bug ${id}: this bug is in project ${stage.n}, which this command does not run. To see it: npx workshop ${commandFor(found)} --bug ${id}`,
       )
     }
+
     if (among.includes(stage)) known.push(...changes.map(({ raft }) => raft.id))
   }
-  const near = known.filter((each) => each.includes(id) || id.includes(each))
-  const hint = near.length > 0 ? `; did you mean ${near.slice(0, 5).join(", ")}?` : "."
+
+  const similar = known.filter((other) => other.includes(id) || id.includes(other))
+  const hint = similar.length > 0 ? `; did you mean ${similar.slice(0, 5).join(", ")}?` : "."
   throw new UsageError(`--bug ${id}: unknown bug${hint} See projects/08-testing/CATALOGUE.md`)
 }
 
@@ -103,10 +109,8 @@ export function findBug(id: string, among = raftStages): Planted {
 
 function runsInLab({ planted, unsafe }: Change): boolean {
   if (!planted || raftStages.includes(planted.stage)) return true
-  return (
-    planted.stage === fullStage &&
-    (unsafe !== undefined || planted.bug.edit.some(({ file = "" }) => chapterFiles.includes(file)))
-  )
+  if (planted.stage !== fullStage) return false
+  return unsafe !== undefined || planted.bug.edit.some(({ file = "" }) => chapterFiles.includes(file))
 }
 
 /** A command that can run a change. */

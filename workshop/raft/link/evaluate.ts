@@ -10,24 +10,38 @@ const maps: string[] = []
  * @returns its exports
  */
 export function evaluate(text: string, require: NodeJS.Require): unknown {
-  const module = { exports: {} }
+  const [, map] = text.split("\n//# sourceMappingURL=data:application/json;base64,")
+  const filename = map === undefined ? "linked.cjs" : `linked-${maps.length}.cjs`
+  if (map !== undefined) maps.push(map)
+
   // The sources are ES modules, which are strict. Otherwise, assigning to a frozen state would do nothing, without an
   // error.
   const code = `(function (module, exports, require, freeze) {"use strict";${text}\n})`
-  const [, map] = text.split("\n//# sourceMappingURL=data:application/json;base64,")
-  const filename = map === undefined ? "linked.cjs" : `linked-${maps.push(map) - 1}.cjs`
   const run = new Script(code, { filename }).runInThisContext() as (...args: readonly unknown[]) => void
+
+  const module = { exports: {} }
   run(module, module.exports, require, deepFreeze)
   return module.exports
 }
 
+/** Matches a line of a stack trace, and captures the file, the row and the column. */
+const stackFrame = /^ +at (.+):(\d+):(\d+)\)?$/gm
+
+/** Matches a path from its last `projects/` on, unless it leads to a given file. */
+const studentPath = /\bprojects\/[\w-]+\/(?!given\/)(?!.*\bprojects\/).+$/
+
 /** The topmost stack frame in a student's project, in any language, such as `projects/04-the-log/index.ts:12`. */
 export function placeOf({ stack = "" }: Error): string | undefined {
-  for (const [, file = "", row = "", column = ""] of stack.matchAll(/^ +at (.+):(\d+):(\d+)\)?$/gm)) {
-    const map = maps[Number(/linked-(\d+)\.cjs$/.exec(file)?.[1])]
+  for (const [, file = "", row = "", column = ""] of stack.matchAll(stackFrame)) {
+    const moduleNumber = /linked-(\d+)\.cjs$/.exec(file)?.[1]
+    const map = maps[Number(moduleNumber)]
     const place = map === undefined ? `${file}:${row}` : originalPlace(map, Number(row), Number(column))
-    const own = /\bprojects\/[\w-]+\/(?!given\/)(?!.*\bprojects\/).+$/.exec(place.replaceAll("\\", "/"))?.[0]
-    if (own !== undefined && (map !== undefined || !/\.[cm]?js:/.test(own))) return own
+
+    const inProject = studentPath.exec(place.replaceAll("\\", "/"))?.[0]
+    if (inProject === undefined) continue
+
+    const isUnmappedJavaScript = map === undefined && /\.[cm]?js:/.test(inProject)
+    if (!isUnmappedJavaScript) return inProject
   }
   return undefined
 }

@@ -17,28 +17,32 @@ import { isUnwritten } from "../../course/unwritten.ts"
 export function findCode(name: string, last: Stage, on: Whose | undefined): CodeSource {
   const subject = findSubject(name, last)
   const source = codeSourceForTool(subject, last, on)
-  const own = [...importedStages(last), last].filter(({ n }) => !source.reference.includes(n))
-  if (own.length > 0 && !own.some((stage) => isStarted(stage, subject.tree))) throw new NothingWritten(own)
+
+  const studentStages = [...importedStages(last), last].filter(({ n }) => !source.reference.includes(n))
+  if (studentStages.length > 0 && !studentStages.some((stage) => isStarted(stage, subject.tree))) {
+    throw new NothingWritten(studentStages)
+  }
   return source
 }
 
 /**
  * Loads code for a page. Falls back to our version until the student has written enough.
- * @param thing  a label, such as `Raft`
+ * @param noun  a label, such as `Raft`
  */
 export async function loadForPage<T>(
   name: string,
-  thing: string,
+  noun: string,
   last: Stage,
   on: Whose | undefined,
   load: (source: CodeSource, what: string) => Promise<T>,
 ): Promise<T> {
-  const what = { mine: `your ${thing}`, ours: `our ${thing}` }[name] ?? `the ${thing} in ${name}`
+  const what = { mine: `your ${noun}`, ours: `our ${noun}` }[name] ?? `the ${noun} in ${name}`
   try {
     return await load(findCode(name, last, on), what)
   } catch (error) {
-    if (name !== "mine" || !(error instanceof NothingWritten || isUnwritten(error))) throw error
-    return await load(reference, `our ${thing}, since yours is not written yet`)
+    const isNotWritten = error instanceof NothingWritten || isUnwritten(error)
+    if (name !== "mine" || !isNotWritten) throw error
+    return await load(reference, `our ${noun}, since yours is not written yet`)
   }
 }
 
@@ -53,5 +57,8 @@ export async function bundleReference(
 ): Promise<readonly string[]> {
   const stage = parseStage(String(project))
   const planted = bug === undefined ? undefined : findBug(bug, [stage, ...raftStages])
-  return (await bundleServer(stage, planted ? codeSourceOf(planted.stage, planted.bug) : reference, folder)).server
+  const source = planted ? codeSourceOf(planted.stage, planted.bug) : reference
+
+  const { server } = await bundleServer(stage, source, folder)
+  return server
 }

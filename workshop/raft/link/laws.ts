@@ -5,8 +5,10 @@ export interface Law extends Always {
   broken(step: Pick<Moment, "before" | "after" | "effects">): string | null
 }
 
+/** What a search checks besides project 8's properties. */
 export interface Laws {
   readonly laws: readonly Law[]
+  /** How many steps are checked against the laws, which is slow. */
   readonly watchedSteps: number
   readonly moreProperties?: readonly Property[]
 }

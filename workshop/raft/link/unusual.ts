@@ -9,12 +9,14 @@ import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { Random } from "../../lib/random.ts"
 import { formatList } from "../../lib/text/style.ts"
 
-/** The million seeds from this one on stand for unusual clusters. */
+/** The seeds that stand for unusual clusters. */
 const firstSeed = 9_000_000
+const seedCount = 1_000_000
 
-export const isUnusual = (seed: number): boolean => seed >= firstSeed && seed < firstSeed + 1_000_000
+export const isUnusual = (seed: number): boolean => seed >= firstSeed && seed < firstSeed + seedCount
 
-export const unusualSeed = (seed: number): number => firstSeed + (seed % 500_000)
+/** Maps a seed to the first half of that range, which leaves room to count up. */
+export const unusualSeed = (seed: number): number => firstSeed + (seed % (seedCount / 2))
 
 export interface Unusual {
   readonly raft: Raft
@@ -22,12 +24,13 @@ export interface Unusual {
   readonly what: string
 }
 
-type Kind = (raft: Raft, ids: readonly ServerId[], random: Random) => Unusual
+type CreateCluster = (raft: Raft, ids: readonly ServerId[], random: Random) => Unusual
 
 export function unusualCluster(raft: Raft, servers: number, seed: number): Unusual {
   const random = new Random(seed)
   const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
-  return random.pick([lateTerm, longLogs, longConflict, changingMembers, otherNames, afterSnapshot])(raft, ids, random)
+  const create = random.pick([lateTerm, longLogs, longConflict, changingMembers, otherNames, afterSnapshot])
+  return create(raft, ids, random)
 }
 
 const beginningWith = (raft: Raft, ids: readonly ServerId[], fields: (id: ServerId) => Partial<RaftNode>): Raft => ({
@@ -36,23 +39,32 @@ const beginningWith = (raft: Raft, ids: readonly ServerId[], fields: (id: Server
 })
 
 /** A number that is about to gain a digit or a bit. */
-const nearlyRound = (random: Random): number =>
-  random.pick([10, 100, 256, 1000, 2 ** 16, 1e6, 2 ** 31, 2 ** 32]) - 2 - random.below(3)
+function nearlyRound(random: Random): number {
+  const round = random.pick([10, 100, 256, 1000, 2 ** 16, 1e6, 2 ** 31, 2 ** 32])
+  const distance = 2 + random.below(3)
+  return round - distance
+}
 
-const lateTerm: Kind = (raft, ids, random) => {
+const lateTerm: CreateCluster = (raft, ids, random) => {
   const currentTerm = nearlyRound(random)
   return { raft: beginningWith(raft, ids, () => ({ currentTerm })), what: `The servers begin in term ${currentTerm}.` }
 }
 
-/** A little more than a limit that someone might choose. */
-const manyEntries = (random: Random): readonly Entry[] =>
-  Array.from({ length: random.pick([12, 103, 103, 260, 1030, 1030]) }, (_, i) => ({ term: 1, command: `old ${i + 1}` }))
+/** A few more entries than a limit that someone might choose, such as 100 or 1024. */
+function manyEntries(random: Random): readonly Entry[] {
+  const length = random.pick([12, 103, 103, 260, 1030, 1030])
+  return Array.from({ length }, (_, i) => ({ term: 1, command: `old ${i + 1}` }))
+}
 
 const logOf = (entries: readonly Entry[]): Log => ({ base: { index: 0, term: 0 }, entries })
 
-const longLogs: Kind = (raft, ids, random) => {
+const longLogs: CreateCluster = (raft, ids, random) => {
   const entries = manyEntries(random)
-  const lengths = ids.map((_, i) => entries.length - (i === 0 ? 0 : random.pick([1, 3, entries.length])))
+  const lengths = ids.map((id) => {
+    const missing = id === "n1" ? 0 : random.pick([1, 3, entries.length])
+    return entries.length - missing
+  })
+
   const shares = ids.map((id, i) => `${id} has ${lengths[i]}`)
   return {
     raft: beginningWith(raft, ids, (id) => ({
@@ -63,10 +75,13 @@ const longLogs: Kind = (raft, ids, random) => {
   }
 }
 
-const longConflict: Kind = (raft, ids, random) => {
+const longConflict: CreateCluster = (raft, ids, random) => {
   if (ids.length < 3) return longLogs(raft, ids, random) // the others are no majority
+
   const entries = manyEntries(random)
-  const log = logOf([...entries.slice(0, random.pick([0, 0, -3])), { term: 2, command: "new" }])
+  const sharedLength = random.pick([0, 0, entries.length - 3])
+  const log = logOf([...entries.slice(0, sharedLength), { term: 2, command: "new" }])
+
   const index = log.entries.length
   const old = { log: logOf(entries) }
   const rest = { log, commitIndex: index, lastApplied: index }
@@ -76,11 +91,16 @@ const longConflict: Kind = (raft, ids, random) => {
   }
 }
 
-const changingMembers: Kind = (raft, ids, random) => {
+const changingMembers: CreateCluster = (raft, ids, random) => {
+  // Two groups that may overlap, and that together have every server.
   const count = 1 + random.below(ids.length)
   const first = ids.slice(0, count)
-  const last = ids.slice(random.below(Math.min(count + 1, ids.length)))
-  const [voters, oldVoters] = random.chance(0.5) ? [first, last] : [last, first]
+  const startOfLast = random.below(Math.min(count + 1, ids.length))
+  const last = ids.slice(startOfLast)
+
+  const isFirstNew = random.chance(0.5)
+  const voters = isFirstNew ? first : last
+  const oldVoters = isFirstNew ? last : first
   return {
     raft: beginningWith(raft, ids, () => ({ voters, oldVoters })),
     what: `The members are changing: \`voters\` has ${formatList(voters)}, and \`oldVoters\` has ${formatList(oldVoters)}.`,
@@ -96,20 +116,22 @@ export const unusualNames: readonly ((n: number) => ServerId)[] = [
   (n) => `${n % 2 === 0 ? "west" : "east"}-${Math.ceil(n / 2)}.db`,
 ]
 
-const otherNames: Kind = (raft, ids, random) => {
+const otherNames: CreateCluster = (raft, ids, random) => {
   const nameOf = random.pick(unusualNames)
   const names = ids.map((_, i) => nameOf(i + 1))
   const view = (from: readonly ServerId[], to: readonly ServerId[]): View => ({
     name: (id) => to[from.indexOf(id)] ?? id,
     shift: 0,
   })
+
+  const renamings = ids.map((id, i) => `${id} is "${names[i]}"`)
   return {
     raft: translated(raft, view(ids, names), view(names, ids)),
-    what: `The Raft knows the servers by other names: ${formatList(ids.map((id, i) => `${id} is "${names[i]}"`))}.`,
+    what: `The Raft knows the servers by other names: ${formatList(renamings)}.`,
   }
 }
 
-const afterSnapshot: Kind = (raft, ids, random) => {
+const afterSnapshot: CreateCluster = (raft, ids, random) => {
   const index = nearlyRound(random)
   const start = {
     currentTerm: 1,
@@ -117,13 +139,11 @@ const afterSnapshot: Kind = (raft, ids, random) => {
     commitIndex: index,
     lastApplied: index,
   }
+
+  const compacted = beginningWith(raft, ids, () => start)
   const view = (shift: Index): View => ({ name: (id) => id, shift })
   return {
-    raft: translated(
-      beginningWith(raft, ids, () => start),
-      view(index),
-      view(-index),
-    ),
+    raft: translated(compacted, view(index), view(-index)),
     what: `The logs begin after a base at index ${index}, term 1. Indexes are counted from there: for the Raft, entry 1 is entry ${index + 1}.`,
   }
 }
@@ -136,23 +156,27 @@ interface View {
 
 function translated(raft: Raft, inward: View, outward: View): Raft {
   return {
-    initialNode: (id, voters) => nodeIn(outward, raft.initialNode(inward.name(id), voters.map(inward.name))),
+    initialNode: (id, voters) => translateNode(outward, raft.initialNode(inward.name(id), voters.map(inward.name))),
     step: (node, event) => {
-      const { state, effects, because } = raft.step(
-        nodeIn(inward, node),
-        "from" in event ? messageIn(inward, event) : event,
-      )
+      const innerEvent = "from" in event ? translateMessage(inward, event) : event
+      const { state, effects, because } = raft.step(translateNode(inward, node), innerEvent)
+
       // The tools see no base, and have no snapshot to send.
       const shown = effects.filter(({ type }) => type !== "needSnapshot")
-      return { state: nodeIn(outward, state), effects: shown.map((effect) => effectIn(outward, effect)), because }
+      return {
+        state: translateNode(outward, state),
+        effects: shown.map((effect) => translateEffect(outward, effect)),
+        because,
+      }
     },
   }
 }
 
-function nodeIn({ name, shift }: View, node: RaftNode): RaftNode {
+function translateNode({ name, shift }: View, node: RaftNode): RaftNode {
   const { log } = node
   const byPeer = (indexes: RaftNode["nextIndex"]) =>
     Object.fromEntries(Object.entries(indexes).map(([peer, index]) => [name(peer), index + shift]))
+
   return {
     ...node,
     id: name(node.id),
@@ -168,7 +192,7 @@ function nodeIn({ name, shift }: View, node: RaftNode): RaftNode {
   }
 }
 
-function messageIn({ name, shift }: View, original: Message): Message {
+function translateMessage({ name, shift }: View, original: Message): Message {
   const message = { ...original, from: name(original.from), to: name(original.to) }
   if (message.type === "AppendEntries") {
     return { ...message, prevLogIndex: message.prevLogIndex + shift, leaderCommit: message.leaderCommit + shift }
@@ -179,8 +203,8 @@ function messageIn({ name, shift }: View, original: Message): Message {
   return message.type === "RequestVote" ? { ...message, lastLogIndex: message.lastLogIndex + shift } : message
 }
 
-function effectIn(view: View, effect: Effect): Effect {
-  if (effect.type === "send") return { ...effect, message: messageIn(view, effect.message) }
+function translateEffect(view: View, effect: Effect): Effect {
+  if (effect.type === "send") return { ...effect, message: translateMessage(view, effect.message) }
   if (effect.type === "refused") return { ...effect, leader: effect.leader && view.name(effect.leader) }
   return "index" in effect ? { ...effect, index: effect.index + view.shift } : effect
 }

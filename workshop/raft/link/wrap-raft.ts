@@ -17,9 +17,9 @@ export function mixRafts(raftOf: (id: string) => Raft): Raft {
  */
 export function watchForUnwritten<R extends Raft & Pick<RaftUnderTest, "consensus">>(raft: R) {
   let unwritten: Error | undefined
-  const watch =
-    <Args extends readonly unknown[], Result>(call: (...args: Args) => Result) =>
-    (...args: Args): Result => {
+
+  function watch<Args extends readonly unknown[], Result>(call: (...args: Args) => Result) {
+    return (...args: Args): Result => {
       try {
         return call(...args)
       } catch (error) {
@@ -27,6 +27,8 @@ export function watchForUnwritten<R extends Raft & Pick<RaftUnderTest, "consensu
         throw error
       }
     }
+  }
+
   const consensus = { ...raft.consensus, serve: watch(raft.consensus.serve) }
   return {
     raft: { ...raft, initialNode: watch(raft.initialNode), step: watch(raft.step), consensus },
@@ -49,6 +51,7 @@ export function withPlaces<Args extends readonly unknown[], Result>(
       return call(...args)
     } catch (error) {
       if (!(error instanceof Error) || isUnwritten(error)) throw error
+
       const place = placeOf(error.cause instanceof Error ? error.cause : error)
       if (place === undefined) throw error
       throw Object.assign(new Error(atPlace(error.message, place)), { name: error.name })
@@ -65,23 +68,25 @@ const checkedSteps = 50_000
  */
 export function withFrozenInput<R extends Raft>(raft: R): R {
   let steps = 0
-  return {
-    ...raft,
-    step: withPlaces<Parameters<Raft["step"]>, ReturnType<Raft["step"]>>((node, event) => {
-      if (steps++ >= checkedSteps) return raft.step(node, event)
-      try {
-        const stepped: unknown = raft.step(deepFreeze(node), deepFreeze(event))
-        if (!isStepped(stepped)) {
-          throw new Error("`step` must return { state, effects, because }: see `Stepped` in project 3's contract.ts")
-        }
-        return stepped
-      } catch (error) {
-        if (!(error instanceof TypeError) || !isMutation(error)) throw error
-        steps = -Infinity // check every step from now on, since shrinking replays the same actions many times
-        throw new Error(`\`step\` must not mutate its input: ${error.message}`, { cause: error })
+
+  const step: Raft["step"] = (node, event) => {
+    steps++
+    if (steps > checkedSteps) return raft.step(node, event)
+
+    try {
+      const stepped: unknown = raft.step(deepFreeze(node), deepFreeze(event))
+      if (!isStepped(stepped)) {
+        throw new Error("`step` must return { state, effects, because }: see `Stepped` in project 3's contract.ts")
       }
-    }),
+      return stepped
+    } catch (error) {
+      if (!(error instanceof TypeError) || !isMutation(error)) throw error
+      steps = -Infinity // check every step from now on, since shrinking replays the same actions many times
+      throw new Error(`\`step\` must not mutate its input: ${error.message}`, { cause: error })
+    }
   }
+
+  return { ...raft, step: withPlaces(step) }
 }
 
 function isStepped(value: unknown): value is ReturnType<Raft["step"]> {

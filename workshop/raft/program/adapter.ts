@@ -1,5 +1,7 @@
 /**
- * Calls an adapter. Its servers can only go forward, so to go back, a server is started again and given the same calls.
+ * Calls an adapter: the program that wraps someone's own Raft for `--program`. Its servers can only go forward, so to
+ * go back, a server is started again and given the same calls. A server's "life" is its calls since it was last
+ * started.
  */
 
 import { isDeepStrictEqual } from "node:util"
@@ -19,7 +21,7 @@ export interface Past {
   readonly length: number
 }
 
-/** In characters. Some adapters send the whole log in every reply. */
+/** The longest reply that is kept, in characters. Some adapters send the whole log in every reply. */
 const longestKept = 4_000
 
 /**
@@ -28,8 +30,11 @@ const longestKept = 4_000
  */
 const longestRepeated = 1_000
 
-/** In characters of replies. It is enough to shrink a schedule. */
-const mostRemembered = 5_000_000
+/** Which lives are repeated: all of the first ones, and then a sample. */
+const repeatedLives = { first: 30, thenEvery: 50 }
+
+/** The size of the cache of answers, in characters. It is enough to shrink a schedule. */
+const maxCacheSize = 5_000_000
 
 const whyNotDeterministic =
   "Does it use a clock, random numbers, threads, or a variable that `start` does not reset or that servers share?"
@@ -51,7 +56,7 @@ export class Adapter {
    * long to wait for a hang.
    */
   readonly #answers = new Map<Past | null, Map<string, Answer>>()
-  #remembered = 0
+  #cacheSize = 0
   /** The latest call that failed, until `verify` has tried it a second time. */
   #unconfirmed: { readonly failure: Failure; readonly past: Past } | undefined
   #lives = 0
@@ -69,13 +74,10 @@ export class Adapter {
    */
   call<T>(before: Past | null, request: Call, read: (reply: Reply | Failure, past: Past) => T): T {
     return this.#guarded(() => {
+      if (!before) this.#endLife(request.id)
+
       const call = JSON.stringify(request)
-      const now = this.#current.get(request.id)
-      if (!before && now && (this.#lives++ < 30 || this.#lives % 50 === 0)) {
-        this.#current.delete(request.id)
-        this.#repeat(beginningOf(now))
-      }
-      const { reply, past } = this.#answers.get(before)?.get(call) ?? this.#ask(request.id, before, call)
+      const { reply, past } = this.#answers.get(before)?.get(call) ?? this.#callAndCache(request.id, before, call)
       return read(reply, past)
     })
   }
@@ -91,11 +93,13 @@ export class Adapter {
       this.#current.clear()
       this.#unconfirmed = undefined
       for (const life of lives) this.#repeat(beginningOf(life))
+
       if (!failed) return
       const { failure, past } = failed
       if (past.before) this.#repeat(past.before)
       const { reply } = this.#send(past.call)
       if ("kind" in reply && reply.kind === failure.kind) return
+
       const what = `is not deterministic. Once, but not after the same calls again, a server ${describeFailure(failure)}`
       throw new AdapterError(past.call, what, whyNotDeterministic)
     })
@@ -105,8 +109,22 @@ export class Adapter {
     this.#process.close()
   }
 
+  /** Counts a life that a new start ends, and sometimes repeats it to test that the adapter is deterministic. */
+  #endLife(id: ServerId): void {
+    const life = this.#current.get(id)
+    if (!life) return
+
+    this.#lives++
+    if (this.#lives <= repeatedLives.first || this.#lives % repeatedLives.thenEvery === 0) {
+      this.#current.delete(id)
+      this.#repeat(beginningOf(life))
+    }
+  }
+
+  /** Runs `work`, unless the adapter has been at fault before. */
   #guarded<T>(work: () => T): T {
     if (this.#fault) throw this.#fault
+
     try {
       return work()
     } catch (error) {
@@ -115,39 +133,51 @@ export class Adapter {
     }
   }
 
-  #ask(id: ServerId, before: Past | null, call: string): Answer {
+  #callAndCache(id: ServerId, before: Past | null, call: string): Answer {
     if (before && before !== this.#current.get(id)) this.#repeat(before)
     this.#current.delete(id)
+
     const { reply, line } = this.#send(call)
     const past = { call, reply: line.length > longestKept ? null : line, before, length: (before?.length ?? 0) + 1 }
     if ("kind" in reply) this.#unconfirmed = { failure: reply, past }
     else if (!reply.retire) this.#current.set(id, past)
-    if ((this.#remembered += call.length + line.length) > mostRemembered) {
+
+    this.#cacheSize += call.length + line.length
+    if (this.#cacheSize > maxCacheSize) {
       this.#answers.clear()
-      this.#remembered = 0
+      this.#cacheSize = 0
     }
+
     const answers = this.#answers.get(before) ?? new Map<string, Answer>()
-    this.#answers.set(before, answers.set(call, { reply, past }))
+    answers.set(call, { reply, past })
+    this.#answers.set(before, answers)
     return { reply, past }
   }
 
   #send(call: string): { readonly reply: Reply | Failure; readonly line: string } {
     const answer = this.#process.ask(call)
-    const [reply, line] = typeof answer === "string" ? [parseReply(call, answer), answer] : [answer, ""]
-    if ("kind" in reply ? reply.kind !== "exception" : reply.retire) {
+    const line = typeof answer === "string" ? answer : ""
+    const reply = typeof answer === "string" ? parseReply(call, answer) : answer
+
+    const needsNewProcess = "kind" in reply ? reply.kind !== "exception" : reply.retire
+    if (needsNewProcess) {
       this.#process.stop()
       this.#current.clear()
     }
     return { reply, line }
   }
 
+  /** Makes a life's calls again, up to `last`, and requires the same replies. */
   #repeat(last: Past): void {
     const chain: Past[] = []
     for (let past: Past | null = last; past; past = past.before) chain.push(past)
-    const lines = this.#process.repeat(chain.reverse().map(({ call }) => call))
+    chain.reverse()
+
+    const lines = this.#process.repeat(chain.map(({ call }) => call))
+
     for (const [i, { call, reply }] of chain.entries()) {
       const line = lines[i] ?? ""
-      if (reply !== null && reply !== line) requireSame(call, i, outcomeOf(call, reply), outcomeOf(call, line))
+      if (reply !== null && reply !== line) requireSame(call, i, fieldsOf(call, reply), fieldsOf(call, line))
     }
   }
 }
@@ -157,14 +187,15 @@ function beginningOf(past: Past): Past {
   return past
 }
 
-type Outcome = Readonly<Record<string, unknown>>
+type ReplyFields = Readonly<Record<string, unknown>>
 
-/** `retire` is about the process, and not about a server. */
-const outcomeOf = (call: string, line: string): Outcome => ({ ...parseReply(call, line), retire: null })
+/** The fields of a reply that must be repeatable. `retire` is about the process, and not about a server. */
+const fieldsOf = (call: string, line: string): ReplyFields => ({ ...parseReply(call, line), retire: null })
 
-function requireSame(call: string, earlier: number, first: Outcome, second: Outcome): void {
+function requireSame(call: string, earlier: number, first: ReplyFields, second: ReplyFields): void {
   const field = Object.keys({ ...second, ...first }).find((key) => !isDeepStrictEqual(first[key], second[key]))
   if (field === undefined) return
+
   const both = [first, second].map((reply) => `\n  ${field}: ${clip(JSON.stringify(reply[field] ?? null), 300)}`)
   const when = earlier === 0 ? "It" : `After the same ${earlier} calls to this server, it`
   throw new AdapterError(

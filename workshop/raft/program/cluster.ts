@@ -14,14 +14,20 @@ export class Cluster {
   /** Whether a reply has been `stale`. Its server may have appended and committed entries that no reply shows. */
   hasGaps = false
 
-  note(before: ProgramNode, { id, role, currentTerm, log: { entries }, commitIndex, isStale }: ProgramNode): void {
-    entries
-      .slice(before.commitIndex, commitIndex)
-      .forEach((entry, i) => (this.committed[before.commitIndex + i] = entry))
+  /** Records what a server shows after a call. */
+  note(before: ProgramNode, after: ProgramNode): void {
+    const { id, role, currentTerm, commitIndex, isStale } = after
+    const { entries } = after.log
+
+    const newlyCommitted = entries.slice(before.commitIndex, commitIndex)
+    for (const [i, entry] of newlyCommitted.entries()) this.committed[before.commitIndex + i] = entry
     if (role === "leader") this.leaders.set(currentTerm, id)
-    // Any other log is the beginning of the log of the leader that made its last entry (Log Matching).
+
+    // A follower's log is the beginning of the log of the leader that made its last entry (Log Matching).
     const term = role === "leader" ? currentTerm : (entries.at(-1)?.term ?? 0)
-    if (entries.length > (this.logs.get(term)?.length ?? 0)) this.logs.set(term, entries)
+    const knownLength = this.logs.get(term)?.length ?? 0
+    if (entries.length > knownLength) this.logs.set(term, entries)
+
     this.hasGaps ||= isStale
   }
 }

@@ -6,7 +6,10 @@ import { isFromLeader, type Observed } from "./observe.ts"
 import { choiceIn, type ProgramNode } from "./program-node.ts"
 import type { Reply } from "./protocol.ts"
 
-/** A check that depends on one of these has not been made until it has occurred. */
+/**
+ * A field that a reply has had, or something that has happened in a run. What depends on one is untested until it
+ * occurs.
+ */
 type Occurrence =
   | ("vote" | "save" | "apply" | "reset" | "base" | "choices")
   | ("commit" | "restart" | "succession" | "old entries" | "unknown entries")
@@ -42,59 +45,86 @@ export class Coverage {
     if (typeof reset === "boolean") occurred.add("reset")
     if (base) occurred.add("base")
     if (choices?.length) occurred.add("choices")
+
     if (event === null) occurred.add("restart")
     if (event?.type === "propose" && choiceIn(event.command) !== null) occurred.add("choice")
+
     const hasCommand = (index: number): boolean => (node.log.entries[index - 1]?.command ?? null) !== null
     if (hasCommand(node.commitIndex)) occurred.add("commit")
     if (node.snapshotIndex > before.snapshotIndex && hasCommand(node.snapshotIndex)) {
-      const isForeign = node.snapshotIndex > before.log.entries.length
-      occurred.add(event === null ? "snapshot from the disk" : isForeign ? "snapshot from a leader" : "snapshot")
+      if (event === null) occurred.add("snapshot from the disk")
+      else if (node.snapshotIndex > before.log.entries.length) occurred.add("snapshot from a leader")
+      else occurred.add("snapshot")
     }
+
     const isOld = ({ term, command }: Entry): boolean => command !== null && term < node.currentTerm
     if (node.role === "leader" && before.role !== "leader" && node.log.entries.some(isOld)) occurred.add("succession")
+
     const isAppend = isFromLeader(event, node.currentTerm) && event.type === "AppendEntries"
-    if (isAppend && (added.at(-1)?.term ?? Infinity) < event.term) occurred.add("old entries")
+    const lastAdded = added.at(-1)
+    if (isAppend && lastAdded && lastAdded.term < event.term) occurred.add("old entries")
   }
 
-  /** For a verdict that finds nothing wrong. */
-  summarize({ ordered, duplicates, restarts }: Assumptions, gaps: Gaps = gapsOfAnyAdapter): Summary {
+  /** Says what was tested and what was not, for a verdict that finds nothing wrong. */
+  summarize(assumptions: Assumptions, gaps: Gaps = gapsOfAnyAdapter): Summary {
     const { occurred, givenUpVote } = this
-    const when = (what: Occurrence, ...texts: readonly string[]) => (occurred.has(what) ? texts : [])
-    const unless = (what: Occurrence, text: string): readonly string[] => (occurred.has(what) ? [] : [text])
-    const tested = [
-      "the five properties of Figure 3",
-      "exceptions and hangs",
-      ...when("commit", "a majority for each commit"),
-      ...when("vote", "forgotten votes"),
-      ...when("apply", "the order of applied commands"),
-      ...when("snapshot", "snapshots"),
-    ]
-    const figure8 = `Figure 8: no follower ever received entries from an earlier term without one from the leader's own. ${gaps.figure8}`
-    const untested = [
-      ...unless("commit", "committing: no client's command was ever committed"),
-      ...unless("succession", "a change of leader: no leader ever took over a command from an earlier term"),
-      ...when("succession", ...unless("old entries", figure8)),
-      ...unless("restart", restarts ? "restarts: no server crashed" : "restarts (--no-restarts)"),
-      ...(ordered ? ["duplicated and reordered messages (--ordered)"] : []),
-      ...(ordered || duplicates ? [] : [gaps.duplicates]),
-      ...unless("vote", gaps.vote),
-      ...unless("apply", gaps.apply),
-      ...unless("reset", gaps.reset),
-      ...unless("base", gaps.base),
-      ...when("base", ...unless("snapshot", "snapshots: no server ever took one")),
-      ...when("snapshot", ...unless("snapshot from a leader", "sending snapshots: no follower ever installed one")),
-      ...when("snapshot", ...unless("snapshot from the disk", "saving snapshots: no server ever restarted with one")),
-      ...when("unknown entries", "some steps in which a server discarded entries before they could be seen"),
-      ...when("choices", ...unless("choice", gaps.choices)),
-      gaps.always,
-    ]
-    const warnings =
-      givenUpVote === undefined
-        ? []
-        : [
-            `A candidate gives up its own vote after it has lost: ${givenUpVote}. That alone does no harm, but Figure 2 keeps a vote until the term ends.`,
-          ]
+
+    const tested = ["the five properties of Figure 3", "exceptions and hangs"]
+    if (occurred.has("commit")) tested.push("a majority for each commit")
+    if (occurred.has("vote")) tested.push("forgotten votes")
+    if (occurred.has("apply")) tested.push("the order of applied commands")
+    if (occurred.has("snapshot")) tested.push("snapshots")
+
+    const warnings: string[] = []
+    if (givenUpVote !== undefined) {
+      warnings.push(
+        `A candidate gives up its own vote after it has lost: ${givenUpVote}. That alone does no harm, but Figure 2 keeps a vote until the term ends.`,
+      )
+    }
+
+    const untested = [...this.#untestedSituations(assumptions, gaps), ...this.#untestedFeatures(gaps), gaps.always]
     return { tested: tested.join(", "), untested, warnings }
+  }
+
+  #untestedSituations({ ordered, duplicates, restarts }: Assumptions, gaps: Gaps): readonly string[] {
+    const { occurred } = this
+    const untested: string[] = []
+
+    if (!occurred.has("commit")) untested.push("committing: no client's command was ever committed")
+    if (!occurred.has("succession")) {
+      untested.push("a change of leader: no leader ever took over a command from an earlier term")
+    } else if (!occurred.has("old entries")) {
+      untested.push(
+        `Figure 8: no follower ever received entries from an earlier term without one from the leader's own. ${gaps.figure8}`,
+      )
+    }
+
+    if (!occurred.has("restart")) untested.push(restarts ? "restarts: no server crashed" : "restarts (--no-restarts)")
+    if (ordered) untested.push("duplicated and reordered messages (--ordered)")
+    else if (!duplicates) untested.push(gaps.duplicates)
+
+    return untested
+  }
+
+  /** The optional parts of the protocol that the adapter lacks, or that no run has used. */
+  #untestedFeatures(gaps: Gaps): readonly string[] {
+    const { occurred } = this
+    const optionalFields = ["vote", "apply", "reset", "base"] as const
+    const untested = optionalFields.filter((field) => !occurred.has(field)).map((field) => gaps[field])
+
+    if (occurred.has("snapshot")) {
+      if (!occurred.has("snapshot from a leader")) untested.push("sending snapshots: no follower ever installed one")
+      if (!occurred.has("snapshot from the disk")) untested.push("saving snapshots: no server ever restarted with one")
+    } else if (occurred.has("base")) {
+      untested.push("snapshots: no server ever took one")
+    }
+
+    if (occurred.has("unknown entries")) {
+      untested.push("some steps in which a server discarded entries before they could be seen")
+    }
+    if (occurred.has("choices") && !occurred.has("choice")) untested.push(gaps.choices)
+
+    return untested
   }
 }
 

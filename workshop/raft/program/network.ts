@@ -1,5 +1,7 @@
 /**
- * A program's messages. The tools may reorder and copy any message, so a kinder network discards some when they arrive.
+ * The messages of a Raft behind `--program`. The tools may reorder and copy any message. With `--ordered` or
+ * `--no-duplicates`, messages are numbered, and those that such a network would not deliver are discarded when they
+ * arrive.
  */
 
 import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
@@ -14,7 +16,7 @@ interface OpaqueMessage extends Pick<Message, "from" | "to" | "term"> {
   readonly name: string
   readonly text: string
   readonly body: unknown
-  /** On a kinder network: counts the messages from one server to another. */
+  /** With those options: counts the messages from one server to another. */
   readonly serial?: number
 }
 
@@ -30,20 +32,25 @@ export const noTraffic: Traffic = { sent: {}, heard: {} }
 
 export function isDiscarded(event: RaftEvent, { heard }: Traffic, { ordered }: Assumptions): boolean {
   if (!("from" in event && "serial" in event)) return false
+
   const thisAndLater = (heard[event.from] ?? 0n) >> BigInt(Number(event.serial))
-  return ordered ? thisAndLater !== 0n : (thisAndLater & 1n) === 1n
+  const isDuplicate = (thisAndLater & 1n) === 1n
+  const isOvertaken = thisAndLater > 1n
+  return isDuplicate || (ordered && isOvertaken)
 }
+
+const highestBit = (bits: bigint): number => bits.toString(2).length - 1
 
 /** What `isPossible` needs to know of the assumptions. */
 export function limitsFor(
   { heard }: Traffic,
   { ordered, restarts }: Assumptions,
 ): Pick<ProgramNode, "canCrash" | "lastHeard"> {
-  const last = ordered ? Object.entries(heard).map(([from, bits]) => [from, bits.toString(2).length - 1] as const) : []
+  const last = ordered ? Object.entries(heard).map(([from, bits]) => [from, highestBit(bits)] as const) : []
   return { canCrash: restarts, lastHeard: Object.fromEntries(last) }
 }
 
-/** @param node  the state after the call */
+/** Records the message that a server has received, and numbers those that it sends. Takes its state after the call. */
 export function trafficAfter(
   traffic: Traffic,
   event: RaftEvent | null,
@@ -51,15 +58,22 @@ export function trafficAfter(
   { send }: Reply,
   { ordered, duplicates }: Assumptions,
 ): { readonly traffic: Traffic; readonly sends: readonly Effect[] } {
-  const sent = { ...traffic.sent }
   const heard = { ...traffic.heard }
   if (event && "from" in event && "serial" in event) {
-    heard[event.from] = (heard[event.from] ?? 0n) | (1n << BigInt(Number(event.serial)))
+    const bit = 1n << BigInt(Number(event.serial))
+    heard[event.from] = (heard[event.from] ?? 0n) | bit
   }
+
+  const sent = { ...traffic.sent }
   const sends = (send ?? []).map(({ to, type, name, text, body }) => {
     const message = { type, from, to, term, name: name ?? type, text: text ?? describeBody(body), body }
-    return toEffect(ordered || !duplicates ? { ...message, serial: (sent[to] = (sent[to] ?? 0) + 1) } : message)
+    if (duplicates && !ordered) return toEffect(message)
+
+    const serial = (sent[to] ?? 0) + 1
+    sent[to] = serial
+    return toEffect({ ...message, serial })
   })
+
   return { traffic: { sent, heard }, sends }
 }
 
@@ -69,12 +83,13 @@ export function trafficAfter(
  */
 const toEffect = (message: OpaqueMessage): Effect => ({ type: "send", message: message as unknown as Message })
 
-const describeBody = (body: unknown): string =>
-  clip(
-    typeof body === "string"
-      ? body
-      : JSON.stringify(body)
-          .replace(/^{|}$|"/g, "")
-          .replace(/[,:]/g, "$& "),
-    160,
-  )
+const maxBodyLength = 160
+
+/** Turns `{"term":2,"ok":true}` into `term: 2, ok: true`. */
+function describeBody(body: unknown): string {
+  if (typeof body === "string") return clip(body, maxBodyLength)
+
+  const bare = JSON.stringify(body).replace(/^{|}$|"/g, "")
+  const spaced = bare.replace(/[,:]/g, "$& ")
+  return clip(spaced, maxBodyLength)
+}

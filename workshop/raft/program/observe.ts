@@ -16,12 +16,34 @@ import { AdapterError, commandsApplied, type Call, type MessageType, type Reply 
 import { isNewServer, type WholeLog } from "./whole-log.ts"
 
 export function blankNode(id: ServerId, voters: readonly ServerId[]): ProgramNode {
-  const log = { base: { index: 0, term: 0 }, entries: [] }
-  const unseen = { oldVoters: [], votesGranted: [], nextIndex: {}, matchIndex: {} }
-  const state = { currentTerm: 0, votedFor: null, leader: null, log, commitIndex: 0, lastApplied: 0 }
-  const snapshot = { snapshotIndex: 0, snapshotTerm: null, hasSnapshots: false, canSnapshot: false }
-  const more = { isStale: false, mayAppendLate: false, choices: [], canCrash: true, lastHeard: {}, report: noReport }
-  return { id, voters, role: "follower", ...state, ...unseen, ...snapshot, ...more }
+  return {
+    id,
+    voters,
+    role: "follower",
+    currentTerm: 0,
+    votedFor: null,
+    leader: null,
+    log: { base: { index: 0, term: 0 }, entries: [] },
+    commitIndex: 0,
+    lastApplied: 0,
+
+    // An adapter does not report these.
+    oldVoters: [],
+    votesGranted: [],
+    nextIndex: {},
+    matchIndex: {},
+
+    snapshotIndex: 0,
+    snapshotTerm: null,
+    hasSnapshots: false,
+    canSnapshot: false,
+    isStale: false,
+    mayAppendLate: false,
+    choices: [],
+    canCrash: true,
+    lastHeard: {},
+    report: noReport,
+  }
 }
 
 export interface Observed {
@@ -31,6 +53,7 @@ export interface Observed {
 }
 
 /**
+ * Works out a server's state after a call.
  * @param event  `null` for a start
  * @throws AdapterError
  */
@@ -44,19 +67,39 @@ export function observe(
 ): Observed {
   const { role, term, base } = reply
   requireConsistent(before, request, reply, log)
+
   const snapshotIndex = base?.index ?? 0
   // Some Rafts count from 0 again after a restart.
   const commitIndex = Math.max(snapshotIndex, countCommitted(before, reply, log, cluster))
-  // The tools apply what is committed. This never goes down, even where a Raft lets its commit index do so.
+  // The tools apply what is committed. `lastApplied` never goes down, even where a Raft lets its commit index do so.
   const lastApplied = event === null ? 0 : Math.max(before.lastApplied, commitIndex)
-  const known = term === before.currentTerm && before.leader !== before.id ? before.leader : null
-  const leader = role === "leader" ? before.id : isFromLeader(event, term) ? event.from : known
-  const votedFor = reply.vote === "" ? null : (reply.vote ?? null)
-  const state = { role, leader, currentTerm: term, votedFor, log, commitIndex, lastApplied }
-  const snapshot = { snapshotIndex, snapshotTerm: base?.term ?? null, hasSnapshots: Boolean(base) }
-  const mayAppendLate = before.mayAppendLate || request.call === "choose"
-  const more = { isStale: reply.stale ?? false, mayAppendLate, choices: reply.choices ?? before.choices }
-  return { node: { ...before, ...state, ...snapshot, ...more }, added }
+
+  const node: ProgramNode = {
+    ...before,
+    role,
+    leader: leaderAfter(before, event, reply),
+    currentTerm: term,
+    votedFor: reply.vote === "" ? null : (reply.vote ?? null),
+    log,
+    commitIndex,
+    lastApplied,
+    snapshotIndex,
+    snapshotTerm: base?.term ?? null,
+    hasSnapshots: Boolean(base),
+    isStale: reply.stale ?? false,
+    mayAppendLate: before.mayAppendLate || request.call === "choose",
+    choices: reply.choices ?? before.choices,
+  }
+  return { node, added }
+}
+
+/** An adapter does not say whom a server takes for the leader, so that is inferred from what the server receives. */
+function leaderAfter(before: RaftNode, event: RaftEvent | null, { role, term }: Reply): ServerId | null {
+  if (role === "leader") return before.id
+  if (isFromLeader(event, term)) return event.from
+
+  const hasSteppedDown = before.leader === before.id
+  return term === before.currentTerm && !hasSteppedDown ? before.leader : null
 }
 
 /**
@@ -65,10 +108,13 @@ export function observe(
  */
 function countCommitted(before: RaftNode, reply: Reply, { entries }: Log, { committed, commands }: Cluster): number {
   if (reply.commit <= entries.length) return reply.commit
+
   let count = Math.min(before.commitIndex, reply.commit)
   while (count < entries.length && entries[count]?.term === committed[count]?.term) count++
+
   const applied = commandsApplied(reply).map(({ command }) => commands.decode(command))
-  return Math.max(count, entries.findLastIndex(({ command }) => applied.includes(command)) + 1)
+  const lastApplied = entries.findLastIndex(({ command }) => applied.includes(command)) + 1
+  return Math.max(count, lastApplied)
 }
 
 const fromLeaders: readonly string[] = ["AppendEntries", "InstallSnapshot"] satisfies MessageType[]
@@ -79,11 +125,13 @@ export const isFromLeader = (event: RaftEvent | null, term: number): event is Me
 /** Finds the adapter's mistakes that would otherwise look like the Raft's, or would hide them. */
 function requireConsistent({ voters }: RaftNode, request: Call, reply: Reply, log: Log): void {
   const fault = (what: string, advice: string): AdapterError => new AdapterError(JSON.stringify(request), what, advice)
+
   const unknown = reply.send?.find(({ to }) => !voters.includes(to))?.to
   if (unknown !== undefined) throw fault(`sends to ${JSON.stringify(unknown)}`, `Use the ids ${voters.join(", ")}.`)
   if (reply.vote && !voters.includes(reply.vote)) {
     throw fault(`reports a vote for ${JSON.stringify(reply.vote)}`, `Use the ids ${voters.join(", ")}, or null.`)
   }
+
   if (request.call !== "start") return
   if (reply.send?.length) throw fault("sends at the start", "Send these messages with the next reply.")
   if (reply.commit > log.entries.length && isNewServer(request)) {
@@ -103,8 +151,11 @@ export function effectsOnLog(
     .slice(before.lastApplied, node.lastApplied)
     .map((entry, i): Effect => ({ type: "apply", index: before.lastApplied + 1 + i, entry }))
   if (proposed === undefined) return applied
+
   const at = added.findIndex(({ command }) => command === proposed)
   const term = added[at]?.term
   if (term === undefined) return [{ type: "refused", leader: null }, ...applied]
-  return [{ type: "accepted", index: entries.length - added.length + at + 1, term }, ...applied]
+
+  const firstAddedIndex = entries.length - added.length + 1
+  return [{ type: "accepted", index: firstAddedIndex + at, term }, ...applied]
 }

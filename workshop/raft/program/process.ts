@@ -27,10 +27,10 @@ export class AdapterProcess {
   #limits: Limits
   #pipe: Pipe | null
   /** The first call that the program answered, which starts a new server. */
-  #greeting: string | undefined
+  #firstCall: string | undefined
   /** In seconds: the longest that an answer has taken. */
   #slowest = 0
-  /** A program's last words are shown once. Shrinking would repeat them dozens of times. */
+  /** What a dying program prints is shown once. Shrinking would repeat it dozens of times. */
   #stderr: Stderr = "inherit"
 
   constructor(command: Command, limits: Limits) {
@@ -55,7 +55,8 @@ export class AdapterProcess {
    * @throws AdapterError
    */
   ask(call: string): string | Failure {
-    if (this.#greeting === undefined) return this.#greet(call)
+    if (this.#firstCall === undefined) return this.#makeFirstCall(call)
+
     const pipe = this.#open()
     const began = performance.now()
     const { lines, fault } = pipe.ask([call], this.#limits)
@@ -63,11 +64,14 @@ export class AdapterProcess {
       this.#slowest = Math.max(this.#slowest, (performance.now() - began) / 1000)
       return lines[0] ?? ""
     }
+
     if (fault.kind === "missing" || fault.kind === "unasked") throw faultOf([call], lines, fault)
     this.#pipe = null
     this.#stderr = "ignore"
     if (fault.kind === "exited") return { kind: "exit", what: `it exits ${fault.how}` }
-    this.#limits = { ...this.#limits, reply: Math.min(this.#limits.reply, limitAfterHang + 3 * this.#slowest) }
+
+    const shorterLimit = limitAfterHang + 3 * this.#slowest
+    this.#limits = { ...this.#limits, reply: Math.min(this.#limits.reply, shorterLimit) }
     return { kind: "hang", what: "the program gives no reply" }
   }
 
@@ -81,15 +85,19 @@ export class AdapterProcess {
     this.#links.close()
   }
 
-  /** A program that may have to be compiled gets a minute, which is too long to wait for news of a missing flush. */
-  #greet(call: string): string {
+  /**
+   * Makes the first call. It gets a minute, since the program may have to be compiled, so a hint is printed after 3
+   * seconds.
+   */
+  #makeFirstCall(call: string): string {
     const hint =
       "No reply from the adapter yet. Unless it is still starting: does it end each reply with a line break, and flush its output?\n"
     const script = `setTimeout(() => require("node:fs").writeSync(2, ${JSON.stringify(hint)}), 3000)`
     const reminder = new Worker(script, { eval: true, execArgv: [] }) // this thread is about to block
+
     try {
       const [line = ""] = this.repeat([call])
-      this.#greeting = call
+      this.#firstCall = call
       return line
     } finally {
       void reminder.terminate()
@@ -98,25 +106,46 @@ export class AdapterProcess {
 
   #open(): Pipe {
     if (this.#pipe) return this.#pipe
-    const pipe = (this.#pipe = new Pipe(this.#links.open(this.#command, process.cwd(), this.#stderr)))
-    if (this.#greeting !== undefined) this.repeat([this.#greeting]) // so that no other call gets the time for starting
+
+    const pipe = new Pipe(this.#links.open(this.#command, process.cwd(), this.#stderr))
+    this.#pipe = pipe
+    // So that no other call gets the time for starting.
+    if (this.#firstCall !== undefined) this.repeat([this.#firstCall])
     return pipe
   }
 }
 
+/** The exit codes with which a shell says that it cannot run a command. 9009 is that of Windows. */
+const commandNotFound = / (126|127|9009)$/
+
 function faultOf(calls: readonly string[], lines: readonly string[], fault: Fault): AdapterError {
   const call = calls[Math.min(lines.length, calls.length - 1)] ?? ""
-  // Says more, if one is no reply.
-  if (fault.kind === "unasked") for (const line of [...lines, fault.line]) parseReply(call, line)
-  const isMissing = fault.kind === "exited" && / (12[67]|9009)$/.test(fault.how) // the shell's codes for that
+  if (fault.kind === "unasked") {
+    // If one of the lines is not a reply, this throws a more helpful error.
+    for (const line of [...lines, fault.line]) parseReply(call, line)
+  }
+
+  const isMissing = fault.kind === "exited" && commandNotFound.test(fault.how)
   const seen = isMissing ? ({ kind: "missing", reason: `the shell exited ${fault.how}` } as const) : fault
   return new AdapterError(call, describeFault(seen), advice[seen.kind])
 }
 
+/** Quoted text in which a shell would expand nothing. */
+const literalQuote = /"[^"$%]*"|'[^']*'/g
+
+/** An assignment to a variable, a special character, a home folder or an escaped space. */
+const shellSyntax = /^\s*\w+=|[&|<>;$%*?()`"']|\s~|^~|\\\s/
+
+/** A word, which may have spaces inside quotes. */
+const shellWord = /(?:"[^"]*"|'[^']*'|[^\s"'])+/g
+
+const unquote = (word: string): string => word.replace(/"([^"]*)"|'([^']*)'/g, "$1$2")
+
 /** Plain words and quotes need no shell. Without one in between, Windows can end the program when the workshop ends. */
 export function parseCommand(line: string): Command {
-  const words = line.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? []
-  const bare = line.replace(/"[^"$%]*"|'[^']*'/g, "")
-  const needsShell = /^\s*\w+=|[&|<>;$%*?()`"']|\s~|^~|\\\s/.test(bare)
-  return needsShell ? line : words.map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, "$1$2"))
+  const needsShell = shellSyntax.test(line.replace(literalQuote, ""))
+  if (needsShell) return line
+
+  const words = line.match(shellWord) ?? []
+  return words.map(unquote)
 }

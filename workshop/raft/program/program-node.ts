@@ -36,11 +36,13 @@ export const noReport: Report = { call: null, did: [], note: null, broken: null 
 
 export const isProgramNode = (node: RaftNode): node is ProgramNode => "report" in node
 
-/** Whether an action can happen to a server. A program may have been granted a kinder network, or no crashes. */
+/** Whether an action can happen to a server. Options may rule out crashes, and reordered or duplicated messages. */
 export function isPossible(action: Action, nodes: readonly RaftNode[]): boolean {
-  const node = nodes.find(({ id }) => id === ("server" in action ? action.server : action.message.to))
+  const server = "server" in action ? action.server : action.message.to
+  const node = nodes.find(({ id }) => id === server)
   if (!node || !isProgramNode(node)) return true
   if ("server" in action) return action.type !== "crash" || node.canCrash
+
   const { type, message } = action
   if (type === "drop" || !("serial" in message)) return true
   return type === "deliver" && Number(message.serial) > (node.lastHeard[message.from] ?? 0)

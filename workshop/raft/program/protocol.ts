@@ -70,11 +70,20 @@ export type Reply = z.infer<typeof reply>
 export type Restore = z.infer<typeof restore>
 export type MessageType = z.infer<typeof message>["type"]
 
+interface AppliedCommand {
+  readonly command: string
+  readonly index?: number
+}
+
 /** A reply's `apply`, without blank entries and snapshots. */
-export const commandsApplied = ({ apply }: Reply): readonly { readonly command: string; readonly index?: number }[] =>
-  (apply ?? []).flatMap((item) =>
-    typeof item === "string" ? { command: item } : item && "command" in item ? item : [],
-  )
+export function commandsApplied({ apply }: Reply): readonly AppliedCommand[] {
+  const commands: AppliedCommand[] = []
+  for (const item of apply ?? []) {
+    if (typeof item === "string") commands.push({ command: item })
+    else if (item && "command" in item) commands.push(item)
+  }
+  return commands
+}
 
 /** Why a call did not end with a state. */
 export interface Failure {
@@ -106,17 +115,25 @@ export function parseReply(call: string, line: string): Reply | Failure {
     const what = `wrote a line that is not a JSON object: ${JSON.stringify(clip(line, 200))}`
     throw new AdapterError(call, what, "Print everything except replies to standard error.")
   }
-  const parsed = ("error" in json ? thrown : "hang" in json ? hung : reply).safeParse(json)
+
+  const parsed = schemaFor(json).safeParse(json)
   if (!parsed.success) {
     const what = `replied in the wrong shape: ${clip(line, 300)}\n${clip(z.prettifyError(parsed.error), 600)}`
     throw new AdapterError(call, what, "Correct these fields.")
   }
+
   const { data } = parsed
   if ("error" in data) return { kind: "exception", what: data.error, where: data.where, note: data.note }
   if ("hang" in data) return { kind: "hang", what: data.hang, where: data.where, note: data.note }
+
   // The order of messages to different servers means nothing, and often comes from a hash table.
   data.send?.sort((a, b) => Number(a.to > b.to) - Number(a.to < b.to))
   return data
+}
+
+function schemaFor(json: object) {
+  if ("error" in json) return thrown
+  return "hang" in json ? hung : reply
 }
 
 function parseJson(text: string): unknown {

@@ -35,7 +35,7 @@ export const rules: Laws = {
     reported(votesStay),
     law("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),
     law("Entries after a snapshot stay unless they conflict with it (Figure 13)", ({ before, after }) =>
-      wrongRest(before, after),
+      wrongEntriesAfterSnapshot(before, after),
     ),
   ],
   watchedSteps: Infinity,
@@ -45,10 +45,14 @@ export const rules: Laws = {
   ],
 }
 
-/** It takes the place of project 8's "leaders count only what followers have", which reads our `matchIndex`. */
+/**
+ * Finds a commit without a majority. Project 8's "leaders count only what followers have" cannot: it reads our
+ * `matchIndex`.
+ */
 function earlyCommit({ before, after, nodes }: Moment): string | null {
   const { id, role, log, commitIndex } = after
   if (role !== "leader" || commitIndex <= before.commitIndex) return null
+
   const term = log.entries[commitIndex - 1]?.term
   const mayHold = (node: RaftNode): boolean =>
     node.log.entries[commitIndex - 1]?.term === term || (isProgramNode(node) && node.isStale)
@@ -61,8 +65,10 @@ function earlyCommit({ before, after, nodes }: Moment): string | null {
 export function wrongSnapshotTerm(before: ProgramNode, after: ProgramNode): Violation | null {
   const { id, log, snapshotIndex: index, snapshotTerm } = after
   if (index === before.snapshotIndex && snapshotTerm === before.snapshotTerm) return null
+
   const term = log.entries[index - 1]?.term
   if (term === undefined || (snapshotTerm ?? term) === term) return null
+
   const what = `${id}'s log begins after entry ${index} of term ${snapshotTerm}, but the committed entry ${index} is from term ${term}`
   return { property: snapshotsAreCommitted, what }
 }
@@ -70,14 +76,15 @@ export function wrongSnapshotTerm(before: ProgramNode, after: ProgramNode): Viol
 /** A term that is lost without a vote does no harm. Nor does a vote that moves to the server that has won the term. */
 export function forgottenVote(before: RaftNode, { id, currentTerm, votedFor, leader }: RaftNode): string | null {
   if (before.votedFor === null || currentTerm > before.currentTerm) return null
+
   const isSameTerm = currentTerm === before.currentTerm
-  if (isSameTerm && (votedFor === before.votedFor || (votedFor !== null && votedFor === leader))) return null
-  const now = !isSameTerm
-    ? `is back in term ${currentTerm}`
-    : votedFor === null
-      ? "has no vote"
-      : `votes for ${votedFor}`
-  return `in term ${before.currentTerm}, ${id} voted for ${before.votedFor}, and now it ${now}`
+  const votesForWinner = votedFor !== null && votedFor === leader
+  if (isSameTerm && (votedFor === before.votedFor || votesForWinner)) return null
+
+  const earlier = `in term ${before.currentTerm}, ${id} voted for ${before.votedFor}`
+  if (!isSameTerm) return `${earlier}, and now it is back in term ${currentTerm}`
+  if (votedFor === null) return `${earlier}, and now it has no vote`
+  return `${earlier}, and now it votes for ${votedFor}`
 }
 
 /**
@@ -96,19 +103,26 @@ export function hasLost(before: RaftNode, after: RaftNode): boolean {
  * that do not conflict may have been counted by the leader, which is certain to have sent them if they are from the
  * current term.
  */
-function wrongRest(before: RaftNode, after: RaftNode): string | null {
+function wrongEntriesAfterSnapshot(before: RaftNode, after: RaftNode): string | null {
   if (!isProgramNode(before) || !isProgramNode(after) || after.report.call === "start") return null
+
   const { id, snapshotIndex: index, log, currentTerm } = after
   const old = before.log.entries
   if (index <= before.snapshotIndex || old.length <= index) return null
-  const was = old[index - 1]?.term
-  const is = log.entries[index - 1]?.term
-  const has = `${id} has a snapshot that ends with entry ${index} of term ${is}`
-  if (was !== is && log.entries[index]?.term === old[index]?.term) {
-    return `${has}. Its own entry ${index} was from term ${was}, but it keeps the entries after that one`
+
+  const oldTerm = old[index - 1]?.term
+  const snapshotTerm = log.entries[index - 1]?.term
+  const conflicts = oldTerm !== snapshotTerm
+  const intro = `${id} has a snapshot that ends with entry ${index} of term ${snapshotTerm}`
+
+  const keepsRest = log.entries[index]?.term === old[index]?.term
+  if (conflicts && keepsRest) {
+    return `${intro}. Its own entry ${index} was from term ${oldTerm}, but it keeps the entries after that one`
   }
-  if (was === is && log.entries.length === index && old.at(-1)?.term === currentTerm) {
-    return `${has}. It had that entry too, but it deletes the entries after it, which the leader may count on`
+
+  const deletesRest = log.entries.length === index
+  if (!conflicts && deletesRest && old.at(-1)?.term === currentTerm) {
+    return `${intro}. It had that entry too, but it deletes the entries after it, which the leader may count on`
   }
   return null
 }

@@ -21,37 +21,49 @@ export const emptyStateMachine: StateMachine = { index: 0, hasNews: false }
 
 export interface Applied {
   readonly machine: StateMachine
-  /** For the story. */
+  /** What was applied, as clauses such as "applies x=1". */
   readonly did: readonly string[]
   readonly broken: Violation | null
 }
+
+/** An item of a reply's `apply`. */
+type Item = { readonly command: string; readonly index?: number } | Restore
 
 /**
  * Goes through a reply's `apply`.
  * @param node  the state after the call
  */
 export function applyAll(before: StateMachine, node: ProgramNode, { apply }: Reply, cluster: Cluster): Applied {
+  const items = (apply ?? [])
+    .filter((item) => item !== null)
+    .map((item): Item => (typeof item === "string" ? { command: item } : item))
+  const did = describeItems(items)
+
   let machine = before
-  let broken: Violation | null = null
-  const done: (string[] | Restore)[] = []
-  for (const written of apply ?? []) {
-    if (written === null) continue
-    const item = typeof written === "string" ? { command: written } : written
-    const last = done.at(-1)
-    if ("commands" in item) done.push(item)
-    else if (Array.isArray(last)) last.push(item.command)
-    else done.push([item.command])
-    if (machine.isSpoiled) continue
+  for (const item of items) {
+    if (machine.isSpoiled) break
+
     const next = "commands" in item ? restore(machine, node, item, cluster) : applyOne(machine, node, item, cluster)
-    if ("property" in next) [broken, machine] = [next, { ...machine, hasNews: true, isSpoiled: true }]
-    else machine = next
+    if ("property" in next) return { machine: { ...machine, hasNews: true, isSpoiled: true }, did, broken: next }
+    machine = next
   }
-  const did = done.map((each) =>
-    Array.isArray(each)
-      ? `applies ${formatCommands(each)}`
-      : `restores its state machine from ${describeSnapshot(each)}, which holds ${formatCommands(commandsIn(each))}`,
-  )
-  return { machine, did, broken }
+  return { machine, did, broken: null }
+}
+
+/** Returns a clause for each snapshot, and one for each run of commands between snapshots. */
+function describeItems(items: readonly Item[]): readonly string[] {
+  const groups: (string[] | Restore)[] = []
+  for (const item of items) {
+    const last = groups.at(-1)
+    if ("commands" in item) groups.push(item)
+    else if (Array.isArray(last)) last.push(item.command)
+    else groups.push([item.command])
+  }
+
+  return groups.map((group) => {
+    if (Array.isArray(group)) return `applies ${formatCommands(group)}`
+    return `restores its state machine from ${describeSnapshot(group)}, which holds ${formatCommands(commandsIn(group))}`
+  })
 }
 
 function applyOne(
@@ -62,19 +74,20 @@ function applyOne(
 ): StateMachine | Violation {
   const { id, log, commitIndex, lastApplied, snapshotIndex } = node
   let { index } = machine
-  while (log.entries[index]?.command === null) index++
+  while (log.entries[index]?.command === null) index++ // skip blank entries
+
   // A thread may still be applying entries after the commit index has fallen.
   const next = index < Math.max(commitIndex, lastApplied) ? log.entries[index] : undefined
-  const isNext = next !== undefined && next.command === commands.decode(text) && (claimed ?? index + 1) === index + 1
+  const hasRightIndex = claimed === undefined || claimed === index + 1
+  const isNext = next !== undefined && next.command === commands.decode(text) && hasRightIndex
   if (isNext) return { index: index + 1, hasNews: true }
+
   const where = index < snapshotIndex ? ", which only its snapshot has" : ""
-  const due = next
+  const expected = next
     ? `the next command is ${formatCommand(commands.textOf(next.command))}, in entry ${index + 1}${where}`
     : `it has no committed command left to apply: its commit index is ${commitIndex}`
-  return {
-    property: appliedInOrder,
-    what: `${id} applied ${formatCommand(text)}${claimed === undefined ? "" : ` as entry ${claimed}`}, but ${due}`,
-  }
+  const asEntry = claimed === undefined ? "" : ` as entry ${claimed}`
+  return { property: appliedInOrder, what: `${id} applied ${formatCommand(text)}${asEntry}, but ${expected}` }
 }
 
 function restore(
@@ -85,22 +98,27 @@ function restore(
 ): StateMachine | Violation {
   const { committed, commands } = cluster
   const textsOf = (entries: readonly Entry[]): readonly string[] =>
-    entries.flatMap(({ command }) => (command === null ? [] : [commands.textOf(command)]))
+    entries.filter(({ command }) => command !== null).map(({ command }) => commands.textOf(command))
+
   const restored = `${id} restored its state machine from ${describeSnapshot(snapshot)}`
   const held = commandsIn(snapshot)
   const index = snapshot.index ?? indexOfCommand(committed, held.length)
+
   if (cluster.hasGaps && (index > committed.length || held.length > textsOf(committed).length)) {
     return { index, hasNews: false, isSpoiled: true }
   }
   if (index > committed.length) {
     return { property: snapshotsAreCommitted, what: `${restored}, but no server has committed that entry` }
   }
-  const due = textsOf(committed.slice(0, index))
-  if (held.length !== due.length || held.some((text, i) => text !== due[i])) {
-    const what = `${restored}. It holds ${formatCommands(held)}, but the committed entries up to ${index} have ${formatCommands(due)}`
+
+  const expected = textsOf(committed.slice(0, index))
+  if (held.length !== expected.length || held.some((text, i) => text !== expected[i])) {
+    const what = `${restored}. It holds ${formatCommands(held)}, but the committed entries up to ${index} have ${formatCommands(expected)}`
     return { property: snapshotsAreCommitted, what }
   }
-  if (textsOf(committed.slice(index, machine.index)).length > 0) {
+
+  const undoneCommands = textsOf(committed.slice(index, machine.index))
+  if (undoneCommands.length > 0) {
     return {
       property: neverBack,
       what: `${restored}, but had already applied entry ${machine.index}, which is not in it`,
@@ -112,7 +130,11 @@ function restore(
 /** The index of the entry with the nth command, or of the last entry if there are fewer. */
 function indexOfCommand(entries: readonly Entry[], n: number): number {
   let index = 0
-  for (let seen = 0; seen < n && index < entries.length; index++) if (entries[index]?.command !== null) seen++
+  let commands = 0
+  while (commands < n && index < entries.length) {
+    if (entries[index]?.command !== null) commands++
+    index++
+  }
   return index
 }
 
@@ -121,7 +143,7 @@ const describeSnapshot = ({ index }: Restore): string =>
 
 const commandsIn = ({ commands }: Restore): readonly string[] => (commands ?? []).filter((text) => text !== null)
 
-/** As the story has it where it is proposed: see `Commands.encode`. */
+/** Formats a command as it was proposed, without the `=` that `Commands.encode` may add. */
 const formatCommand = (text: string): string => clip(text.replace(/^=/, ""), 60)
 
 /** A long list shows its end, where two lists most often differ. */

@@ -21,7 +21,8 @@ export function addAction(tree: ActionTree, action: string): ActionTree {
   const { branches, current, at } = tree
   const branch = currentBranch(tree)
   const actions = [...branch.slice(0, at), action]
-  const existing = [branch, ...branches].find((each) => actions.every((one, i) => each[i] === one))
+
+  const existing = [branch, ...branches].find((other) => commonPrefixLength(other, actions) === actions.length)
   if (existing) return { branches, current: branches.indexOf(existing), at: at + 1 }
   if (at === branch.length) return { branches: branches.with(current, actions), current, at: at + 1 }
   return { branches: [...branches, actions], current: branches.length, at: at + 1 }

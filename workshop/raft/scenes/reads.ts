@@ -32,18 +32,23 @@ export function readResults({ after, effects, history }: Moment): readonly ReadR
   return all.flatMap((effect): readonly ReadResult[] => {
     if (effect.type === "notReadable") return [{ type: "refused", read: effect.read, leader: effect.leader }]
     if (effect.type !== "readable") return []
-    // The log may be compacted.
+
+    // The commands come from the history, since the server's log may be compacted.
     const commands = history.applied.slice(0, after.lastApplied).map(({ command }) => command)
-    const command = commands.findLast((each) => typeof each === "string") ?? null
+    const command = commands.findLast((applied) => typeof applied === "string") ?? null
     return [{ type: "answered", read: effect.read, upTo: after.lastApplied, command }]
   })
 }
 
-/** @param committedBefore  returns the highest index that any server had committed before a read arrived */
+/**
+ * Finds a read that was answered without an entry that it had to see.
+ * @param committedBefore  returns the highest index that any server had committed before a read arrived
+ */
 export function staleRead(moment: Moment, committedBefore: (read: number) => number): Violation | null {
   for (const result of readResults(moment)) {
     const needed = committedBefore(result.read)
     if (result.type === "refused" || result.upTo >= needed) continue
+
     const missed = moment.history.committed.slice(result.upTo, needed).map(({ command }) => command)
     const at = missed.findLastIndex((command) => typeof command === "string")
     const command = missed[at]
@@ -57,5 +62,5 @@ export function staleRead(moment: Moment, committedBefore: (read: number) => num
 export function describeRead(result: ReadResult): string {
   const { read } = result
   if (result.type === "answered") return `answers read ${read}: ${result.command ?? "nothing is written yet"}`
-  return `refuses read ${read}${result.leader === null ? "" : `: ask ${result.leader}`}`
+  return result.leader === null ? `refuses read ${read}` : `refuses read ${read}: ask ${result.leader}`
 }

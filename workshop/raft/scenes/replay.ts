@@ -1,3 +1,4 @@
+/** Replays a scene's actions on a Raft, and records what each one changed. */
 import type { Entry, Log, Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action, Raft, Violation, World } from "../../../projects/08-testing/contract.ts"
 import { pick, random } from "../../../projects/08-testing/given/random.ts"
@@ -8,6 +9,7 @@ import { hasProject11, readResults, staleRead, type ReadResult } from "./reads.t
 import { parseAction, formatAction } from "./scene.ts"
 import { commonPrefixLength } from "./action-tree.ts"
 
+/** What one action changed. */
 export interface Frame {
   /** False if the action is impossible because no such message is in flight, or see `isPossible`. */
   readonly possible: boolean
@@ -68,6 +70,12 @@ export const emptyFrame: Frame = {
 
 type Restart = (before: RaftNode) => RaftNode
 
+/**
+ * For a suggested action: how likely one of project 11's requests is, and how likely a proposal repeats the last
+ * command.
+ */
+const chances = { project11Request: 0.15, repeatedCommand: 0.5 }
+
 /** Replays scenes on a Raft. It keeps the last replay, so that a common prefix is not recomputed. */
 export class SceneReplayer {
   readonly #tools: TestingWithLaws
@@ -105,12 +113,15 @@ export class SceneReplayer {
     // A program is judged by all that its run has shown, which must not include steps that were taken back.
     const goesBack = commonPrefixLength(actions, this.#actions) < this.#actions.length
     if (servers !== this.#servers || (goesBack && this.world(0).nodes.some(isProgramNode))) {
-      ;[this.#worlds, this.#actions] = [[this.#tools.begin(this.#raft, servers)], []]
+      this.#worlds = [this.#tools.begin(this.#raft, servers)]
+      this.#actions = []
     }
     this.#servers = servers
+
     const reused = Math.min(commonPrefixLength(actions, this.#actions), this.#frames.length)
     this.#frames.length = reused
     this.#worlds.length = reused + 1
+
     this.#actions = actions
     for (let at = reused; at < actions.length; at++) this.#frames.push(this.#playAction(at))
     return [...this.#frames]
@@ -126,16 +137,21 @@ export class SceneReplayer {
     const world = this.world(at)
     const action = parseAction(this.#actions, at, world)
     this.#because = []
-    this.#worlds.push(world)
+    this.#worlds.push(world) // stays as the next world if the action is impossible or throws
+
     try {
-      const acted = action && isPossible(action, world.nodes) && this.#tools.act(this.#raft, world, action)
+      if (!action || !isPossible(action, world.nodes)) return { ...emptyFrame, possible: false }
+      const acted = this.#tools.act(this.#raft, world, action)
       if (!acted) return { ...emptyFrame, possible: false }
+
       this.#worlds[at + 1] = acted.world
       const { moment } = acted
       const removed = action.type === "deliver" || action.type === "drop" ? world.inFlight.indexOf(action.message) : -1
       if (!moment) return { ...emptyFrame, removed }
+
       const { inspect, properties, laws } = this.#tools
-      const sent = acted.world.inFlight.slice(world.inFlight.length - (removed === -1 ? 0 : 1))
+      const stillInFlight = removed === -1 ? world.inFlight.length : world.inFlight.length - 1
+      const sent = acted.world.inFlight.slice(stillInFlight)
       return {
         possible: true,
         after: moment.after,
@@ -157,24 +173,33 @@ export class SceneReplayer {
    * @param now  the current action, for a read that no `g` has sent
    */
   #committedBefore(read: number, now: number): number {
-    const arrivals = this.#actions.slice(0, now + 1).flatMap((each, at) => (each.startsWith("g") ? [at] : []))
+    const actions = this.#actions.slice(0, now + 1)
+    const arrivals = [...actions.keys()].filter((at) => actions[at]?.startsWith("g"))
     return this.world(arrivals[read - 1] ?? now).history.committed.length
   }
 
+  /** Returns a random action that is possible next, in the notation of `scene.ts`. */
   #suggest(seed: number): string {
     const world = this.world(this.#actions.length)
     const next = random(seed + this.#actions.length)
+
     const leaders = world.nodes.filter((node) => node.role === "leader" && hasProject11(node))
-    if (leaders.length > 0 && next() < 0.15) {
-      return `${pick(["m", "k", "g"], next)}${pick(leaders, next)?.id.slice(1) ?? ""}`
+    if (leaders.length > 0 && next() < chances.project11Request) {
+      const letter = pick(["m", "k", "g"], next) // change the members, compact or read
+      return letter + pick(leaders, next).id.slice(1)
     }
-    const own = moreActions(seed + this.#actions.length)(world)
-    if (own && isPossible(own, world.nodes)) return formatAction(own, world)
-    const draw = (action = this.#tools.suggest(world, next)): Action =>
-      isPossible(action, world.nodes) ? action : draw()
-    const action = draw()
-    const isRepeated = action.type === "propose" && this.#actions.some((each) => each.startsWith("p")) && next() < 0.5
-    return isRepeated ? `r${action.server.slice(1)}` : formatAction(action, world)
+
+    const programAction = moreActions(seed + this.#actions.length)(world)
+    if (programAction && isPossible(programAction, world.nodes)) return formatAction(programAction, world)
+
+    let action = this.#tools.suggest(world, next)
+    while (!isPossible(action, world.nodes)) action = this.#tools.suggest(world, next)
+
+    const hasProposed = this.#actions.some((earlier) => earlier.startsWith("p"))
+    if (action.type === "propose" && hasProposed && next() < chances.repeatedCommand) {
+      return `r${action.server.slice(1)}`
+    }
+    return formatAction(action, world)
   }
 }
 
@@ -189,6 +214,7 @@ export function applyFrames(
 ): readonly ClusterState[] {
   let inFlight: readonly Message[] = []
   const states: ClusterState[] = [{ nodes, inFlight, action: null, frame: null }]
+
   for (const [at, frame] of frames.entries()) {
     const action = frame.possible ? parseAction(actions, at, { nodes, inFlight }) : null
     nodes = nodes.map((node) => (node.id === frame.after?.id ? frame.after : node))

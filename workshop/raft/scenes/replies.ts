@@ -36,17 +36,20 @@ export function objectionOf(node: RaftNode, request: AnyMessage): Objection | nu
   if (request.type === "AppendEntries" && request.prevLogIndex > lastIndexOf(node.log)) {
     return { to: "missing entry", why: `it has no entry ${request.prevLogIndex}, which the message expects` }
   }
+
   const why = describeMismatch(node, request)
   return why === null ? null : { to: "other entry", why }
 }
 
-/** A clause on an entry before the new ones that is not the leader's. */
+/** If the entry before the new ones is not the leader's, says so in a clause. */
 export function describeMismatch({ log }: RaftNode, request: AnyMessage): string | null {
   if (request.type !== "AppendEntries") return null
+
   const { from, prevLogIndex, prevLogTerm } = request
-  const own = prevLogIndex > 0 && prevLogIndex === log.base.index ? log.base : entryAt(log, prevLogIndex)
-  if (!own || own.term === prevLogTerm) return null
-  return `its entry ${prevLogIndex} is from term ${own.term}, and ${from}'s is from term ${prevLogTerm}`
+  const isAtBase = prevLogIndex > 0 && prevLogIndex === log.base.index
+  const previous = isAtBase ? log.base : entryAt(log, prevLogIndex)
+  if (!previous || previous.term === prevLogTerm) return null
+  return `its entry ${prevLogIndex} is from term ${previous.term}, and ${from}'s is from term ${prevLogTerm}`
 }
 
 function objectionToVote(node: RaftNode, request: RequestVote): Objection | null {
@@ -58,6 +61,7 @@ function objectionToVote(node: RaftNode, request: RequestVote): Objection | null
       why: `it has already voted for ${votedFor === id ? "itself" : votedFor} in term ${term}`,
     }
   }
+
   const isLonger = lastIndexOf(log) > lastLogIndex
   const isLater = lastTermOf(log) > lastLogTerm
   if (lastLogIndex === 0 && log.entries.length > 0) {
@@ -76,6 +80,7 @@ const describeLastTerms = ({ log }: RaftNode, { from, lastLogTerm }: RequestVote
 export function expectedAnswer(request: Request, node: RaftNode): readonly [yes: boolean, why: string] {
   const objection = objectionOf(node, request)
   if (objection && objection.to !== "log") return [false, `${objection.why} ${cite(sections[objection.to])}`]
+
   const { log } = node
   if (request.type === "AppendEntries") {
     const { prevLogIndex, prevLogTerm } = request
@@ -83,11 +88,15 @@ export function expectedAnswer(request: Request, node: RaftNode): readonly [yes:
     if (prevLogIndex === 0) return [true, `the message starts at the first entry ${cite("5.3")}`]
     return [true, `it also has entry ${prevLogIndex} from term ${prevLogTerm} ${cite("5.3")}`]
   }
-  const rank = (how: string): string => `${request.from}'s log is ${how} up to date ${cite(sections.log)}`
+
+  const compareLogs = (how: string): string => `${request.from}'s log is ${how} up to date ${cite(sections.log)}`
   // Length counts only between logs that end in the same term.
   if (lastIndexOf(log) > 0 && request.lastLogTerm > lastTermOf(log)) {
-    return [true, `${describeLastTerms(node, request)}, so ${rank("more")}`]
+    return [true, `${describeLastTerms(node, request)}, so ${compareLogs("more")}`]
   }
-  if (objection) return [false, `${objection.why}, so ${rank("less")}`]
-  return [true, request.lastLogIndex > lastIndexOf(log) ? `its log is shorter, so ${rank("more")}` : rank("just as")]
+  if (objection) return [false, `${objection.why}, so ${compareLogs("less")}`]
+  return [
+    true,
+    request.lastLogIndex > lastIndexOf(log) ? `its log is shorter, so ${compareLogs("more")}` : compareLogs("just as"),
+  ]
 }

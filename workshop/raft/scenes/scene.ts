@@ -1,3 +1,4 @@
+/** Scenes, which the lab shows: the notation for their actions, their file format, and links that contain one. */
 import * as z from "zod/mini"
 import type { Json, Message } from "../../../projects/03-planning/contract.ts"
 import type { Action, Project as Testing, Raft, Schedule, World } from "../../../projects/08-testing/contract.ts"
@@ -12,14 +13,12 @@ import { snapshotCommand } from "../program/program-node.ts"
 /** All messages that can be shown. Project 11 adds a few to project 8's. */
 export type AnyMessage = Message | InstallSnapshot | InstallSnapshotResponse | Confirm | ConfirmResponse
 
-export const isYes = (answer: AnyMessage): boolean =>
-  "voteGranted" in answer
-    ? answer.voteGranted
-    : "success" in answer
-      ? answer.success
-      : "installed" in answer
-        ? answer.installed
-        : answer.type === "ConfirmResponse"
+export function isYes(answer: AnyMessage): boolean {
+  if ("voteGranted" in answer) return answer.voteGranted
+  if ("success" in answer) return answer.success
+  if ("installed" in answer) return answer.installed
+  return answer.type === "ConfirmResponse"
+}
 
 /** A sequence of actions on a new cluster. Everything else in the lab is derived from it. */
 export interface Scene {
@@ -117,8 +116,10 @@ const requests = { m: "members", k: snapshotCommand, g: "read", o: "choose" } as
 
 /** Returns the type of an operator request or a read; `null` for other actions. */
 export function requestOf(action: Action): (typeof requests)[keyof typeof requests] | null {
-  const [word] = action.type === "propose" && typeof action.command === "string" ? action.command.split(" ") : []
-  return Object.values(requests).find((each) => each === word) ?? null
+  if (action.type !== "propose" || typeof action.command !== "string") return null
+
+  const [word] = action.command.split(" ")
+  return Object.values(requests).find((request) => request === word) ?? null
 }
 
 /**
@@ -131,47 +132,73 @@ export function parseAction(
   { inFlight, nodes }: Pick<World, "inFlight" | "nodes">,
 ): Action | null {
   const text = actions[at] ?? ""
-  const [kind = "", first = "", second = ""] = text
-  const server = `n${first}`
-  if (kind === "m") {
-    const all = nodes.map(({ id }) => id)
-    const hasAllServers = nodes.find(({ id }) => id === server)?.voters.length === all.length
-    return {
-      type: "propose",
-      server,
-      command: [requests.m, ...(hasAllServers ? all.slice(0, 3) : all)].join(" "),
+  const [kind = "", serverNumber = ""] = text
+  const server = `n${serverNumber}`
+  const propose = (command: Json): Action => ({ type: "propose", server, command })
+  const actionsSoFar = (letter: string) => actions.slice(0, at + 1).filter((action) => action.startsWith(letter))
+
+  switch (kind) {
+    case "t":
+    case "h":
+    case "c":
+      return { type: serverActions[kind], server }
+    case "p":
+    case "r": {
+      const proposals = actionsSoFar("p")
+      const namedCommand = proposals.at(-1)?.split(":")[1]
+      return propose(namedCommand ?? `x=${proposals.length}`)
     }
+    case "o":
+      return propose(exactCommandIn(text) ?? null)
+    case "m":
+      return propose(membershipRequest(server, nodes))
+    case "k":
+      return propose(requests.k)
+    case "g":
+      return propose(`${requests.g} ${actionsSoFar("g").length}`)
+    default:
+      return parseMessageAction(text, inFlight)
   }
-  if (kind === "k") return { type: "propose", server, command: requests.k }
-  if (kind === "o") return { type: "propose", server, command: exactCommandIn(text) ?? null }
-  if (kind === "g") {
-    const reads = actions.slice(0, at + 1).filter((each) => each.startsWith("g"))
-    return { type: "propose", server, command: `${requests.g} ${reads.length}` }
-  }
-  if (kind === "t" || kind === "h" || kind === "c") return { type: serverActions[kind], server }
-  if (kind === "p" || kind === "r") {
-    const proposals = actions.slice(0, at + 1).filter((each) => each.startsWith("p"))
-    return { type: "propose", server, command: proposals.at(-1)?.split(":")[1] ?? `x=${proposals.length}` }
-  }
+}
+
+function membershipRequest(server: string, nodes: World["nodes"]): string {
+  const all = nodes.map(({ id }) => id)
+  const hasAllServers = nodes.find(({ id }) => id === server)?.voters.length === all.length
+  const members = hasAllServers ? all.slice(0, 3) : all
+  return [requests.m, ...members].join(" ")
+}
+
+/** Parses an action such as `V12.1+`. Returns `null` if no such message is in flight. */
+function parseMessageAction(text: string, inFlight: World["inFlight"]): Action | null {
+  const [kind = "", from = "", to = ""] = text
   const newer = Number(/\.(\d+)/.exec(text)?.[1] ?? 0)
   const type = messageTypes[kind] ?? ""
-  const message = inFlight.filter((each) => matches(each, type, server, `n${second}`)).at(-1 - newer)
+
+  const matching = inFlight.filter((message) => matches(message, type, `n${from}`, `n${to}`))
+  const message = matching.at(-1 - newer)
   if (!message) return null
-  return { type: text.endsWith("-") ? "drop" : text.endsWith("+") ? "duplicate" : "deliver", message }
+
+  if (text.endsWith("-")) return { type: "drop", message }
+  return { type: text.endsWith("+") ? "duplicate" : "deliver", message }
 }
 
 /** Formats an action. The notation for a message depends on which other messages are in flight. */
 export function formatAction(action: Action, { inFlight }: Pick<World, "inFlight">): string {
   if (action.type === "propose" && requestOf(action) === "choose") return formatExactly(action)
   if ("server" in action) {
-    return letterOf({ ...serverActions, ...requests }, requestOf(action) ?? action.type) + action.server.slice(1)
+    const letter = letterOf({ ...serverActions, ...requests }, requestOf(action) ?? action.type)
+    return letter + action.server.slice(1)
   }
+
   const { type, from, to } = action.message
-  const matching = inFlight.filter((each) => matches(each, type, from, to))
-  const at = matching.indexOf(action.message)
-  const newer = matching.length - 1 - (at === -1 ? matching.findIndex((each) => isSame(each, action.message)) : at)
+  const matching = inFlight.filter((message) => matches(message, type, from, to))
+  let position = matching.indexOf(action.message)
+  if (position === -1) position = matching.findIndex((message) => isSame(message, action.message))
+
+  const newer = matching.length - 1 - position
+  const age = newer === 0 ? "" : `.${newer}`
   const end = { deliver: "", drop: "-", duplicate: "+" }[action.type]
-  return `${letterOf(messageTypes, type)}${from.slice(1)}${to.slice(1)}${newer === 0 ? "" : `.${newer}`}${end}`
+  return `${letterOf(messageTypes, type)}${from.slice(1)}${to.slice(1)}${age}${end}`
 }
 
 /** Formats a proposal with its command. */
@@ -201,11 +228,15 @@ export function formatSchedule(
 ): readonly string[] {
   let world = testing.begin(raft, servers)
   const commands = new Set<string>()
+
   return actions.map((action) => {
-    const command = action.type === "propose" && requestOf(action) === null && JSON.stringify(action.command)
-    const isRepeated = command !== false && commands.has(command)
-    if (command !== false) commands.add(command)
-    const written = isRepeated ? `r${action.server.slice(1)}` : formatAction(action, world)
+    let written = formatAction(action, world)
+    if (action.type === "propose" && requestOf(action) === null) {
+      const command = JSON.stringify(action.command)
+      if (commands.has(command)) written = `r${action.server.slice(1)}`
+      commands.add(command)
+    }
+
     world = worldAfter(testing, raft, world, action)
     return written
   })
@@ -239,11 +270,12 @@ const schema = z.object({
 })
 
 export function formatScene({ actions, notes, ...scene }: Scene): string {
-  const entries = notes.map(({ at, text, ...options }) => [
-    at,
-    Object.keys(options).length === 0 ? text : { text, ...options },
-  ])
-  const json = { version: 2, ...scene, actions: actions.join(" "), notes: Object.fromEntries(entries) as unknown }
+  const notesByPosition: Record<number, unknown> = {}
+  for (const { at, text, ...options } of notes) {
+    notesByPosition[at] = Object.keys(options).length === 0 ? text : { text, ...options }
+  }
+
+  const json = { version: 2, ...scene, actions: actions.join(" "), notes: notesByPosition }
   return JSON.stringify(json, null, 2) + "\n"
 }
 
@@ -255,6 +287,11 @@ function parseJson(text: string): unknown {
   }
 }
 
+function isValidAction(text: string): boolean {
+  if (!notation.test(text)) return false
+  return !text.startsWith("o") || exactCommandIn(text) !== undefined
+}
+
 /**
  * Parses a scene file.
  * @throws Error identifying the invalid field
@@ -262,12 +299,12 @@ function parseJson(text: string): unknown {
 export function parseScene(text: string): Scene {
   const parsed = schema.safeParse(parseJson(text))
   if (!parsed.success) throw new Error(`invalid scene: ${z.prettifyError(parsed.error)}`)
+
   const { title, servers, raft, notes = {} } = parsed.data
   const actions = parsed.data.actions.match(/\S+/g) ?? []
-  const invalid = actions.find(
-    (each) => !notation.test(each) || (each.startsWith("o") && exactCommandIn(each) === undefined),
-  )
+  const invalid = actions.find((action) => !isValidAction(action))
   if (invalid !== undefined) throw new Error(`invalid scene: unknown action ${invalid}`)
+
   const list = Object.entries(notes).map(([at, note]) => ({
     at: Number(at),
     ...(typeof note === "string" ? { text: note } : note),
@@ -277,9 +314,19 @@ export function parseScene(text: string): Scene {
 
 /** Encodes a scene for a URL fragment. A scene of 200 actions takes about 500 characters. */
 export async function toLink(scene: Scene): Promise<string> {
-  const bytes = await transform(new TextEncoder().encode(formatScene(scene)), new CompressionStream("deflate-raw"))
+  const bytes = new TextEncoder().encode(formatScene(scene))
+  return toBase64Url(await transform(bytes, new CompressionStream("deflate-raw")))
+}
+
+/** Pages use this file too, and browsers have no `Buffer`. */
+function toBase64Url(bytes: Uint8Array): string {
   const text = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""))
   return text.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "")
+}
+
+function fromBase64Url(text: string): Uint8Array<ArrayBuffer> {
+  const binary = atob(text.replaceAll("-", "+").replaceAll("_", "/"))
+  return Uint8Array.from(binary, (character) => character.charCodeAt(0))
 }
 
 /**
@@ -289,8 +336,8 @@ export async function toLink(scene: Scene): Promise<string> {
 export async function fromLink(link: string): Promise<Scene> {
   let text: string
   try {
-    const bytes = Uint8Array.from(atob(link.replaceAll("-", "+").replaceAll("_", "/")), (each) => each.charCodeAt(0))
-    text = new TextDecoder().decode(await transform(bytes, new DecompressionStream("deflate-raw")))
+    const bytes = await transform(fromBase64Url(link), new DecompressionStream("deflate-raw"))
+    text = new TextDecoder().decode(bytes)
   } catch {
     throw new Error("this link is incomplete. Ask for a new link or for the scene file")
   }

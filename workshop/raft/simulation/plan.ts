@@ -1,3 +1,4 @@
+/** Decides what a run of `simulate` consists of: its servers, its length and its faults. */
 import type {
   Fault,
   FaultPlan,
@@ -29,8 +30,9 @@ export const faultRates = {
  * @param duration  in milliseconds
  */
 export function maxElections({ perMinute }: FaultRates, duration: number): number {
-  const faults = Object.values(perMinute).reduce((sum, some) => sum + some, 0)
-  return 1 + (duration / 1000) * Math.max(1.5, faults / 60)
+  const faultsPerSecond = Object.values(perMinute).reduce((sum, rate) => sum + rate, 0) / 60
+  const electionsPerSecond = Math.max(1.5, faultsPerSecond)
+  return 1 + (duration / 1000) * electionsPerSecond
 }
 
 /**
@@ -41,7 +43,8 @@ export const recoveryTime = 13_000
 
 /** Returns a message if a simulation is too short to check that every client receives a reply; otherwise `null`. */
 export function whyNotLive({ perMinute }: FaultRates, duration: number): string | null {
-  const needed = Object.keys(perMinute).length === 0 ? recoveryTime - 2_000 : recoveryTime + 1_000
+  const hasFaults = Object.keys(perMinute).length > 0
+  const needed = hasFaults ? recoveryTime + 1_000 : recoveryTime - 2_000
   return duration < needed ? `the simulation must run for at least ${needed / 1000} s` : null
 }
 
@@ -59,10 +62,14 @@ export function faultsOf(
   const from = 1_000
   const until = duration - recoveryTime
   if (until <= from || Object.keys(perMinute).length === 0) return []
+
   const ids = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
   const plan: FaultPlan = { from, until, perMinute, lasting: { kind: "uniform", from: 200, to: 3_000 } }
-  const away = { kind: "crash", server: ids[seed % servers] ?? "n1", at: from, for: (until - from) / 2 } as const
-  return [...scheduleFaults(plan, ids, createRandom(seed).fork("faults")), ...(servers > 2 ? [away] : [])]
+  const shortFaults = scheduleFaults(plan, ids, createRandom(seed).fork("faults"))
+  if (servers <= 2) return [...shortFaults] // the others would be no majority
+
+  const longCrash: Fault = { kind: "crash", server: ids[seed % servers] ?? "n1", at: from, for: (until - from) / 2 }
+  return [...shortFaults, longCrash]
 }
 
 /** Where a run's faults come from: chance, at one of the rates, or our nemesis. A run with the nemesis is a hunt. */
@@ -98,11 +105,13 @@ export function planRun(asked: Asked, seed: number, isOneOfMany: boolean): RunPl
   const isHunt = isOneOfMany && seed % longRunEvery !== longRunEvery / 2
   const faults = asked.faults ?? (isHunt ? "nemesis" : "some")
   if (faults !== "nemesis") return { faults, servers: asked.servers ?? usualServers, seconds: asked.seconds ?? 30 }
+
   const varied = isOneOfMany ? huntSizes[seed % huntSizes.length] : undefined
   return { faults, servers: asked.servers ?? varied ?? usualServers }
 }
 
 /** The options that give this run. */
 export function formatPlan(plan: RunPlan): string {
-  return `--servers ${plan.servers}${plan.faults === "nemesis" ? "" : ` --seconds ${plan.seconds}`} --faults ${plan.faults}`
+  const seconds = plan.faults === "nemesis" ? "" : ` --seconds ${plan.seconds}`
+  return `--servers ${plan.servers}${seconds} --faults ${plan.faults}`
 }

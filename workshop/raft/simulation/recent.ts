@@ -9,12 +9,16 @@ import { meanings } from "../link/meanings.ts"
 
 /** The same properties, with the same verdicts and messages. Only those of Figure 3 are changed. */
 export function onRecentEntries(properties: readonly Property[]): readonly Property[] {
+  /** All properties look at the same moment in turn, so its recent part is computed once. */
   let last: { readonly whole: Moment; readonly recent: Moment } | undefined
+
   return properties.map((property) => {
     if (property.kind !== "always" || !meanings.has(property.name)) return property
+
     const broken = (whole: Moment): string | null => {
       if (property.of === "step" && whole.before.log === whole.after.log) return property.broken(whole)
       if (last?.whole !== whole) last = { whole, recent: recentPart(whole) }
+      // A violation is described from the whole logs, so that its indexes are right.
       return property.broken(last.recent) === null ? null : property.broken(whole)
     }
     return { ...property, broken }
@@ -26,9 +30,11 @@ function recentPart(moment: Moment): Moment {
   // A new leader must have all committed entries, however old.
   const isNewRole = after.role !== before.role || after.currentTerm !== before.currentTerm
   if (isNewRole || [before, ...nodes].some(({ log }) => log.base.index > 0)) return moment
+
   // One old entry stays. If two logs agree on it, they were already found to agree on all before it (Log Matching).
-  const old = Math.min(unchanged(before, after), before.commitIndex, before.lastApplied) - 1
+  const old = Math.min(countUnchanged(before, after), before.commitIndex, before.lastApplied) - 1
   if (!(old > 0)) return moment
+
   const { leaders, committed, applied } = history
   return {
     before: without(old, before),
@@ -62,15 +68,17 @@ function without(old: Index, { id, role, currentTerm, log, commitIndex, lastAppl
  * How many entries at the start of the log a step has left alone. That takes about as long as the Raft took to copy
  * them.
  */
-function unchanged(before: RaftNode, after: RaftNode): Index {
+function countUnchanged(before: RaftNode, after: RaftNode): Index {
   if (before.log === after.log) return before.log.entries.length
-  const were = thawed(before.log.entries)
-  const are = thawed(after.log.entries)
-  const most = Math.min(were.length, are.length)
+
+  const oldEntries = thawed(before.log.entries)
+  const newEntries = thawed(after.log.entries)
+  const shorter = Math.min(oldEntries.length, newEntries.length)
+
   let count = 0
-  while (count < most && were[count] === are[count]) count++
+  while (count < shorter && oldEntries[count] === newEntries[count]) count++
   return count
 }
 
-/** A loop that has once read a frozen array stays slow. */
+/** Copies an array if it is frozen. In V8, a loop that has once read a frozen array stays slow. */
 const thawed = <T,>(list: readonly T[]): readonly T[] => (Object.isExtensible(list) ? list : [...list])

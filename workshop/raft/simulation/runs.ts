@@ -24,18 +24,18 @@ export interface Setting {
   readonly onTime?: (time: () => number) => void
 }
 
-interface Ran {
+interface FinishedRun {
   readonly result: Omit<Simulated, "hash">
   readonly trace: () => { readonly lines: readonly string[]; readonly hash: string }
   /** The same result, if the run was a hunt. */
   readonly hunted: Hunted | null
   /** Why liveness was not checked, if it was not. */
   readonly notLive: string | null
-  /** Says so if there were too many elections. */
-  readonly restless: string | null
+  /** A message, if there were too many elections. */
+  readonly tooManyElections: string | null
 }
 
-export interface Verdict extends Omit<Ran, "restless"> {
+export interface Verdict extends Omit<FinishedRun, "tooManyElections"> {
   readonly seed: number
   readonly plan: RunPlan
   /** One problem per line; empty if there are none. */
@@ -57,48 +57,56 @@ export const isAboutProgress = ({ property }: { readonly property: string }): bo
   aboutProgress.includes(property)
 
 export function judgeRun(setting: Setting, plan: RunPlan, seed: number): Verdict {
-  const { restless, ...ran } = plan.faults === "nemesis" ? hunt(setting, plan, seed) : longRun(setting, plan, seed)
+  const { tooManyElections, ...ran } =
+    plan.faults === "nemesis" ? hunt(setting, plan, seed) : longRun(setting, plan, seed)
   const { violation } = ran.result
   const run = { ...ran, seed, plan }
+
   if (setting.isUnusual === true) {
     const result = { ...ran.result, violation: violation && isAboutProgress(violation) ? null : violation }
     const isIdle = result.violation === null && result.statistics.operations.answered === 0
     return { ...run, result, wrong: isIdle ? [] : problemsOf(result), slow: null, notLive: "the cluster is unusual" }
   }
+
   if (!setting.isProgram) {
     const wrong = problemsOf(ran.result)
-    return { ...run, wrong: wrong.length === 0 && restless ? [restless] : wrong, slow: null }
+    return { ...run, wrong: wrong.length === 0 && tooManyElections ? [tooManyElections] : wrong, slow: null }
   }
-  if (!violation || !isAboutProgress(violation)) return { ...run, wrong: problemsOf(ran.result), slow: restless }
+
+  // A program's lack of progress is reported, but is not a fault.
+  if (!violation || !isAboutProgress(violation)) {
+    return { ...run, wrong: problemsOf(ran.result), slow: tooManyElections }
+  }
   const slow = `${violation.property}: at ${(violation.at / 1000).toFixed(3)} s, ${violation.what}.`
   return { ...run, wrong: problemsOf({ ...ran.result, violation: null }), slow }
 }
 
-function hunt({ hunting, raft, wanted }: Setting, { servers }: RunPlan, seed: number): Ran {
+function hunt({ hunting, raft, wanted }: Setting, { servers }: RunPlan, seed: number): FinishedRun {
   const options = { seed, servers, raft, nemesis: hunting.allRounder, ...wanted }
   const hunted = hunting.hunt(options)
+
   // Of hundreds of hunts, one is shown. Running it again costs less than keeping the events of all.
-  const trace: Ran["trace"] = () => {
+  const trace: FinishedRun["trace"] = () => {
     const lines: string[] = []
     hunting.hunt({ ...options, onEvent: (event) => lines.push(JSON.stringify(event)) })
-    return {
-      lines,
-      hash: createHash("sha256")
-        .update(lines.join("\n") + "\n")
-        .digest("hex"),
-    }
+    const text = lines.join("\n") + "\n"
+    return { lines, hash: createHash("sha256").update(text).digest("hex") }
   }
-  return { result: hunted, trace, hunted, notLive: null, restless: null }
+  return { result: hunted, trace, hunted, notLive: null, tooManyElections: null }
 }
+
+/** `onTime` is called once for this many lines of the trace. */
+const linesPerTimeReport = 16
 
 function longRun(
   { simulation, raft, wanted, onTime }: Setting,
   { servers, seconds, faults }: Exclude<RunPlan, { readonly faults: "nemesis" }>,
   seed: number,
-): Ran {
+): FinishedRun {
   const duration = 1000 * seconds
   const rates = faultRates[faults]
   const notLive = whyNotLive(rates, duration)
+
   const lines: string[] = []
   const { hash, ...simulated } = simulation.simulate({
     seed,
@@ -109,28 +117,32 @@ function longRun(
     faults: faultsOf(simulation, rates, duration, servers, seed),
     ...(notLive !== null && { recovery: duration }),
     onTrace: (line) => {
-      if (lines.push(line) % 16 === 1) onTime?.(() => parseEvent(line).at)
+      if (lines.length % linesPerTimeReport === 0) onTime?.(() => parseEvent(line).at)
+      lines.push(line)
     },
     ...wanted,
   })
+
   const elections = simulated.statistics.elections.length
-  const restless =
+  const tooManyElections =
     elections > maxElections(rates, duration)
       ? `${elections} elections: the leader changes more often than the faults can explain.`
       : null
-  return { result: simulated, trace: () => ({ lines, hash }), hunted: null, notLive, restless }
+  return { result: simulated, trace: () => ({ lines, hash }), hunted: null, notLive, tooManyElections }
 }
 
 export const parseEvent = (line: string): TraceEvent => JSON.parse(line) as TraceEvent
 
-function problemsOf({ violation, history, statistics }: Ran["result"]): string[] {
+function problemsOf({ violation, history, statistics }: FinishedRun["result"]): string[] {
   const broken = violation
     ? [`${violation.property}: broken at ${(violation.at / 1000).toFixed(3)} s.`, violation.what]
     : []
+
   const { answered, gaveUp } = statistics.operations
   if (broken.length === 0 && answered === 0 && gaveUp > 0) {
     broken.push(`Clients sent ${gaveUp} requests, and none received a reply.`)
   }
+
   const verdict = checkLinearizable(history)
   if (verdict.linearizable) return broken
   const whether = verdict.linearizable === null ? "may not be" : "is not"
@@ -154,21 +166,29 @@ export function trySeeds(run: (seed: number) => Verdict, first: number, isLast: 
   const slow: number[] = []
   let answered = 0
   let hunts = 0
+
   for (let seed = first; ; seed++) {
     const last = run(seed)
-    const { violation, statistics } = last.result
+    const { statistics } = last.result
     answered += statistics.operations.answered
     if (last.hunted) hunts++
     if (last.slow !== null) slow.push(seed)
+
     const isOver = isLast(seed)
-    // A run may be too short for a reply, and a program may be too slow. But some run must have had one.
-    const mayBeIdle = last.hunted
-      ? last.slow !== null || violation === null
-      : violation === null && last.notLive !== null
-    const isExcused = mayBeIdle && statistics.operations.answered === 0 && !(isOver && answered === 0)
+    const wasNeverAnswered = isOver && answered === 0 // some run must have had a reply
+    const isExcused = isIdleForGoodReason(last) && !wasNeverAnswered
     const hasFailed = last.wrong.length > 0 && !isExcused
     if (hasFailed || isOver) {
       return { found: hasFailed ? last : null, last, slow, hunts, longRuns: seed - first + 1 - hunts }
     }
   }
+}
+
+/**
+ * Whether no client got a reply, in a run that may have been too short for one, or with a program that may be too slow.
+ */
+function isIdleForGoodReason({ result, hunted, slow, notLive }: Verdict): boolean {
+  if (result.statistics.operations.answered !== 0) return false
+  if (hunted) return slow !== null || result.violation === null
+  return result.violation === null && notLive !== null
 }

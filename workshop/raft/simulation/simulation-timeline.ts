@@ -19,13 +19,17 @@ const newServer: KnownServer = { node: undefined, troubles: [] }
 export function formatTimeline(events: readonly TraceEvent[]): string {
   const [first] = events
   if (first?.type !== "begin") return ""
+
   const seen = new Map<ServerId, KnownServer>(first.servers.map((id) => [id, newServer]))
-  const rows = events.flatMap((event): readonly Row[] => {
+  const rows: Row[] = []
+  for (const event of events) {
     const note = record(seen, event)
-    return note === undefined
-      ? []
-      : [{ at: event.at, cells: [...seen.values()].map(({ node, troubles }) => formatCell(node, troubles)), note }]
-  })
+    if (note === undefined) continue
+
+    const cells = [...seen.values()].map(({ node, troubles }) => formatCell(node, troubles))
+    rows.push({ at: event.at, cells, note })
+  }
+
   const from = Math.max(0, rows.length - maxRows)
   return formatTable(first.servers, rows, from, rows.length)
 }
@@ -40,19 +44,22 @@ function record(seen: Map<ServerId, KnownServer>, event: TraceEvent): string | u
       const { server, node } = event
       const before = seen.get(server) ?? newServer
       seen.set(server, { ...before, node })
-      const was = before.node?.role === "leader"
-      const is = node.role === "leader"
-      if (is && (!was || before.node?.term !== node.term)) return `${server} leads term ${node.term}`
-      return was && !is ? `${server} steps down` : undefined
+
+      const wasLeader = before.node?.role === "leader"
+      const isLeader = node.role === "leader"
+      if (isLeader && (!wasLeader || before.node?.term !== node.term)) return `${server} leads term ${node.term}`
+      return wasLeader && !isLeader ? `${server} steps down` : undefined
     }
     case "fault": {
       const { fault, begins } = event
-      const stops = fault.kind === "crash" || fault.kind === "pause" ? fault.server : undefined
-      const before = stops && whyStopped(seen.get(stops))
+      const stoppedServer = fault.kind === "crash" || fault.kind === "pause" ? fault.server : undefined
+      const before = stoppedServer && whyStopped(seen.get(stoppedServer))
       noteFault(seen, fault, begins)
+
       // Faults may overlap, but a server that is down does not crash or pause, and restarts only when the last crash
       // ends.
-      return stops !== undefined && before === whyStopped(seen.get(stops)) ? undefined : describeFault(fault, begins)
+      const changesNothing = stoppedServer !== undefined && before === whyStopped(seen.get(stoppedServer))
+      return changesNothing ? undefined : describeFault(fault, begins)
     }
     case "violation":
       return `${event.property}: broken`
@@ -67,7 +74,7 @@ function record(seen: Map<ServerId, KnownServer>, event: TraceEvent): string | u
 }
 
 const whyStopped = ({ troubles } = newServer): Trouble | undefined =>
-  (["down", "paused"] as const).find((each) => troubles.includes(each))
+  (["down", "paused"] as const).find((trouble) => troubles.includes(trouble))
 
 const troubleOf: Partial<Record<Fault["kind"], Trouble>> = {
   crash: "down",
@@ -79,7 +86,9 @@ const troubleOf: Partial<Record<Fault["kind"], Trouble>> = {
 function noteFault(seen: Map<ServerId, KnownServer>, fault: Fault, begins: boolean): void {
   const trouble = troubleOf[fault.kind]
   if (trouble === undefined || fault.kind === "oneWay") return
-  for (const id of fault.kind === "partition" ? fault.inside : [fault.server]) {
+
+  const affected = fault.kind === "partition" ? fault.inside : [fault.server]
+  for (const id of affected) {
     const { node, troubles } = seen.get(id) ?? newServer
     // Two faults of one kind may overlap, so the end of one removes only one.
     const now = begins ? [...troubles, trouble] : troubles.filter((_, i) => i !== troubles.indexOf(trouble))

@@ -13,21 +13,30 @@ const roleLetters = { leader: "L", candidate: "c", follower: "f" } as const
 /** What can be wrong with a server. */
 export type Trouble = "down" | "paused" | "cut off" | "wrong clock"
 
-const troubleWords: Readonly<Record<Trouble, readonly [begins: string, ends: string]>> = {
-  down: ["crashes", "restarts"],
-  paused: ["pauses", "resumes"],
-  "cut off": ["cut off", "reconnected"],
-  "wrong clock": ["gets a wrong clock", "has a correct clock again"],
+const troubleWords: Readonly<Record<Trouble, { readonly start: string; readonly end: string }>> = {
+  down: { start: "crashes", end: "restarts" },
+  paused: { start: "pauses", end: "resumes" },
+  "cut off": { start: "cut off", end: "reconnected" },
+  "wrong clock": { start: "gets a wrong clock", end: "has a correct clock again" },
 }
 
-export const describeTrouble = (who: string, trouble: Trouble, begins: boolean): string =>
-  `${who} ${troubleWords[trouble][begins ? 0 : 1]}`
+export function describeTrouble(who: string, trouble: Trouble, begins: boolean): string {
+  const { start, end } = troubleWords[trouble]
+  return `${who} ${begins ? start : end}`
+}
 
 export function formatCell(node: Omit<Summary, "votedFor"> | undefined, troubles: readonly Trouble[]): string {
   if (troubles.includes("down")) return "down"
-  const entries = node && node.lastIndex > 0 ? `${node.lastIndex}@${node.lastTerm}/${node.commitIndex}` : "empty"
-  const text = node ? `${roleLetters[node.role]}${node.term} ${troubles.includes("paused") ? "paused" : entries}` : "-"
-  return (troubles.includes("cut off") ? `(${text})` : text) + (troubles.includes("wrong clock") ? "*" : "")
+
+  let text = "-"
+  if (node) {
+    const entries = node.lastIndex > 0 ? `${node.lastIndex}@${node.lastTerm}/${node.commitIndex}` : "empty"
+    text = `${roleLetters[node.role]}${node.term} ${troubles.includes("paused") ? "paused" : entries}`
+  }
+
+  if (troubles.includes("cut off")) text = `(${text})`
+  if (troubles.includes("wrong clock")) text += "*"
+  return text
 }
 
 export interface Row {
@@ -38,29 +47,43 @@ export interface Row {
   readonly note: string
 }
 
+// In characters.
+const timeWidth = 9
+const minCellWidth = 10
+
+const formatLine = (time: string, text: string): string => `${time.padStart(timeWidth)}  ${text}`
+
 /**
  * Shows `rows.slice(from, to)`. On a terminal that is too narrow for the columns, the servers are listed on a line
  * below each event.
  */
 export function formatTable(servers: readonly ServerId[], rows: readonly Row[], from: number, to: number): string {
-  const columnWidth =
-    1 + rows.slice(from, to).reduce((width, { cells }) => Math.max(width, ...cells.map(({ length }) => length)), 10)
+  const shown = rows.slice(from, to)
+  const cellWidth = shown
+    .flatMap(({ cells }) => cells)
+    .reduce((width, cell) => Math.max(width, cell.length), minCellWidth)
+  const columnWidth = cellWidth + 1
   const columnsOf = (cells: readonly string[]): string =>
     servers.map((_, i) => `${cells[i] ?? ""} `.padEnd(columnWidth)).join("")
-  const header = `${"seconds".padStart(9)}  ${columnsOf(servers)}`.trimEnd()
+
+  const header = formatLine("seconds", columnsOf(servers)).trimEnd()
   const isNarrow = process.stdout.isTTY && header.length + columnWidth > columns()
-  const lines = rows.slice(from, to).map(({ at, cells, note }) => {
-    const time = (cells.length === 0 ? "" : (at / 1000).toFixed(3)).padStart(9)
-    if (cells.length === 0 && !isNarrow) return `${time}  ${note}`
-    if (!isNarrow) return `${time}  ${columnsOf(cells)}${note}`
-    const states = cells.map((cell, i) => `${servers[i] ?? ""} ${cell}`).join(", ")
-    return `${time}  ${note}${cells.length === 0 ? "" : `\n${" ".repeat(11)}${states}`}`
-  })
-  const omitted = (n: number, which: string) => (n > 0 ? [`  … ${count(n, `${which} row`)} omitted`] : [])
-  return [
-    ...(isNarrow ? [] : [header]),
-    ...omitted(from, "earlier"),
-    ...lines,
-    ...omitted(rows.length - to, "later"),
-  ].join("\n")
+
+  const lines = isNarrow ? [] : [header]
+  if (from > 0) lines.push(`  … ${count(from, "earlier row")} omitted`)
+
+  for (const { at, cells, note } of shown) {
+    const time = (at / 1000).toFixed(3)
+    if (cells.length === 0) {
+      lines.push(formatLine("", note))
+    } else if (isNarrow) {
+      const states = cells.map((cell, i) => `${servers[i] ?? ""} ${cell}`).join(", ")
+      lines.push(formatLine(time, note), formatLine("", states))
+    } else {
+      lines.push(formatLine(time, columnsOf(cells) + note))
+    }
+  }
+
+  if (to < rows.length) lines.push(`  … ${count(rows.length - to, "later row")} omitted`)
+  return lines.join("\n")
 }

@@ -1,4 +1,4 @@
-/** Finds Go, and builds with the patches. */
+/** Finds the Go compiler, and builds with the changes to its runtime that `patches.ts` describes. */
 
 import { spawnSync } from "node:child_process"
 import { existsSync, readFileSync } from "node:fs"
@@ -41,10 +41,14 @@ export function findGo(): Go {
   if (process.platform === "win32") {
     throw new UsageError("--mit does not run on Windows itself; use WSL, as the course does")
   }
+
   const named = process.env.WORKSHOP_GO ?? ""
-  const command = named === "" ? "go" : named.includes("/") ? resolve(named) : named // builds run in another folder
+  let command = named === "" ? "go" : named
+  if (command.includes("/")) command = resolve(command) // builds run in another folder
+
   const { status, stdout } = run(command, ["env", "GOVERSION", "GOROOT"])
   if (status !== 0) throw needsGo(`the command "${command}" ${status === null ? "was not found" : "fails"}`)
+
   const [version = "", root = ""] = stdout.split("\n")
   const minor = Number(/go1\.(\d+)/.exec(version)?.[1] ?? 0)
   if (minor < tried.oldest) throw needsGo(`"${command}" is ${version || "older than 1.16"}`)
@@ -59,10 +63,14 @@ export function writeOverlay(go: Go, work: string): void {
   const files = new Map([["runtime/workshop.go", hooksInRuntime]])
   for (const { file, find, replace } of patches) {
     const path = join(go.root, "src", file)
-    const parts = (files.get(file) ?? (existsSync(path) ? readFileSync(path, "utf8") : "")).split(find)
+    const original = existsSync(path) ? readFileSync(path, "utf8") : ""
+    const text = files.get(file) ?? original // a file may get several patches
+
+    const parts = text.split(find)
     if (parts.length !== 2) throw needsGo(`our patch to ${file} does not fit ${go.version} in ${go.root}`)
     files.set(file, parts.join(replace))
   }
+
   const paths = [...files.keys()].map((file) => [join(go.root, "src", file), join(work, "overlay", file)] as const)
   writeFiles(join(work, "overlay"), files)
   writeFiles(work, [["overlay.json", JSON.stringify({ Replace: Object.fromEntries(paths) })]])

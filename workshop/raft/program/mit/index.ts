@@ -34,7 +34,7 @@ const sources = join(root, "workshop/raft/program/mit")
 const cache = join(scratch, "mit")
 
 /** With this code, our Go programs say that what they printed is for the Raft's author. */
-const refused = 3
+const refusalExitCode = 3
 
 const runOptions = { encoding: "utf8", timeout: 15_000, killSignal: "SIGKILL" } as const
 
@@ -49,6 +49,7 @@ export function buildMitAdapter(folder: string, fields: string): MitAdapter {
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) {
     throw refusal("expected the folder of a Raft, such as src/raft or src/raft1, but this is not a folder")
   }
+
   const go = findGo()
   const work = makeTree("mit")
   writeFiles(work, readFiles(filesIn(".", sources), sources))
@@ -57,7 +58,9 @@ export function buildMitAdapter(folder: string, fields: string): MitAdapter {
 
   const prepare = cachedBuild(go, work, "prepare")
   const prepared = spawnSync(prepare, [realpathSync(folder), work], { encoding: "utf8" })
-  if (prepared.status !== 0) throw prepared.status === refused ? refusal(prepared.stderr) : new Error(prepared.stderr)
+  if (prepared.status !== 0) {
+    throw prepared.status === refusalExitCode ? refusal(prepared.stderr) : new Error(prepared.stderr)
+  }
 
   const adapter = cachedBuild(go, work, "adapter", refusal)
   const { steps, found } = rehearse(adapter, work, fields, refusal)
@@ -89,7 +92,9 @@ function rehearse(
   const { status, stdout, stderr } = spawnSync(adapter, ["describe", work, fields, steps], runOptions)
   const lastLine = stdout.trim().split("\n").at(-1) ?? ""
   if (status === 0) return { steps, found: lastLine }
-  if (status === refused) throw refusal(stderr)
+  if (status === refusalExitCode) throw refusal(stderr)
+
+  // The last line of an adapter that has died is the number of the step that it had reached.
   if (/^\d+$/.test(lastLine) && lastLine !== steps) return rehearse(adapter, work, fields, refusal, lastLine)
   throw refusal(`a new server does not start: ${status === null ? "it gets stuck" : clip(stderr, 300)}`)
 }
@@ -103,31 +108,37 @@ function requireWellFormed(fields: string): void {
   }
 }
 
-/** Returns the path of a program, which is named after all that it is made from. */
+/** Builds a Go program unless it is cached, and returns its path. Its name has a hash of its sources. */
 function cachedBuild(go: Go, work: string, folder: string, refusal = (problem: string) => new Error(problem)): string {
-  const inputs = [folder, "lab", "overlay"].flatMap((each) => filesIn(each, work))
-  const program = join(cache, `${folder}-${hashFiles([["go", go.version], ...readFiles(inputs, work)]).slice(0, 16)}`)
+  const inputs = [folder, "lab", "overlay"].flatMap((name) => filesIn(name, work))
+  const hash = hashFiles([["go", go.version], ...readFiles(inputs, work)])
+  const program = join(cache, `${folder}-${hash.slice(0, 16)}`)
   if (existsSync(program)) {
-    utimesSync(program, new Date(), new Date())
+    utimesSync(program, new Date(), new Date()) // so that `removeUnused` keeps it
     return program
   }
-  if (folder === (go.isNew ? "selftest" : "prepare")) {
+
+  const isFirstBuild = folder === (go.isNew ? "selftest" : "prepare")
+  if (isFirstBuild) {
     process.stderr.write(dim("Building with Go. The first time, this takes about a minute.\n"))
   }
+
   const built = join(work, "built")
   const complaints = goBuild(go, work, folder, built)
   if (complaints !== null) throw errorFor(go, complaints, refusal)
+
   mkdirSync(cache, { recursive: true })
   renameSync(built, program)
   removeUnused()
   return program
 }
 
-/** Every edit of a Raft leaves a program of some megabytes. */
+/** Removes the programs that were not used for a day. Every edit of a Raft leaves one of some megabytes. */
 function removeUnused(): void {
   const day = 24 * 60 * 60 * 1000
   for (const path of readdirSync(cache).map((name) => join(cache, name))) {
-    if ((statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) < Date.now() - day) rmSync(path, { force: true })
+    const lastUsed = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
+    if (lastUsed < Date.now() - day) rmSync(path, { force: true })
   }
 }
 
@@ -136,6 +147,7 @@ function errorFor(go: Go, complaints: string, refusal: (problem: string) => Erro
   if (/GOPROXY=off|missing go\.sum entry|no required module provides/.test(complaints)) {
     return refusal("the Raft imports a module that is not on this computer. Run `go mod download` in its folder")
   }
+
   const [, place, what] = /^lab\/(\S+?:\d+)(?::\d+)?: (.*)/m.exec(complaints) ?? []
   if (place !== undefined) return refusal(`the Raft does not compile: ${place}: ${what ?? ""}`)
   if (go.isNew) return needsGo(`${go.version} cannot build our code: ${clip(complaints.trim(), 400)}`)

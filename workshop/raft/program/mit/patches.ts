@@ -16,7 +16,7 @@ export interface Patch {
 export const tried = { oldest: 25, newest: 26 } as const
 
 /** Puts a statement at the beginning of a function. */
-const first = (file: string, header: string, statement: string): Patch => ({
+const prependStatement = (file: string, header: string, statement: string): Patch => ({
   file,
   find: `\n${header} {\n`,
   replace: `\n${header} { ${statement}\n`,
@@ -30,13 +30,13 @@ const ourRandom = (file: string): Patch => ({
 
 export const patches: readonly Patch[] = [
   // A goroutine runs until it blocks, however long that takes on a busy machine.
-  first("runtime/proc.go", "func retake(now int64) uint32", "if true { return 0 }"),
+  prependStatement("runtime/proc.go", "func retake(now int64) uint32", "if true { return 0 }"),
   // Goroutines run in the order in which they became ready, whatever the runtime's own goroutines do in between.
-  first("runtime/proc.go", "func runqput(pp *p, gp *g, next bool)", "next = false"),
+  prependStatement("runtime/proc.go", "func runqput(pp *p, gp *g, next bool)", "next = false"),
   { file: "runtime/proc.go", find: "pp.schedtick%61 == 0", replace: "false" },
   // The order of a map's keys, and of timers that fire at the same time, is fixed.
-  first("runtime/rand.go", "func rand() uint64", "if true { return 1 }"),
-  first("runtime/rand.go", "func bootstrapRand() uint64", "if true { return 0x9e3779b97f4a7c15 }"),
+  prependStatement("runtime/rand.go", "func rand() uint64", "if true { return 1 }"),
+  prependStatement("runtime/rand.go", "func bootstrapRand() uint64", "if true { return 0x9e3779b97f4a7c15 }"),
   { file: "runtime/time.go", find: "t.rand = cheaprand()", replace: "t.rand = 0" },
   // `select` and math/rand take their numbers from the running server, even if all servers share a generator.
   {
@@ -46,11 +46,11 @@ export const patches: readonly Patch[] = [
   },
   ourRandom("math/rand/rand.go"),
   ourRandom("math/rand/v2/rand.go"),
-  first("math/rand/rng.go", "func (rng *rngSource) Uint64() uint64", "if true { return runtime_rand() }"),
+  prependStatement("math/rand/rng.go", "func (rng *rngSource) Uint64() uint64", "if true { return runtime_rand() }"),
   // A panic or an exit ends one server, and not the process.
   { file: "runtime/panic.go", find: "\tpreprintpanics(&p)\n", replace: "\tWorkshopPanic(e); preprintpanics(&p)\n" },
-  first("os/proc.go", "func Exit(code int)", "runtime.WorkshopExit(code)"),
-  // This does end it. Go would print the stacks of all servers that were ever started.
+  prependStatement("os/proc.go", "func Exit(code int)", "runtime.WorkshopExit(code)"),
+  // A stack overflow does end the process. Go would print the stacks of all servers that were ever started.
   {
     file: "runtime/stack.go",
     find: 'throw("stack overflow")',

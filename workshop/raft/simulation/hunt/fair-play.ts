@@ -1,4 +1,7 @@
-/** Stands between a learner's nemesis and the simulator, so that a nemesis can do only what Raft must tolerate. */
+/**
+ * A nemesis is a learner's function that attacks a simulated cluster. This file lets it do only what Raft must
+ * tolerate.
+ */
 
 import * as z from "zod"
 import type { Message } from "../../../../projects/03-planning/contract.ts"
@@ -25,6 +28,7 @@ export function withFairPlay(create: CreateNemesis): CreateNemesis {
     if (typeof nemesis !== "function") {
       throw new Foul(`expected a function that is called for every step, but got ${showOnOneLine(nemesis)}`)
     }
+
     return (seen) => {
       const attacks: unknown = Reflect.apply(nemesis, undefined, [deepFreeze(seen)])
       if (!Array.isArray(attacks) || attacks.length > maxAttacks) {
@@ -35,7 +39,10 @@ export function withFairPlay(create: CreateNemesis): CreateNemesis {
   }
 }
 
-/** The stream's class also draws the servers' timeouts, so the nemesis must not reach it. */
+/**
+ * Hides the generator behind plain functions. Its class also draws the servers' timeouts, so the nemesis must not reach
+ * it.
+ */
 function diceOf(random: Dice): Dice {
   return {
     next: () => random.next(),
@@ -63,9 +70,12 @@ const shape = z.discriminatedUnion(
 function parseAttack(value: unknown, seen: Seen): Attack {
   const parsed = shape.safeParse(value)
   if (!parsed.success) {
-    const [{ path, message: why } = { path: [], message: "" }] = parsed.error.issues
-    throw foul(seen, value, path.length === 0 || path[0] === "kind" ? why : `\`${String(path[0])}\`: ${why}`)
+    const [issue] = parsed.error.issues
+    const field = issue?.path[0]
+    const why = issue?.message ?? ""
+    throw foul(seen, value, field === undefined || field === "kind" ? why : `\`${String(field)}\`: ${why}`)
   }
+
   const attack = parsed.data
   if ("message" in attack && !seen.sent.includes(attack.message)) {
     throw foul(seen, value, "`message` must be one of those in `sent`, not a copy or the message of another step")

@@ -1,3 +1,4 @@
+/** The timeline of a hunt, which is a simulation in which a nemesis attacks the cluster (project 9). */
 import type { Message, RaftNode, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { Millis } from "../../../../projects/09-simulation/contract.ts"
 import { attackTime, type Attack, type Seen } from "../../../../projects/09-simulation/given/attack.ts"
@@ -15,15 +16,17 @@ type Shown = Hunted & Partial<Pick<Run, "reached">>
 
 /**
  * Formats a hunt as a table, which `huntLegend` explains. It has a row for each election, vote and attack.
- * @param most  the number of rows. If there are more, those around the moment that matters most are shown
+ * @param maxRows  if there are more rows, those around the moment that matters most are shown
  */
-export function formatHunt(run: Shown, most = Infinity): string {
+export function formatHunt(run: Shown, maxRows = Infinity): string {
   const rows = rowsOf(run)
   const moment = momentOf(run)
+
   // What follows the moment shows why the story went no further, or why the cluster did not recover.
   const center = rows.findLastIndex(({ at }) => at <= moment)
-  const to = Math.min(rows.length, Math.max(most, center + Math.ceil(most / 2)))
-  const from = Math.max(0, to - most)
+  const to = Math.min(rows.length, Math.max(maxRows, center + Math.ceil(maxRows / 2)))
+  const from = Math.max(0, to - maxRows)
+
   const servers = run.happenings[0]?.nodes.map(({ id }) => id) ?? []
   return formatTable(servers, rows, from, to)
 }
@@ -32,8 +35,12 @@ export function formatHunt(run: Shown, most = Infinity): string {
 function momentOf({ violation, happenings, reached = [] }: Shown): Millis {
   if (!violation) return reached.at(-1)?.at.now ?? 0
   if (!isAboutProgress(violation)) return violation.at
-  const isForGood = (attack: Attack): boolean => "for" in attack && attack.for > attackTime
-  return happenings.findLast((each) => each.type === "step" && each.attacks.some(isForGood))?.now ?? attackTime
+
+  const isPermanent = (attack: Attack): boolean => "for" in attack && attack.for > attackTime
+  const lastPermanent = happenings.findLast(
+    (happening) => happening.type === "step" && happening.attacks.some(isPermanent),
+  )
+  return lastPermanent?.now ?? attackTime
 }
 
 const troubles = { crash: "down", isolate: "cut off", hurry: "wrong clock" } as const
@@ -41,18 +48,22 @@ const troubles = { crash: "down", isolate: "cut off", hurry: "wrong clock" } as 
 function rowsOf({ happenings, violation, reached = [] }: Shown): readonly Row[] {
   const rows: Row[] = []
   const affected = new Map(Object.values(troubles).map((trouble) => [trouble, new Set<ServerId>()]))
+
   for (const happening of happenings) {
     if (happening.type === "begins") affected.get(troubles[happening.kind])?.add(happening.server)
     if (happening.type === "ends") affected.get(troubles[happening.kind])?.delete(happening.server)
+
     const at = happening.now
-    const leads = reached.filter((each) => each.at === happening).map(({ lead }) => cyan(`▶ ${lead.what}`))
+    const leads = reached.filter((milestone) => milestone.at === happening).map(({ lead }) => cyan(`▶ ${lead.what}`))
     const note = describe(happening, leads.length > 0 || at === violation?.at)
     if (note === undefined) continue
     rows.push({ at, cells: happening.nodes.map((node) => cellOf(node, affected)), note })
+
     const attacks =
       happening.type === "step" ? describeAttacks(happening.attacks).map((text) => yellow(`! ${text}`)) : []
     for (const remark of [...leads, ...attacks]) rows.push({ at, cells: [], note: remark })
   }
+
   if (violation) rows.push({ at: violation.at, cells: [], note: red(`✘ ${violation.property}: broken`) })
   return rows
 }
@@ -62,10 +73,8 @@ function cellOf(
   affected: ReadonlyMap<Trouble, ReadonlySet<ServerId>>,
 ): string {
   const summary = { role, term: currentTerm, lastIndex: lastIndexOf(log), lastTerm: lastTermOf(log), commitIndex }
-  return formatCell(
-    summary,
-    [...affected].flatMap(([trouble, servers]) => (servers.has(id) ? [trouble] : [])),
-  )
+  const current = [...affected].filter(([, servers]) => servers.has(id)).map(([trouble]) => trouble)
+  return formatCell(summary, current)
 }
 
 /** @returns `undefined` if it is not worth a row */
@@ -73,11 +82,9 @@ function describe(happening: Happening, isWanted: boolean): string | undefined {
   switch (happening.type) {
     case "step": {
       const { seen, attacks } = happening
-      return (
-        describeElection(seen) ??
-        describeLoss(seen) ??
-        (attacks.length > 0 || isWanted ? describeRoutine(seen) : undefined)
-      )
+      const notable = describeElection(seen) ?? describeLoss(seen)
+      if (notable !== undefined) return notable
+      return attacks.length > 0 || isWanted ? describeRoutine(seen) : undefined
     }
     case "begins": // the attack has its own row
       return isWanted ? describeTrouble(happening.server, troubles[happening.kind], true) : undefined
@@ -93,9 +100,12 @@ function describeElection({ before, after, sent }: Seen): string | undefined {
   const isNew = role !== before.role || currentTerm !== before.currentTerm
   if (isNew && role === "leader") return `${id} leads term ${currentTerm}`
   if (isNew && role === "candidate") return `${id} stands in term ${currentTerm}`
+
   const reply = sent.find((message) => message.type === "RequestVoteResponse" && "voteGranted" in message)
   if (reply) return `${id} ${reply.voteGranted ? "votes for" : "refuses"} ${reply.to}`
-  return role === before.role ? undefined : `${id} ${before.role === "leader" ? "steps down" : "gives up"}`
+
+  if (role === before.role) return undefined
+  return before.role === "leader" ? `${id} steps down` : `${id} gives up`
 }
 
 function describeLoss({ before, after }: Seen): string | undefined {
@@ -112,27 +122,43 @@ function describeRoutine({ event, before, after }: Seen): string {
   }
   if (after.commitIndex > before.commitIndex) return `${id} commits up to ${after.commitIndex}`
   if ("from" in event) return `${id} hears from ${event.from}`
-  return `${id}${{ propose: " refuses a client", heartbeatTimeout: "'s heartbeat is due", electionTimeout: "'s timer fires" }[event.type]}`
+  if (event.type === "propose") return `${id} refuses a client`
+  return event.type === "heartbeatTimeout" ? `${id}'s heartbeat is due` : `${id}'s timer fires`
 }
 
 /** One line for the attacks on servers, and one for each way in which messages are attacked. */
 function describeAttacks(attacks: readonly Attack[]): readonly string[] {
-  const ms = (time: number): string => `${Number(time.toFixed(time < 10 ? 1 : 0))} ms`
   const onServers: string[] = []
   const receivers = new Map<string, ServerId[]>()
+
   for (const attack of attacks) {
     if ("server" in attack) {
-      const forever = attack.kind === "isolate" ? "to the end" : "for good"
-      onServers.push(`${attack.kind} ${attack.server} ${attack.for > attackTime ? forever : `for ${ms(attack.for)}`}`)
-      continue
+      onServers.push(describeServerAttack(attack))
+    } else {
+      const what = describeMessageAttack(attack)
+      receivers.set(what, [...(receivers.get(what) ?? []), attack.message.to])
     }
-    const lag =
-      attack.kind === "drop" ? "" : attack.kind === "delay" ? ` by ${ms(attack.by)}` : ` after ${ms(attack.after)}`
-    const what = `${attack.kind} ${nameOf(attack.message)}${lag}`
-    receivers.set(what, [...(receivers.get(what) ?? []), attack.message.to])
   }
+
   const onMessages = [...receivers].map(([what, to]) => `${what} (to ${to.join(", ")})`)
-  return [...(onServers.length > 0 ? [onServers.join(", ")] : []), ...onMessages]
+  return onServers.length > 0 ? [onServers.join(", "), ...onMessages] : onMessages
+}
+
+function describeServerAttack({ kind, server, for: duration }: Extract<Attack, { server: ServerId }>): string {
+  if (duration <= attackTime) return `${kind} ${server} for ${formatMillis(duration)}`
+  return `${kind} ${server} ${kind === "isolate" ? "to the end" : "for good"}`
+}
+
+function describeMessageAttack(attack: Extract<Attack, { message: Message }>): string {
+  const what = `${attack.kind} ${nameOf(attack.message)}`
+  if (attack.kind === "delay") return `${what} by ${formatMillis(attack.by)}`
+  if (attack.kind === "duplicate") return `${what} after ${formatMillis(attack.after)}`
+  return what
+}
+
+function formatMillis(time: Millis): string {
+  const decimals = time < 10 ? 1 : 0
+  return `${Number(time.toFixed(decimals))} ms`
 }
 
 /** A Raft behind `--program` has its own names for its messages. */

@@ -6,10 +6,11 @@ import type { TicketName } from "../../link/ticket.ts"
 import type { Contest } from "./trial.ts"
 
 /** All tickets share one copy of the simulator, which then has to be optimized only once. */
-const loadShared = memoize(async () => ({
-  ...(await linkTickets()),
-  hunting: await linkHunting(await linkRaft(reference)),
-}))
+const loadShared = memoize(async () => {
+  const { tickets } = await linkTickets()
+  const hunting = await linkHunting(await linkRaft(reference))
+  return { tickets, hunting }
+})
 
 /**
  * A ticket, its Raft, and our simulator. None of it depends on the learner's code, so a seed means the same for
@@ -17,5 +18,7 @@ const loadShared = memoize(async () => ({
  */
 export async function loadTicket(name: TicketName): Promise<Omit<Contest, "nemesis"> & { readonly name: TicketName }> {
   const { tickets, hunting } = await loadShared(undefined)
-  return { name, ticket: tickets[name], hunting, raft: raftIn(await raftText(tickets[name].bug)) }
+  const ticket = tickets[name]
+  const raft = raftIn(await raftText(ticket.bug))
+  return { name, ticket, hunting, raft }
 }

@@ -1,4 +1,7 @@
-/** Turns a hunt into one of project 8's schedules, which can be shrunk, told and opened in the lab. */
+/**
+ * Turns a hunt (a simulation with a nemesis) into one of project 8's schedules, which can be shrunk, explained and
+ * opened in the lab.
+ */
 
 import type { Message, RaftEvent, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { Action, Project as Testing, Raft, Schedule } from "../../../../projects/08-testing/contract.ts"
@@ -13,9 +16,15 @@ import { isSnapshotCall, snapshotCommand } from "../../program/program-node.ts"
 export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, run: readonly Happening[]): Schedule {
   const servers = run[0]?.nodes.length ?? 1
   const needed = withoutIdleSteps(run)
+
   const lastArrival = new Map<RaftEvent, Happening>()
-  for (const each of needed) if (each.type === "step") lastArrival.set(each.seen.event, each)
+  for (const happening of needed) {
+    if (happening.type === "step") lastArrival.set(happening.seen.event, happening)
+  }
+
+  /** For each of the hunt's messages, the one that the schedule sends in its place. */
   const counterparts = new Map<Message, Message>()
+  /** The short name of each command, by its JSON. */
   const commands = new Map<string, string>()
 
   const actionOf = (happening: Happening, server: ServerId, event: RaftEvent): Action => {
@@ -28,6 +37,7 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
       const message = counterparts.get(event) ?? event
       return { type: lastArrival.get(event) === happening ? "deliver" : "duplicate", message }
     }
+
     const key = JSON.stringify(event.command)
     const command = commands.get(key) ?? `x=${commands.size + 1}`
     commands.set(key, command)
@@ -38,17 +48,22 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
   const actions: Action[] = []
   for (const happening of needed) {
     if (happening.type === "truce") continue
-    const { seen } = happening.type === "step" ? happening : { seen: undefined }
+
     const action: Action =
       happening.type === "step"
         ? actionOf(happening, happening.seen.before.id, happening.seen.event)
         : { type: "crash", server: happening.server }
     actions.push(action)
+
     const acted = testing.act(raft, world, action)
     world = acted?.world ?? world
-    const sent = acted?.moment?.effects.flatMap((effect) => (effect.type === "send" ? [effect.message] : [])) ?? []
-    seen?.sent.forEach((message, i) => counterparts.set(message, sent[i] ?? message))
+    if (happening.type !== "step") continue
+
+    const effects = acted?.moment?.effects ?? []
+    const sent = effects.filter((effect) => effect.type === "send").map(({ message }) => message)
+    for (const [i, message] of happening.seen.sent.entries()) counterparts.set(message, sent[i] ?? message)
   }
+
   return { servers, actions }
 }
 
@@ -58,6 +73,7 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
  */
 function withoutIdleSteps(run: readonly Happening[]): readonly Happening[] {
   const heard = new Set<RaftEvent>()
+
   const isNeeded = (happening: Happening): boolean => {
     if (happening.type !== "step") return happening.type === "begins" && happening.kind === "crash"
     const { event, before, after, sent } = happening.seen
@@ -65,5 +81,7 @@ function withoutIdleSteps(run: readonly Happening[]): readonly Happening[] {
     heard.add(event)
     return true
   }
+
+  // Go backwards, since a step is needed if a later one that is needed receives its message.
   return run.toReversed().filter(isNeeded).toReversed()
 }

@@ -1,4 +1,7 @@
-/** Judges a nemesis against a ticket, for project 9's suite and for `workshop hunt`. */
+/**
+ * Judges a learner's nemesis against a ticket, for project 9's suite and for `workshop hunt`. A ticket is a Raft with a
+ * hidden bug, and its leads are what must happen before the bug can do harm.
+ */
 
 import type { Raft } from "../../../../projects/08-testing/contract.ts"
 import type { CreateNemesis } from "../../../../projects/09-simulation/contract.ts"
@@ -27,6 +30,7 @@ export interface Contest {
 /** @throws Foul, or whatever the nemesis throws */
 export function runOnce({ hunting, ticket, raft, nemesis }: Contest, seed: number): Run {
   const hunted = hunting.hunt({ seed, servers: 3, raft, nemesis: withFairPlay(nemesis) })
+
   const reached = []
   for (const lead of ticket.leads) {
     const at = lead.find(hunted.happenings)
@@ -59,19 +63,30 @@ type Extent = "all runs" | "until decided"
 export function runTrial({ leads }: Ticket, run: (seed: number) => Run, extent: Extent = "all runs"): Trial {
   const runs: ReturnType<typeof summaryOf>[] = []
   const broken: number[] = []
-  let [hit, nearMiss]: (Run | undefined)[] = []
-  const isDecided = (): boolean => broken.length >= runsToWin || runs.length - broken.length > runsPerTrial - runsToWin
-  while (runs.length < runsPerTrial && !(extent === "until decided" && isDecided())) {
+  let hit: Run | undefined
+  let nearMiss: Run | undefined
+
+  while (runs.length < runsPerTrial) {
     const next = run(runs.length + 1)
     runs.push(summaryOf(next))
-    if (next.violation) broken.push(next.seed)
-    if (next.violation && next.violation.at < (hit?.violation?.at ?? Infinity)) hit = next
-    if (!next.violation && next.reached.length > (nearMiss?.reached.length ?? -1)) nearMiss = next
+
+    if (next.violation) {
+      broken.push(next.seed)
+      if (next.violation.at < (hit?.violation?.at ?? Infinity)) hit = next
+    } else if (!nearMiss || next.reached.length > nearMiss.reached.length) {
+      nearMiss = next
+    }
+
+    const runsLeft = runsPerTrial - runs.length
+    const isDecided = broken.length >= runsToWin || broken.length + runsLeft < runsToWin
+    if (extent === "until decided" && isDecided) break
   }
+
   const counts = leads.map((lead, i) => {
-    const reached = runs.filter((each) => each.reached > i).length
+    const reached = runs.filter((summary) => summary.reached > i).length
     return { lead, reached, isRare: reached / runs.length < runsToWin / runsPerTrial }
   })
+
   const rare = counts.findIndex(({ isRare }) => isRare)
   return {
     runs: runs.length,
@@ -86,7 +101,7 @@ export function runTrial({ leads }: Ticket, run: (seed: number) => Run, extent: 
 
 /** A run's happenings are large, so they are not kept. */
 const summaryOf = ({ happenings, reached, lacksMajority }: Run) => ({
-  isIdle: happenings.every((each) => each.type !== "step" || each.attacks.length === 0),
+  isIdle: happenings.every((happening) => happening.type !== "step" || happening.attacks.length === 0),
   reached: reached.length,
   lacksMajority,
 })
@@ -104,12 +119,15 @@ export function judgeTicket(ticket: Ticket, run: (seed: number) => Run, extent: 
   return trial
 }
 
+/** A run's attacks and their times, as a string that can be compared. */
+function attacksOf({ happenings }: Run): string {
+  const steps = happenings.filter((happening) => happening.type === "step")
+  const attacked = steps.filter(({ attacks }) => attacks.length > 0)
+  return JSON.stringify(attacked.map(({ now, attacks }) => ({ now, attacks })))
+}
+
 /** @throws Foul */
 function requireRepeatable(first: Run, again: Run): void {
-  const attacksOf = ({ happenings }: Run): string =>
-    JSON.stringify(
-      happenings.flatMap((each) => (each.type === "step" && each.attacks.length > 0 ? [each.now, each.attacks] : [])),
-    )
   if (attacksOf(first) === attacksOf(again)) return
   throw new Foul(
     `it made different attacks in two runs with seed ${first.seed}. Use \`random\`, not \`Math.random\`, and keep its memory inside the function that creates it`,
@@ -118,11 +136,14 @@ function requireRepeatable(first: Run, again: Run): void {
 
 /** One line for each counter. */
 export function formatCounts({ runs, counts, broken, isIdle, paralysed }: Trial): readonly string[] {
-  const line = (some: number, what: string): string => `in ${String(some).padStart(2)} of ${runs} runs, ${what}`
-  return [
-    ...(isIdle ? [line(runs, "your nemesis never attacked")] : []),
-    ...(paralysed > 0 ? [line(paralysed, "most servers stayed down, so no progress was expected")] : []),
-    ...counts.map(({ lead, reached }) => line(reached, lead.what)),
-    ...(broken.length > 0 || !counts.some(({ isRare }) => isRare) ? [line(broken.length, "the Raft broke")] : []),
-  ]
+  const lines: string[] = []
+  const addLine = (count: number, what: string): void => {
+    lines.push(`in ${String(count).padStart(2)} of ${runs} runs, ${what}`)
+  }
+
+  if (isIdle) addLine(runs, "your nemesis never attacked")
+  if (paralysed > 0) addLine(paralysed, "most servers stayed down, so no progress was expected")
+  for (const { lead, reached } of counts) addLine(reached, lead.what)
+  if (broken.length > 0 || !counts.some(({ isRare }) => isRare)) addLine(broken.length, "the Raft broke")
+  return lines
 }
