@@ -2,7 +2,6 @@ import { reference } from "../../workshop/run/code-source.ts"
 import type { RaftUnderTest } from "../../projects/08-testing/contract.ts"
 import { linkRaft, linkMutant } from "../../workshop/raft/link/link.ts"
 import { raftMutants } from "../../workshop/run/load-mutants.ts"
-import { isNamed } from "../../workshop/suite/mutants.ts"
 import { keepAlive } from "../../workshop/suite/watchdog.ts"
 import { watched } from "../raft/toy.ts"
 
@@ -27,7 +26,7 @@ export const withVariant = async (id: string): Promise<RaftUnderTest> => (await 
 
 async function mutantOf(kind: "bugs" | "variants", id: string) {
   for (const { stage, ...lists } of mutants) {
-    const mutant = lists[kind].find((each) => isNamed(each, id))
+    const mutant = lists[kind].find((each) => each.id === id)
     if (mutant) return { id, what: mutant.what, raft: watched(await linkMutant(stage, mutant), keepAlive) }
   }
   throw new Error(`"${id}" is not among the ${kind} of projects 4 to 7`)

@@ -4,6 +4,7 @@ import { writeAtomically } from "../lib/files.ts"
 import { languageOf } from "./project-files.ts"
 import { stages, stagesOf, type Stage } from "./stages.ts"
 import { root, scratch } from "../lib/root.ts"
+import { UsageError } from "../lib/usage-error.ts"
 
 /**
  * The orders in which a learner can take the projects. "Raft first" has elections second, so that the learner's own
@@ -24,12 +25,21 @@ export const routeFile = {
   shipped: "# npx workshop start --route NAME writes your choice below: whole or raft-first.\n",
 } as const
 
-/** The route that the learner has chosen, if any. Version 3 kept it in `.workshop`. */
+/** The route that the learner has chosen, if any. */
 export function chosenRoute(): Route | undefined {
-  const files = [join(root, routeFile.path), join(scratch, "route.txt")].filter(existsSync)
-  const lines = files.flatMap((file) => readFileSync(file, "utf8").split("\n"))
-  return lines.flatMap((line) => routes.filter((route) => route === line.trim()))[0]
+  const file = join(root, routeFile.path)
+  const lines = existsSync(file) ? readFileSync(file, "utf8").split("\n") : []
+  const route = lines.map((line) => line.trim()).find(isRoute)
+
+  if (route === undefined && existsSync(join(scratch, "route.txt"))) {
+    throw new UsageError(
+      `.workshop/route.txt is from release 3, and is no longer read. Copy its line to the end of ${routeFile.path}`,
+    )
+  }
+  return route
 }
+
+const isRoute = (name: string): name is Route => Object.hasOwn(orders, name)
 
 export function chooseRoute(route: Route): void {
   writeAtomically(join(root, routeFile.path), `${routeFile.shipped}${route}\n`)

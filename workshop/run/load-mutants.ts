@@ -51,7 +51,7 @@ export function loadMutants(stage: Stage): Mutants {
   const bugs = readDiffs(stage, "bugs")
   const variants = readDiffs(stage, "variants")
 
-  const ids = [...bugs, ...variants].flatMap(({ id, aliases = [] }) => [id, ...aliases])
+  const ids = [...bugs, ...variants].map(({ id }) => id)
   const duplicate = ids.find((id, i) => ids.indexOf(id) !== i)
   if (duplicate !== undefined) throw new Error(`project ${stage.n} has two mutants named ${duplicate}`)
 

@@ -26,8 +26,6 @@ export interface Variant {
 export interface Bug extends Variant {
   /** The rules that it breaks. A check for one of them must fail: see `verify/catchers.ts`. */
   readonly breaks: readonly number[]
-  /** Ids of bugs that were merged into this one. They are still accepted. */
-  readonly aliases?: readonly string[]
   /** The number of servers needed to violate a property that the lab watches, if the bug can do so. */
   readonly unsafe?: number
   /** Why it limits a project's mark although it is not marked `unsafe`: see `verify/safety.ts`. */
@@ -35,10 +33,6 @@ export interface Bug extends Variant {
 }
 
 const reasonsToLimit = ["endangers data", "endangers data in a rare run", "too broken to be judged safe"] as const
-
-export function isNamed({ id, aliases = [] }: Pick<Bug, "id" | "aliases">, name: string): boolean {
-  return id === name || aliases.includes(name)
-}
 
 /** Ends the message for an edit that was written for an older version of its file. */
 export const staleAdvice = "If the file has changed, run npm run carry"
@@ -70,7 +64,6 @@ interface Draft extends Variant {
   why: string
   readonly breaks: readonly number[]
   readonly edit: { readonly file: string; find: string; replace: string; readonly origin: string }[]
-  aliases?: readonly string[]
   unsafe?: number
   limitsMark?: NonNullable<Bug["limitsMark"]>
 }
@@ -131,6 +124,5 @@ function addComment(mutant: Draft, comment: string): void {
 
   if (servers !== undefined) mutant.unsafe = Number(servers)
   else if (reason !== undefined) mutant.limitsMark = reason
-  else if (comment.startsWith("also known as ")) mutant.aliases = comment.slice(14).split(", ")
   else mutant.why = `${mutant.why} ${comment}`.trim()
 }

@@ -5,7 +5,7 @@ import { parseStage, stages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { loadMutants, codeSourceOf, privateBugs, raftStages } from "../../run/load-mutants.ts"
-import { applyEdits, isNamed } from "../../suite/mutants.ts"
+import { applyEdits } from "../../suite/mutants.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import { filesBelow, pathFrom, questionsFile, seemsMeantToCount, withImports } from "./private-files.ts"
 
@@ -83,7 +83,7 @@ function requireBugs(folder: string, files: readonly string[]): void {
   const empty = files.find((file) => !bugs.some(({ stage }) => file === `bugs/${stage.name}.diff`))
   if (empty !== undefined) throw new Error(`${empty} has no planted bug`)
   for (const { stage, bug } of bugs) {
-    if (loadMutants(stage).bugs.some((each) => isNamed(each, bug.id))) throw new Error(`the id ${bug.id} is taken`)
+    if (loadMutants(stage).bugs.some((each) => each.id === bug.id)) throw new Error(`the id ${bug.id} is taken`)
     for (const [path, edits] of Object.entries(codeSourceOf(stage, bug).edits ?? {})) {
       applyEdits(readFileSync(join(root, path), "utf8"), edits, `${bug.id}, in ${path}`)
     }

@@ -2,7 +2,7 @@
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { isStarted, wasDone } from "../../run/progress.ts"
 import { type CodeSource, reference } from "../../run/code-source.ts"
-import { type Whose, inOurWords } from "../../course/whose.ts"
+import type { Whose } from "../../course/whose.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { parseStage, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -161,7 +161,7 @@ function adviceFor({ raft: { id }, unsafe }: Change): string {
 
 function parsePair(text: string): readonly [id: string, subject: string] {
   const [id = "", name = "", ...rest] = text.split("=")
-  if (/^n[1-9]\d*$/.test(id) && name !== "" && rest.length === 0) return [id, inOurWords(name)]
+  if (/^n[1-9]\d*$/.test(id) && name !== "" && rest.length === 0) return [id, name]
   throw new UsageError(`--subject ${text}: expected SERVER=SUBJECT, as in n1=mine,n2=ours`)
 }
 

@@ -6,7 +6,7 @@ import { type Stage, stages } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { reference } from "../../run/code-source.ts"
 import { fullStage, loadMutants, raftStages } from "../../run/load-mutants.ts"
-import { type Variant, isNamed, type Bug } from "../../suite/mutants.ts"
+import type { Bug, Variant } from "../../suite/mutants.ts"
 import { linkedText, mutantText } from "./link.ts"
 
 export interface ChangedRaft {
@@ -80,9 +80,8 @@ export function findChange(id: string, among = raftStages): Change {
 
   for (const stage of new Set([...among, ...stages])) {
     const changes = changesIn(stage)
-    const found = [voteNotSaved, ...changes].find(({ raft, planted }) =>
-      isNamed(planted?.bug ?? raft, id.replace(`${stage.n}/`, "")),
-    )
+    const bareId = id.replace(`${stage.n}/`, "")
+    const found = [voteNotSaved, ...changes].find(({ raft }) => raft.id === bareId)
     if (found && among.includes(stage)) return found
     if (found) {
       throw new UsageError(

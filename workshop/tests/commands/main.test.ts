@@ -10,23 +10,14 @@ test("--help has every command, in four groups, on 40 lines of 80 columns", asyn
   expect(out.match(/(?<=^ {2})\w+/gm)?.toSorted()).toEqual(program.commands.map((each) => each.name()).toSorted())
 })
 
-test("every option for whose code it is takes mine and ours, and the older words without listing them", () => {
-  const options = program.commands
-    .flatMap(({ options }) => options)
-    .filter(({ long = "" }) => /^--(subject|on|tools)$/.test(long))
-  expect(options.length).toBeGreaterThan(15)
-  for (const { parseArg } of options) {
-    const parsed = ["mine", "projects", "ours", "solutions", "reference"].map((word) => parseArg?.(word, ""))
-    expect(parsed).toEqual(["mine", "mine", "ours", "ours", "ours"])
-  }
-  for (const command of program.commands) {
-    expect(command.helpInformation()).not.toMatch(/"(projects|solutions)"|reference/)
-  }
-})
-
-test("a command that was given the older words prints the new ones", async () => {
-  const words = "simulate --seconds 1 --subject n1=solutions --on reference --tools solutions"
-  await prints(words, 0, '--subject "n1=ours" --on ours --tools ours')
+test.each([
+  ["--subject solutions", "use --subject ours"],
+  ["--subject n1=projects", "use --subject mine"],
+  ["--subject reference", "expected mine, ours or a folder"],
+  ["--on reference", "Expected mine or ours"],
+  ["--tools solutions", "Expected mine or ours"],
+])("%s, which release 3 took, is refused", async (option, advice) => {
+  await prints(`simulate --seconds 1 ${option}`, 2, advice)
 })
 
 test.each<readonly [string, number, string]>([

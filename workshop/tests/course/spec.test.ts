@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { splitCore, formatProgress } from "../../course/core.ts"
-import { parseHints, parseRules, readSpec } from "../../course/spec.ts"
+import { hasOutdatedRules, parseHints, parseRules, readSpec } from "../../course/spec.ts"
 import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { promisedBy, rulesOf } from "../../run/compile/promises.ts"
@@ -56,12 +56,10 @@ describe("specs", () => {
     ])
   })
 
-  test("a page of version 2, which a student has kept for their notes, still has its rules", () => {
+  test("a page of version 2, which a student has kept for their notes, is recognized as outdated", () => {
     const page = ["## Rules", "1. **Name.** a", "   b", "", "<!-- -->", "", "41. _Further_ (in your `f`): c"]
-    expect(parseRules(page.join("\n"))).toMatchObject([
-      { number: 1, text: "Name. a b", isFurther: false },
-      { number: 41, isInCore: true },
-    ])
+    expect(hasOutdatedRules(page.join("\n"))).toBe(true)
+    expect(hasOutdatedRules("## Rules\n- **Name.** a <sub>rule 1</sub>\n\n1. my note")).toBe(false)
   })
 
   test("hints are the collapsed sections of HINTS.md and are not in the README", () => {

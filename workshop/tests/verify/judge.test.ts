@@ -38,9 +38,9 @@ describe("verify", () => {
     expect(whySurvived(results(["11c.1", [3], broken]), planted)).toMatch(/is a core check for rule 3$/)
   })
 
-  test("a bug that was merged with another one is still found by its old id", () => {
-    expect(findBug("vote-current-term").bug.id).toBe("vote-both")
-    expect(findBug("7/vote-current-term").bug.id).toBe("vote-both")
+  test("a bug is found by its id, with or without its project's number", () => {
+    expect(findBug("vote-both").bug.id).toBe("vote-both")
+    expect(findBug("7/vote-both").bug.id).toBe("vote-both")
   })
 
   test("an error in the suite itself is reported", () => {
