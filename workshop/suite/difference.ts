@@ -5,6 +5,7 @@
 import { inspect, types } from "node:util"
 import { firstDifference, unmarked } from "./compare.ts"
 import { showOnOneLine } from "./show.ts"
+import { strictFields } from "../course/contract-fields.ts"
 
 /** The most characters that always fit in two lines of a report, and in one line after a short path. */
 const room = { whole: 100, part: 60 }
@@ -32,7 +33,7 @@ export function describeDifference(
   // Descend towards the first difference, until both parts are short enough to show.
   let parts: readonly unknown[] = [wantedData, got]
   let path = ""
-  for (const key of firstDifference(got, wanted, isPattern)) {
+  for (const key of firstDifference(got, wanted, isPattern ? strictFields : undefined)) {
     path += Array.isArray(parts[0]) ? `[${key}]` : `.${key}`
     parts = parts.map((part) => childOf(part, key))
     if (parts.every(isShort)) break

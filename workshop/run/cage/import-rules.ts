@@ -6,7 +6,7 @@ import { existsSync } from "node:fs"
 import { isBuiltin } from "node:module"
 import { dirname, isAbsolute, join, relative, sep } from "node:path"
 import type { Metafile, OnResolveArgs, PartialMessage, Plugin } from "esbuild"
-import { importedStages, languageOf } from "../../course/project-files.ts"
+import { buildsOn, languageOf } from "../../course/project-files.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../code-source.ts"
 import { StudentFiles } from "../compile/student-files.ts"
@@ -23,10 +23,7 @@ function projectsThat(
   stage: Stage,
 ): readonly Stage[] {
   const written = stages.slice(0, stage.n).filter((project) => !reference.includes(project.n) && matches(project))
-  // Every later project uses the log, if only through our optional parts, which no file of the student's names.
-  return written.filter(
-    (project) => project === stage || project.n === 4 || importedStages(stage, tree).includes(project),
-  )
+  return written.filter((project) => project === stage || buildsOn(stage, project, tree))
 }
 
 /** The languages other than TypeScript that a project needs. With any of them, it is graded outside the cage. */

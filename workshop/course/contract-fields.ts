@@ -1,0 +1,5 @@
+/** The fields of the projects' contracts to which a learner may add nothing. `matches` compares them strictly. */
+export const strictFields = {
+  records: new Set(["nextIndex", "matchIndex", "leaders", "sessions"]),
+  payloads: new Set(["command", "store"]),
+}
