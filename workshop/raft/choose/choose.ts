@@ -14,6 +14,7 @@ import { filledInFor, linkRaft, raftIn } from "../link/link.ts"
 import { findChange, type Change } from "../link/changed-rafts.ts"
 import { formatProgramChoice, openProgram, type Program, type ProgramChoice } from "../program/index.ts"
 import { findCode } from "../link/find-code.ts"
+import { parseRaftOptions } from "../link/raft-name.ts"
 
 /** The `--subject`, `--on`, `--bug` and `--program` options, and the number of servers. */
 export interface Choice extends ProgramChoice {
@@ -64,7 +65,7 @@ export async function chooseRaft(choice: Choice): Promise<Chosen> {
     if (unwritten()) throw unwritten()
   }
 
-  const canVary = !chosen.program && !("restart" in raft) && choice.subject?.includes("=") !== true
+  const canVary = !chosen.program && !("restart" in raft) && parseRaftOptions(choice).kind !== "mixed"
   return { ...chosen, raft, unwritten, verify, canVary }
 }
 
@@ -82,7 +83,7 @@ export function inClusterOf<C extends Pick<Chosen, "canVary" | "unusual"> & { re
 type Loaded = Omit<Chosen, "unwritten" | "verify" | "canVary">
 
 async function load(choice: Choice): Promise<Loaded> {
-  const { subject, on, bug, servers } = choice
+  const { subject, on, servers } = choice
   const program = openProgram(choice)
   if (program) {
     const { consensus } = await linkRaft(reference)
@@ -90,20 +91,24 @@ async function load(choice: Choice): Promise<Loaded> {
   }
 
   const onOption = on === undefined ? "" : ` --on ${on}` // `--on` also applies to the tools
-  if (bug !== undefined) {
-    refuseOtherSubject(choice)
-    const changed = await loadChange(findChange(bug))
-    return { ...changed, again: ` --bug ${bug}${onOption}` }
-  }
+  const selected = parseRaftOptions(choice)
 
-  if (subject?.includes("=") === true) {
-    const mixed = await loadMixed(subject, servers, on)
-    return { ...mixed, again: mixed.again + onOption }
+  switch (selected.kind) {
+    case "changed": {
+      refuseOtherSubject(choice)
+      const changed = await loadChange(findChange(selected.id))
+      return { ...changed, again: ` --bug ${selected.id}${onOption}` }
+    }
+    case "mixed": {
+      const mixed = await loadMixed(selected.subjects, servers, on)
+      return { ...mixed, again: mixed.again + onOption }
+    }
+    case "written": {
+      const written = await loadSubject(selected.subject, on)
+      const subjectOption = subject === undefined ? "" : ` --subject ${subject}`
+      return { ...written, again: subjectOption + onOption }
+    }
   }
-
-  const loaded = await loadSubject(subject ?? "mine", on)
-  const subjectOption = subject === undefined ? "" : ` --subject ${subject}`
-  return { ...loaded, again: subjectOption + onOption }
 }
 
 /** Loads a cluster whose servers run different code, such as `n1=mine,n2=ours`. */

@@ -8,6 +8,7 @@ import { reference } from "../../run/code-source.ts"
 import { fullStage, loadMutants, raftStages } from "../../run/load-mutants.ts"
 import type { Bug, Variant } from "../../suite/mutants.ts"
 import { linkedText, mutantText } from "./link.ts"
+import { parseRaftName } from "./raft-name.ts"
 
 export interface ChangedRaft {
   readonly id: string
@@ -145,7 +146,9 @@ export const findChangedRaft = (id: string): ChangedRaft => findForLab(id).raft
  * @param id  `solutions`, `solutions-11`, or a changed Raft's id
  */
 export async function raftText(id: string): Promise<string> {
-  if (id === "solutions") return await linkedText(reference, "raft")
-  if (id === "solutions-11") return await linkedText(reference, "full")
+  const name = parseRaftName(id)
+  if (name.kind === "written" && name.subject === "ours") {
+    return await linkedText(reference, name.isFull ? "full" : "raft")
+  }
   return await findForLab(id).link()
 }

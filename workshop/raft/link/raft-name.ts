@@ -1,0 +1,43 @@
+/** Parses the two ways to name a Raft: by a command's options, and by one word in a scene, a link or the game. */
+import { folders, fromStored } from "../../course/whose.ts"
+
+/** Our Raft with one change: see `changed-rafts.ts`. */
+interface Changed {
+  readonly kind: "changed"
+  readonly id: string
+}
+
+interface Written {
+  readonly kind: "written"
+  /** `mine`, `ours` or a folder. */
+  readonly subject: string
+  /** Whether it has project 11's snapshots, membership changes and reads. */
+  readonly isFull: boolean
+}
+
+/** A cluster whose servers run different code. */
+interface Mixed {
+  readonly kind: "mixed"
+  /** Such as `n1=mine,n2=ours`. */
+  readonly subjects: string
+}
+
+/** Parses `--bug` and `--subject`. */
+export function parseRaftOptions(options: {
+  readonly bug: string | undefined
+  readonly subject: string | undefined
+}): Changed | Written | Mixed {
+  const { bug, subject = "mine" } = options
+  if (bug !== undefined) return { kind: "changed", id: bug }
+  if (subject.includes("=")) return { kind: "mixed", subjects: subject }
+  return { kind: "written", subject, isFull: false }
+}
+
+/** Parses `projects`, `solutions`, `project-11`, `solutions-11`, a folder, or a changed Raft's id. */
+export function parseRaftName(name: string): Changed | Written {
+  if (name === "project-11") return { kind: "written", subject: "mine", isFull: true }
+  if (name === "solutions-11") return { kind: "written", subject: "ours", isFull: true }
+
+  const isFolder = name === folders.mine || name === folders.ours || /[./\\]/.test(name)
+  return isFolder ? { kind: "written", subject: fromStored(name), isFull: false } : { kind: "changed", id: name }
+}
