@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { writeAtomically } from "../lib/files.ts"
-import { languageOf } from "./project-files.ts"
+import { isInAnotherLanguage } from "./project-files.ts"
 import { stages, stagesOf, type Stage } from "./stages.ts"
 import { root, scratch } from "../lib/root.ts"
 import { UsageError } from "../lib/usage-error.ts"
@@ -14,6 +14,9 @@ const orders = {
   whole: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11],
   "raft-first": [4, 7, 5, 6, 8, 9, 10, 11, 1, 2, 3],
 } as const
+
+/** In another language, project 7 is one program with 5 and 6, so ours cannot stand in for them. */
+const raftFirstInAnotherLanguage = [4, 5, 6, 7, 8, 9, 10, 11, 1, 2, 3]
 
 export type Route = keyof typeof orders
 
@@ -47,9 +50,9 @@ export function chooseRoute(route: Route): void {
 
 /** All projects, in the order of a route. Default: the learner's. */
 export function stagesOnRoute(route = chosenRoute() ?? "whole"): readonly Stage[] {
-  // In another language, project 7 is one program with 5 and 6, so ours cannot stand in for them.
-  const isForeign = route === "raft-first" && stagesOf([4, 5, 6, 7]).some((stage) => languageOf(stage) !== undefined)
-  return (isForeign ? [4, 5, 6, 7, ...orders[route].slice(4)] : orders[route]).flatMap((n) => stagesOf([n]))
+  const isForeign = route === "raft-first" && stagesOf([4, 5, 6, 7]).some((stage) => isInAnotherLanguage(stage))
+  const order = isForeign ? raftFirstInAnotherLanguage : orders[route]
+  return order.flatMap((n) => stagesOf([n]))
 }
 
 /** The projects that the learner's route leaves until after the last one. No one is expected to have written them. */
@@ -61,6 +64,8 @@ export function skippedProjects(): readonly number[] {
 /** A page to read before project 3, and before the first project on the learner's route that has a feature. */
 export function preparationFor(stage: Stage): { readonly path: string; readonly why: string } | undefined {
   if (stage.n === 3) return { path: "docs/learn/introduction.md", why: "this project plans the Raft that it explains" }
-  if (stage.n !== (chosenRoute() === "raft-first" ? 7 : 5) || languageOf(stage) !== undefined) return undefined
+
+  const firstWithFeature = chosenRoute() === "raft-first" ? 7 : 5
+  if (stage.n !== firstWithFeature || isInAnotherLanguage(stage)) return undefined
   return { path: "docs/learn/raft-first.md", why: "it shows, by one example, how this project is written" }
 }

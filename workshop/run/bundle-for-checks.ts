@@ -5,7 +5,7 @@
  */
 import { join } from "node:path"
 import { isFurther } from "../course/core.ts"
-import { languageOf } from "../course/project-files.ts"
+import { isInAnotherLanguage } from "../course/project-files.ts"
 import { readSpec } from "../course/spec.ts"
 import { folder, type Stage } from "../course/stages.ts"
 import type { Build, Builds, CheckInfo, Failure, MixedBuild } from "../suite/protocol.ts"
@@ -85,7 +85,7 @@ function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: stri
 
 /** The files with an optional export that is finished, and that we could replace. */
 async function finishedParts(stage: Stage, source: CodeSource): Promise<readonly string[]> {
-  if (languageOf(stage, source.tree) !== undefined) return []
+  if (isInAnotherLanguage(stage, source.tree)) return []
   const attempts = await new StudentFiles(source.tree, source.edits).attempts(stage)
   const replaceable = attempts.filter((attempt) => attempt.state === "finished" && mayFillIn(source, stage, attempt))
   return replaceable.map(({ file }) => file)

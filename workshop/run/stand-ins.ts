@@ -3,7 +3,7 @@
  * on their route, or an optional part of an earlier one. So our code stands in for such work until it passes its own
  * checks: see ADR 34.
  */
-import { importedStages, languageOf } from "../course/project-files.ts"
+import { importedStages, isInAnotherLanguage } from "../course/project-files.ts"
 import { stagesOnRoute } from "../course/routes.ts"
 import { hasReference } from "../course/sealed/kit-info.ts"
 import { changedFiles } from "../course/skeletons.ts"
@@ -52,7 +52,7 @@ export async function withStandIns(source: CodeSource, stage: Stage, standing = 
 
 /** The edited files with an optional part that has not passed. */
 async function openParts(stage: Stage, tree: string, passing: readonly Work[]): Promise<readonly string[]> {
-  const changed = languageOf(stage, tree) === undefined ? changedFiles(stage, tree) : []
+  const changed = isInAnotherLanguage(stage, tree) ? [] : changedFiles(stage, tree)
   if (changed.length === 0) return []
 
   const parts = await partsOf(stage)

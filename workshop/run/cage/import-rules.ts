@@ -6,7 +6,7 @@ import { existsSync } from "node:fs"
 import { isBuiltin } from "node:module"
 import { dirname, isAbsolute, join, relative, sep } from "node:path"
 import type { Metafile, OnResolveArgs, PartialMessage, Plugin } from "esbuild"
-import { buildsOn, languageOf } from "../../course/project-files.ts"
+import { buildsOn, isInAnotherLanguage, languageOf } from "../../course/project-files.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../code-source.ts"
 import { StudentFiles } from "../compile/student-files.ts"
@@ -28,7 +28,7 @@ function projectsThat(
 
 /** The languages other than TypeScript that a project needs. With any of them, it is graded outside the cage. */
 export function languagesOf(source: CodeSource, stage: Stage): readonly string[] {
-  const foreign = projectsThat((project) => languageOf(project, source.tree) !== undefined, source, stage)
+  const foreign = projectsThat((project) => isInAnotherLanguage(project, source.tree), source, stage)
   return [...new Set(foreign.flatMap((project) => languageOf(project, source.tree) ?? []))]
 }
 

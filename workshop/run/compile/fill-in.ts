@@ -2,7 +2,7 @@
  * Decides which of a student's exports are replaced with ours. `docs/learn/working.md` has the rule, and ADR 27 has the
  * reasons.
  */
-import { languageOf } from "../../course/project-files.ts"
+import { isInAnotherLanguage } from "../../course/project-files.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { folder, type Stage } from "../../course/stages.ts"
@@ -26,7 +26,7 @@ export function mayFillIn({ fillIn, asItStands = [], tree }: CodeSource, stage: 
   if (fillIn === "all") return true
 
   // In another language, project 10 is only the server. The suite needs a client to talk to it.
-  if (stage.n === 10 && promised.file === "client.ts" && languageOf(stage, tree) !== undefined) return true
+  if (stage.n === 10 && promised.file === "client.ts" && isInAnotherLanguage(stage, tree)) return true
   if (fillIn === stage.n) return promised.isOptional && !asItStands.includes(promised.file)
 
   // With our Raft at hand, project 8's checks could find every planted bug by comparing the two.
@@ -48,7 +48,7 @@ export function toReplace(source: CodeSource, stage: Stage, attempts: readonly A
     if (attempt.stubs.length > 0) return isReplaced(attempt)
 
     const code = attempts.filter(({ file, stubs }) => file === attempt.file && stubs.length > 0)
-    return code.length > 0 && code.every(isReplaced) && languageOf(stage, source.tree) === undefined
+    return code.length > 0 && code.every(isReplaced) && !isInAnotherLanguage(stage, source.tree)
   })
 }
 
