@@ -112,5 +112,9 @@ function notWritten({ n }: Stage, untouched: readonly FilledIn[], checked: reado
   const common = rules.filter((rule) => checked.includes(rule))
   const named = common.length > 0 ? common : rules
   const where = formatNumbered("rule", named.map(String))
-  return { kind: "not-written", summary: `\`${what}\` is not written yet: see project ${n}, ${where}` }
+  return {
+    kind: "not-written",
+    summary: `\`${what}\` is not written yet: see project ${n}, ${where}`,
+    functionName: what,
+  }
 }

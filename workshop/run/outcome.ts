@@ -1,7 +1,7 @@
 /** The results of a suite, and which failure the learner should look at next. */
 import { groupOf, pointsOf, splitCore, type CoreAndFurther } from "../course/core.ts"
 import { inPageOrder, waitsFor } from "../course/page-order.ts"
-import { readSpec, rulesIn } from "../course/spec.ts"
+import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import { type CheckInfo, type Failure, isUndecided } from "../suite/protocol.ts"
 import { asStored } from "../course/whose.ts"
@@ -82,11 +82,11 @@ export function nextToFix(outcome: Outcome): CheckOutcome | undefined {
 }
 
 /** Whether `compose` has refused a feature, such as one whose rule never ends. */
-export const isFromKernel = ({ at }: Failure): boolean => /^\S*given\/kernel\.ts:\d+$/.test(at ?? "")
+export const isFromKernel = ({ place }: Failure): boolean => /^\S*given\/kernel\.ts:\d+$/.test(place ?? "")
 
 /**
  * The rules that a failure is about. Usually they are the check's. Some mistakes fail whichever check runs first, and
- * break none of its rules. And a check that compares every step with all the rules ends its message with those that
+ * break none of its rules. And a check that compares every step with all the rules says which
  * were broken.
  */
 export function brokenRules(
@@ -107,9 +107,7 @@ export function brokenRules(
     return aboutPurity.map(({ number }) => number)
   }
 
-  const named = new RegExp(`\\((?:project ${stage.n}, )?(rules? \\d[^()]*)\\)$`)
-  const found = [failure?.expected, failure?.scenario].flatMap((text) => named.exec(text ?? "")?.[1] ?? [])
-  return found[0] === undefined ? rules : rulesIn(found[0])
+  return failure?.rules ?? rules
 }
 
 /** What a learner is told to do after a run. */

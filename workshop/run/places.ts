@@ -74,10 +74,10 @@ function suspectsOf(outcome: Outcome, check: CheckOutcome): readonly Task[] {
   const { rules } = readSpec(outcome.stage)
   const broken = brokenRules(outcome, check)
   const inGroup = rules.filter(({ group }) => group === groupOf(check)).map(({ number }) => number)
-  const { summary = "", scenario = "" } = check.failure ?? {}
+  const { functionName, scenario = "" } = check.failure ?? {}
 
   const signs = ({ name, rules: taskRules }: Task): readonly boolean[] => [
-    summary.split("`")[1]?.split(".").at(-1) === name,
+    functionName?.split(".").at(-1) === name,
     taskRules.some((rule) => broken.includes(rule) && inGroup.includes(rule)),
     taskRules.some((rule) => broken.includes(rule)),
     taskRules.some((rule) => inGroup.includes(rule)),
@@ -103,22 +103,22 @@ function suspectsOf(outcome: Outcome, check: CheckOutcome): readonly Task[] {
  */
 export function placeToFix(outcome: Outcome, check: CheckOutcome): string {
   const { stage } = outcome
-  const { at = "", kind, summary = "" } = check.failure ?? {}
+  const { place = "", kind, functionName = "" } = check.failure ?? {}
 
   const [state] = check.passesAlone ? stateInModules(stage) : []
   if (state) return state.place
 
-  const thrown = /^projects\/\S+:\d+/.exec(at)?.[0]
-  if (thrown !== undefined && (kind === "load" || !isGiven(thrown))) return thrown
+  const isInProjects = /^projects\/\S+$/.test(place)
+  if (isInProjects && (kind === "load" || !isGiven(place))) return place
 
   const [task, rival] = kind === "load" ? [] : suspectsOf(outcome, check)
   const lines = ownLines(stage).toSorted((a, b) => Number(b.file === task?.file) - Number(a.file === task?.file))
 
-  const stub = `notImplemented("${summary.split("`")[1] ?? ""}"`
+  const stub = `notImplemented("${functionName}"`
   const name = rival ? undefined : task?.name
   const line =
     lines.find(({ text }) => kind === "not-written" && text.includes(stub)) ??
-    lines.find((each) => name !== undefined && declaredIn(each) === name) ??
+    lines.find((line) => name !== undefined && declaredIn(line) === name) ??
     lines.find(({ text }) => name !== undefined && new RegExp(`^\\s+${name}[:,(]`).test(text))
   return line?.place ?? lines.find(({ file }) => file === task?.file)?.file ?? `${placeOf(stage)}/`
 }

@@ -31,11 +31,15 @@ export function shapeFailure(name: string, origin: Origin, value: unknown, shape
   const got = types.isPromise(misfit.value) ? "a Promise" : clip(show(misfit.value), 80)
   if (path === "") {
     const advice = origin === "property" ? "" : adviceFor(value, shape)
-    return { kind: "shape", summary: `\`${name}\` ${did} ${got}, but it must ${must} ${expected}${advice}` }
+    return {
+      kind: "shape",
+      summary: `\`${name}\` ${did} ${got}, but it must ${must} ${expected}${advice}`,
+      functionName: name,
+    }
   }
 
   const summary = `\`${name}\` ${did} a value in which \`${path}\` is ${got}, but that must be ${expected}`
-  return { kind: "shape", summary, got: show(value) }
+  return { kind: "shape", summary, got: show(value), functionName: name }
 }
 
 function misfitOf(value: unknown, shape: Shape): Misfit | undefined {

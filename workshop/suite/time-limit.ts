@@ -2,8 +2,8 @@
 import { types } from "node:util"
 import { createContext, Script, type RunningScriptOptions } from "node:vm"
 import { now, running } from "./calls.ts"
-import { fail } from "./failure.ts"
-import { cutShort } from "./protocol.ts"
+import { CheckFailure } from "./failure.ts"
+import { markCutShort, type Failure } from "./protocol.ts"
 import { perProject, settings } from "./settings.ts"
 import { cpuTime, guarded, usedTime } from "./watchdog.ts"
 
@@ -79,14 +79,17 @@ export function bounded<T>(body: () => T, timeFactor = 1): T {
     timeouts().loops++
     if (isInOneCall() || loops >= 2) looping.add(culprit())
   }
-  return failAsHung(wasCut)
+
+  const failure = hungFailure()
+  throw new CheckFailure(wasCut ? markCutShort(failure) : failure)
 }
 
-function failAsHung(wasCut: boolean): never {
+function hungFailure(): Failure {
   const [outer, ...inner] = running.calls
   const name = outer ? `\`${outer.name}\`` : "the check"
   const where = inner.length === 0 ? "" : `, last running \`${inner.at(-1)?.name ?? ""}\``
-  return fail("hung", `${name} did not return${where}: an infinite loop, or too slow?${wasCut ? cutShort : ""}`)
+  const summary = `${name} did not return${where}: an infinite loop, or too slow?`
+  return outer ? { kind: "hung", summary, functionName: outer.name } : { kind: "hung", summary }
 }
 
 /** The maximum timeout, no matter how busy the machine is, as a multiple of the usual limit. */

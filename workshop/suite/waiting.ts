@@ -2,7 +2,7 @@ import { countLateWait, timeouts } from "./time-limit.ts"
 import { lastAwaited, running, type Call } from "./calls.ts"
 import { CheckFailure } from "./failure.ts"
 import { every, isIdle } from "./idle.ts"
-import { cutShort, type Failure } from "./protocol.ts"
+import { markCutShort, type Failure } from "./protocol.ts"
 import { settings } from "./settings.ts"
 import { usedTime } from "./watchdog.ts"
 
@@ -103,8 +103,9 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
         reject(new CheckFailure(stuckFailure()))
       } else if (isLate()) {
         countLateWait()
-        const note = limit < timeFactor * waiting ? cutShort : ""
-        reject(new CheckFailure({ kind: "late", summary: `waited ${limit / 1000} s for ${describeAwaited()}${note}` }))
+        const failure: Failure = { kind: "late", summary: `waited ${limit / 1000} s for ${describeAwaited()}` }
+        const wasShortened = limit < timeFactor * waiting
+        reject(new CheckFailure(wasShortened ? markCutShort(failure) : failure))
       }
     })
   })

@@ -13,6 +13,7 @@ import { root } from "../../../lib/root.ts"
 import { brokenRules } from "../../../run/outcome.ts"
 import { usualOptions } from "../../../suite/protocol.ts"
 import { LightClone } from "../../helpers/clone.ts"
+import { withCitations } from "../../../suite/citations.ts"
 
 const clone = new LightClone()
 
@@ -110,7 +111,7 @@ test("a failure that names a rule is about that rule, whichever its check cites"
   const about = (expected: string) =>
     brokenRules(
       { stage: parseStage("11"), checks: [] },
-      { ...check, failure: { kind: "broken", summary: "", expected } },
+      { ...check, failure: withCitations({ kind: "broken", summary: "", expected }, 11) },
     )
   expect(["no change (rules 15 and 16)", "a reply (project 5, rules 10)", "8"].map(about)).toEqual([
     [15, 16],
