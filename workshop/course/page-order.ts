@@ -2,7 +2,7 @@
 import { groupOf } from "./core.ts"
 import type { Hint, Spec } from "./spec.ts"
 
-export interface Cites {
+export interface OrderedCheck {
   readonly id: string
   readonly rules: readonly number[]
   /** More than 1 for a long check: many random events, or real servers. */
@@ -11,13 +11,13 @@ export interface Cites {
 
 type Rules = Pick<Spec, "rules">
 
-const isLong = ({ timeFactor }: Cites): boolean => timeFactor > 1
+const isLong = ({ timeFactor }: OrderedCheck): boolean => timeFactor > 1
 
 /**
  * The step of the spec after which a check can pass: that of its last rule, but none before its group begins. What a
  * long check meets depends on the learner's design, so it waits until its group ends.
  */
-export function stepOf({ rules }: Rules, check: Cites): number {
+export function stepOf({ rules }: Rules, check: OrderedCheck): number {
   const cited = rules.filter(({ number }) => check.rules.includes(number))
   const steps = stepsOfGroup({ rules }, groupOf(check))
   const earliest = isLong(check) ? steps.at(-1) : steps[0]
@@ -42,7 +42,7 @@ function stepsOfGroup({ rules }: Rules, group: string): readonly number[] {
  * the short checks come before the long ones, whose failures are harder to read.
  * @param checks  sorted by id
  */
-export function inPageOrder<C extends Cites>(spec: Rules, checks: readonly C[]): readonly C[] {
+export function inPageOrder<C extends OrderedCheck>(spec: Rules, checks: readonly C[]): readonly C[] {
   const placed = checks.map((check) => {
     const step = stepOf(spec, check)
     const hasWaited = !spec.rules.some((rule) => rule.step === step && rule.group === groupOf(check))
@@ -58,7 +58,11 @@ export function inPageOrder<C extends Cites>(spec: Rules, checks: readonly C[]):
  * If a check needs a later step than the one in which its group begins, returns the first of `others` that comes before
  * that step.
  */
-export function waitsFor<C extends Cites>(spec: Rules, check: Cites, others: readonly C[]): C | undefined {
+export function waitsFor<C extends OrderedCheck>(
+  spec: Rules,
+  check: OrderedCheck,
+  others: readonly C[],
+): C | undefined {
   const step = stepOf(spec, check)
   if (step === firstStepOf(spec, groupOf(check))) return undefined
   return inPageOrder(spec, others).find((other) => stepOf(spec, other) < step)
@@ -71,7 +75,7 @@ export function waitsFor<C extends Cites>(spec: Rules, check: Cites, others: rea
  */
 export function hintsFor(
   { rules, hints }: Pick<Spec, "rules" | "hints">,
-  check: Omit<Cites, "timeFactor">,
+  check: Omit<OrderedCheck, "timeFactor">,
 ): readonly Hint[] {
   const named = rules.filter(({ number }) => check.rules.includes(number))
   const optional = named.filter(({ isFurther }) => isFurther)

@@ -48,8 +48,8 @@ export async function bundleForChecks(
     if (untouched.length > 0) {
       byCheck[id] = notWritten(stage, untouched, rules)
     } else if (unfinishedTested.length > 0 || ours.length > 0) {
-      const asItStands = [...new Set(unfinishedTested.map(({ file }) => file))]
-      const build = await bundle(asItStands, ours)
+      const neverFillIn = [...new Set(unfinishedTested.map(({ file }) => file))]
+      const build = await bundle(neverFillIn, ours)
 
       // Chapters are independent by their spec. A core and its optional parts are not, so ours may be unable to stand
       // in.
@@ -68,13 +68,13 @@ export async function bundleForChecks(
 function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: string, options: BundleOptions) {
   const builds = new Map<string, Build | Failure>()
 
-  return async (asItStands: readonly string[], ours: readonly string[]): Promise<Build | Failure> => {
-    const key = JSON.stringify([asItStands, ours])
+  return async (neverFillIn: readonly string[], ours: readonly string[]): Promise<Build | Failure> => {
+    const key = JSON.stringify([neverFillIn, ours])
     const cached = builds.get(key)
     if (cached) return cached
 
     const ourPaths = ours.map((file) => `${folder("projects", stage)}/${file}`)
-    const mixed = { ...source, asItStands, heldBack: [...(source.heldBack ?? []), ...ourPaths] }
+    const mixed = { ...source, neverFillIn, heldBack: [...(source.alwaysFillIn ?? []), ...ourPaths] }
     const bundling = bundleProject(stage, mixed, join(outputFolder, String(builds.size)), options)
     const build = await bundling.then(({ module, server }) => ({ module, server }), toLoadFailure)
 

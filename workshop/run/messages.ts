@@ -11,10 +11,10 @@ import type { CodeSource } from "./code-source.ts"
 export type Task = { readonly load: RunSettings } | { readonly run: string }
 
 /** To the suite's process: a task, the linked text that it requested, or the time that it has used, in milliseconds. */
-export type Request = Task | { readonly linked: number; readonly text: string } | { readonly used: number }
+export type SuiteRequest = Task | { readonly linked: number; readonly text: string } | { readonly used: number }
 
 /** To the parent: first the list of checks, then a reply to each request, preceded by the check's output. */
-export type Report =
+export type SuiteReport =
   | { readonly checks: readonly CheckInfo[] }
   | { readonly loaded: true }
   | { readonly printed: string }
@@ -37,7 +37,7 @@ export type Report =
       readonly interrupted: boolean
     }
 
-export type CheckReport = Extract<Report, { ran: string }>
+export type CheckReport = Extract<SuiteReport, { ran: string }>
 
 /** A check that only passes if the project has tampered with the suite's comparisons. */
 export const mustFail: CheckInfo = {
@@ -64,7 +64,7 @@ const write = writeSync // a check may temporarily replace the original
 const stdoutDescriptor = 1
 
 /** Sends a report to the parent. The first one is sent before any project is loaded. */
-export function report(what: Report): void {
+export function report(what: SuiteReport): void {
   // Avoid Buffer, because buffers share a memory pool that a project could read.
   const bytes = new TextEncoder().encode(`${mark}${secret}${JSON.stringify(what)}\n`)
 
@@ -88,7 +88,7 @@ const maxReportLength = 64 * 2 ** 20
  */
 export function reportReader(
   onPrinted: (text: string) => void,
-  onReport: (report: Report) => void,
+  onReport: (report: SuiteReport) => void,
 ): (text: string) => boolean {
   let unread = ""
   /** Taken from the first report, which is sent before any project is loaded. */
@@ -97,7 +97,7 @@ export function reportReader(
   const readReport = (line: string): void => {
     const report = line.slice(line.lastIndexOf(mark) + 1) // the project may have printed the same byte before it
     childSecret ??= report.slice(0, secret.length)
-    if (report.startsWith(childSecret)) onReport(JSON.parse(report.slice(secret.length)) as Report)
+    if (report.startsWith(childSecret)) onReport(JSON.parse(report.slice(secret.length)) as SuiteReport)
   }
 
   const drain = (): void => {
@@ -134,7 +134,7 @@ let input: Interface | undefined
 function readRequests(): void {
   input ??= createInterface(process.stdin)
     .on("line", (line) => {
-      const request = JSON.parse(line) as Request
+      const request = JSON.parse(line) as SuiteRequest
       if ("linked" in request) linkCallbacks[request.linked]?.(request.text)
       else if ("used" in request) setUsedTime(request.used)
       else handle(request)

@@ -15,13 +15,13 @@ import { passingWork } from "./saved-results.ts"
 import type { Work } from "./work.ts"
 
 /** A learner's route, and their progress on it. */
-export interface Standing {
+export interface LearnerProgress {
   readonly route: readonly Stage[]
   /** What has passed its own checks in a project. */
   readonly passing: (stage: Stage) => readonly Work[]
 }
 
-const learner = (): Standing => ({ route: stagesOnRoute(), passing: passingWork })
+const learner = (): LearnerProgress => ({ route: stagesOnRoute(), passing: passingWork })
 
 /** The projects that `stage` imports, that come after it on the route, and whose cores do not pass yet. */
 export function laterProjects(stage: Stage, { route, passing } = learner(), tree = root): readonly Stage[] {
@@ -44,10 +44,10 @@ export async function withStandIns(source: CodeSource, stage: Stage, standing = 
   const written = importedStages(stage, source.tree).filter(
     (project) => !reference.includes(project.n) && hasReference(project),
   )
-  const heldBack = await Promise.all(
+  const unpassed = await Promise.all(
     written.map((project) => openParts(project, source.tree, standing.passing(project))),
   )
-  return { ...source, reference, heldBack: heldBack.flat() }
+  return { ...source, reference, alwaysFillIn: unpassed.flat() }
 }
 
 /** The edited files with an optional part that has not passed. */

@@ -3,7 +3,7 @@
  * lines.
  */
 import { inspect, types } from "node:util"
-import { firstDifference, unmarked } from "./compare.ts"
+import { firstDifference, withoutExactMarks } from "./compare.ts"
 import { showOnOneLine } from "./show.ts"
 import { strictFields } from "../course/contract-fields.ts"
 
@@ -23,7 +23,7 @@ export function describeDifference(
   wanted: unknown,
   isPattern: boolean,
 ): readonly [expected: string, got: string] {
-  const wantedData = unmarked(wanted)
+  const wantedData = withoutExactMarks(wanted)
   const expected = showOnOneLine(wantedData)
   const actual = showOnOneLine(got)
   if (Math.max(expected.length, actual.length) <= room.whole || [expected, actual].includes("[]")) {

@@ -29,7 +29,7 @@ Socket.prototype.push = function (this: Socket, ...args) {
 }
 
 /** An interval that `isIdle` ignores. */
-export function every(milliseconds: number, tick: () => void): NodeJS.Timeout {
+export function setBackgroundInterval(milliseconds: number, tick: () => void): NodeJS.Timeout {
   return unref.call(setInterval(tick, milliseconds))
 }
 

@@ -7,7 +7,7 @@ const plain = new WeakSet()
 const maxDepth = 1_000
 
 /** Whether a value is plain data. Getters are rejected because they could return whatever the suite expects. */
-export function isPlain(value: unknown, depth = 0): boolean {
+export function isPlainData(value: unknown, depth = 0): boolean {
   if (typeof value !== "object" || value === null || plain.has(value)) return true
   if (types.isProxy(value) || depth > maxDepth) return false
   if (types.isTypedArray(value)) return true
@@ -22,7 +22,7 @@ export function isPlain(value: unknown, depth = 0): boolean {
 
     const isHidden = !descriptor.enumerable || (Array.isArray(value) && !/^\d+$/.test(String(key)))
     if (isHidden && key !== "length") return false
-    if (!isPlain(descriptor.value, depth + 1)) return false
+    if (!isPlainData(descriptor.value, depth + 1)) return false
   }
 
   if (Object.isFrozen(value)) plain.add(value)

@@ -5,7 +5,7 @@ import { now, running } from "./calls.ts"
 import { CheckFailure } from "./failure.ts"
 import { markCutShort, type Failure } from "./protocol.ts"
 import { perProject, settings } from "./settings.ts"
-import { cpuTime, guarded, usedTime } from "./watchdog.ts"
+import { cpuTime, withCallLimit, usedTime } from "./watchdog.ts"
 
 let currentBody: () => unknown
 
@@ -52,7 +52,7 @@ function firstLimit(usual: number): number {
 }
 
 /** Runs `body` and fails the check if it does not return. A function that has looped before gets less time. */
-export function bounded<T>(body: () => T, timeFactor = 1): T {
+export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
   if (settings().inspect) return body()
 
   const { computing } = settings().timeLimits
@@ -130,7 +130,7 @@ function runUntil<T>(stop: RunningScriptOptions, limit: number, body: () => T): 
   started = now()
 
   try {
-    return { value: guarded(limit, () => script.runInContext(context, { ...stop, displayErrors: false }) as T) }
+    return { value: withCallLimit(limit, () => script.runInContext(context, { ...stop, displayErrors: false }) as T) }
   } catch (error) {
     if (!isTimeout(error)) throw error
     return null

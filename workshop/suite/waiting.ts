@@ -1,7 +1,7 @@
 import { countLateWait, timeouts } from "./time-limit.ts"
 import { lastAwaited, running, type Call } from "./calls.ts"
 import { CheckFailure } from "./failure.ts"
-import { every, isIdle } from "./idle.ts"
+import { setBackgroundInterval, isIdle } from "./idle.ts"
 import { markCutShort, type Failure } from "./protocol.ts"
 import { settings } from "./settings.ts"
 import { usedTime } from "./watchdog.ts"
@@ -21,7 +21,7 @@ export async function awaiting<T>(what: Call | string, promise: Promise<T>): Pro
 /** Waits until `condition` holds. On a timeout, the failure message includes `what`. */
 export async function until(what: string, condition: () => boolean): Promise<void> {
   const wait = async (): Promise<void> => {
-    while (!condition()) await pause((resume) => every(1, resume), clearInterval)
+    while (!condition()) await pause((resume) => setBackgroundInterval(1, resume), clearInterval)
   }
   await awaiting(what, wait())
 }
@@ -95,7 +95,7 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
     const start = usedTime() ?? 0
     const isLate = (): boolean => waited >= limit && (usedTime() ?? Infinity) - start >= limit
 
-    timer = every(tick, () => {
+    timer = setBackgroundInterval(tick, () => {
       waited += tick
       silent = isIdle() ? silent + tick : 0
 

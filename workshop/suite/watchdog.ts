@@ -2,7 +2,7 @@
  * An infinite loop in a callback blocks all timers, so the parent kills a suite's process if it stops sending
  * heartbeats.
  */
-import { every } from "./idle.ts"
+import { setBackgroundInterval } from "./idle.ts"
 
 /** The CPU time used by this process, in milliseconds. Other processes do not affect it. */
 export function cpuTime(): number {
@@ -22,7 +22,7 @@ const now = performance.now.bind(performance) // a check may temporarily replace
 /** @param notify  tells the parent that this process is alive, and the time limit of the call that is running */
 export function watchFromOutside(notify: typeof notifyParent): void {
   notifyParent = notify
-  every(heartbeatInterval, keepAlive)
+  setBackgroundInterval(heartbeatInterval, keepAlive)
 }
 
 function setCallLimit(limit: number | null): void {
@@ -31,7 +31,7 @@ function setCallLimit(limit: number | null): void {
 }
 
 /** Runs code that has its own time limit, in milliseconds. */
-export function guarded<T>(limit: number, body: () => T): T {
+export function withCallLimit<T>(limit: number, body: () => T): T {
   const outer = callLimit
   setCallLimit(limit)
   try {

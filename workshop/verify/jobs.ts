@@ -16,7 +16,7 @@ import { readCaughtBy } from "./caught-by.ts"
 import { coreAmongBrokenWork, coresOf, type Core } from "./cores.ts"
 import { earlierVariants } from "./earlier.ts"
 import { firstStepsOf, type FirstStep } from "./first-steps.ts"
-import { codeBefore, stepsOf, type Step } from "./steps.ts"
+import { codeBefore, stepsOf, type SpecStepStart } from "./steps.ts"
 
 export interface BugJob {
   readonly kind: "bug"
@@ -29,7 +29,7 @@ export interface BugJob {
 export type Job = { readonly stage: Stage } & (
   | { readonly kind: "reference" | "skeleton" }
   | ({ readonly kind: "core"; readonly route: Route } & Core)
-  | ({ readonly kind: "step" } & Step)
+  | ({ readonly kind: "step" } & SpecStepStart)
   | ({ readonly kind: "first step" } & FirstStep)
   | BugJob
   | { readonly kind: "variants"; readonly variants: readonly Variant[]; readonly isEarlier?: true }

@@ -22,7 +22,7 @@ import { checksOfCore, copyOf, makeStudentTree, rulesOfCore, type Core } from ".
 const path = "tests/steps.diff"
 
 /** The moment at which a learner begins a step. */
-export interface Step extends Core {
+export interface SpecStepStart extends Core {
   /** The step's first rule. */
   readonly first: Rule
   /** Removes this step and the later ones from our files. `undefined` if nobody has written that down. */
@@ -30,17 +30,17 @@ export interface Step extends Core {
 }
 
 /** A step is named after its project and its first rule. */
-const nameOf = ({ stage, first }: Omit<Step, "edits">): string => `${stage.n}/${first.number}`
+const nameOf = ({ stage, first }: Omit<SpecStepStart, "edits">): string => `${stage.n}/${first.number}`
 
 /** The steps of a core that ask for code, except its first. */
-export function stepsOf(core: Core): readonly Step[] {
+export function stepsOf(core: Core): readonly SpecStepStart[] {
   const written = parseMutants(readFileSync(join(root, path), "utf8"), path)
   const rules = rulesOfCore(core)
   const beginsStep = (rule: Rule): boolean => rules.find(({ step }) => step === rule.step) === rule
   const firstRules = rules.filter(beginsStep).slice(1)
 
   // Go backwards, since the code before a step also lacks all later steps.
-  const steps: Step[] = []
+  const steps: SpecStepStart[] = []
   let edits: readonly Edit[] = []
   for (const first of firstRules.toReversed()) {
     const removal = written.find(({ id }) => id === nameOf({ ...core, first }))
@@ -53,7 +53,7 @@ export function stepsOf(core: Core): readonly Step[] {
 }
 
 /** The code of a learner who has followed the page up to this step. */
-export async function codeBefore(step: Step): Promise<CodeSource> {
+export async function codeBefore(step: SpecStepStart): Promise<CodeSource> {
   const asked = rulesOfCore(step).filter((rule) => rule.step < step.first.step)
   const tree = await makeStudentTree((stage, promised) =>
     stage === step.stage && asked.some(({ number }) => rulesOf(promised).includes(number)) ? "ours" : "skeleton",
@@ -63,16 +63,16 @@ export async function codeBefore(step: Step): Promise<CodeSource> {
   return { tree, reference: [], fillIn: step.stage.n, edits: editsIn(() => folder("projects", step.stage), edits) }
 }
 
-export const isOfStep = ({ stage, first }: Step, check: CheckInfo): boolean =>
+export const isOfStep = ({ stage, first }: SpecStepStart, check: CheckInfo): boolean =>
   stepOf(readSpec(stage), check) === first.step
 
 /** The checks of the earlier steps, and then those of this one. */
-export function checksUpTo(step: Step, all: readonly CheckInfo[]): readonly CheckInfo[] {
+export function checksUpTo(step: SpecStepStart, all: readonly CheckInfo[]): readonly CheckInfo[] {
   const spec = readSpec(step.stage)
   return inPageOrder(spec, checksOfCore(step, all)).filter((check) => stepOf(spec, check) <= step.first.step)
 }
 
-export function stepProblems(step: Step, checks: readonly CheckOutcome[]): readonly string[] {
+export function stepProblems(step: SpecStepStart, checks: readonly CheckOutcome[]): readonly string[] {
   const { number, path: page } = step.first
   if (!step.edits) return [`${page}: the step that begins with rule ${number} is not in ${path}: add ${nameOf(step)}`]
 

@@ -5,7 +5,7 @@ import { minified } from "../../run/bundle.ts"
 import { bundleDefaults } from "../../run/compile/compile.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { bundleSuite, suiteName } from "../../run/bundle-suite.ts"
-import { allEntries, entryFor, linkedText, type Entry } from "../../raft/link/link.ts"
+import { allEntries, entryFor, linkedText, type EntryName } from "../../raft/link/link.ts"
 import { mixtures, codeSourceOf, fullStage, loadMutants, nameOf, raftMutants } from "../../run/load-mutants.ts"
 import { sealedPath } from "../../course/sealed/kit-info.ts"
 import { seal, type Texts } from "../../course/sealed/seal.ts"
@@ -41,7 +41,7 @@ async function referenceTexts(stage: Stage): Promise<Texts> {
 async function raftTexts(): Promise<Texts> {
   const texts: Record<string, string> = {}
   // Most of these Rafts are already cached, since the suites use the same ones.
-  const link = async (source: CodeSource, entry: Entry): Promise<string> =>
+  const link = async (source: CodeSource, entry: EntryName): Promise<string> =>
     (await transform(await linkedText(source, entry), { ...minified, format: "cjs", target: bundleDefaults.target }))
       .code
   for (const entry of allEntries) texts[entry] = await link(reference, entry)

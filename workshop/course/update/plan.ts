@@ -8,7 +8,7 @@ import { git } from "../../lib/git.ts"
 import { stages } from "../stages.ts"
 
 /** A file's contents, as git records them. */
-export interface Version {
+export interface FileVersion {
   readonly mode: string
   readonly hash: string
 }
@@ -18,7 +18,7 @@ type History = ReadonlyMap<string, ReadonlySet<string>>
 
 export interface Plan {
   /** By path. `undefined` means that the file is removed. */
-  readonly changes: ReadonlyMap<string, Version | undefined>
+  readonly changes: ReadonlyMap<string, FileVersion | undefined>
   /** Files that both the course and this repository have changed, or added. */
   readonly kept: readonly string[]
   /**
@@ -44,7 +44,7 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
     historyOf(repository, ["--full-history", "HEAD", "--", "projects", "workshop/languages"]),
   )
 
-  const changes = new Map<string, Version | undefined>()
+  const changes = new Map<string, FileVersion | undefined>()
   const kept: string[] = []
   const keptWork: string[] = []
 
@@ -70,7 +70,7 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
   return { changes, kept, keptWork }
 }
 
-const has = (history: History, path: string, { hash }: Version): boolean => history.get(path)?.has(hash) === true
+const has = (history: History, path: string, { hash }: FileVersion): boolean => history.get(path)?.has(hash) === true
 
 /**
  * Whether students write in this file. In another language, a project is one file with its name, such as `the_log.py`.
@@ -125,18 +125,18 @@ function withLanguages<T>(repository: string, files: ReadonlyMap<string, T>): Re
   return withCopies
 }
 
-function treeOf(repository: string, commit: string): ReadonlyMap<string, Version> {
+function treeOf(repository: string, commit: string): ReadonlyMap<string, FileVersion> {
   const entries = git(repository, ["ls-tree", "-r", "-z", commit]).matchAll(/(\d+) blob (\w+)\t([^\0]+)/g)
   return new Map([...entries].map(([, mode = "", hash = "", path = ""]) => [path, { mode, hash }]))
 }
 
-function stagedIn(repository: string): ReadonlyMap<string, Pick<Version, "hash">> {
+function stagedIn(repository: string): ReadonlyMap<string, Pick<FileVersion, "hash">> {
   const entries = git(repository, ["ls-files", "--stage", "-z"]).matchAll(/\d+ (\w+) \d\t([^\0]+)/g)
   return new Map([...entries].map(([, hash = "", path = ""]) => [path, { hash }]))
 }
 
 /** Git converts line endings before it computes a hash. A folder in place of a file counts as a version of its own. */
-function onDisk(repository: string, paths: readonly string[]): ReadonlyMap<string, Pick<Version, "hash">> {
+function onDisk(repository: string, paths: readonly string[]): ReadonlyMap<string, Pick<FileVersion, "hash">> {
   const existing = paths.filter((path) => existsSync(join(repository, path)))
   const files = existing.filter((path) => statSync(join(repository, path)).isFile())
   const hashes = git(repository, ["hash-object", "--stdin-paths"], { input: files.join("\n") }).split("\n")

@@ -17,7 +17,7 @@ export type Ending =
   | { readonly kind: "exited"; readonly how: string }
   | { readonly kind: "stuck"; readonly seconds: number }
 
-export type Request = { readonly program: number } & (
+export type ThreadRequest = { readonly program: number } & (
   | {
       readonly type: "start"
       readonly command: Command
@@ -141,7 +141,7 @@ export class Links {
   }
 
   /** Sends a request to the thread, and blocks until it is answered. */
-  #request<R extends Request>(request: R): Answers[R["type"]] {
+  #request<R extends ThreadRequest>(request: R): Answers[R["type"]] {
     const number = ++this.#requests
     this.#port.postMessage([number, request])
 

@@ -7,7 +7,7 @@ import { clearTimeout, setInterval, setTimeout } from "node:timers"
 import { fileURLToPath, URL } from "node:url"
 import { workerData } from "node:worker_threads"
 
-/** @import { Answers, Command, Ending, Request, Shared, Stderr } from "./link.ts" */
+/** @import { Answers, Command, Ending, ThreadRequest, Shared, Stderr } from "./link.ts" */
 
 /** @type {Shared & { port: import("node:worker_threads").MessagePort }} */
 const { port, answered, timedProgram, timeLimit, clockResets } = workerData
@@ -120,7 +120,7 @@ function killGroup(pid) {
 /** @type {Map<number, Program>} */
 const programs = new Map()
 
-/** @param {Request} request */
+/** @param {ThreadRequest} request */
 async function handle(request) {
   if (request.type === "start") {
     const program = new Program(request.command, request.cwd, request.stderr)
@@ -136,7 +136,7 @@ async function handle(request) {
   return await program.stop(request.grace)
 }
 
-port.on("message", async (/** @type {[number, Request]} */ [number, request]) => {
+port.on("message", async (/** @type {[number, ThreadRequest]} */ [number, request]) => {
   const answer = await handle(request).catch((error) => new Error(String(error)))
   port.postMessage([number, answer])
   Atomics.store(answered, 0, number)

@@ -11,7 +11,7 @@ import { describeFilledIn, type FilledIn } from "../../run/compile/fill-in.ts"
 import { watchForUnwritten, withFrozenInput, withPlaces, mixRafts } from "../link/wrap-raft.ts"
 import { isUnusual, unusualCluster } from "../link/unusual.ts"
 import { filledInFor, linkRaft, raftIn } from "../link/link.ts"
-import { findChange, type Change } from "../link/changed-rafts.ts"
+import { findChange, type RaftChange } from "../link/changed-rafts.ts"
 import { formatProgramChoice, openProgram, type Program, type ProgramChoice } from "../program/index.ts"
 import { findCode } from "../link/find-code.ts"
 import { parseRaftOptions } from "../link/raft-name.ts"
@@ -144,7 +144,7 @@ export function refuseOtherSubject({ bug, subject = "ours" }: Pick<Choice, "bug"
   }
 }
 
-async function loadChange(change: Change): Promise<Pick<Chosen, "raft" | "what" | "advice">> {
+async function loadChange(change: RaftChange): Promise<Pick<Chosen, "raft" | "what" | "advice">> {
   const { planted } = change
   const { isSafe } = change.raft
 
@@ -158,7 +158,7 @@ async function loadChange(change: Change): Promise<Pick<Chosen, "raft" | "what" 
   return isSafe ? { raft, what } : { raft, what, advice: adviceFor(change) }
 }
 
-function adviceFor({ raft: { id }, unsafe }: Change): string {
+function adviceFor({ raft: { id }, unsafe }: RaftChange): string {
   return unsafe === undefined
     ? `No search has found this bug yet. It may only stop a cluster from making progress (npx workshop simulate --until-failure --bug ${id}) or be visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
     : `To find the harm that this bug does, run search with --servers ${unsafe} and enough schedules.`

@@ -5,7 +5,7 @@ import { linearize, smallestPart } from "./linearize.ts"
 
 export type { Operation }
 
-export type Verdict =
+export type LinearizabilityResult =
   | { readonly linearizable: true }
   | {
       /** `null`: unknown, because the search gave up. The problem is NP-complete. */
@@ -26,8 +26,8 @@ const defaultSteps = 100_000
  * Kroening: https://arxiv.org/abs/1504.00204).
  * @param steps  the maximum number of search steps per key
  */
-export function checkLinearizable(history: readonly Operation[], steps = defaultSteps): Verdict {
-  let verdict: Verdict = { linearizable: true }
+export function checkLinearizable(history: readonly Operation[], steps = defaultSteps): LinearizabilityResult {
+  let verdict: LinearizabilityResult = { linearizable: true }
 
   for (const [key, operations] of groupBy(history, (operation) => operation.key)) {
     const problem = { claims: operations.map(toClaim), starts: [null] }

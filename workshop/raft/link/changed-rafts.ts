@@ -20,7 +20,7 @@ export interface ChangedRaft {
   readonly isSafe: boolean
 }
 
-export interface Change {
+export interface RaftChange {
   readonly raft: ChangedRaft
   /** The edit of our solution. There is none if the flaw is in the disk, which only our own tools can simulate. */
   readonly planted?: Planted
@@ -42,7 +42,7 @@ const safeVariants = ["silent-to-the-past"]
 /** The chapters that `as-raft.ts` enables. A bug in another of project 11's files would change nothing in the lab. */
 const chapterFiles = ["snapshots.ts", "membership.ts", "reads.ts"]
 
-const voteNotSaved: Change = {
+const voteNotSaved: RaftChange = {
   raft: { id: "vote-not-saved", what: "does not save its vote, so a restart forgets it", isFull: false, isSafe: false },
   unsafe: 3,
   link: () => linkedText(reference, "forgetful"),
@@ -52,20 +52,20 @@ const voteNotSaved: Change = {
  * The Raft of project 9's first ticket, for the scene of a hunt that is won. A list or a search would give its bug
  * away.
  */
-const ticketA: Change = {
+const ticketA: RaftChange = {
   raft: { id: "ticket-a", what: "the one in project 9's first ticket", isFull: false, isSafe: false },
   unsafe: 3,
   link: () => linkedText(reference, "ticketA"),
 }
 
-const plant = (stage: Stage, bug: Bug | Variant, isSafe: boolean): Change => ({
+const plant = (stage: Stage, bug: Bug | Variant, isSafe: boolean): RaftChange => ({
   raft: { id: bug.id, what: bug.what, isFull: stage === fullStage, isSafe },
   planted: { stage, bug },
   unsafe: "unsafe" in bug ? bug.unsafe : undefined,
   link: () => mutantText(stage, bug),
 })
 
-function changesIn(stage: Stage): readonly Change[] {
+function changesIn(stage: Stage): readonly RaftChange[] {
   const { bugs, variants } = loadMutants(stage)
   const safe = variants.filter(({ id }) => safeVariants.includes(id))
   return [...bugs.map((bug) => plant(stage, bug, false)), ...safe.map((variant) => plant(stage, variant, true))]
@@ -76,7 +76,7 @@ function changesIn(stage: Stage): readonly Change[] {
  * @param among  the projects that the command runs
  * @throws UsageError if there is no such bug, or if it is in another project
  */
-export function findChange(id: string, among = raftStages): Change {
+export function findChange(id: string, among = raftStages): RaftChange {
   const known = [voteNotSaved.raft.id]
 
   for (const stage of new Set([...among, ...stages])) {
@@ -107,21 +107,21 @@ export function findBug(id: string, among = raftStages): Planted {
   )
 }
 
-function runsInLab({ planted, unsafe }: Change): boolean {
+function runsInLab({ planted, unsafe }: RaftChange): boolean {
   if (!planted || raftStages.includes(planted.stage)) return true
   if (planted.stage !== fullStage) return false
   return unsafe !== undefined || planted.bug.edit.some(({ file = "" }) => chapterFiles.includes(file))
 }
 
 /** A command that can run a change. */
-function commandFor(change: Change): string {
+function commandFor(change: RaftChange): string {
   const n = change.planted?.stage.n ?? 0
   if (runsInLab(change)) return "lab"
   if (change.planted?.bug.edit.some(({ file }) => file === "crossing.ts")) return "lab traffic-light"
   return n >= 10 ? `lab --cluster --project ${n}` : `verify ${n}`
 }
 
-function findForLab(id: string): Change {
+function findForLab(id: string): RaftChange {
   const change = id === ticketA.raft.id ? ticketA : findChange(id, linkableStages)
   if (runsInLab(change)) return change
   throw new UsageError(

@@ -31,7 +31,7 @@ const stackFrame = /^ +at (.+):(\d+):(\d+)\)?$/gm
 const studentPath = /\bprojects\/[\w-]+\/(?!given\/)(?!.*\bprojects\/).+$/
 
 /** The topmost stack frame in a student's project, in any language, such as `projects/04-the-log/index.ts:12`. */
-export function placeOf({ stack = "" }: Error): string | undefined {
+export function studentFrameOf({ stack = "" }: Error): string | undefined {
   for (const [, file = "", row = "", column = ""] of stack.matchAll(stackFrame)) {
     const moduleNumber = /linked-(\d+)\.cjs$/.exec(file)?.[1]
     const map = maps[Number(moduleNumber)]

@@ -1,6 +1,6 @@
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { deepFreeze, isMutation } from "../../suite/freeze.ts"
-import { placeOf } from "./evaluate.ts"
+import { studentFrameOf } from "./evaluate.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
 /** Combines several Raft implementations so that each server can run a different one. */
@@ -52,7 +52,7 @@ export function withPlaces<Args extends readonly unknown[], Result>(
     } catch (error) {
       if (!(error instanceof Error) || isUnwritten(error)) throw error
 
-      const place = placeOf(error.cause instanceof Error ? error.cause : error)
+      const place = studentFrameOf(error.cause instanceof Error ? error.cause : error)
       if (place === undefined) throw error
       throw Object.assign(new Error(atPlace(error.message, place)), { name: error.name })
     }

@@ -10,14 +10,21 @@ import type { Command } from "../../languages/pipe/link.ts"
 import type { Limits } from "../../languages/pipe/pipe.ts"
 import { clip } from "../../lib/text/style.ts"
 import { AdapterProcess } from "./process.ts"
-import { AdapterError, describeFailure, parseReply, type Call, type Failure, type Reply } from "./protocol.ts"
+import {
+  AdapterError,
+  describeFailure,
+  parseReply,
+  type AdapterCall,
+  type ServerFailure,
+  type Reply,
+} from "./protocol.ts"
 
 /** A call to a server, and the calls before it. The first is a `start`. */
-export interface Past {
+export interface CallHistory {
   readonly call: string
   /** `null` if it is too long to keep. */
   readonly reply: string | null
-  readonly before: Past | null
+  readonly before: CallHistory | null
   readonly length: number
 }
 
@@ -40,8 +47,8 @@ const whyNotDeterministic =
   "Does it use a clock, random numbers, threads, or a variable that `start` does not reset or that servers share?"
 
 interface Answer {
-  readonly reply: Reply | Failure
-  readonly past: Past
+  readonly reply: Reply | ServerFailure
+  readonly past: CallHistory
 }
 
 export class Adapter {
@@ -50,15 +57,15 @@ export class Adapter {
    * Where each of the program's servers is now. A server is missing after a failure, which leaves it in an unknown
    * state.
    */
-  readonly #current = new Map<ServerId, Past>()
+  readonly #current = new Map<ServerId, CallHistory>()
   /**
    * The answers to recent calls, by the calls before them. Shrinking asks mostly what it has asked before, and it takes
    * long to wait for a hang.
    */
-  readonly #answers = new Map<Past | null, Map<string, Answer>>()
+  readonly #answers = new Map<CallHistory | null, Map<string, Answer>>()
   #cacheSize = 0
   /** The latest call that failed, until `verify` has tried it a second time. */
-  #unconfirmed: { readonly failure: Failure; readonly past: Past } | undefined
+  #unconfirmed: { readonly failure: ServerFailure; readonly past: CallHistory } | undefined
   #lives = 0
   #fault: AdapterError | undefined
 
@@ -72,7 +79,11 @@ export class Adapter {
    * @throws AdapterError, and from then on at every call: the tools catch what a step throws, but not what a start
    *   throws
    */
-  call<T>(before: Past | null, request: Call, read: (reply: Reply | Failure, past: Past) => T): T {
+  call<T>(
+    before: CallHistory | null,
+    request: AdapterCall,
+    read: (reply: Reply | ServerFailure, past: CallHistory) => T,
+  ): T {
     return this.#guarded(() => {
       if (!before) this.#endLife(request.id)
 
@@ -133,7 +144,7 @@ export class Adapter {
     }
   }
 
-  #callAndCache(id: ServerId, before: Past | null, call: string): Answer {
+  #callAndCache(id: ServerId, before: CallHistory | null, call: string): Answer {
     if (before && before !== this.#current.get(id)) this.#repeat(before)
     this.#current.delete(id)
 
@@ -154,7 +165,7 @@ export class Adapter {
     return { reply, past }
   }
 
-  #send(call: string): { readonly reply: Reply | Failure; readonly line: string } {
+  #send(call: string): { readonly reply: Reply | ServerFailure; readonly line: string } {
     const answer = this.#process.ask(call)
     const line = typeof answer === "string" ? answer : ""
     const reply = typeof answer === "string" ? parseReply(call, answer) : answer
@@ -168,9 +179,9 @@ export class Adapter {
   }
 
   /** Makes a life's calls again, up to `last`, and requires the same replies. */
-  #repeat(last: Past): void {
-    const chain: Past[] = []
-    for (let past: Past | null = last; past; past = past.before) chain.push(past)
+  #repeat(last: CallHistory): void {
+    const chain: CallHistory[] = []
+    for (let past: CallHistory | null = last; past; past = past.before) chain.push(past)
     chain.reverse()
 
     const lines = this.#process.repeat(chain.map(({ call }) => call))
@@ -182,7 +193,7 @@ export class Adapter {
   }
 }
 
-function beginningOf(past: Past): Past {
+function beginningOf(past: CallHistory): CallHistory {
   while (past.before && past.length > longestRepeated) past = past.before
   return past
 }

@@ -4,7 +4,7 @@ import type { Entry, ServerId, Term } from "../../../projects/03-planning/contra
 import { Commands } from "./commands.ts"
 import type { ProgramNode } from "./program-node.ts"
 
-export class Cluster {
+export class ClusterHistory {
   readonly commands = new Commands()
   /** The entries that any server has committed. A snapshot stands for some of these, whichever server took it. */
   readonly committed: Entry[] = []

@@ -66,7 +66,7 @@ export class Coverage {
   }
 
   /** Says what was tested and what was not, for a verdict that finds nothing wrong. */
-  summarize(assumptions: Assumptions, gaps: Gaps = gapsOfAnyAdapter): Summary {
+  summarize(assumptions: Assumptions, gaps: Gaps = gapsOfAnyAdapter): CoverageSummary {
     const { occurred, givenUpVote } = this
 
     const tested = ["the five properties of Figure 3", "exceptions and hangs"]
@@ -128,7 +128,7 @@ export class Coverage {
   }
 }
 
-export interface Summary {
+export interface CoverageSummary {
   readonly tested: string
   readonly untested: readonly string[]
   /** What the Raft does against the paper's rules, but without harm. */

@@ -10,9 +10,9 @@ import type {
   RaftNode,
   ServerId,
 } from "../../../projects/03-planning/contract.ts"
-import type { Cluster } from "./cluster.ts"
+import type { ClusterHistory } from "./cluster.ts"
 import { noReport, type ProgramNode } from "./program-node.ts"
-import { AdapterError, commandsApplied, type Call, type MessageType, type Reply } from "./protocol.ts"
+import { AdapterError, commandsApplied, type AdapterCall, type MessageType, type Reply } from "./protocol.ts"
 import { isNewServer, type WholeLog } from "./whole-log.ts"
 
 export function blankNode(id: ServerId, voters: readonly ServerId[]): ProgramNode {
@@ -60,10 +60,10 @@ export interface Observed {
 export function observe(
   before: ProgramNode,
   event: RaftEvent | null,
-  request: Call,
+  request: AdapterCall,
   reply: Reply,
   { log, added }: WholeLog,
-  cluster: Cluster,
+  cluster: ClusterHistory,
 ): Observed {
   const { role, term, base } = reply
   requireConsistent(before, request, reply, log)
@@ -106,7 +106,12 @@ function leaderAfter(before: RaftNode, event: RaftEvent | null, { role, term }: 
  * Some Rafts learn of a commit before they have the entry. The entries that they do have may be about to be replaced,
  * so these count only if they are the committed ones, or if the server applies them.
  */
-function countCommitted(before: RaftNode, reply: Reply, { entries }: Log, { committed, commands }: Cluster): number {
+function countCommitted(
+  before: RaftNode,
+  reply: Reply,
+  { entries }: Log,
+  { committed, commands }: ClusterHistory,
+): number {
   if (reply.commit <= entries.length) return reply.commit
 
   let count = Math.min(before.commitIndex, reply.commit)
@@ -123,7 +128,7 @@ export const isFromLeader = (event: RaftEvent | null, term: number): event is Me
   event !== null && "term" in event && event.term === term && fromLeaders.includes(event.type)
 
 /** Finds the adapter's mistakes that would otherwise look like the Raft's, or would hide them. */
-function requireConsistent({ voters }: RaftNode, request: Call, reply: Reply, log: Log): void {
+function requireConsistent({ voters }: RaftNode, request: AdapterCall, reply: Reply, log: Log): void {
   const fault = (what: string, advice: string): AdapterError => new AdapterError(JSON.stringify(request), what, advice)
 
   const unknown = reply.send?.find(({ to }) => !voters.includes(to))?.to

@@ -5,7 +5,7 @@ import { Worker } from "node:worker_threads"
 import { Links, type Command, type Stderr } from "../../languages/pipe/link.ts"
 import { describeFault, Pipe, type Fault, type Limits } from "../../languages/pipe/pipe.ts"
 import { root } from "../../lib/root.ts"
-import { AdapterError, parseReply, type Failure } from "./protocol.ts"
+import { AdapterError, parseReply, type ServerFailure } from "./protocol.ts"
 
 const advice: Readonly<Record<Fault["kind"], string>> = {
   missing: "Check the command. On Windows, a script such as npx needs `cmd /c` before it.",
@@ -54,7 +54,7 @@ export class AdapterProcess {
    * @returns the reply, or how the program came to its end, and then all its servers are gone
    * @throws AdapterError
    */
-  ask(call: string): string | Failure {
+  ask(call: string): string | ServerFailure {
     if (this.#firstCall === undefined) return this.#makeFirstCall(call)
 
     const pipe = this.#open()

@@ -20,11 +20,11 @@ export interface ProgramNode extends RaftNode {
   readonly canCrash: boolean
   /** On an ordered network: the serial number of the last message that it has received from each server. */
   readonly lastHeard: Readonly<Record<ServerId, number>>
-  readonly report: Report
+  readonly report: CallReport
 }
 
 /** What happened in the call that led to a state. `solutions/08-testing/words.ts` puts it in the story. */
-export interface Report {
+export interface CallReport {
   readonly call: "start" | "timeout" | "heartbeat" | "propose" | "receive" | "snapshot" | "choose" | null
   /** What a comparison of the states does not show, such as "applies x=1". */
   readonly did: readonly string[]
@@ -32,7 +32,7 @@ export interface Report {
   readonly broken: Violation | null
 }
 
-export const noReport: Report = { call: null, did: [], note: null, broken: null }
+export const noReport: CallReport = { call: null, did: [], note: null, broken: null }
 
 export const isProgramNode = (node: RaftNode): node is ProgramNode => "report" in node
 

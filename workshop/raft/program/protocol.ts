@@ -11,7 +11,7 @@ import { atPlace } from "../link/wrap-raft.ts"
 
 export type Disk = Readonly<Record<string, unknown>>
 
-export type Call = { readonly id: ServerId } & (
+export type AdapterCall = { readonly id: ServerId } & (
   | { readonly call: "start"; readonly servers: readonly ServerId[]; readonly disk: Disk; readonly maxEntries: number }
   | { readonly call: "timeout" | "heartbeat" | "snapshot" }
   | { readonly call: "choose"; readonly choice: string }
@@ -86,7 +86,7 @@ export function commandsApplied({ apply }: Reply): readonly AppliedCommand[] {
 }
 
 /** Why a call did not end with a state. */
-export interface Failure {
+export interface ServerFailure {
   readonly kind: "exception" | "hang" | "exit"
   readonly what: string
   readonly where?: string | null | undefined
@@ -94,7 +94,7 @@ export interface Failure {
 }
 
 /** What the server does, as in "it hangs: …". */
-export function describeFailure({ kind, what, where }: Failure): string {
+export function describeFailure({ kind, what, where }: ServerFailure): string {
   const verb = { exception: "throws an exception", hang: "hangs", exit: "brings the program down" }[kind]
   return `${verb}: ${where ? atPlace(what, where) : what}`
 }
@@ -109,7 +109,7 @@ export class AdapterError extends UsageError {
 }
 
 /** @throws AdapterError */
-export function parseReply(call: string, line: string): Reply | Failure {
+export function parseReply(call: string, line: string): Reply | ServerFailure {
   const json = parseJson(line)
   if (typeof json !== "object" || json === null) {
     const what = `wrote a line that is not a JSON object: ${JSON.stringify(clip(line, 200))}`

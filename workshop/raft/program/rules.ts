@@ -4,7 +4,7 @@ import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Always, Moment, Violation } from "../../../projects/08-testing/contract.ts"
 import type { Law, Laws } from "../link/laws.ts"
 import { isProgramNode, type ProgramNode } from "./program-node.ts"
-import type { Failure } from "./protocol.ts"
+import type { ServerFailure } from "./protocol.ts"
 
 export const votesStay = "A vote is never forgotten (section 5.2)"
 export const majorityFirst = "A committed entry is on a majority (section 5.3)"
@@ -12,7 +12,7 @@ export const appliedInOrder = "Committed commands are applied in order, each onc
 export const snapshotsAreCommitted = "A snapshot stands for the committed entries (section 7)"
 export const neverBack = "A state machine never goes back (section 7)"
 
-export const failureRules: Readonly<Record<Failure["kind"], string>> = {
+export const failureRules: Readonly<Record<ServerFailure["kind"], string>> = {
   exception: "A server never throws an exception",
   hang: "A server never hangs",
   exit: "A server never exits",

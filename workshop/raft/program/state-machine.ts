@@ -3,7 +3,7 @@
 import type { Entry } from "../../../projects/03-planning/contract.ts"
 import type { Violation } from "../../../projects/08-testing/contract.ts"
 import { clip } from "../../lib/text/style.ts"
-import type { Cluster } from "./cluster.ts"
+import type { ClusterHistory } from "./cluster.ts"
 import type { ProgramNode } from "./program-node.ts"
 import type { Reply, Restore } from "./protocol.ts"
 import { appliedInOrder, neverBack, snapshotsAreCommitted } from "./rules.ts"
@@ -12,12 +12,12 @@ export interface StateMachine {
   /** The index of the last command that was applied, or of the last snapshot that it was restored from. */
   readonly index: number
   /** Whether a command was applied since the last snapshot was asked for or restored. */
-  readonly hasNews: boolean
+  readonly hasNewCommands: boolean
   /** Nothing is judged after a fault, or after a snapshot of entries that nobody was seen to commit. */
-  readonly isSpoiled?: true
+  readonly isUnverifiable?: true
 }
 
-export const emptyStateMachine: StateMachine = { index: 0, hasNews: false }
+export const emptyStateMachine: StateMachine = { index: 0, hasNewCommands: false }
 
 export interface Applied {
   readonly machine: StateMachine
@@ -33,7 +33,7 @@ type Item = { readonly command: string; readonly index?: number } | Restore
  * Goes through a reply's `apply`.
  * @param node  the state after the call
  */
-export function applyAll(before: StateMachine, node: ProgramNode, { apply }: Reply, cluster: Cluster): Applied {
+export function applyAll(before: StateMachine, node: ProgramNode, { apply }: Reply, cluster: ClusterHistory): Applied {
   const items = (apply ?? [])
     .filter((item) => item !== null)
     .map((item): Item => (typeof item === "string" ? { command: item } : item))
@@ -41,10 +41,12 @@ export function applyAll(before: StateMachine, node: ProgramNode, { apply }: Rep
 
   let machine = before
   for (const item of items) {
-    if (machine.isSpoiled) break
+    if (machine.isUnverifiable) break
 
     const next = "commands" in item ? restore(machine, node, item, cluster) : applyOne(machine, node, item, cluster)
-    if ("property" in next) return { machine: { ...machine, hasNews: true, isSpoiled: true }, did, broken: next }
+    if ("property" in next) {
+      return { machine: { ...machine, hasNewCommands: true, isUnverifiable: true }, did, broken: next }
+    }
     machine = next
   }
   return { machine, did, broken: null }
@@ -70,7 +72,7 @@ function applyOne(
   machine: StateMachine,
   node: ProgramNode,
   { command: text, index: claimed }: { readonly command: string; readonly index?: number },
-  { commands }: Cluster,
+  { commands }: ClusterHistory,
 ): StateMachine | Violation {
   const { id, log, commitIndex, lastApplied, snapshotIndex } = node
   let { index } = machine
@@ -80,7 +82,7 @@ function applyOne(
   const next = index < Math.max(commitIndex, lastApplied) ? log.entries[index] : undefined
   const hasRightIndex = claimed === undefined || claimed === index + 1
   const isNext = next !== undefined && next.command === commands.decode(text) && hasRightIndex
-  if (isNext) return { index: index + 1, hasNews: true }
+  if (isNext) return { index: index + 1, hasNewCommands: true }
 
   const where = index < snapshotIndex ? ", which only its snapshot has" : ""
   const expected = next
@@ -94,7 +96,7 @@ function restore(
   machine: StateMachine,
   { id }: ProgramNode,
   snapshot: Restore,
-  cluster: Cluster,
+  cluster: ClusterHistory,
 ): StateMachine | Violation {
   const { committed, commands } = cluster
   const textsOf = (entries: readonly Entry[]): readonly string[] =>
@@ -105,7 +107,7 @@ function restore(
   const index = snapshot.index ?? indexOfCommand(committed, held.length)
 
   if (cluster.hasGaps && (index > committed.length || held.length > textsOf(committed).length)) {
-    return { index, hasNews: false, isSpoiled: true }
+    return { index, hasNewCommands: false, isUnverifiable: true }
   }
   if (index > committed.length) {
     return { property: snapshotsAreCommitted, what: `${restored}, but no server has committed that entry` }
@@ -124,7 +126,7 @@ function restore(
       what: `${restored}, but had already applied entry ${machine.index}, which is not in it`,
     }
   }
-  return { index, hasNews: false }
+  return { index, hasNewCommands: false }
 }
 
 /** The index of the entry with the nth command, or of the last entry if there are fewer. */

@@ -9,7 +9,7 @@ import { orRestart, withinLimits } from "./bundler-process.ts"
 import type { FilledIn } from "./fill-in.ts"
 import { Imports } from "./imports.ts"
 import { saveOutlines } from "./outline-cache.ts"
-import { readFiles, type FormatPath } from "./read-files.ts"
+import { readFilesPlugin, type FormatPath } from "./read-files.ts"
 import { findUnmatched } from "./brackets.ts"
 import { StudentFiles } from "./student-files.ts"
 
@@ -58,7 +58,7 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
       ...bundleDefaults,
       ...rest,
       absWorkingDir: source.tree,
-      plugins: [...rules, imports.plugin, readFiles(source, formatPath), ...plugins],
+      plugins: [...rules, imports.plugin, readFilesPlugin(source, formatPath), ...plugins],
       metafile: true,
       write: false,
     })

@@ -21,13 +21,13 @@ export interface FilledIn extends Promised, Pick<Attempt, "isBegun"> {
 }
 
 /** Whether our version may stand in for an export, if the student's is unfinished or missing. */
-export function mayFillIn({ fillIn, asItStands = [], tree }: CodeSource, stage: Stage, promised: Promised): boolean {
+export function mayFillIn({ fillIn, neverFillIn = [], tree }: CodeSource, stage: Stage, promised: Promised): boolean {
   if (fillIn === undefined || solutionFile(stage, promised.file) === undefined) return false
   if (fillIn === "all") return true
 
   // In another language, project 10 is only the server. The suite needs a client to talk to it.
   if (stage.n === 10 && promised.file === "client.ts" && isInAnotherLanguage(stage, tree)) return true
-  if (fillIn === stage.n) return promised.isOptional && !asItStands.includes(promised.file)
+  if (fillIn === stage.n) return promised.isOptional && !neverFillIn.includes(promised.file)
 
   // With our Raft at hand, project 8's checks could find every planted bug by comparing the two.
   if (fillIn === 8 && (stage.n > 4 || promised.name === "appendEntries")) return false
@@ -40,7 +40,7 @@ export function mayFillIn({ fillIn, asItStands = [], tree }: CodeSource, stage: 
  */
 export function toReplace(source: CodeSource, stage: Stage, attempts: readonly Attempt[]): readonly Attempt[] {
   const isHeldBack = ({ file, isOptional }: Attempt): boolean =>
-    isOptional && source.heldBack?.includes(`${folder("projects", stage)}/${file}`) === true
+    isOptional && source.alwaysFillIn?.includes(`${folder("projects", stage)}/${file}`) === true
   const isReplaced = (attempt: Attempt): boolean =>
     (attempt.state !== "finished" || isHeldBack(attempt)) && mayFillIn(source, stage, attempt)
 

@@ -10,7 +10,7 @@ export interface Times {
   /** The time spent computing or sleeping. */
   readonly used: number
   /** The time spent waiting for a core or for the disk. */
-  readonly heldBack: number
+  readonly stalled: number
 }
 
 export interface Sample extends Times {
@@ -20,20 +20,20 @@ export interface Sample extends Times {
   readonly memory: number
 }
 
-const noTime: Times = { computed: 0, used: 0, heldBack: 0 }
+const noTime: Times = { computed: 0, used: 0, stalled: 0 }
 
 /** The time that passed between two samples, rounded down. */
 export const between = (from: Times, to: Sample): Times => ({
   computed: to.computed - from.computed - to.precision,
   used: to.used - from.used - to.precision,
-  heldBack: to.heldBack - from.heldBack,
+  stalled: to.stalled - from.stalled,
 })
 
 /**
  * Whether the machine is so busy that there is no point in waiting: in two minutes, the process had less than 1% of the
  * time.
  */
-export const isStarved = ({ used, heldBack }: Times): boolean => heldBack > Math.max(120_000, 100 * used)
+export const isStarved = ({ used, stalled }: Times): boolean => stalled > Math.max(120_000, 100 * used)
 
 export const canMeasureTime = async (): Promise<boolean> => (await processesFrom(process.pid)) !== undefined
 
@@ -77,7 +77,7 @@ export class Stopwatch {
     this.#times = {
       computed: before.computed + computed,
       used: before.used + computed + slept,
-      heldBack: before.heldBack + Math.max(0, samplingInterval - computed - slept),
+      stalled: before.stalled + Math.max(0, samplingInterval - computed - slept),
     }
 
     const precision = Math.max(0, ...all.map((info) => info.precision))

@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { writeFiles } from "../../../lib/files.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
-import { hooksInRuntime, patches, tried } from "./patches.ts"
+import { hooksInRuntime, patches, testedVersions } from "./patches.ts"
 
 export interface Go {
   readonly command: string
@@ -33,7 +33,7 @@ const run = (command: string, args: readonly string[], cwd?: string) =>
 
 export const needsGo = (problem: string): UsageError =>
   new UsageError(
-    `--mit works with Go 1.${tried.oldest} to 1.${tried.newest}, but ${problem}. Install Go 1.${tried.newest}: unpack its archive from https://go.dev/dl in any folder, and set WORKSHOP_GO to the path of go/bin/go there`,
+    `--mit works with Go 1.${testedVersions.oldest} to 1.${testedVersions.newest}, but ${problem}. Install Go 1.${testedVersions.newest}: unpack its archive from https://go.dev/dl in any folder, and set WORKSHOP_GO to the path of go/bin/go there`,
   )
 
 /** @throws UsageError that says what to install */
@@ -51,8 +51,8 @@ export function findGo(): Go {
 
   const [version = "", root = ""] = stdout.split("\n")
   const minor = Number(/go1\.(\d+)/.exec(version)?.[1] ?? 0)
-  if (minor < tried.oldest) throw needsGo(`"${command}" is ${version || "older than 1.16"}`)
-  return { command, version, root, isNew: minor > tried.newest }
+  if (minor < testedVersions.oldest) throw needsGo(`"${command}" is ${version || "older than 1.16"}`)
+  return { command, version, root, isNew: minor > testedVersions.newest }
 }
 
 /**

@@ -13,7 +13,7 @@ export interface Patch {
 }
 
 /** The minor versions of Go 1 with which the patches were tried. A newer one must pass `selftest/`. */
-export const tried = { oldest: 25, newest: 26 } as const
+export const testedVersions = { oldest: 25, newest: 26 } as const
 
 /** Puts a statement at the beginning of a function. */
 const prependStatement = (file: string, header: string, statement: string): Patch => ({
