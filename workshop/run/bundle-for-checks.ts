@@ -74,7 +74,7 @@ function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: stri
     if (cached) return cached
 
     const ourPaths = ours.map((file) => `${folder("projects", stage)}/${file}`)
-    const mixed = { ...source, neverFillIn, heldBack: [...(source.alwaysFillIn ?? []), ...ourPaths] }
+    const mixed: CodeSource = { ...source, neverFillIn, alwaysFillIn: [...(source.alwaysFillIn ?? []), ...ourPaths] }
     const bundling = bundleProject(stage, mixed, join(outputFolder, String(builds.size)), options)
     const build = await bundling.then(({ module, server }) => ({ module, server }), toLoadFailure)
 
