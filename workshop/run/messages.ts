@@ -49,7 +49,7 @@ export const mustFail: CheckInfo = {
   points: 0,
 }
 
-/** Whether this process runs in a cage, where it cannot start a bundler: see `cage/`. */
+/** Whether this process runs in the grader's sandbox, where it cannot start a bundler: see `cage/`. */
 export const isCaged = "permission" in process
 
 /** The first byte of a report. Anything before it is output from the project. */

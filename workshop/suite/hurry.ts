@@ -7,8 +7,8 @@ import type { After } from "../lib/clean-up.ts"
  * what happens after a second without waiting for one. Code in another process, or code that reads the clock, is not
  * hurried.
  *
- * Replacing `setTimeout` would miss a socket's own timer, and is impossible in `grade`'s cage. A hook sees every timer
- * before it starts.
+ * Replacing `setTimeout` would miss a socket's own timer, and is impossible in `grade`'s sandbox. A hook sees every
+ * timer before it starts.
  * @returns a function that waits for the given milliseconds, in real time
  */
 export function hurryTimers(after: After, limit: number): (milliseconds: number) => Promise<void> {

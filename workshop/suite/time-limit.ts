@@ -21,7 +21,12 @@ const context = createContext({
  * What has timed out so far. One endless loop may be reached by forty checks, so later limits are shorter. A check that
  * reaches such a limit is undecided. Grading never shortens a limit.
  */
-export const timeouts = perProject(() => ({ waits: 0, loops: 0, looping: new Set<string>() }))
+export const timeouts = perProject(() => ({
+  waits: 0,
+  loops: 0,
+  /** The names of the functions that have looped. */
+  looping: new Set<string>(),
+}))
 
 const isTimedByParent = (): boolean => usedTime() !== undefined
 
@@ -42,7 +47,11 @@ const slowness = 5
 let started = 0
 
 /** After a timeout: whether one call has taken most of the time, as an endless loop does. */
-export const isInOneCall = (): boolean => running.calls.length > 0 && now() - running.since > running.since - started
+export function isInOneCall(): boolean {
+  const timeInCall = now() - running.since
+  const timeBeforeCall = running.since - started
+  return running.calls.length > 0 && timeInCall > timeBeforeCall
+}
 
 /** The limit for a first try, in milliseconds. It falls after the first infinite loop, and again after the third. */
 function firstLimit(usual: number): number {

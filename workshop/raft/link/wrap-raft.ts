@@ -37,7 +37,8 @@ export function watchForUnwritten<R extends Raft & Pick<RaftUnderTest, "consensu
 }
 
 /**
- * Project 8's `Violation` has only a text for an exception, so the place travels at its end. `placeIn` reads it back.
+ * Appends a place to an exception's text, from which `placeIn` reads it back. It cannot be a field: the exception
+ * passes through a learner's project 8, whose `Violation` keeps only the text.
  */
 export const atPlace = (text: string, place: string): string => `${text} (at ${place})`.trimStart()
 export const placeIn = (text: string): string | undefined => /\(at (.+)\)$/.exec(text)?.[1]

@@ -23,7 +23,7 @@ export class ClusterHistory {
     for (const [i, entry] of newlyCommitted.entries()) this.committed[before.commitIndex + i] = entry
     if (role === "leader") this.leaders.set(currentTerm, id)
 
-    // A follower's log is the beginning of the log of the leader that made its last entry (Log Matching).
+    // Any other server's log is the beginning of the log of the leader that made its last entry (Log Matching).
     const term = role === "leader" ? currentTerm : (entries.at(-1)?.term ?? 0)
     const knownLength = this.logs.get(term)?.length ?? 0
     if (entries.length > knownLength) this.logs.set(term, entries)

@@ -109,7 +109,7 @@ export class AdapterProcess {
 
     const pipe = new Pipe(this.#links.open(this.#command, process.cwd(), this.#stderr))
     this.#pipe = pipe
-    // So that no other call gets the time for starting.
+    // A new program's first call gets the long time limit for starting, so use that up.
     if (this.#firstCall !== undefined) this.repeat([this.#firstCall])
     return pipe
   }
