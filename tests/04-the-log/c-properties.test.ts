@@ -1,3 +1,4 @@
+// The shorthand for logs and messages is explained in `logs.ts`.
 import { check, group, isEqual, matches, refuses, rethrow, same, settings, show } from "#suite"
 import type { Entry, Log } from "../../projects/04-the-log/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
@@ -17,9 +18,19 @@ import {
   withCommand,
 } from "./logs.ts"
 
+/** The log with these terms, after its entries up to `baseIndex` were discarded. */
+function compactedAt(baseIndex: number, terms: readonly number[]): Log {
+  return compacted(baseIndex, terms[baseIndex - 1] ?? 0, ...terms.slice(baseIndex))
+}
+
+/** Every `period`th item, starting at `offset`. */
+function sample<T>(items: readonly T[], { period, offset }: { period: number; offset: number }): readonly T[] {
+  return items.filter((_, i) => i % period === offset)
+}
+
 /** All logs of up to four entries with terms from 1 to 3, compacted at every possible index. */
 const logs = termLists(4, 1, 3).flatMap((terms) =>
-  [0, ...terms].map((_, gone) => compacted(gone, terms[gone - 1] ?? 0, ...terms.slice(gone))),
+  Array.from({ length: terms.length + 1 }, (_, baseIndex) => compactedAt(baseIndex, terms)),
 )
 
 /** All messages of up to three entries. */
@@ -34,33 +45,46 @@ const cases = logs.flatMap((log) => messages.map((message) => ({ log, ...message
 type Case = (typeof cases)[number]
 type Kind = "refused" | "across the base" | "unchanged" | "appended" | "replaced"
 
+/** Returns `terms`, followed by some random terms that never decrease. */
+function extend(terms: readonly number[], random: Random): readonly number[] {
+  let term = terms.at(-1) ?? 1 + random.below(50)
+  const count = random.below(12)
+
+  const extended = [...terms]
+  for (let i = 0; i < count; i++) {
+    term += random.pick([0, 0, 1, 1, 7])
+    extended.push(term)
+  }
+  return extended
+}
+
 /** Returns a random log, and a message from a leader whose log starts with the same entries. */
 function randomCase(random: Random): Case {
-  const after = (terms: readonly number[]): readonly number[] => {
-    let term = terms.at(-1) ?? 1 + random.below(50)
-    return [...terms, ...Array.from({ length: random.below(12) }, () => (term += random.pick([0, 0, 1, 1, 7])))]
-  }
-  const common = after([])
-  const own = after(common)
-  const leaders = after(common)
-  const gone = random.chance(0.5) ? 0 : random.below(own.length + 1)
-  const prevIndex = random.below(leaders.length + 1)
-  const prevTerm = leaders[random.chance(0.9) ? prevIndex - 1 : 0] ?? 0
-  const sent = entries(prevIndex + 1, leaders.slice(prevIndex, prevIndex + random.below(12)))
-  return { log: compacted(gone, own[gone - 1] ?? 0, ...own.slice(gone)), prevIndex, prevTerm, sent }
+  const common = extend([], random)
+  const followerTerms = extend(common, random)
+  const leaderTerms = extend(common, random)
+  const baseIndex = random.chance(0.5) ? 0 : random.below(followerTerms.length + 1)
+
+  const prevIndex = random.below(leaderTerms.length + 1)
+  const prevTerm = leaderTerms[random.chance(0.9) ? prevIndex - 1 : 0] ?? 0
+  const sent = entries(prevIndex + 1, leaderTerms.slice(prevIndex, prevIndex + random.below(12)))
+  return { log: compactedAt(baseIndex, followerTerms), prevIndex, prevTerm, sent }
 }
 
 /** The kind of each of `cases`. */
 let kinds: readonly Kind[] | undefined
 
 /** Calls `test` with every case of the given kind. An instructor's seeds add random cases. */
-function forCases(kind: Kind, test: (each: Case) => void): void {
+function forCases(kind: Kind, test: (example: Case) => void): void {
   const { seedShift } = settings()
   const random = new Random(seedShift)
-  const more = Array.from({ length: seedShift === 0 ? 0 : 2_000 }, () => randomCase(random))
+  const randomCases = Array.from({ length: seedShift === 0 ? 0 : 2_000 }, () => randomCase(random))
+  for (const example of randomCases) {
+    if (kindOf(example) === kind) test(example)
+  }
+
   kinds ??= cases.map(kindOf)
-  for (const each of more) if (kindOf(each) === kind) test(each)
-  for (const each of cases.filter((_, i) => kinds?.[i] === kind)) test(each)
+  for (const example of cases.filter((_, i) => kinds?.[i] === kind)) test(example)
 }
 
 const tryMessages = (kind: Kind) => () => forCases(kind, requireMerged)
@@ -70,6 +94,7 @@ const invalid = (): readonly number[] => [...unnatural, -2 - settings().seedShif
 
 function kindOf({ log, prevIndex, prevTerm, sent }: Case): Kind {
   if (prevIndex < log.base.index) return "across the base"
+
   const after = merge(log, prevIndex, prevTerm, sent)
   if (after === null) return "refused"
   if (areEqual(after, log.entries)) return "unchanged"
@@ -81,11 +106,16 @@ function requireMerged({ log: before, prevIndex, prevTerm, sent }: Case): void {
   const merged = merge(before, prevIndex, prevTerm, sent)
   const after = merged ?? before.entries
   const isUnchanged = areEqual(after, before.entries)
+
   const { success, log } = quick.appendEntries(before, prevIndex, prevTerm, sent)
   const hasBase = log.base.index === before.base.index && log.base.term === before.base.term
-  if (success === (merged !== null) && (isUnchanged ? log === before : hasBase && areEqual(log.entries, after))) return
+  const isLogRight = isUnchanged ? log === before : hasBase && areEqual(log.entries, after)
+  const shouldSucceed = merged !== null
+  if (success === shouldSucceed && isLogRight) return
+
+  // Something is wrong. These slower assertions say what.
   const scenario = formatCall(before, prevIndex, prevTerm, sent)
-  same(success, merged !== null, `${scenario}: result.success`)
+  same(success, shouldSucceed, `${scenario}: result.success`)
   sameLog(log, { ...before, entries: after }, scenario)
   sameObject(log, before, scenario)
 }
@@ -97,15 +127,20 @@ function requireRead(log: Log): void {
   const last = entries.at(-1)?.term ?? base.term
   const scenario = `a log with ${formatLog(log)}`
   same([quick.lastIndex(log), quick.lastTerm(log)], [end, last], `${scenario}: lastIndex and lastTerm`)
-  for (const index of [base.index - 1, base.index, base.index + 1, end, end + 1].filter((index) => index >= 0)) {
-    const term = index === base.index ? base.term : (entries[index - base.index - 1]?.term ?? null)
+
+  const edges = [base.index - 1, base.index, base.index + 1, end, end + 1].filter((index) => index >= 0)
+  for (const index of edges) {
+    const offset = index - base.index - 1
+    const term = index === base.index ? base.term : (entries[offset]?.term ?? null)
     same(quick.termAt(log, index), term, `${scenario}: termAt ${index}`)
     if (index <= base.index) continue
+
     for (const max of [0, 1, 3, 2 ** 31, 2 ** 32]) {
-      const some = entries.slice(index - base.index - 1, index - base.index - 1 + max)
-      matches(quick.entriesFrom(log, index, max), some, `${scenario}: entriesFrom ${index}, max ${max}`)
+      const expected = entries.slice(offset, offset + max)
+      matches(quick.entriesFrom(log, index, max), expected, `${scenario}: entriesFrom ${index}, max ${max}`)
     }
   }
+
   matches(
     quick.appendNewCommand(log, last + 1, "x"),
     { base, entries: [...entries, { term: last + 1, command: "x" }] },
@@ -115,16 +150,19 @@ function requireRead(log: Log): void {
 
 /** The same log and message, with each entry repeated `times` times. */
 function stretched({ log, prevIndex, prevTerm, sent }: Case, times: number): Case {
-  const longer = (some: readonly Entry[]) =>
-    Array<Entry>().concat(...some.map((entry) => Array<Entry>(times).fill(entry)))
+  const longer = (original: readonly Entry[]) => {
+    const repeated = original.map((entry) => Array<Entry>(times).fill(entry))
+    return Array<Entry>().concat(...repeated) // faster than `flat`
+  }
+
   const base = { ...log.base, index: log.base.index * times }
   return { log: { base, entries: longer(log.entries) }, prevIndex: prevIndex * times, prevTerm, sent: longer(sent) }
 }
 
-function areEqual(some: readonly Entry[], others: readonly Entry[]): boolean {
+function areEqual(got: readonly Entry[], expected: readonly Entry[]): boolean {
   const isSame = (a: Entry, b?: Entry) => a === b || (a.term === b?.term && isEqual(a.command, b.command))
-  // `some` may come from the student's code and override `every`.
-  return some.length === others.length && others.every((entry, i) => isSame(entry, some[i]))
+  // `got` may come from the student's code and override `every`.
+  return got.length === expected.length && expected.every((entry, i) => isSame(entry, got[i]))
 }
 
 /**
@@ -140,14 +178,19 @@ function onFullStack(body: () => void): void {
       return false
     }
   }
+
+  // Find by bisection about how many arguments fit on the stack.
+  const precision = 500
   let most = 0
   let tooMany = 2 ** 21
-  while (tooMany - most > 500) {
+  while (tooMany - most > precision) {
     const count = Math.floor((most + tooMany) / 2)
     if (fits(count)) most = count
     else tooMany = count
   }
-  Reflect.apply(body, undefined, Array(most - 8_000))
+
+  const freeSlots = 8_000
+  Reflect.apply(body, undefined, Array(most - freeSlots))
 }
 
 group("4g", "Properties of every log and every message", () => {
@@ -174,18 +217,21 @@ group("4g", "Properties of every log and every message", () => {
 
   check("4g.7", [6, 8, 12, 13, 14, 17], "messages are handled the same way when indexes and terms are large", () => {
     for (const [i, place] of places.entries()) {
-      for (const each of cases.filter((_, number) => number % 53 === i)) {
-        requireMerged(moved(stretched(each, i + 1), place))
+      for (const example of sample(cases, { period: 53, offset: i })) {
+        requireMerged(moved(stretched(example, i + 1), place))
       }
     }
   })
 
   check("4g.10", [1, 2, 3, 4, 5, 6], "the other functions are correct for all small logs and for large numbers", () => {
     const { seedShift } = settings()
-    for (const place of seedShift === 0 ? places : [{ indexes: seedShift, terms: seedShift >> 3 }, ...places]) {
+    const seededPlaces = seedShift === 0 ? [] : [{ indexes: seedShift, terms: seedShift >> 3 }]
+
+    for (const place of [...seededPlaces, ...places]) {
       for (const [i, log] of logs.map((small) => moved(small, place)).entries()) {
         requireRead(log)
         if (i % 7 !== 0) continue // errors are slow
+
         const { base, entries } = log
         const end = base.index + entries.length
         const last = entries.at(-1)?.term ?? base.term
@@ -212,10 +258,10 @@ group("4g", "Properties of every log and every message", () => {
     () => {
       for (const [i, command] of blankCommands.entries()) {
         try {
-          for (const log of logs.filter((_, number) => number % 12 === i)) requireRead(withCommand(log, command))
-          for (const each of cases.filter((_, number) => number % 101 === i)) {
-            const { entries: sent } = withCommand({ entries: each.sent }, command)
-            requireMerged({ ...each, log: withCommand(each.log, command), sent })
+          for (const log of sample(logs, { period: 12, offset: i })) requireRead(withCommand(log, command))
+          for (const example of sample(cases, { period: 101, offset: i })) {
+            const { entries: sent } = withCommand({ entries: example.sent }, command)
+            requireMerged({ ...example, log: withCommand(example.log, command), sent })
           }
         } catch (failure) {
           rethrow(failure, `every entry's command is ${show(command)}`)
@@ -226,17 +272,19 @@ group("4g", "Properties of every log and every message", () => {
 
   check("4g.9", [6], "one invalid term at any position in a message causes a RangeError", () => {
     const terms = Array<number>(300).fill(2)
+    const situations = [
+      { log: logOf(), prevIndex: 0, prevTerm: 0 },
+      { log: logOf(...terms), prevIndex: 0, prevTerm: 0 },
+      { log: logOf(), prevIndex: 9, prevTerm: 1 },
+      { log: compacted(9, 2), prevIndex: 1, prevTerm: 1 },
+      { log: compacted(999, 2), prevIndex: 1, prevTerm: 1 },
+    ]
+
     for (const wrong of invalid()) {
       for (const at of [0, 1, 2, 150, 298, 299]) {
-        for (const [log, prevIndex, prevTerm] of [
-          [logOf(), 0, 0],
-          [logOf(...terms), 0, 0],
-          [logOf(), 9, 1],
-          [compacted(9, 2), 1, 1],
-          [compacted(999, 2), 1, 1],
-        ] as const) {
-          const call = () =>
-            quick.appendEntries(log, prevIndex, prevTerm, entries(prevIndex + 1, terms.with(at, wrong)))
+        for (const { log, prevIndex, prevTerm } of situations) {
+          const sent = entries(prevIndex + 1, terms.with(at, wrong))
+          const call = () => quick.appendEntries(log, prevIndex, prevTerm, sent)
           const scenario = `prevIndex ${prevIndex}, 300 entries; entry number ${at + 1} has term ${wrong}`
           refuses(call, "RangeError", ["entries"], scenario)
         }
@@ -251,20 +299,24 @@ group("4g", "Properties of every log and every message", () => {
     same(quick.lastTerm(long), 1, `${scenario}: lastTerm`)
     same(quick.termAt(long, 150_000), 1, `${scenario}: termAt the last index`)
     same(quick.entriesFrom(long, 1).length, 150_000, `${scenario}: the number of entries from index 1 on`)
+
     const longer = quick.appendNewCommand(long, 2, "new")
     same(longer.entries.length, 150_001, `${scenario}, after appending a command: the number of entries`)
+
     const { log } = quick.appendEntries(long, 150_000, 1, entries(150_001, [2, 2]))
     same(log.entries.length, 150_002, `${scenario} receives two more from the leader: the number of entries`)
+
     const late = quick.appendEntries(long, 0, 0, long.entries.slice(0, 12_000))
     same(late.log.entries.length, 150_000, `${scenario} receives the first 12,000 again: the number of entries`)
+
     const cut = quick.appendEntries(long, 10, 1, entries(11, [2]))
     same(cut.log.entries.length, 11, `${scenario} receives a conflicting entry at index 11: the number of entries`)
 
-    for (const each of cases.filter((_, number) => number % 499 === 0)) requireMerged(stretched(each, 500))
+    for (const example of sample(cases, { period: 499, offset: 0 })) requireMerged(stretched(example, 500))
 
     const newEntries = entries(2, Array<number>(12_000).fill(3))
     for (const there of [0, 6_000]) {
-      // On a full stack, this would leave V8 no room to compile.
+      // The log is built here, since on a full stack V8 would have no room to compile `logOf`.
       const before = logOf(1, ...Array<number>(there).fill(3), 4)
       onFullStack(() => {
         const { success, log } = quick.appendEntries(before, 1, 1, newEntries)

@@ -1,3 +1,16 @@
+/**
+ * Project 4 as its checks call it, and their shorthand for logs and messages. An entry is written as its term:
+ *
+ *     logOf(1, 1, 2)          entries 1 to 3, with the terms 1, 1 and 2
+ *     compacted(3, 2, 4, 4)   a base at index 3 with term 2, then entries 4 and 5, both with term 4
+ *     entries(5, [2, 4])      entries 5 and 6, with the terms 2 and 4
+ *
+ * `accepts`, `declines` and `unchanged` take the arguments of `appendEntries`. So in
+ *
+ *     accepts(logOf(1, 1, 2), 2, 1, [3], logOf(1, 1, 3))
+ *
+ * the log 1 1 2 receives prevIndex 2, prevTerm 1 and one entry with term 3, and must become the log 1 1 3.
+ */
 import * as z from "zod"
 import { fail, holds, isEqual, muted, returns, same, subject } from "#suite"
 import type { AppendResult, Entry, Index, Log, Project, Term } from "../../projects/04-the-log/contract.ts"
@@ -9,6 +22,7 @@ import { entry, log } from "../raft/shapes.ts"
 
 export { blankCommands, compacted, entries, logOf, withCommand } from "../raft/build.ts"
 
+/** Numbers that are not valid as an index, a term or a count. */
 export const unnatural = [-1, 1.5, 1 + Number.EPSILON, Number.NaN, Number.POSITIVE_INFINITY]
 
 const shapes = {
@@ -27,10 +41,12 @@ export const quick = subject<Project>(shapes, "sampled")
 /** Calls each function again with unfrozen copies of its arguments and checks that the copies are not modified. */
 export const project: Project = intercept(subject<Project>(shapes), (call, args, name) => {
   const answer = call(...args)
+
   const copies = structuredClone(args)
   const unwrapped: unknown = Reflect.get(exported(), name)
   if (typeof unwrapped === "function") muted(() => void unwrapped(...copies))
   same(copies, args, `the arguments of ${name}, after the call`)
+
   return answer
 })
 
@@ -74,11 +90,13 @@ export function sameLog(got: Log, expected: Log, scenario: string): void {
     base: { index: base.index, term: base.term },
     entries: entries.map(({ term, command }) => ({ term, command })),
   })
+
   if (isEqual(plain(got), plain(expected))) return
   if (formatLog(got) === formatLog(expected)) {
     same(plain(got), plain(expected), scenario)
     return
   }
+
   fail("broken", `expected ${formatLog(expected)}, got ${formatLog(got)}`, {
     scenario,
     expected: formatLog(expected),

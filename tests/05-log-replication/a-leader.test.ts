@@ -1,3 +1,4 @@
+// The notation of the rows is explained in `tests/raft/rows.ts`.
 import { group } from "#suite"
 import { rows } from "./project.ts"
 
@@ -7,20 +8,20 @@ group("5a", "An appointed leader", () => {
       log 1 2 | lead | leader, leader n1, currentTerm 5, servers 3
 
     5a.2 [1] each nextIndex starts just after the leader's last entry, and each matchIndex at 0
-      id n2, servers 5                | lead | afresh
-      id n2, servers 5, log 1 1 2     | lead | afresh
-      id n2, servers 5, log (4/2) 2 3 | lead | afresh
-      log (4294967293/2) 2 3 3 4 4    | lead | afresh
+      id n2, servers 5                | lead | indexes reset
+      id n2, servers 5, log 1 1 2     | lead | indexes reset
+      id n2, servers 5, log (4/2) 2 3 | lead | indexes reset
+      log (4294967293/2) 2 3 3 4 4    | lead | indexes reset
 
     5a.3 [1] \`lead\` resets nextIndex and matchIndex left over from the server's last term as leader
-      log 1 1 2 4, nextIndex n2=2 n3=9, matchIndex n2=1 n3=8         | lead | afresh
-      leader, log 1 1 2 4, nextIndex n2=2 n3=9, matchIndex n2=1 n3=8 | lead | afresh
+      log 1 1 2 4, nextIndex n2=2 n3=9, matchIndex n2=1 n3=8         | lead | indexes reset
+      leader, log 1 1 2 4, nextIndex n2=2 n3=9, matchIndex n2=1 n3=8 | lead | indexes reset
 
     5a.4 [2] \`lead\` sends an AppendEntries to every other server
       id n3, servers 4, log 1 1 | lead | AppendEntries to n1 n2 n4
 
     5a.5 [1 5] \`lead\` includes the servers in oldVoters
-      voters n1 n2, oldVoters n1 n3 n4 | lead | afresh, AppendEntries to n2 n3 n4
+      voters n1 n2, oldVoters n1 n3 n4 | lead | indexes reset, AppendEntries to n2 n3 n4
   `)
 })
 
@@ -56,11 +57,11 @@ group("5c", "What a leader sends", () => {
       candidate                                            | heartbeatTimeout | unchanged, effects none
 
     5c.3 [5] an AppendEntries is consistent with the leader's log, term and commitIndex
-      leader, log 1 1 2 5 5, commitIndex 2, nextIndex n2=3 n3=6 | heartbeatTimeout | honest
-      leader, log 1 1, nextIndex n2=1                           | heartbeatTimeout | honest
+      leader, log 1 1 2 5 5, commitIndex 2, nextIndex n2=3 n3=6 | heartbeatTimeout | messages consistent
+      leader, log 1 1, nextIndex n2=1                           | heartbeatTimeout | messages consistent
 
     5c.4 [5] an AppendEntries is correct even if the log is compacted
-      leader, log (3/2) 5 5, commitIndex 3, nextIndex n2=4 n3=5 | answered heartbeat | honest, entry 4 to n2
+      leader, log (3/2) 5 5, commitIndex 3, nextIndex n2=4 n3=5 | answered heartbeat | messages consistent, entry 4 to n2
 
     5c.5 [8] a follower receives the entries starting at its nextIndex
       leader, log 1 1 2, nextIndex n2=2 n3=1 | answered heartbeat | entry 2 to n2, entry 1 to n3

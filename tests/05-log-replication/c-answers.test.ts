@@ -1,3 +1,4 @@
+// The notation of the rows is explained in `tests/raft/rows.ts`.
 import { check, group, holds, same } from "#suite"
 import { accepted, leader, logOf, rejected, sentOf, servers } from "../raft/build.ts"
 import { formatStep } from "../raft/format.ts"
@@ -55,9 +56,11 @@ group("5e", "What a leader learns from replies", () => {
 
   check("5e.10", [6], "a message carries at most maxEntries entries", () => {
     const node = leader("n1", { log: logOf(...Array.from({ length: 250 }, () => 1)), nextIndex: { n2: 1, n3: 1 } })
+
     const afterHeartbeat = project.step(node, { type: "heartbeatTimeout" })
     const answered = project.step(afterHeartbeat.state, accepted("n2", "n1", 1, 10))
     const proposed = project.step(answered.state, { type: "propose", command: "set x 1" })
+
     const messages = [afterHeartbeat, answered, proposed].flatMap(({ effects }) => sentOf(effects, "AppendEntries"))
     const most = Math.max(...messages.map(({ entries }) => entries.length))
     holds(most <= 100, "a follower that lacks 250 entries", "at most 100 entries in one AppendEntries", String(most))

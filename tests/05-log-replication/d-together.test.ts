@@ -7,7 +7,7 @@ import { figure7, logPairs } from "../raft/two-logs.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { led, project, quick } from "./project.ts"
 
-const { leader: leads, ...followers } = figure7
+const { leader: leaderTerms, ...followers } = figure7
 
 /** The leader and the followers in Figure 6, in term 3. */
 const figure6: readonly (readonly number[])[] = [
@@ -18,6 +18,7 @@ const figure6: readonly (readonly number[])[] = [
   [1, 1, 1, 2, 3, 3, 3],
 ]
 
+/** A cluster with one server for each log, which is given as its terms. The first server leads. */
 function clusterOf(logs: readonly (readonly number[])[], currentTerm: number): Cluster {
   const names = servers(logs.length)
   const nodes = names.map((id, i) => server(id, { voters: names, currentTerm, log: logOf(...(logs[i] ?? [])) }))
@@ -34,6 +35,8 @@ function runWithFaults(cluster: Cluster, random: Random, steps: number): void {
   for (let step = 0; step < steps; step++) {
     const at = random.chance(0.5) ? 0 : random.below(Math.max(1, cluster.inFlight.length))
     const roll = random.next()
+
+    // 15% heartbeats, 10% proposals, 15% losses, 10% deliveries that leave a duplicate, and 50% plain deliveries.
     if (roll < 0.15) cluster.heartbeat("n1")
     else if (roll < 0.25) cluster.propose("n1", `command ${step}`)
     else if (roll < 0.4 || cluster.inFlight.length > 60) cluster.lose(at)
@@ -48,6 +51,7 @@ group("5g", "The whole cluster", () => {
       cluster.propose("n1", "set x 1")
       cluster.propose("n1", "set y 2")
       makeLogsEqual(cluster)
+
       for (const node of cluster.nodes) {
         const scenario = `three commands in a cluster of ${n}: ${node.id}'s log`
         same(commands(node), ["set x 1", "set y 2", "one more"], scenario)
@@ -64,6 +68,7 @@ group("5g", "The whole cluster", () => {
       const all = [...oddCommands, ...oddCommands]
       for (const command of all) cluster.propose("n1", command)
       makeLogsEqual(cluster)
+
       for (const node of cluster.nodes) {
         same(commands(node), [...all, "one more"], `unusual commands, each sent twice: ${node.id}'s log`)
       }
@@ -76,12 +81,17 @@ group("5g", "The whole cluster", () => {
 
   for (const [i, log] of Object.values(followers).entries()) {
     check(`5g.${3 + i}`, [21], `a follower with terms ${log.join(" ")} receives the leader's log`, () => {
-      const cluster = clusterOf([leads, log], 8)
+      const cluster = clusterOf([leaderTerms, log], 8)
       makeLogsEqual(cluster)
-      const wanted = [...leads, 8]
+
+      const wanted = [...leaderTerms, 8]
       const entries = cluster.node("n2").log.entries.filter(({ command }) => command !== null)
       const got = entries.map(({ term }) => term)
-      same(got, wanted, `the leader has terms ${leads.join(" ")} and accepts a command in term 8: the follower's terms`)
+      same(
+        got,
+        wanted,
+        `the leader has terms ${leaderTerms.join(" ")} and accepts a command in term 8: the follower's terms`,
+      )
     })
   }
 
@@ -107,6 +117,7 @@ group("5g", "The whole cluster", () => {
       leader("n1", { voters, log, nextIndex: { n2: 1 }, matchIndex: { n2: 0 } }),
       server("n2", { voters, currentTerm: 1 }),
     ])
+
     let refusals = 0
     for (let round = 0; round < 5; round++) {
       cluster.heartbeat("n1")
@@ -116,6 +127,7 @@ group("5g", "The whole cluster", () => {
         cluster.deliver()
       }
     }
+
     same(refusals, 0, "n1 has 1,500 entries, n2 none; nextIndex is 1, and every message arrives, in order: refusals")
   })
 
@@ -126,13 +138,14 @@ group("5g", "The whole cluster", () => {
       cluster.settleOrFail()
     }
     makeLogsEqual(cluster)
+
     const counts = cluster.nodes.map((node) => commands(node).length)
     const scenario = "n1 replicates 300 commands one at a time, then one more: commands in each log"
     same(counts, [301, 301, 301], scenario)
   })
 
   check("5g.20", [3, 21], "a follower catches up after missing 2,000 terms of commands", { timeFactor: 5 }, () => {
-    runForLong(quick, "decree")
+    runForLong(quick, "suite")
   })
 
   check("5g.11", [8, 21], "lost entries are sent again", () => {
@@ -143,6 +156,7 @@ group("5g", "The whole cluster", () => {
       cluster.loseAll()
     }
     makeLogsEqual(cluster)
+
     cluster.propose("n1", "and one more")
     cluster.settleOrFail()
     cluster.heartbeat("n1")
@@ -151,7 +165,8 @@ group("5g", "The whole cluster", () => {
   })
 
   check("5g.12", [15, 17, 21], "old replies that arrive late are harmless", () => {
-    const cluster = clusterOf([leads, followers.a, followers.b, followers.c], 8)
+    const cluster = clusterOf([leaderTerms, followers.a, followers.b, followers.c], 8)
+
     const late = []
     for (let round = 0; round < 40; round++) {
       const answers = cluster.inFlight.filter(({ type }) => type === "AppendEntriesResponse")
@@ -159,24 +174,27 @@ group("5g", "The whole cluster", () => {
       if (cluster.inFlight.length === 0) cluster.heartbeat("n1")
       cluster.deliver()
     }
+
     makeLogsEqual(cluster)
     for (const message of late) if (message.to === "n1") cluster.handle("n1", message)
+
     const { nextIndex, matchIndex, log } = cluster.node("n1")
     const scenario = "three followers catch up with the leader, then every old reply arrives again"
     for (const id of ["n2", "n3", "n4"]) {
-      const [next = 0, match = 0] = [nextIndex[id], matchIndex[id]]
+      const next = nextIndex[id] ?? 0
+      const match = matchIndex[id] ?? 0
       const isRight = next > match && match <= endOf(log)
       const expected = `${id}'s nextIndex above its matchIndex`
       holds(isRight, `${scenario}\n${cluster.story(4)}`, expected, show({ nextIndex: next, matchIndex: match }))
     }
+
     makeLogsEqual(cluster)
   })
 
   check("5g.13", [20, 21], "50 pairs of logs converge over a faulty network", { timeFactor: 5 }, () => {
     forSeeds(5000, 50, (seed) => {
       const random = new Random(seed)
-      const [mine = [], theirs = []] = randomLogs(seed)
-      const cluster = clusterOf([mine, theirs], 99)
+      const cluster = clusterOf(randomLogs(seed), 99)
       runWithFaults(cluster, random, 60)
       makeLogsEqual(cluster)
     })
@@ -185,8 +203,9 @@ group("5g", "The whole cluster", () => {
   check("5g.14", [20, 21], "five logs converge over a faulty network, despite crashes", { timeFactor: 5 }, () => {
     forSeeds(5000, 10, (seed) => {
       const random = new Random(seed)
-      const [mine = [], theirs = []] = randomLogs(seed)
-      const cluster = clusterOf([mine, theirs, [], [], mine.slice(0, 3)], 99)
+      const [leaderLog = [], followerLog = []] = randomLogs(seed)
+      const cluster = clusterOf([leaderLog, followerLog, [], [], leaderLog.slice(0, 3)], 99)
+
       for (let part = 0; part < 4; part++) {
         runWithFaults(cluster, random, 30)
         cluster.restart(random.pick(["n2", "n3", "n4"]))
@@ -209,15 +228,18 @@ group("5g", "The whole cluster", () => {
       if (!message || message.type === "RequestVote" || message.type === "RequestVoteResponse") {
         fail("broken", "a message unrelated to replication")
       }
+
       const node = cluster.node(message.to)
       const again = JSON.parse(JSON.stringify(node)) as typeof node
       const direct = quick.step(node, message)
       const copied = quick.step(again, message)
+
       const scenario = `${cluster.story(3)}\nafter ${message.type}, on a server restored from JSON`
       same(JSON.stringify(copied.state), JSON.stringify(direct.state), `${scenario}: the state`)
       same(copied.effects, direct.effects, `${scenario}: the effects`)
       cluster.deliver()
     }
+
     same(project.maxEntries, 100, "maxEntries")
   })
 })

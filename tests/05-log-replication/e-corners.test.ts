@@ -1,3 +1,4 @@
+// The notation of the rows is explained in `tests/raft/rows.ts`.
 import { isDeepStrictEqual } from "node:util"
 import { check, group, holds, matches, rethrow, same, show } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
@@ -15,7 +16,7 @@ const formerLeader = "log 1 1 2, nextIndex n2=2, matchIndex n2=1"
 group("5h", "Corner cases", () => {
   rows(`
     5h.1 [1 20] \`lead\` changes no other fields
-      log 1 2 2, votedFor n1, commitIndex 2, voters n1 n2, oldVoters n1 n3 n4 | lead | unchanged but role leader log nextIndex matchIndex, afresh
+      log 1 2 2, votedFor n1, commitIndex 2, voters n1 n2, oldVoters n1 n3 n4 | lead | unchanged but role leader log nextIndex matchIndex, indexes reset
 
     5h.2 [2 5] in a cluster of seven, \`lead\` sends an AppendEntries to all other servers, even if this server has been the leader before
       servers 7, log 1 1 2, nextIndex n2=9 n7=9, matchIndex n2=8 n7=8 | lead | AppendEntries to n2 n3 n4 n5 n6 n7
@@ -25,19 +26,19 @@ group("5h", "Corner cases", () => {
     for (const command of [0, "", false, { set: { x: [1, null] } }, ["a", 1]]) {
       const node = leader("n1", { currentTerm: 2, log: logOf(1), matchIndex: { n2: 1, n3: 1 } })
       const event = { type: "propose", command } as const
+
       const proposed = project.step(node, event)
       const afterHeartbeat = project.step(proposed.state, { type: "heartbeatTimeout" })
       // The heartbeat may have carried no entries.
       const answered = project.step(afterHeartbeat.state, accepted("n2", "n1", 2, 1))
+
       const entry = { term: 2, command }
       matches(proposed.state.log.entries[1], entry, `${formatStep(node, event)}\nthe last entry`)
       const answers = proposed.effects.filter(({ type }) => type === "accepted")
       matches(answers, [{ type: "accepted", index: 2, term: 2 }], `${formatStep(node, event)}\nthe reply`)
-      const sentEntries = sentOf(
-        [proposed, afterHeartbeat, answered].flatMap(({ effects }) => effects),
-        "AppendEntries",
-        "n2",
-      ).flatMap(({ entries }) => entries)
+
+      const effects = [...proposed.effects, ...afterHeartbeat.effects, ...answered.effects]
+      const sentEntries = sentOf(effects, "AppendEntries", "n2").flatMap(({ entries }) => entries)
       matches(sentEntries[0], entry, `${formatStep(node, event)}, then a heartbeatTimeout\nthe first entry n2 receives`)
     }
   })
@@ -62,7 +63,7 @@ group("5h", "Corner cases", () => {
       leader, log 1, matchIndex n2=1 n3=1 | propose then heartbeatTimeout | AppendEntries to n2 n3 | again | AppendEntries to n2 n3
 
     5h.8 [5] leaderCommit is the leader's commitIndex, even if the follower lacks that entry
-      leader, log 1 1 2 5 5, commitIndex 4, nextIndex n2=2, matchIndex n2=1 n3=5 | heartbeatTimeout | honest
+      leader, log 1 1 2 5 5, commitIndex 4, nextIndex n2=2, matchIndex n2=1 n3=5 | heartbeatTimeout | messages consistent
 
     5h.9 [9] needSnapshot is repeated at every heartbeat; the follower receives no AppendEntries
       leader, log (5/3) 5, nextIndex n2=3                  | heartbeatTimeout | needSnapshot to n2, AppendEntries to n3
@@ -107,6 +108,7 @@ group("5h", "Corner cases", () => {
   check("5h.17", [3], "a leader accepts commands, no matter how many entries are uncommitted", () => {
     const node = leader("n1", { currentTerm: 5, log: logOf(...Array<number>(10_000).fill(5)) })
     const { state, effects } = project.step(node, { type: "propose", command: "one more" })
+
     const answers = effects.filter(({ type }) => type === "accepted" || type === "refused")
     const scenario = "the leader receives a command while no follower has any of its 10,000 entries"
     matches(answers, [{ type: "accepted", index: 10_001, term: 5 }], `${scenario}: the reply`)
@@ -124,33 +126,39 @@ group("5h", "Corner cases", () => {
     [3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18],
     "in any state, a server handles any event as the rules say",
     () => {
-      tryAnyStep(quick, 5800, 600)
+      tryAnyStep(quick, { firstSeed: 5800, seedCount: 600 })
     },
   )
 
   check("5h.16", [20], "the same call always gives the same result, and the state is plain JSON", () => {
     const stepper: Stepper = quick
-    const calls: (readonly [RaftNode, RaftEvent, string])[] = []
+    const calls: { node: RaftNode; event: RaftEvent; expected: string }[] = []
+
     const checkPlain = (node: RaftNode, what: string) => {
-      holds(isDeepStrictEqual(JSON.parse(JSON.stringify(node)), node), what, "plain JSON data", show(node))
+      const restored: unknown = JSON.parse(JSON.stringify(node))
+      holds(isDeepStrictEqual(restored, node), what, "plain JSON data", show(node))
     }
+
     const run = (server: string, events: string) => {
       let node = serverOf(server)
       for (const event of events.split(" then ").map((text) => eventOf(text, node))) {
         const { state, effects } = stepper.step(node, event)
         checkPlain(state, formatStep(node, event))
-        calls.push([node, event, JSON.stringify([state, effects])])
+        calls.push({ node, event, expected: JSON.stringify([state, effects]) })
         node = state
       }
     }
+
     checkPlain({ ...serverOf("log 1"), ...project.lead(serverOf("log 1")).set }, "lead")
     for (const id of ["n1", "n3"]) {
       const leads = "heartbeatTimeout then propose then success false then success false, from n4 then success 3"
       run(`id ${id}, servers 4, leader, log 1 1 5, nextIndex n2=4`, `${leads} then ${leads} then success 4, from n4`)
+
       const follows = "AppendEntries, prevLog 2/1, entries 5 then AppendEntries, entries 1 then propose"
       run(`id ${id}, log 1`, `${follows} then ${follows} then heartbeatTimeout`)
     }
-    for (const [node, event, expected] of calls.toReversed()) {
+
+    for (const { node, event, expected } of calls.toReversed()) {
       const { state, effects } = stepper.step(node, event)
       same(
         JSON.stringify([state, effects]),

@@ -1,3 +1,4 @@
+// Safety checks judge every step of generated runs. `tests/raft/safety/check.ts` explains `Danger` and `Work`.
 import { group } from "#suite"
 import { endOf, sentOf } from "../raft/build.ts"
 import { anyOf, checkSafety, type Danger, type Work } from "../raft/safety/check.ts"
@@ -18,6 +19,9 @@ import { wholeCluster } from "../raft/safety/whole-cluster.ts"
 
 const isLead = ({ event }: Step): boolean => event.type === "lead"
 
+const wrongMatchInLead: Danger<Step> = (step) => (isLead(step) ? wrongMatch(step) : null)
+const wrongMatchLater: Danger<Step> = (step) => (isLead(step) ? null : wrongMatch(step))
+
 const selfAppointment: Danger<Step> = (step) => {
   const { before, after } = step
   const isElected = (isLead(step) || before.role === "leader") && after.currentTerm === before.currentTerm
@@ -26,35 +30,46 @@ const selfAppointment: Danger<Step> = (step) => {
 
 const grows = ({ before, after }: Step): boolean => endOf(after.log) > endOf(before.log)
 
-const leads: Work<Step> = ["makes a server the leader", (step) => isLead(step) && step.after.role === "leader"]
-const appends: Work<Step> = ["appends a command", (step) => step.before.role === "leader" && grows(step)]
-const stores: Work<Step> = [
-  "stores an entry from a leader",
-  (step) => step.event.type === "AppendEntries" && grows(step),
-]
-const beats: Work<Step> = [
-  "sends a heartbeat",
-  ({ event, effects }) => event.type === "heartbeatTimeout" && sentOf(effects, "AppendEntries").length > 0,
-]
-const learns: Work<Step> = [
-  "learns from a follower's reply",
-  ({ before, event, after }) => "success" in event && after.matchIndex[event.from] !== before.matchIndex[event.from],
-]
+const leads: Work<Step> = {
+  what: "makes a server the leader",
+  isDone: (step) => isLead(step) && step.after.role === "leader",
+}
+
+const appends: Work<Step> = {
+  what: "appends a command",
+  isDone: (step) => step.before.role === "leader" && grows(step),
+}
+
+const stores: Work<Step> = {
+  what: "stores an entry from a leader",
+  isDone: (step) => step.event.type === "AppendEntries" && grows(step),
+}
+
+const sendsHeartbeat: Work<Step> = {
+  what: "sends a heartbeat",
+  isDone: ({ event, effects }) => event.type === "heartbeatTimeout" && sentOf(effects, "AppendEntries").length > 0,
+}
+
+const learns: Work<Step> = {
+  what: "learns from a follower's reply",
+  isDone: ({ before, event, after }) =>
+    "success" in event && after.matchIndex[event.from] !== before.matchIndex[event.from],
+}
 
 group("5i", "Safety", () => {
   checkSafety(
     [
-      [oneServer, 360],
-      [wholeCluster, 25],
+      { run: oneServer, seeds: 360 },
+      { run: wholeCluster, seeds: 25 },
     ],
     [
-      ["5i.1", (step) => (isLead(step) ? wrongMatch(step) : null), leads],
-      ["5i.2", wrongAppend, appends],
-      ["5i.3", wrongMessage, beats],
-      ["5i.4", wrongLog, stores],
-      ["5i.5", wrongConfirmation, stores],
-      ["5i.6", (step) => (isLead(step) ? null : wrongMatch(step)), learns],
-      ["5i.7", anyOf(forgetting, selfAppointment, wrongCommit, wrongApply), anyStep],
+      { id: "5i.1", danger: wrongMatchInLead, work: leads },
+      { id: "5i.2", danger: wrongAppend, work: appends },
+      { id: "5i.3", danger: wrongMessage, work: sendsHeartbeat },
+      { id: "5i.4", danger: wrongLog, work: stores },
+      { id: "5i.5", danger: wrongConfirmation, work: stores },
+      { id: "5i.6", danger: wrongMatchLater, work: learns },
+      { id: "5i.7", danger: anyOf(forgetting, selfAppointment, wrongCommit, wrongApply), work: anyStep },
     ],
   )
 })

@@ -17,18 +17,18 @@ function figure8(): Cluster {
   const nodes = voters.map((id) =>
     server(id, { voters, currentTerm: 1, log: logOf(1), commitIndex: 1, lastApplied: 1 }),
   )
-  return new Cluster(quick, nodes, "decree")
+  return new Cluster(quick, nodes, "suite")
 }
 
 /** Makes the leader send four heartbeats while the given servers are cut off from the rest. */
-function among(cluster: Cluster, leaderId: string, ...ids: readonly string[]): void {
+function replicateAmong(cluster: Cluster, leaderId: string, ids: readonly string[]): void {
   cluster.cut(...ids)
   cluster.beat(leaderId, 4)
   cluster.cut()
 }
 
 /** Checks that each server has committed and applied the entries up to `index`, and no others. */
-function allHave(cluster: Cluster, index: number, what: string): void {
+function requireAppliedUpTo(cluster: Cluster, index: number, what: string): void {
   const got = cluster.nodes.map(({ commitIndex, lastApplied }) => [commitIndex, lastApplied])
   const expected = got.map(() => [index, index])
   same(got, expected, `${what}\n${cluster.format()}\ncommitIndex and lastApplied of all servers`)
@@ -43,7 +43,8 @@ function figure8b(): Cluster {
   makeLeader(cluster, "n1", ["n1", "n2", "n3"])
   cluster.loseAll()
   cluster.propose("n1", "of term 2")
-  among(cluster, "n1", "n1", "n2")
+  replicateAmong(cluster, "n1", ["n1", "n2"])
+
   makeLeader(cluster, "n5", ["n3", "n4", "n5"])
   cluster.propose("n5", "of term 3")
   cluster.loseAll()
@@ -60,7 +61,7 @@ group("6d", "The whole cluster", () => {
         const cluster = led(n)
         for (const command of ["set x 1", "set y 2", "set x 3"]) cluster.propose("n1", command)
         cluster.beat("n1")
-        allHave(cluster, 3, "three commands, then heartbeats")
+        requireAppliedUpTo(cluster, 3, "three commands, then heartbeats")
       },
     )
   }
@@ -71,8 +72,9 @@ group("6d", "The whole cluster", () => {
       cluster.propose("n1", `set x ${i}`)
       cluster.settleOrFail()
     }
+
     cluster.beat("n1", 302, ({ lastApplied }) => lastApplied === 300) // a leader may send one entry per heartbeat
-    allHave(cluster, 300, "n1 replicates 300 commands one at a time, then sends heartbeats")
+    requireAppliedUpTo(cluster, 300, "n1 replicates 300 commands one at a time, then sends heartbeats")
   })
 
   check("6d.7", [1, 11], "a leader commits only when it can reach a majority of the servers", () => {
@@ -83,6 +85,7 @@ group("6d", "The whole cluster", () => {
     for (let round = 0; round < 4; round++) cluster.heartbeat("n1")
     cluster.settleOrFail()
     same(cluster.node("n1").commitIndex, 1, `a command with n4 and n5 cut off\n${cluster.format()}\nn1's commitIndex`)
+
     cluster.cut("n1", "n2")
     cluster.propose("n1", "with two of five")
     cluster.beat("n1", 4)
@@ -91,16 +94,17 @@ group("6d", "The whole cluster", () => {
       1,
       `n1 receives another command while it can reach only n2\n${cluster.format()}\nn1's commitIndex`,
     )
+
     cluster.cut()
     cluster.beat("n1")
-    allHave(cluster, 2, "the network heals")
+    requireAppliedUpTo(cluster, 2, "the network heals")
   })
 
   check("6d.8", [2, 11], "Figure 8: an older entry stored on a majority is overwritten, not committed", () => {
     const cluster = figure8b()
     makeLeader(cluster, "n1", ["n1", "n2", "n3"]) // (c) n1 leads in term 4 and sends n3 the term 2 entry
     cluster.loseAll()
-    among(cluster, "n1", "n1", "n2", "n3")
+    replicateAmong(cluster, "n1", ["n1", "n2", "n3"])
     same(
       endOf(cluster.node("n3").log),
       2,
@@ -108,10 +112,11 @@ group("6d", "The whole cluster", () => {
     )
     const scenario = "entry 2, from term 2, is on n1, n2 and n3, and n1 leads in term 4"
     same(cluster.node("n1").commitIndex, 1, `${scenario}\n${cluster.format()}\nn1's commitIndex`)
+
     makeLeader(cluster, "n5", ["n2", "n3", "n4", "n5"]) // (d) n5 leads in term 5 and overwrites that entry everywhere
     cluster.propose("n5", "of term 5")
     cluster.beat("n5", 6)
-    allHave(
+    requireAppliedUpTo(
       cluster,
       endOf(cluster.node("n5").log),
       "n5, which lacks the term 2 entry, leads in term 5, accepts a command and sends heartbeats",
@@ -126,7 +131,8 @@ group("6d", "The whole cluster", () => {
       const cluster = figure8b()
       makeLeader(cluster, "n1", ["n1", "n2", "n3"])
       cluster.propose("n1", "of term 4") // (e) n1 also sends an entry from its own term
-      among(cluster, "n1", "n1", "n2", "n3")
+      replicateAmong(cluster, "n1", ["n1", "n2", "n3"])
+
       const { log, commitIndex, lastApplied } = cluster.node("n1")
       const scenario = `n1 leads in term 4 and sends n2 and n3 its entries from terms 2 and 4\n${cluster.format()}\nn1's commitIndex and lastApplied`
       same([commitIndex, lastApplied], [endOf(log), endOf(log)], scenario)
@@ -135,7 +141,7 @@ group("6d", "The whole cluster", () => {
 
   check("6d.13", [1, 8], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
     forSeeds(6500, 6, (seed) => {
-      runSchedule(quick, { seed, servers: 3, steps: 120, elections: "decree", checkRules: true })
+      runSchedule(quick, { seed, servers: 3, steps: 120, elections: "suite", checkRules: true })
     })
   })
 
@@ -145,16 +151,22 @@ group("6d", "The whole cluster", () => {
     "a server cut off for 2,000 terms receives and commits all commands",
     { timeFactor: 5 },
     () => {
-      const cluster = runForLong(quick, "decree")
+      const cluster = runForLong(quick, "suite")
       cluster.beat("n1", 2)
-      allHave(cluster, endOf(cluster.node("n1").log), "n3 misses 2,000 commands, then n1 sends heartbeats")
+      requireAppliedUpTo(cluster, endOf(cluster.node("n1").log), "n3 misses 2,000 commands, then n1 sends heartbeats")
     },
   )
 
-  for (const [i, sizes] of ([[3], [5, 7, 9], [4, 6, 8]] as const).entries()) {
+  const schedules = [
+    { id: "6d.10", sizes: [3] },
+    { id: "6d.11", sizes: [5, 7, 9] },
+    { id: "6d.12", sizes: [4, 6, 8] },
+  ] as const
+
+  for (const { id, sizes } of schedules) {
     const title = `random events in clusters of ${formatSizes(sizes)}, with appointed leaders: all servers agree, and everything is eventually committed`
-    check(`6d.${10 + i}`, [7, 11], title, { timeFactor: 5 }, () => {
-      runSchedules(quick, sizes, 12, 200, "decree")
+    check(id, [7, 11], title, { timeFactor: 5 }, () => {
+      runSchedules(quick, { sizes, seeds: 12, steps: 200, elections: "suite" })
     })
   }
 })

@@ -1,3 +1,4 @@
+// The notation of the rows is explained in `service.ts`.
 import fc from "fast-check"
 import { check, exactly, forAll, group, isEqual, matches, refuses, same } from "#suite"
 import type { Effect, Json } from "../../projects/03-planning/contract.ts"
@@ -12,6 +13,17 @@ function served<M, R>(machine: StateMachine<M, R>, proposal: unknown, ...command
   const { service } = project.serve(machine, project.startService(machine), [accept(1)], proposal)
   const effects = commands.map((command, i) => apply(i + 1, command))
   return project.serve(machine, service, effects)
+}
+
+/** A state machine that adds each command to `seen`. */
+function recordingMachine(seen: Json[]): StateMachine<number, number> {
+  return {
+    initial: 0,
+    apply: (state, command) => {
+      seen.push(command)
+      return { state: seen.length, result: state }
+    },
+  }
 }
 
 /** Checks that `serve` throws if it is given `effect` but no proposal. */
@@ -68,14 +80,20 @@ group("6e", "The service", () => {
   `)
 
   check("6e.11", [13, 15], "if two proposals share an index but not a term, one is applied and one overwritten", () => {
-    for (const [term, mine, other] of [
-      [4, "new", "old"],
-      [1, "old", "new"],
-    ] as const) {
+    const cases = [
+      { term: 4, winner: "new", loser: "old" },
+      { term: 1, winner: "old", loser: "new" },
+    ]
+
+    for (const { term, winner, loser } of cases) {
       const { service, answers } = project.serve(machine, waitingFor("old 5/1, new 5/4"), [apply(5, "A", term)])
       const got = [...answers.map(({ type, proposal }) => `${type} ${proposal}`).toSorted(), service.waiting]
       const scenario = `proposals “old” and “new” are waiting for index 5, in terms 1 and 4; the entry applied there has term ${term}`
-      same(got, [`applied ${mine}`, `overwritten ${other}`, []], `${scenario}: the answers, and what is still waiting`)
+      same(
+        got,
+        [`applied ${winner}`, `overwritten ${loser}`, []],
+        `${scenario}: the answers, and what is still waiting`,
+      )
     }
   })
 
@@ -134,6 +152,7 @@ group("6g", "Corner cases in the service", () => {
 
   check("6g.5", [14, 15], "a leader's null entry also overwrites proposals at or after its index", () => {
     const { service, answers } = project.serve(machine, waitingFor("a 2/1, b 3/1, c 4000/1"), [apply(2, null, 2)])
+
     const got = answers.map(({ type, proposal }) => `${type} ${proposal}`).toSorted()
     const expected = ["overwritten a", "overwritten b", "overwritten c"]
     same(got, expected, "three term 1 proposals are waiting; a term 2 null entry is applied at index 2: the answers")
@@ -147,6 +166,7 @@ group("6g", "Corner cases in the service", () => {
       const expected = { answers, service: { machine: exactly(command) } }
       matches(served(echo, "p", command), expected, `a machine whose result is ${JSON.stringify(command)}`)
     }
+
     const empty = served({ initial: 1, apply: () => ({ state: null, result: undefined }) }, "p", "x")
     const expected = { answers: [{ type: "applied" }], service: { machine: null } }
     matches(empty, expected, "a machine whose state becomes null, and whose result is undefined")
@@ -161,6 +181,7 @@ group("6g", "Corner cases in the service", () => {
 
   check("6g.8", [12], "two services do not affect each other", () => {
     same(project.startService({ ...machine, initial: ["C"] }).machine, ["C"], "startService with another machine")
+
     const a = waitingFor("a 1/1")
     const b = waitingFor("none")
     const done = project.serve(machine, a, [apply(1, "A")])
@@ -170,21 +191,18 @@ group("6g", "Corner cases in the service", () => {
 
   check("6g.9", [14], "the machine receives every command exactly once", () => {
     const seen: Json[] = []
-    const apply = (state: number, command: Json) => ({ state: seen.push(command), result: state })
-    served({ initial: 0, apply }, "p", "A", "B")
+    served(recordingMachine(seen), "p", "A", "B")
     same(seen, ["A", "B"], "the commands that the machine receives")
   })
 
   check("6g.13", [13, 14], "the machine receives all of 6,000 commands, even those that are empty or equal", () => {
     const seen: Json[] = []
-    const recording = {
-      initial: 0,
-      apply: (state: number, command: Json) => ({ state: seen.push(command), result: state }),
-    }
     const commands = entries(1, Array<number>(6_000).fill(1)).map(({ command }) => command)
-    served(recording, "p", ...commands)
+    served(recordingMachine(seen), "p", ...commands)
+
     const expected = commands.filter((command) => command !== null)
-    const at = Math.max(0, expected.findIndex((command, i) => !isEqual(seen[i], command)) - 1)
+    const firstDifference = expected.findIndex((command, i) => !isEqual(seen[i], command))
+    const at = Math.max(0, firstDifference - 1)
     const scenario = "6,000 entries are applied in one call; the machine must receive all commands but null"
     same(seen.slice(at, at + 3), expected.slice(at, at + 3), `${scenario}\nthe three from number ${at + 1} on`)
     same(seen.length, expected.length, `${scenario}\nhow many it receives`)
@@ -195,39 +213,45 @@ group("6g", "Corner cases in the service", () => {
   })
 
   check("6g.12", [13, 15], "when an entry is applied, all affected proposals are answered in order", () => {
-    const term = fc.integer({ min: 1, max: 3 })
-    const proposals = fc.uniqueArray(fc.tuple(fc.integer({ min: 1, max: 8 }), term), {
-      maxLength: 6,
-      selector: ([at]) => at,
-    })
-    forAll(fc.tuple(proposals, fc.integer({ min: 1, max: 8 }), term, fc.constantFrom(...places)), (example) => {
-      const [waiting, at, term, { indexes, terms }] = example
-      const position = (index: number, term: number) => `${index + indexes}/${term + terms}`
+    const anyIndex = fc.integer({ min: 1, max: 8 })
+    const anyTerm = fc.integer({ min: 1, max: 3 })
+    const proposals = fc.uniqueArray(fc.tuple(anyIndex, anyTerm), { maxLength: 6, selector: ([index]) => index })
+    const examples = fc.tuple(proposals, anyIndex, anyTerm, fc.constantFrom(...places))
+
+    forAll(examples, ([waiting, appliedIndex, appliedTerm, offsets]) => {
       const named = waiting.map(([index, term], i) => ({ index, term, name: `p${i}` }))
-      const isDecided = (each: (typeof named)[number]) => each.index === at || (each.index > at && each.term < term)
-      const answers = named.filter(isDecided).toSorted((a, b) => a.index - b.index)
-      const others = named.filter((each) => !isDecided(each)).map(({ name }) => name)
-      const expected = [
-        ...answers.map((each) =>
-          each.index === at && each.term === term ? `applied ${each.name} 1` : `overwritten ${each.name}`,
-        ),
-        ...(others.length > 0 ? [`waiting ${others.join(" ")}`] : []),
-      ]
+
+      const expected: string[] = []
+      const undecided: string[] = []
+      for (const { name, index, term } of named.toSorted((a, b) => a.index - b.index)) {
+        const isDecided = index === appliedIndex || (index > appliedIndex && term < appliedTerm)
+        if (!isDecided) undecided.push(name)
+        else if (term === appliedTerm) expected.push(`applied ${name} 1`)
+        else expected.push(`overwritten ${name}`)
+      }
+      if (undecided.length > 0) expected.push(`waiting ${undecided.toSorted().join(" ")}`)
+
+      const position = (index: number, term: number) => `${index + offsets.indexes}/${term + offsets.terms}`
+      const cell = (phrases: readonly string[]) => phrases.join(", ") || "none"
       const before = named.map(({ name, index, term }) => `${name} ${position(index, term)}`)
-      serveRow(`${before.join(", ") || "none"} | apply ${position(at, term)} | ${expected.join(", ") || "none"}`)
+      serveRow(`${cell(before)} | apply ${position(appliedIndex, appliedTerm)} | ${cell(expected)}`)
     })
   })
 
   check("6g.11", [12, 13], "with 2,000 proposals waiting, each one is answered", () => {
     const counter: StateMachine<number, number> = { initial: 0, apply: (n) => ({ state: n + 1, result: n + 1 }) }
     const indexes = Array.from({ length: 2_000 }, (_, i) => i + 1)
+
+    // A call for each proposal would be slow, so only the last ten go through `serve`.
     let waiting: Service<number, number> = {
       ...project.startService(counter),
       waiting: indexes.slice(0, -10).map((index) => ({ index, term: 1, proposal: index })),
     }
     for (const index of indexes.slice(-10)) waiting = project.serve(counter, waiting, [accept(index)], index).service
+
     const effects = indexes.map((index) => apply(index, "x"))
     const { answers, service } = project.serve(counter, waiting, effects)
+
     const scenario = "proposals 1 to 2,000 are waiting; then all of their entries are applied"
     const right = indexes.filter((index, i) => {
       const answer = answers[i]

@@ -1,3 +1,4 @@
+// The notation of the rows is explained in `tests/raft/rows.ts`.
 import { check, group, matches, same, show } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { Stepper } from "../raft/stepped-cluster.ts"
@@ -22,18 +23,22 @@ group("6f", "Corner cases in commitment", () => {
       log (4/2) 5, commitIndex 4 | AppendEntries, prevLog 2/1, entries 2 2 5 5, leaderCommit 6 | commitIndex 6, apply 5/5 6/5
   `)
 
-  for (const [id, count] of [
-    ["6f.3", 350],
-    ["6f.6", 20_000],
-  ] as const) {
+  const longLogs = [
+    { id: "6f.3", count: 350 },
+    { id: "6f.6", count: 20_000 },
+  ]
+
+  for (const { id, count } of longLogs) {
     check(id, [5, 8], `${count} entries are committed and applied in one step`, () => {
       const node = server("n1", { currentTerm: 5, log: logOf(...Array<number>(count).fill(5)) })
       const message = `AppendEntries, prevLog ${count}/5, leaderCommit ${count}`
+
       const sampled: Stepper = quick
-      // Only the first result's shape is examined, which is slow for a long log.
+      // `quick` examines the shape of its first result, which is slow for a long log. So begin with an empty log.
       sampled.step(server("n1"), { type: "heartbeatTimeout" })
       const { state, effects } = sampled.step(node, eventOf(message, node))
-      const applied = effects.flatMap((effect) => (effect.type === "apply" ? [effect.index] : []))
+
+      const applied = effects.filter((effect) => effect.type === "apply").map(({ index }) => index)
       const isInOrder = applied.every((index, i) => index === i + 1)
       same(
         [state.commitIndex, state.lastApplied, applied.length, isInOrder],
@@ -47,6 +52,7 @@ group("6f", "Corner cases in commitment", () => {
     const entries = [null, 0, "", false, { set: ["x", 1] }].map((command) => ({ term: 5, command }))
     const node = { ...serverOf("follower"), log: { base: { index: 0, term: 0 }, entries } }
     const message = eventOf("AppendEntries, prevLog 5/5, leaderCommit 5", node)
+
     matches(
       stepper.step(node, message).effects.filter(({ type }) => type === "apply"),
       entries.map((entry, i) => ({ type: "apply", index: i + 1, entry })),
@@ -59,14 +65,17 @@ group("6f", "Corner cases in commitment", () => {
     [1, 5, 8, 9],
     "entries are committed and applied even if their commands are null, empty or equal",
     () => {
+      const situations = [
+        { server: "leader, log 5 5", event: "success 2" },
+        { server: "log 5 5", event: "AppendEntries, prevLog 2/5, leaderCommit 2" },
+      ]
+
       for (const command of blankCommands) {
-        for (const [who, what] of [
-          ["leader, log 5 5", "success 2"],
-          ["log 5 5", "AppendEntries, prevLog 2/5, leaderCommit 2"],
-        ] as const) {
-          const usual = serverOf(who)
+        for (const situation of situations) {
+          const usual = serverOf(situation.server)
           const node = { ...usual, log: withCommand(usual.log, command) }
-          const event = eventOf(what, node)
+          const event = eventOf(situation.event, node)
+
           matches(
             stepper.step(node, event).effects.filter(({ type }) => type === "apply"),
             node.log.entries.map((entry, i) => ({ type: "apply", index: i + 1, entry })),
@@ -78,7 +87,7 @@ group("6f", "Corner cases in commitment", () => {
   )
 
   check("6f.7", [1, 2, 3, 4, 5, 6, 7, 8, 9], "in any state, a server commits and applies as the rules say", () => {
-    tryAnyStep(quick, 6800, 300)
+    tryAnyStep(quick, { firstSeed: 6800, seedCount: 300 })
   })
 
   rows(`

@@ -15,18 +15,27 @@ import { answer } from "./project.ts"
 
 const project = lenient<Pick<Project, "startService" | "serve">>({ startService: unexamined, serve: unexamined })
 
+export const initialState = 1
+
+/** The name of the proposal that goes with every `refused` effect. */
+export const refusedProposal = "another"
+
 /** A blank entry changes nothing, as in a correct service. */
 const machineOf = (next: (state: Json, command: Json) => Json): StateMachine<Json, Json> => ({
-  initial: 1,
+  initial: initialState,
   apply: (state, command) => ({ state: command === null ? state : next(state, command), result: state }),
 })
 
-/** One notices every command that is missed or repeated. The other has states and results of every kind. */
-const machines = [
-  ["is a checksum of the commands", machineOf(checksum)],
-  ["is the last command, or null after an array", machineOf((_, command) => (Array.isArray(command) ? null : command))],
-] as const
+/** Notices every command that is missed or repeated. */
+const checksumMachine = { description: "is a checksum of the commands", machine: machineOf(checksum) }
 
+/** Has states and results of every kind. */
+const lastCommandMachine = {
+  description: "is the last command, or null after an array",
+  machine: machineOf((_, command) => (Array.isArray(command) ? null : command)),
+}
+
+/** A polynomial hash of the previous state, the command's length and its first 150 characters. */
 function checksum(state: Json, command: Json): number {
   const text = typeof command === "string" ? `'${command}` : JSON.stringify(command)
   let sum = Number(state) + text.length
@@ -42,21 +51,26 @@ export interface Served extends Seen {
 
 const shape = z.object({ answers: z.array(answer), service: z.object({ machine: z.json() }) })
 
-/** A service may look at every waiting proposal for every entry. The other clients have given up. */
+/** The most proposals that wait for one batch of entries. A service may look at all of them for every entry. */
 const maxWaiting = 1100
 
+/** A call for each of a thousand proposals would be slow, so only the last few of a batch go through `serve`. */
+const maxAcceptCalls = 13
+
+const maxRunLength = 7
+
 const moves = [
-  ["accept", 4],
-  ["apply", 3],
-  ["lead", 1],
-  ["follow", 4],
-  ["refuse", 1],
+  { name: "accept", weight: 4 },
+  { name: "apply", weight: 3 },
+  { name: "lead", weight: 1 },
+  { name: "follow", weight: 4 },
+  { name: "refuse", weight: 1 },
 ] as const
 
 export function* oneService(choose: Choices, story: Story): Generator<Served> {
   const run = new ServiceRun(choose, story)
   if (choose.chance(0.7)) yield* run.make("accept")
-  while (choose.goesOn(7)) yield* run.make(choose.move(moves))
+  while (choose.goesOn(maxRunLength)) yield* run.make(choose.move(moves))
 }
 
 class ServiceRun {
@@ -74,9 +88,12 @@ class ServiceRun {
   #leads = false
 
   constructor(choose: Choices, story: Story) {
-    ;[this.#choose, this.#story, this.#leaders] = [choose, story, new Leaders(choose, 0)]
-    const [what, machine] = machines[choose.chance(0.25) ? 1 : 0]
-    story.push(() => `the machine's state ${what}`)
+    this.#choose = choose
+    this.#story = story
+    this.#leaders = new Leaders(choose, 0)
+
+    const { description, machine } = choose.chance(0.25) ? lastCommandMachine : checksumMachine
+    story.push(() => `the machine's state ${description}`)
     this.#machine = machine
     this.state = machine.initial
     this.#service = project.startService(machine)
@@ -85,77 +102,84 @@ class ServiceRun {
   /** Whether a proposal's entry is committed, or still can be. */
   survives({ index, term }: Waiting<string>): boolean {
     const { committed, logs } = this.#leaders
+    if (index <= endOf(committed)) return termIn(committed, index) === term
+
     const log = logs.get(term)
-    return index <= endOf(committed)
-      ? termIn(committed, index) === term
-      : log !== undefined && this.#leaders.isComplete(log)
+    return log !== undefined && this.#leaders.isComplete(log)
   }
 
-  *make(move: (typeof moves)[number][0]): Generator<Served> {
+  *make(move: (typeof moves)[number]["name"]): Generator<Served> {
     const leaders = this.#leaders
-    if (move === "lead" || move === "follow" || (move === "accept" && !this.#leads)) {
-      leaders.logOf(leaders.termAfter(leaders.latest))
+    const needsNewTerm = move === "lead" || move === "follow" || (move === "accept" && !this.#leads)
+    if (needsNewTerm) {
+      leaders.logOf(leaders.termAfter(leaders.latest)) // gives the new term a leader
       this.#leads = move !== "follow"
     }
+
     switch (move) {
       case "accept":
       case "lead":
         return yield* this.#accept()
       case "follow":
         leaders.grow(leaders.latest)
-        return yield* this.#choose.chance(0.7) ? this.make("apply") : []
+        if (this.#choose.chance(0.7)) yield* this.make("apply")
+        return
       case "refuse":
         this.#story.push(() => "serve gets `refused`, for another proposal")
-        return yield this.#serve([{ type: "refused", leader: this.#choose.pick([null, "n2"]) }], "another")
+        return yield this.#serve([{ type: "refused", leader: this.#choose.pick([null, "n2"]) }], refusedProposal)
       case "apply": {
         const end = endOf(leaders.logOf(leaders.latest))
-        const applies = this.#commit(
-          end - this.#choose.pick([0, this.#choose.upTo(end - endOf(leaders.committed))]),
-          "serve",
-        )
+        const uncommitted = end - endOf(leaders.committed)
+        const leftUncommitted = this.#choose.pick([0, this.#choose.upTo(uncommitted)])
+        const applies = this.#commit(end - leftUncommitted, "serve")
         yield this.#serve([{ type: "resetElectionTimer" }, ...applies])
       }
     }
   }
 
-  /** A lone server commits an entry in the step that accepts it. */
+  /** The server accepts a batch of proposals. A lone server also commits each entry in the step that accepts it. */
   *#accept(): Generator<Served> {
     const term = this.#leaders.latest
     const first = endOf(this.#leaders.logOf(term)) + 1
     const { base, entries } = this.#leaders.grow(term)
-    const all = entries
-      .slice(first - base.index - 1)
-      .slice(0, maxWaiting)
-      .flatMap(({ command }, i) =>
-        command === null ? [] : [{ index: first + i, term, proposal: `${first + i}/${term}` }],
-      )
+    const added = entries.slice(first - base.index - 1).slice(0, maxWaiting)
     const isLone = this.#choose.chance(0.1)
-    for (const each of all) this.accepted.set(each.proposal, each)
-    // A call for each of a thousand proposals would be slow.
-    const early = all.splice(0, all.length - 13)
+
+    const all: Waiting<string>[] = []
+    for (const [i, { command }] of added.entries()) {
+      if (command !== null) all.push({ index: first + i, term, proposal: `${first + i}/${term}` })
+    }
+    for (const waiting of all) this.accepted.set(waiting.proposal, waiting)
+
+    const early = all.splice(0, all.length - maxAcceptCalls)
     if (early.length > 0) {
       this.#story.push(
         () => `${early.length} more proposals are waiting: ${early[0]?.proposal} to ${early.at(-1)?.proposal}`,
       )
       this.#service = { ...this.#service, waiting: [...this.#service.waiting, ...early] }
     }
+
     for (const { index, proposal } of all) {
       this.#story.push(() => `serve gets \`accepted\` with index ${index} and term ${term}, for proposal ${proposal}`)
-      yield this.#serve(
-        [{ type: "accepted", index, term }, ...(isLone ? this.#commit(index, "the same call") : [])],
-        proposal,
-      )
+      const applies = isLone ? this.#commit(index, "the same call") : []
+      yield this.#serve([{ type: "accepted", index, term }, ...applies], proposal)
     }
   }
 
+  /** Commits entries, and returns their `apply` effects. `call` is what the story calls the receiver of the effects. */
   #commit(upTo: Index, call: string): readonly Effect[] {
     const leaders = this.#leaders
     const first = endOf(leaders.committed) + 1
     leaders.commit(leaders.logOf(leaders.latest), upTo)
     const entries = leaders.committed.entries.slice(first - leaders.committed.base.index - 1)
-    const what = (): string =>
-      `from index ${first} on, with terms ${termsOf({ entries })} and commands ${show(entries.map(({ command }) => command))}`
-    this.#story.push(() => `${call} gets ${entries.length === 0 ? "only `resetElectionTimer`" : `\`apply\` ${what()}`}`)
+
+    this.#story.push(() => {
+      if (entries.length === 0) return `${call} gets only \`resetElectionTimer\``
+
+      const commands = show(entries.map(({ command }) => command))
+      return `${call} gets \`apply\` from index ${first} on, with terms ${termsOf({ entries })} and commands ${commands}`
+    })
+
     return entries.map((entry, i) => {
       const { state, result } = this.#machine.apply(this.state, entry.command)
       this.state = state

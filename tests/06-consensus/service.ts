@@ -1,6 +1,17 @@
+/**
+ * The notation for checks of `serve`. Headings are as in `tests/raft/rows.ts`. A row is:
+ * the waiting proposals | the effects that `serve` receives | all answers, and what is still waiting.
+ *
+ *     a 1/1, b 2/1 | apply 1/1     | applied a 1, waiting b
+ *     a 1/1        | p: refused n2 | refused p n2, waiting a
+ *
+ * In the first row, proposals `a` and `b` wait for entries 1 and 2, both of term 1. Entry 1 is applied, so `a` is
+ * answered with the result 1. In the second, `serve` is given the proposal `p` along with a `refused` effect that names
+ * n2 as the leader.
+ */
 import { same } from "#suite"
 import type { Effect, Json } from "../../projects/03-planning/contract.ts"
-import type { Service, StateMachine } from "../../projects/06-consensus/contract.ts"
+import type { Answer, Service, StateMachine } from "../../projects/06-consensus/contract.ts"
 import { orNull, phrasesOf, positionOf, unreadable } from "../raft/notation.ts"
 import { checksOf, reader } from "../raft/rows.ts"
 import { project } from "./project.ts"
@@ -18,49 +29,50 @@ export const apply = (index: number, command: Json, term = 1): Effect => ({
   entry: { term, command },
 })
 
-/**
- * A service in which the given proposals are waiting. In `a 1/1, b 2/1`, `a` waits for the entry with index 1 and term
- * 1.
- */
+/** A service in which the given proposals are waiting, such as `a 1/1, b 2/1`. */
 export function waitingFor(text: string): Service<readonly Json[], string> {
   let service = project.startService<readonly Json[], number, string>(machine)
   for (const [proposal, [entry]] of phrasesOf(text)) {
-    if (entry !== undefined) ({ service } = project.serve(machine, service, [accept(...positionOf(entry))], proposal))
+    if (entry === undefined) continue // `none`
+
+    const accepted = accept(...positionOf(entry))
+    service = project.serve(machine, service, [accepted], proposal).service
   }
   return service
 }
 
-/**
- * Rows that check `serve`: waiting proposals | the effects, optionally after a proposal | all answers, and what is
- * still waiting.
- *
- *     a 1/1, b 2/1 | apply 1/1     | applied a 1, waiting b
- *     a 1/1        | p: refused n2 | refused p n2, waiting a
- */
-export const serveRow = reader(([before = "", now = "", then = ""]) => {
-  const [effects = "", ...proposal] = now.split(": ").toReversed()
-  const { service, answers } = project.serve(machine, waitingFor(before), effectsOf(effects), ...proposal)
-  const formatted = answers.map((answer) => {
-    const more = answer.type === "applied" ? [answer.result] : answer.type === "refused" ? [answer.leader] : []
-    return [answer.type, answer.proposal, ...more.map(String)].join(" ")
-  })
+function formatAnswer(answer: Answer<string, number>): string {
+  const words = [answer.type, answer.proposal]
+  if (answer.type === "applied") words.push(String(answer.result))
+  if (answer.type === "refused") words.push(String(answer.leader))
+  return words.join(" ")
+}
+
+/** Checks a single row. */
+export const serveRow = reader(([before = "", input = "", expected = ""]) => {
+  // `proposal` is empty if the cell has no prefix such as `p: `.
+  const [effects = "", ...proposal] = input.split(": ").toReversed()
+  const { service, answers } = project.serve(machine, waitingFor(before), parseEffects(effects), ...proposal)
+
+  const got = answers.map(formatAnswer)
   const waiting = service.waiting.map(({ proposal }) => proposal).toSorted()
-  const got = [...formatted, ...(waiting.length > 0 ? [`waiting ${waiting.join(" ")}`] : [])]
-  const scenario = `an entry is written as index/term\nwaiting proposals: ${before}\nserve receives ${now}\nthe answers, and what is still waiting`
-  same(got, then === "none" ? [] : then.split(", "), scenario)
+  if (waiting.length > 0) got.push(`waiting ${waiting.join(" ")}`)
+
+  const scenario = `an entry is written as index/term\nwaiting proposals: ${before}\nserve receives ${input}\nthe answers, and what is still waiting`
+  same(got, expected === "none" ? [] : expected.split(", "), scenario)
 })
 
 export const serving = checksOf(serveRow)
 
-function effectsOf(text: string): readonly Effect[] {
-  return phrasesOf(text).flatMap(([type, values]) =>
-    values.map((value): Effect => {
-      if (type === "refused") return { type, leader: orNull(value) }
-      const [index, term] = positionOf(value)
-      if (type === "accepted") return { type, index, term }
-      return type === "apply"
-        ? apply(index, `x=${index}.${term}`, term)
-        : unreadable(type, "accepted, refused or apply")
-    }),
-  )
+function parseEffects(text: string): readonly Effect[] {
+  return phrasesOf(text).flatMap(([type, values]) => values.map((value) => parseEffect(type, value)))
+}
+
+function parseEffect(type: string, value: string): Effect {
+  if (type === "refused") return { type, leader: orNull(value) }
+
+  const [index, term] = positionOf(value)
+  if (type === "accepted") return { type, index, term }
+  if (type === "apply") return apply(index, `x=${index}.${term}`, term)
+  return unreadable(type, "accepted, refused or apply")
 }

@@ -1,3 +1,4 @@
+// The notation of the rows is explained in `tests/raft/rows.ts`.
 import { group } from "#suite"
 import { rows } from "./project.ts"
 
@@ -16,11 +17,13 @@ const newer = any(
   "success 3, term 8",
   "AppendEntries, term 8, prevLog 3/3",
 )
+
 const oldRequests = any(
   "RequestVote, term 4, lastLog 9/3",
   "AppendEntries, term 4, prevLog 3/3",
   "AppendEntries, term 4, prevLog 3/3, entries 4, leaderCommit 3",
 )
+
 const older = any(oldRequests, "voteGranted, term 4", "success false, term 4", "success 3, term 4")
 const answers = any("voteGranted false", "success false", "success 3")
 const current = any(answers, "voteGranted, from n3", "RequestVote, lastLog 9/4")

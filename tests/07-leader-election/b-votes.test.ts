@@ -1,3 +1,4 @@
+// The notation of the rows is explained in `tests/raft/rows.ts`.
 import { check, forAll, group } from "#suite"
 import fc from "fast-check"
 import { requestVote, server } from "../raft/build.ts"
@@ -55,15 +56,17 @@ group("7b", "Voting", () => {
   check("7b.10", [7, 8, 9], "for any two logs, the vote is granted or refused correctly", () => {
     forAll(
       fc.tuple(logs, logs, fc.constantFrom(9, 10)),
-      ([mine, theirs, term]) => {
-        const ours = mine.at(-1) ?? 0
-        const their = theirs.at(-1) ?? 0
-        const isUpToDate = their > ours || (their === ours && theirs.length >= mine.length)
-        const request = `RequestVote, term ${term}, lastLog ${theirs.length}/${their}`
+      ([voterLog, candidateLog, term]) => {
+        const voterTerm = voterLog.at(-1) ?? 0
+        const candidateTerm = candidateLog.at(-1) ?? 0
+        const isUpToDate =
+          candidateTerm > voterTerm || (candidateTerm === voterTerm && candidateLog.length >= voterLog.length)
+
+        const request = `RequestVote, term ${term}, lastLog ${candidateLog.length}/${candidateTerm}`
         const answer = isUpToDate ? "voteGranted, votedFor n2" : "voteGranted false, votedFor null"
-        row(`currentTerm 9, log ${mine.join(" ")} | ${request} | ${answer}`)
+        row(`currentTerm 9, log ${voterLog.join(" ")} | ${request} | ${answer}`)
       },
-      ([mine, theirs]) => `a voter with terms ${String(mine)}, a candidate with ${String(theirs)}`,
+      ([voterLog, candidateLog]) => `a voter with terms ${String(voterLog)}, a candidate with ${String(candidateLog)}`,
       200,
     )
   })
@@ -100,10 +103,10 @@ group("7c", "Starting an election", () => {
       candidate, servers 5, votesGranted n1 n2 | electionTimeout | candidate, currentTerm 6, votedFor n1, votesGranted n1
 
     7c.3 [11] a candidate requests votes from all other servers, sending the index and term of its last entry
-      id n2                         | electionTimeout | RequestVote to n1 n3, honest
-      id n2, servers 5, log 1 3 3   | electionTimeout | RequestVote to n1 n3 n4 n5, honest
-      id n2, servers 4, log (7/2)   | electionTimeout | RequestVote to n1 n3 n4, honest
-      id n2, servers 2, log (7/2) 4 | electionTimeout | RequestVote to n1, honest
+      id n2                         | electionTimeout | RequestVote to n1 n3, messages consistent
+      id n2, servers 5, log 1 3 3   | electionTimeout | RequestVote to n1 n3 n4 n5, messages consistent
+      id n2, servers 4, log (7/2)   | electionTimeout | RequestVote to n1 n3 n4, messages consistent
+      id n2, servers 2, log (7/2) 4 | electionTimeout | RequestVote to n1, messages consistent
 
     7c.4 [11] during a membership change, a candidate requests votes from the servers in both lists
       voters n1 n4, oldVoters n1 n2 n3 | electionTimeout | RequestVote to n2 n3 n4
@@ -166,11 +169,11 @@ group("7d", "Winning", () => {
       candidate, ${joint}, votesGranted n1 n4 | voteGranted, from n5 | candidate
 
     7d.9 [16] a new leader sends an AppendEntries to every other server immediately
-      candidate, log 1 2                                | voteGranted | AppendEntries to n2 n3, honest
-      candidate, servers 5, log 1 2, votesGranted n1 n4 | voteGranted | AppendEntries to n2 n3 n4 n5, honest
+      candidate, log 1 2                                | voteGranted | AppendEntries to n2 n3, messages consistent
+      candidate, servers 5, log 1 2, votesGranted n1 n4 | voteGranted | AppendEntries to n2 n3 n4 n5, messages consistent
 
     7d.10 [16] a new leader sets nextIndex to just after its last entry, and matchIndex to 0
-      candidate, log 1 2, nextIndex n2=1 n3=7, matchIndex n2=2 n3=6 | voteGranted | afresh
+      candidate, log 1 2, nextIndex n2=1 n3=7, matchIndex n2=2 n3=6 | voteGranted | indexes reset
 
     7d.11 [17] the only server in a cluster becomes the leader as soon as it times out
       servers 1, log 1, currentTerm 3 | electionTimeout | leader, leader n1, currentTerm 4, votedFor n1 | propose | all committed

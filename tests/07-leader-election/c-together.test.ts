@@ -4,16 +4,14 @@ import { Cluster } from "../raft/stepped-cluster.ts"
 import { formatSizes, runForLong, runSchedule, runSchedules } from "../raft/schedule.ts"
 import { elect, quick } from "./project.ts"
 
-function fresh(n: number): Cluster {
+function newCluster(n: number): Cluster {
   const voters = servers(n)
-  return new Cluster(
-    quick,
-    voters.map((id) => server(id, { voters })),
-  )
+  const nodes = voters.map((id) => server(id, { voters }))
+  return new Cluster(quick, nodes)
 }
 
 /** Checks that all servers follow `leader` and have committed the `expected` commands and nothing else. */
-function allFollow(cluster: Cluster, leader: string, expected: readonly string[], what: string): void {
+function requireAllFollow(cluster: Cluster, leader: string, expected: readonly string[], what: string): void {
   for (const node of cluster.nodes) {
     const scenario = `${what}\n${cluster.format()}\n${node.id}'s leader, commands and commitIndex`
     same([node.leader, commands(node), node.commitIndex], [leader, expected, endOf(node.log)], scenario)
@@ -21,7 +19,7 @@ function allFollow(cluster: Cluster, leader: string, expected: readonly string[]
 }
 
 /** Checks that every server has committed its whole log. */
-function allHaveCommitted(cluster: Cluster): void {
+function requireAllCommitted(cluster: Cluster): void {
   const late = cluster.nodes.filter(({ commitIndex, log }) => commitIndex !== endOf(log)).map(({ id }) => id)
   same(late, [], `after heartbeats\n${cluster.format()}\nservers that have not committed everything`)
 }
@@ -31,22 +29,23 @@ const isVote = ({ type }: { readonly type: string }) => type === "RequestVote" |
 group("7g", "The whole cluster", () => {
   for (const [i, n] of [1, 2, 3, 4, 5, 7].entries()) {
     check(`7g.${i + 1}`, [15, 23], `${n} ${n === 1 ? "server" : "servers"}: a leader is elected`, () => {
-      const cluster = fresh(n)
+      const cluster = newCluster(n)
       elect(cluster, "n1")
       cluster.propose("n1", "set x 1")
       cluster.beat("n1")
-      allFollow(cluster, "n1", ["set x 1"], "n1 is elected, receives a command and sends heartbeats")
+      requireAllFollow(cluster, "n1", ["set x 1"], "n1 is elected, receives a command and sends heartbeats")
     })
   }
 
   check("7g.20", [10, 15, 23], "60 leaders are elected in turn, and all their commands are committed", () => {
-    const cluster = fresh(3)
+    const cluster = newCluster(3)
     for (let term = 1; term <= 60; term++) {
       const next = `n${1 + (term % 3)}`
       elect(cluster, next)
       for (let i = 0; i < 4; i++) cluster.propose(next, `set x ${term}.${i}`)
       cluster.beat(next, 8, ({ commitIndex }) => commitIndex === endOf(cluster.node(next).log))
     }
+
     for (const node of cluster.nodes) {
       const got = [commands(node).length, endOf(node.log) - node.commitIndex]
       const what = `the number of commands and of uncommitted entries on ${node.id}`
@@ -55,31 +54,30 @@ group("7g", "The whole cluster", () => {
   })
 
   check("7g.7", [6, 10, 24], "after a split vote, no leader is elected until the next term", () => {
-    const cluster = fresh(4)
+    const cluster = newCluster(4)
     cluster.timeout("n1")
     cluster.timeout("n2")
+
     // n3 hears from n1 first, and n4 from n2
-    for (const [from, to] of [
-      ["n1", "n3"],
-      ["n2", "n4"],
-    ] as const) {
-      const at = cluster.inFlight.findIndex((message) => message.from === from && message.to === to)
-      cluster.deliver(at)
-    }
+    cluster.deliver(cluster.inFlight.findIndex(({ from, to }) => from === "n1" && to === "n3"))
+    cluster.deliver(cluster.inFlight.findIndex(({ from, to }) => from === "n2" && to === "n4"))
     cluster.settleOrFail()
+
     same(
       cluster.leader(),
       undefined,
       `n1 and n2 become candidates in the same term and get two votes each\n${cluster.format()}\nthe leader`,
     )
+
     elect(cluster, "n2")
   })
 
   check("7g.8", [1, 4, 23], "a leader that was cut off loses its uncommitted entries when it reconnects", () => {
-    const cluster = fresh(3)
+    const cluster = newCluster(3)
     elect(cluster, "n1")
     cluster.propose("n1", "kept")
     cluster.beat("n1", 2)
+
     cluster.cut("n1")
     cluster.propose("n1", "lost")
     cluster.settleOrFail()
@@ -87,52 +85,60 @@ group("7g", "The whole cluster", () => {
     cluster.propose("n2", "instead")
     cluster.beat("n2", 3)
     same(commands(cluster.node("n1")), ["kept", "lost"], `n1 is cut off\n${cluster.format()}\nn1's commands`)
+
     cluster.cut()
     cluster.beat("n1", 1)
     cluster.beat("n2", 8)
-    allFollow(cluster, "n2", ["kept", "instead"], "the network heals")
+    requireAllFollow(cluster, "n2", ["kept", "instead"], "the network heals")
   })
 
   check("7g.9", [7, 8, 24], "a server that lacks a committed entry cannot win an election, but another can", () => {
-    const cluster = fresh(3)
+    const cluster = newCluster(3)
     elect(cluster, "n1")
     cluster.cut("n3")
     cluster.propose("n1", "missed by n3")
     cluster.beat("n1", 3)
+
     for (let times = 0; times < 5; times++) cluster.timeout("n3")
     cluster.settleOrFail()
     cluster.cut()
     cluster.timeout("n3")
     cluster.settleOrFail()
+
     const scenario = `n3 starts an election without the committed entry\n${cluster.story()}`
     holds(cluster.node("n3").role !== "leader", scenario, "n3 not to be the leader", cluster.format())
     same(cluster.leader(), undefined, `n3 starts an election in a newer term\n${cluster.format()}\nthe leader`)
+
     elect(cluster, "n2")
     cluster.beat("n2", 4)
     same(commands(cluster.node("n3")), ["missed by n3"], `n2 leads\n${cluster.format()}\nn3's commands`)
   })
 
   check("7g.10", [6, 23], "a server that crashes after voting does not vote again", () => {
-    const cluster = fresh(3)
+    const cluster = newCluster(3)
     cluster.timeout("n1")
     cluster.loseWhere(({ to }) => to === "n3")
     cluster.deliver() // n2 votes for n1
+
     cluster.restart("n2")
     cluster.timeout("n3")
     cluster.settleOrFail()
+
     const scenario = "n2 votes for n1 and crashes, and n3 starts an election in the same term"
     same(cluster.node("n2").votedFor, "n1", `${scenario}\n${cluster.format()}\nn2's votedFor`)
     holds(cluster.node("n3").role !== "leader", cluster.story(), "n3 not to be the leader", cluster.format())
   })
 
   check("7g.11", [18, 23], "Figure 8, with elections: an entry that can still be lost is not committed", () => {
-    const cluster = fresh(5)
+    const cluster = newCluster(5)
     elect(cluster, "n1")
     cluster.propose("n1", "entry 1")
     cluster.beat("n1", 3)
+
     cluster.cut("n1", "n2") // (a) only n2 receives n1's entry
     cluster.propose("n1", "of n1")
     cluster.beat("n1", 2)
+
     cluster.cut("n3", "n4", "n5") // (b) n3 and n4 elect n5, and no other server receives n5's entry
     cluster.restart("n1")
     cluster.timeout("n5")
@@ -140,12 +146,14 @@ group("7g", "The whole cluster", () => {
     cluster.propose("n5", "of n5")
     cluster.loseAll()
     cluster.restart("n5")
+
     cluster.cut("n1", "n2", "n3") // (c) n1 leads again and sends n3 the old entry
     cluster.timeout("n1")
     cluster.settleOrFail()
     elect(cluster, "n1", 3) // n1 may need several tries, because its term may be behind
     cluster.beat("n1", 4)
     const before = cluster.history.committed
+
     cluster.restart("n1")
     cluster.cut("n2", "n3", "n4", "n5") // (d) n5 is elected by every server except n1
     for (let times = 0; times < 3 && cluster.node("n5").role !== "leader"; times++) {
@@ -153,11 +161,13 @@ group("7g", "The whole cluster", () => {
       cluster.settleOrFail()
     }
     cluster.beat("n5", 4)
+
     cluster.cut()
     const winner = cluster.leader()?.id ?? "n2"
     if (cluster.leader() === undefined) elect(cluster, winner, 6)
     cluster.propose(winner, "after all that")
     cluster.beat(winner, 8)
+
     const scenario = `the whole Figure 8 sequence\n${cluster.story()}`
     holds(cluster.history.committed > before, scenario, "the last command to be committed", cluster.format())
   })
@@ -169,11 +179,13 @@ group("7g", "The whole cluster", () => {
       server("n2", { voters, currentTerm: 6, log: logOf(1, 1, 2, 2, 2, 2) }),
       server("n3", { voters, currentTerm: 6, log: logOf(1) }),
     ])
+
     elect(cluster, "n1")
     cluster.propose("n1", "new")
     cluster.beat("n1", 20)
+
     holds(cluster.hasEqualLogs(), cluster.story(), "all logs to be the same", cluster.format())
-    allHaveCommitted(cluster)
+    requireAllCommitted(cluster)
   })
 
   check("7g.19", [15, 17], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
@@ -190,23 +202,23 @@ group("7g", "The whole cluster", () => {
     () => {
       const cluster = runForLong(quick, "project")
       cluster.beat("n1", 2)
-      allHaveCommitted(cluster)
+      requireAllCommitted(cluster)
     },
   )
 
-  for (const [i, [sizes, seeds, steps]] of (
-    [
-      [[3], 18, 250],
-      [[5], 10, 300],
-      [[4, 6, 8], 12, 250],
-      [[2], 20, 100],
-      [[1], 5, 40],
-      [[7, 9], 4, 300],
-    ] as const
-  ).entries()) {
+  const schedules = [
+    { id: "7g.13", sizes: [3], seeds: 18, steps: 250 },
+    { id: "7g.14", sizes: [5], seeds: 10, steps: 300 },
+    { id: "7g.15", sizes: [4, 6, 8], seeds: 12, steps: 250 },
+    { id: "7g.16", sizes: [2], seeds: 20, steps: 100 },
+    { id: "7g.17", sizes: [1], seeds: 5, steps: 40 },
+    { id: "7g.18", sizes: [7, 9], seeds: 4, steps: 300 },
+  ] as const
+
+  for (const { id, sizes, seeds, steps } of schedules) {
     const title = `random events in clusters of ${formatSizes(sizes)}: every step is safe, and the cluster recovers`
-    check(`7g.${13 + i}`, [5, 23, 24], title, { timeFactor: 5 }, () => {
-      runSchedules(quick, sizes, seeds, steps, "project")
+    check(id, [5, 23, 24], title, { timeFactor: 5 }, () => {
+      runSchedules(quick, { sizes, seeds, steps, elections: "project" })
     })
   }
 })

@@ -1,3 +1,4 @@
+// The notation of the rows is explained in `tests/raft/rows.ts`.
 import { check, group, matches, same } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { Message } from "../../projects/03-planning/contract.ts"
@@ -31,7 +32,7 @@ group("7h", "Corner cases", () => {
       ${follower} | voteGranted, term 8 | resetElectionTimer false
 
     7h.5 [13 11] in a cluster of seven, \`campaign\` resets the timer and requests votes from all other servers
-      servers 7, log 1 2 3 | campaign | currentTerm 6, resetElectionTimer, RequestVote to n2 n3 n4 n5 n6 n7, honest
+      servers 7, log 1 2 3 | campaign | currentTerm 6, resetElectionTimer, RequestVote to n2 n3 n4 n5 n6 n7, messages consistent
 
     7h.6 [1 6] voting for a candidate does not make it the known leader
       log 1 2 3 or ${anyRole} | RequestVote, term 6, lastLog 3/3, from n3 | follower, votedFor n3, leader null, votesGranted none
@@ -74,7 +75,7 @@ group("7h", "Corner cases", () => {
     [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 14, 15, 16, 17, 18, 19, 20, 21, 22],
     "in any state, a server handles any event as the rules say",
     () => {
-      tryAnyStep(quick, 7800, 600)
+      tryAnyStep(quick, { firstSeed: 7800, seedCount: 600 })
     },
   )
 
@@ -85,6 +86,7 @@ group("7h", "Corner cases", () => {
       const scenario = `${formatNode(node)}\nit receives a message of type ${type} and term 4`
       const { state, effects } = project.step(node, unknown as unknown as Message)
       matches([state, effects], [node, []], `${scenario}\nthe state and the effects`)
+
       const handled = handledWithElection(node, unknown)
       same(handled, false, `${scenario}; another feature has a handler for it\nwhether that handler is called`)
     }
@@ -92,6 +94,7 @@ group("7h", "Corner cases", () => {
 
   check("7h.11", [1], "a server adopts a newer term from any message, regardless of its sender or type", () => {
     row(`${follower} | success false, term 8, from n9 | follower, currentTerm 8, votedFor null, leader null`)
+
     const node = serverOf(follower)
     const unknown = { ...rejected("n2", "n1", 8), type: "InstallSnapshot" } as const
     matches(

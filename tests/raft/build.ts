@@ -1,3 +1,4 @@
+/** States, logs and messages for the suites of projects 5 to 7, built without any code from the project under test. */
 import type {
   AppendEntries,
   AppendEntriesResponse,
@@ -14,8 +15,6 @@ import type {
 } from "../../projects/03-planning/contract.ts"
 import { lastIndex as endOf, termAt as termIn } from "./reference.ts"
 
-/** States, logs and messages for the suites of projects 5 to 7, built without any code from the project under test. */
-
 /** The ids of `n` servers: n1, n2, … */
 export function servers(n: number): readonly ServerId[] {
   return Array.from({ length: n }, (_, i) => `n${i + 1}`)
@@ -24,13 +23,16 @@ export function servers(n: number): readonly ServerId[] {
 /** Commands that are easily mistaken for no command. Only a leader's own entry has `null`: no client proposes it. */
 export const blankCommands: readonly Json[] = [null, false, 0, "", [], {}]
 
+const firstBlankIndex = 20
+
 /**
  * An entry whose command depends only on its index and term, as in any Raft cluster. In every hundred entries, those
  * from 20 to 31 have the blank commands, each twice in a row. So every long log has odd and equal commands, and short
  * ones are easy to read.
  */
 export function entryOf(index: Index, term: Term): Entry {
-  const blank = index % 100 < 20 ? undefined : blankCommands[Math.floor((index % 100) / 2) - 10]
+  const offset = (index % 100) - firstBlankIndex
+  const blank = offset < 0 ? undefined : blankCommands[Math.floor(offset / 2)]
   return { term, command: blank === undefined ? `x=${index}.${term}` : blank }
 }
 
@@ -78,15 +80,16 @@ export function server(id: ServerId, fields: Partial<RaftNode> = {}): RaftNode {
 export function leader(id: ServerId, fields: Partial<RaftNode> = {}): RaftNode {
   const node = server(id, { currentTerm: 1, ...fields })
   const peers = [...new Set([...node.voters, ...node.oldVoters])].filter((peer) => peer !== id)
-  const all = (index: Index) => Object.fromEntries(peers.map((peer) => [peer, index]))
+  const forPeers = (index: Index) => Object.fromEntries(peers.map((peer) => [peer, index]))
+
   return {
     ...node,
     role: "leader",
     leader: id,
     votedFor: id,
     votesGranted: node.voters,
-    nextIndex: { ...all(endOf(node.log) + 1), ...fields.nextIndex },
-    matchIndex: { ...all(0), ...fields.matchIndex },
+    nextIndex: { ...forPeers(endOf(node.log) + 1), ...fields.nextIndex },
+    matchIndex: { ...forPeers(0), ...fields.matchIndex },
   }
 }
 

@@ -1,9 +1,11 @@
+/** Formats servers, logs and events for failure messages. */
 import type { Log, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import { show, showOnOneLine } from "#suite"
 import { server } from "./build.ts"
 import { termsOf } from "./reference.ts"
 
-/** Formats servers, logs and events for failure messages. */
+const maxCommandLength = 60
+const maxPartsShown = 12
 
 export function formatLog(log: Log): string {
   const { base, entries } = log
@@ -22,29 +24,29 @@ export function formatNode(node: RaftNode): string {
   const { id, role, currentTerm, votedFor, log, commitIndex, lastApplied, leader } = node
   const { voters, oldVoters, votesGranted, nextIndex, matchIndex } = node
   const hasIndexes = role === "leader" || Object.keys({ ...nextIndex, ...matchIndex }).length > 0
-  const facts = [
-    `${role} in term ${currentTerm}`,
-    formatLog(log),
-    !hasUsualVoters(node) && `voters ${formatIds(voters)}`,
-    oldVoters.length > 0 && `oldVoters ${formatIds(oldVoters)}`,
-    votedFor !== null && `voted for ${votedFor}`,
-    leader !== (role === "leader" ? id : null) && `led by ${leader ?? "no one"}`,
-    commitIndex > 0 && `commitIndex ${commitIndex}`,
-    lastApplied !== commitIndex && `lastApplied ${lastApplied}`,
-    hasIndexes && `nextIndex ${showOnOneLine(nextIndex)}, matchIndex ${showOnOneLine(matchIndex)}`,
-    (role === "candidate" || (role === "follower" && votesGranted.length > 0)) &&
-      `votes from ${formatIds(votesGranted)}`,
-  ]
-  return `${id}: ${facts.filter((fact) => fact !== false).join(", ")}`
+  const hasVotes = role === "candidate" || (role === "follower" && votesGranted.length > 0)
+  const usualLeader = role === "leader" ? id : null
+
+  const facts = [`${role} in term ${currentTerm}`, formatLog(log)]
+  if (!hasUsualVoters(node)) facts.push(`voters ${formatIds(voters)}`)
+  if (oldVoters.length > 0) facts.push(`oldVoters ${formatIds(oldVoters)}`)
+  if (votedFor !== null) facts.push(`voted for ${votedFor}`)
+  if (leader !== usualLeader) facts.push(`led by ${leader ?? "no one"}`)
+  if (commitIndex > 0) facts.push(`commitIndex ${commitIndex}`)
+  if (lastApplied !== commitIndex) facts.push(`lastApplied ${lastApplied}`)
+  if (hasIndexes) facts.push(`nextIndex ${showOnOneLine(nextIndex)}, matchIndex ${showOnOneLine(matchIndex)}`)
+  if (hasVotes) facts.push(`votes from ${formatIds(votesGranted)}`)
+
+  return `${id}: ${facts.join(", ")}`
 }
 
 const formatIds = (ids: readonly string[]): string => ids.join(" ") || "none"
 
 export function formatMessage(message: Message): string {
-  return `${message.type} from ${message.from} to ${message.to} (term ${message.term}, ${details(message)})`
+  return `${message.type} from ${message.from} to ${message.to} (term ${message.term}, ${formatDetails(message)})`
 }
 
-function details(message: Message): string {
+function formatDetails(message: Message): string {
   switch (message.type) {
     case "AppendEntries": {
       const { prevLogIndex, prevLogTerm, entries, leaderCommit } = message
@@ -64,7 +66,7 @@ function details(message: Message): string {
 export function formatEvent(event: RaftEvent): string {
   switch (event.type) {
     case "propose":
-      return typeof event.command === "string" && event.command.length > 60
+      return typeof event.command === "string" && event.command.length > maxCommandLength
         ? `propose a string of ${event.command.length} characters`
         : `propose ${show(event.command)}`
     case "heartbeatTimeout":
@@ -76,17 +78,20 @@ export function formatEvent(event: RaftEvent): string {
   }
 }
 
-/** Returns only the fields in which two states differ, to keep failure messages short. Fields in `free` are ignored. */
+/** Returns only the fields in which two states differ, to keep failure messages short. */
 export function differing(
   got: RaftNode,
   expected: RaftNode,
-  free: readonly string[] = [],
+  ignored: readonly string[] = [],
 ): { readonly got: Partial<RaftNode>; readonly expected: Partial<RaftNode> } {
-  const names = (Object.keys(server("n1")) as readonly (keyof RaftNode)[]).filter(
-    (name) => !free.includes(name) && JSON.stringify(got[name]) !== JSON.stringify(expected[name]),
-  )
-  const only = (node: RaftNode): Partial<RaftNode> => Object.fromEntries(names.map((name) => [name, node[name]]))
-  return { got: only(got), expected: only(expected) }
+  const fields = Object.keys(server("n1")) as readonly (keyof RaftNode)[]
+  const different = fields
+    .filter((name) => !ignored.includes(name))
+    .filter((name) => JSON.stringify(got[name]) !== JSON.stringify(expected[name]))
+
+  const pickDifferent = (node: RaftNode): Partial<RaftNode> =>
+    Object.fromEntries(different.map((name) => [name, node[name]]))
+  return { got: pickDifferent(got), expected: pickDifferent(expected) }
 }
 
 /** Describes one step: the server and the event it receives. */
@@ -101,12 +106,17 @@ export function formatEventAt({ voters, oldVoters }: RaftNode, event: RaftEvent)
 }
 
 /**
- * Lists the parts that acted in a step, to help locate a bug or a missing rule. Those of earlier projects may be ours.
+ * Lists the guards, handlers and rules that acted in a step, to help locate a bug or a missing rule. Those of earlier
+ * projects may come from the reference solution.
  */
 export function formatActed(because: unknown, event?: RaftEvent): string {
   if (!Array.isArray(because) || because.length === 0) return ""
-  // A guard may have stopped it.
+
+  // A guard may have stopped the event before it reached a handler.
   const isHandled = !event || because.some((part) => String(part).endsWith(`.${event.type}`))
-  const parts = `${because.slice(0, 12).join(", ")}${because.length > 12 ? ", …" : ""}`
-  return `; these parts acted, in this order: ${parts}${isHandled ? "" : "; no handler did"}`
+  const parts = because.slice(0, maxPartsShown)
+  if (because.length > maxPartsShown) parts.push("…")
+
+  const list = `; these parts acted, in this order: ${parts.join(", ")}`
+  return isHandled ? list : `${list}; no handler did`
 }

@@ -27,9 +27,11 @@ export class History {
     const { before, after } = step
     this.#nodes.set(after.id, after)
     this.#history = remember(this.#history, after)
+
     const cluster = { before, after, effects: [], nodes: [...this.#nodes.values()], history: this.#history }
     obeyLaws(step)
     requireNone(inspect(figure3, cluster))
+
     for (const effect of step.effects) {
       if (effect.type === "send" && effect.message.type === "AppendEntriesResponse") {
         this.#checkAcknowledgement(after, effect.message)
@@ -40,8 +42,11 @@ export class History {
   /** Checks that when a follower acknowledges entries, its log matches the leader's up to matchIndex. */
   #checkAcknowledgement({ id, log, currentTerm }: RaftNode, { success, matchIndex }: AppendEntriesResponse): void {
     const leader = [...this.#nodes.values()].find((node) => node.role === "leader" && node.currentTerm === currentTerm)
-    const different = success && leader ? lastDifference(leader.log, log, matchIndex) : null
+    if (!success || !leader) return
+
+    const different = lastDifference(leader.log, log, matchIndex)
     if (different === null) return
+
     const what = `${id} replies that it has everything up to entry ${matchIndex}, but its entry ${different} differs from the leader's`
     broken("A follower confirms only entries that its leader has", what)
   }

@@ -7,6 +7,9 @@ import { History } from "./history.ts"
  */
 const maxDeliveries = 20_000
 
+/** How many events a failure shows: usually, and when the whole run was asked for. */
+const eventsShown = { usually: 16, inFull: 10_000 }
+
 /**
  * Servers and the messages in flight between them. A check controls them one event at a time: no message is delivered,
  * lost or duplicated unless the check says so. Subclasses define how a server handles an event.
@@ -19,7 +22,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   /** The lines of the trace. They are formatted only if a check fails, since there may be a million steps. */
   readonly #trace: (() => string)[] = []
   readonly #delivered: Message[] = []
-  #cut: readonly ServerId[] = []
+  #cutOff: readonly ServerId[] = []
 
   protected abstract describe(node: Node): string
   protected abstract handleMessage(message: Message): void
@@ -68,12 +71,13 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   }
 
   /** Describes what has happened so far: the servers' initial states, followed by the last `lines` events. */
-  story(lines = inFull() ? 10_000 : 16): string {
+  story(lines = inFull() ? eventsShown.inFull : eventsShown.usually): string {
     const start = this.#trace.slice(0, this.#nodes.size)
     const events = this.#trace.slice(this.#nodes.size)
-    const left = events.length > lines ? [`… ${events.length - lines} steps …`] : []
+
+    const omission = events.length > lines ? [`… ${events.length - lines} steps …`] : []
     const format = (line: () => string): string => line()
-    return [...start.map(format), ...left, ...events.slice(-lines).map(format)].join("\n")
+    return [...start.map(format), ...omission, ...events.slice(-lines).map(format)].join("\n")
   }
 
   /** Formats the current state of all servers. */
@@ -88,6 +92,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   deliver(at = 0, { keep = false }: { readonly keep?: boolean } = {}): void {
     const message = this.inFlight[at]
     if (!message) return
+
     if (!keep) this.lose(at)
     this.#delivered.push(message)
     this.#arrive(message)
@@ -100,8 +105,8 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   }
 
   /** Delivers the messages that satisfy `wanted`, in order, including those sent in the meantime. */
-  deliverWhere(wanted: (message: Message) => boolean, most = 1_000): void {
-    for (let delivered = 0; delivered < most; delivered++) {
+  deliverWhere(wanted: (message: Message) => boolean, maxCount = 1_000): void {
+    for (let delivered = 0; delivered < maxCount; delivered++) {
       const at = this.inFlight.findIndex(wanted)
       if (at === -1) return
       this.deliver(at)
@@ -110,7 +115,8 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
 
   #arrive(message: Message): void {
     const { from, to } = message
-    if (this.#nodes.has(to) && this.#cut.includes(from) === this.#cut.includes(to)) this.handleMessage(message)
+    const isSameSide = this.#cutOff.includes(from) === this.#cutOff.includes(to)
+    if (this.#nodes.has(to) && isSameSide) this.handleMessage(message)
   }
 
   lose(at: number): void {
@@ -130,7 +136,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
    */
   cut(...servers: readonly ServerId[]): void {
     this.note(() => (servers.length === 0 ? "the network heals" : `${servers.join(", ")} cut off from the rest`))
-    this.#cut = servers
+    this.#cutOff = servers
   }
 
   /** Delivers messages in order until none are in flight. Returns false if the servers do not stop sending. */
@@ -145,6 +151,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   /** Like `settle`, but fails the check if the servers do not stop sending. */
   settleOrFail(): void {
     if (this.settle()) return
+
     fail("broken", "the servers never stop sending: each message triggers more messages", {
       scenario: this.story(),
       expected: "the servers to stop sending when there are no further events",

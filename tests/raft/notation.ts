@@ -1,11 +1,11 @@
+/** Parses servers and events from text, in the notation described in `rows.ts`. */
 import type { Index, RaftEvent, RaftNode, ServerId, Term } from "../../projects/03-planning/contract.ts"
 import * as build from "./build.ts"
-
-/** Parses servers and events from text, in the notation described in `rows.ts`. */
 
 /** A name and its values, such as `votedFor n3`. */
 export type Phrase = readonly [name: string, values: readonly string[]]
 
+/** Splits a cell such as `leader, log 1 3` into phrases. `none` stands for no values. */
 export function phrasesOf(text: string): readonly Phrase[] {
   return text.split(", ").map((phrase) => {
     const [name = "", ...values] = phrase.trim().split(" ")
@@ -13,9 +13,11 @@ export function phrasesOf(text: string): readonly Phrase[] {
   })
 }
 
+/** Parses a server, such as `leader, log 1 3, commitIndex 1`. */
 export function serverOf(text: string): RaftNode {
-  const start: Partial<RaftNode> = { currentTerm: 5 }
-  const given = phrasesOf(text).reduce((all, phrase) => ({ ...all, ...fieldOf(phrase) }), start)
+  let given: Partial<RaftNode> = { currentTerm: 5 }
+  for (const phrase of phrasesOf(text)) given = { ...given, ...fieldOf(phrase) }
+
   const { id = "n1", role = "follower", commitIndex = 0 } = given
   const make = { follower: build.server, candidate: build.candidate, leader: build.leader }[role]
   return make(id, { lastApplied: commitIndex, ...given })
@@ -29,7 +31,7 @@ const fields: Readonly<Record<string, (values: readonly string[]) => Partial<Raf
   currentTerm: ([term]) => ({ currentTerm: natural(term) }),
   votedFor: ([id = ""]) => ({ votedFor: orNull(id) }),
   log: ([first = "", ...more]) => {
-    const base = /^\((.+)\)$/.exec(first)?.[1]
+    const base = /^\((.+)\)$/.exec(first)?.[1] // the `4/2` of `log (4/2) 3`
     const terms = base === undefined && first !== "" ? [first, ...more] : more
     return { log: build.compacted(...positionOf(base ?? "0/0"), ...terms.map(natural)) }
   },
@@ -51,37 +53,46 @@ export function fieldOf([name, values]: Phrase, others: readonly string[] = []):
   return fields[name]?.(values) ?? unreadable(name, [...Object.keys(fields), ...others].join(", "))
 }
 
-/** The event described by `text`. */
+/** Parses an event for the given server, such as `AppendEntries, from n3, prevLog 2/1, entries 5`. */
 export function eventOf(text: string, { id, log, currentTerm }: RaftNode): RaftEvent {
-  const [[name, values] = ["", []], ...more] = phrasesOf(text)
-  const given = new Map(more)
-  const one = (field: string, fallback = "0") => given.get(field)?.[0] ?? fallback
-  const envelope = [one("from", "n2"), id, natural(one("term", String(currentTerm)))] as const
+  const [head, ...details] = phrasesOf(text)
+  const [name, values] = head ?? ["", []]
+  const given = new Map(details)
+  const valueOf = (field: string, fallback = "0") => given.get(field)?.[0] ?? fallback
+
+  const from = valueOf("from", "n2")
+  const to = id
+  const term = natural(valueOf("term", String(currentTerm)))
+
   const events: Readonly<Record<string, () => RaftEvent>> = {
     propose: () => ({ type: "propose", command: build.entryOf(build.endOf(log) + 1, currentTerm).command ?? "x" }),
     heartbeatTimeout: () => ({ type: "heartbeatTimeout" }),
     electionTimeout: () => ({ type: "electionTimeout" }),
     AppendEntries: () => {
-      const [from, to, term] = envelope
-      const [prevLogIndex, prevLogTerm] = positionOf(one("prevLog", "0/0"))
+      const [prevLogIndex, prevLogTerm] = positionOf(valueOf("prevLog", "0/0"))
       const entries = build.entries(prevLogIndex + 1, (given.get("entries") ?? []).map(natural))
-      const leaderCommit = natural(one("leaderCommit"))
+      const leaderCommit = natural(valueOf("leaderCommit"))
       return { type: "AppendEntries", from, to, term, prevLogIndex, prevLogTerm, entries, leaderCommit }
     },
-    success: () => ({ ...build.accepted(...envelope, 0), ...successOf(values) }),
-    RequestVote: () => build.requestVote(...envelope, ...positionOf(one("lastLog", "0/0"))),
-    voteGranted: () => build.vote(...envelope, values[0] !== "false"),
+    success: () => ({ ...build.accepted(from, to, term, 0), ...successOf(values) }),
+    RequestVote: () => build.requestVote(from, to, term, ...positionOf(valueOf("lastLog", "0/0"))),
+    voteGranted: () => build.vote(from, to, term, values[0] !== "false"),
   }
   const event = events[name]?.() ?? unreadable(name, Object.keys(events).join(", "))
-  // `prevLog` stands for prevLogIndex and prevLogTerm.
-  const unknown = more.find(([field]) => !Object.keys(event).some((each) => each.startsWith(field)))
-  return unknown ? unreadable(unknown[0], `a field of ${event.type}`) : event
+
+  for (const [field] of details) {
+    // A prefix is enough, because `prevLog` stands for prevLogIndex and prevLogTerm.
+    const isKnown = Object.keys(event).some((key) => key.startsWith(field))
+    if (!isKnown) unreadable(field, `a field of ${event.type}`)
+  }
+  return event
 }
 
 /** Parses `success 4` (a success with matchIndex 4) or `success false`. */
 export function successOf(values: readonly string[]): { success: boolean; matchIndex?: Index } {
-  const [matchIndex] = values.filter((value) => value !== "false")
-  return { success: !values.includes("false"), ...(matchIndex && { matchIndex: natural(matchIndex) }) }
+  const success = !values.includes("false")
+  const matchIndex = values.find((value) => value !== "false")
+  return matchIndex ? { success, matchIndex: natural(matchIndex) } : { success }
 }
 
 /** Parses a position such as `7/3` (index 7, term 3). */
@@ -92,7 +103,8 @@ export function positionOf(text: string): readonly [Index, Term] {
 
 /** Parses per-server indexes, such as `n2=4 n3=1`. */
 function indexes(values: readonly string[]): Readonly<Record<ServerId, Index>> {
-  return Object.fromEntries(values.map((value) => value.split("=")).map(([id = "", index]) => [id, natural(index)]))
+  const pairs = values.map((value) => value.split("="))
+  return Object.fromEntries(pairs.map(([id = "", index]) => [id, natural(index)]))
 }
 
 export const orNull = (text: string): string | null => (text === "null" ? null : text)

@@ -1,3 +1,4 @@
+/** Turns a small example into one with large indexes and terms. */
 import type { Index, Term } from "../../projects/03-planning/contract.ts"
 
 /** Offsets to add to all indexes and terms in a small example. */
@@ -23,14 +24,18 @@ export function moved<T extends object>(data: T, place: Place): T {
   return move(data, "", place) as T
 }
 
-/** @param name  the field that holds `value` */
+const indexField = /^(index|\w+Index|lastApplied|leaderCommit)$/
+
+/** Copies `value`, which is held by a field called `name`, and adds the offsets. */
 function move(value: unknown, name: string, place: Place): unknown {
   if (typeof value === "number") {
     if (name === "term" || name.endsWith("Term")) return value + place.terms
-    return /^(index|\w+Index|lastApplied|leaderCommit)$/.test(name) ? value + place.indexes : value
+    return indexField.test(name) ? value + place.indexes : value
   }
   if (typeof value !== "object" || value === null || name === "command") return value
   if (Array.isArray(value)) return value.map((item) => move(item, "", place))
+
+  // The keys of these two records are server ids, so their values are recognized by the record's name.
   const isByPeer = name === "nextIndex" || name === "matchIndex"
   const copy: Record<string, unknown> = {}
   for (const [key, part] of Object.entries(value)) copy[key] = move(part, isByPeer ? name : key, place)

@@ -1,3 +1,4 @@
+/** Drives a cluster through random events and faults, and checks that it recovers afterwards. */
 import { fail, forSeeds, holds, settings, show } from "#suite"
 import type { Envelope, Json, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { endOf, leader, logOf, server, servers, termIn } from "./build.ts"
@@ -9,7 +10,7 @@ import { Random } from "../../workshop/lib/random.ts"
  * How servers become leaders: through the project's own elections, or (before project 7) by being appointed by the
  * suite.
  */
-export type Elections = "project" | "decree"
+export type Elections = "project" | "suite"
 
 export interface Schedule {
   readonly seed: number
@@ -19,6 +20,21 @@ export interface Schedule {
   /** Whether to check every few steps that the rules have settled. */
   readonly checkRules?: boolean
 }
+
+interface Schedules extends Pick<Schedule, "steps" | "elections"> {
+  readonly sizes: readonly [number, ...(readonly number[])]
+  readonly seeds: number
+}
+
+const stepsBetweenRuleChecks = 5
+
+/** The heartbeats that a leader is allowed for bringing short logs up to date. */
+const maxHeartbeats = 60
+
+/** With more messages in flight than this, a random one is lost. */
+const maxInFlight = 50
+
+const timeoutsPerServer = 4
 
 /**
  * Drives a cluster through a random schedule: messages are delivered late, in any order, twice or not at all; servers
@@ -30,9 +46,11 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
   const history = random.chance(0.1) ? longHistory() : {}
   const nodes = names.map((id) => server(id, { voters: names, ...history }))
   const cluster = new Cluster(project, nodes, schedule.elections)
+
   const elect = (id?: ServerId) =>
-    schedule.elections === "decree" ? appointLeader(cluster, random) : cluster.timeout(id ?? random.pick(cluster.ids))
-  const next = eventsOf(cluster, random, [
+    schedule.elections === "suite" ? appointLeader(cluster, random) : cluster.timeout(id ?? random.pick(cluster.ids))
+
+  const runEvent = eventsOf(cluster, random, [
     {
       chance: random.pick([6, 12]),
       happen: (step) => cluster.propose(random.pick(leadersOf(cluster)), someCommand(random, step)),
@@ -43,33 +61,28 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
       happen: () => cluster.shorten(random.below(cluster.inFlight.length + 1), random.below(3)),
     },
   ])
+
   for (let step = 0; step < schedule.steps; step++) {
-    next(step)
-    if (schedule.checkRules && step % 5 === 0) cluster.requireNoWorkLeft()
+    runEvent(step)
+    if (schedule.checkRules && step % stepsBetweenRuleChecks === 0) cluster.requireNoWorkLeft()
   }
-  recover(
-    cluster,
-    elect,
-    ({ id, currentTerm }) => {
-      if (cluster.nodes.some((node) => node.currentTerm > currentTerm)) return false
-      cluster.propose(id, "after all faults")
-      return isDone(cluster, id)
-    },
-    "one leader, and its whole log committed on every server",
-  )
+
+  const hasRecovered = ({ id, currentTerm }: RaftNode): boolean => {
+    if (cluster.nodes.some((node) => node.currentTerm > currentTerm)) return false
+    cluster.propose(id, "after all faults")
+    return commitsEverywhere(cluster, id)
+  }
+  recover(cluster, elect, hasRecovered, "one leader, and its whole log committed on every server")
+
   return cluster
 }
 
-/** Runs random schedules, cycling through the given cluster sizes. */
-export function runSchedules(
-  project: Stepper,
-  sizes: readonly [number, ...(readonly number[])],
-  count: number,
-  steps: number,
-  elections: Elections,
-): void {
-  forSeeds(1000 * sizes[0], count, (seed) => {
-    runSchedule(project, { seed, servers: sizes[seed % sizes.length] ?? sizes[0], steps, elections })
+/** Runs one random schedule for each seed, cycling through the given cluster sizes. */
+export function runSchedules(project: Stepper, { sizes, seeds, steps, elections }: Schedules): void {
+  const firstSeed = 1000 * sizes[0]
+  forSeeds(firstSeed, seeds, (seed) => {
+    const size = sizes[seed % sizes.length] ?? sizes[0]
+    runSchedule(project, { seed, servers: size, steps, elections })
   })
 }
 
@@ -80,11 +93,12 @@ export const formatSizes = (sizes: readonly number[]): string => new Intl.ListFo
  * The state of a long-running cluster, used to test that Raft still works after a thousand terms and entries. A project
  * written in another language receives the whole log with each call, so it is given a shorter log.
  */
-export function longHistory(most = 1_100) {
-  const entries = settings().thoroughness < 1 ? 98 : most
-  const terms = Array.from({ length: entries }, (_, i) => most - Math.ceil((entries - i) / 2))
-  const commitIndex = Math.floor(0.9 * entries)
-  return { currentTerm: most + 20, log: logOf(...terms), commitIndex, lastApplied: commitIndex }
+export function longHistory(fullLength = 1_100) {
+  const length = settings().thoroughness < 1 ? 98 : fullLength
+  // Each term has two entries, and the last term is `fullLength - 1`.
+  const terms = Array.from({ length }, (_, i) => fullLength - Math.ceil((length - i) / 2))
+  const commitIndex = Math.floor(0.9 * length)
+  return { currentTerm: fullLength + 20, log: logOf(...terms), commitIndex, lastApplied: commitIndex }
 }
 
 /**
@@ -94,8 +108,9 @@ export function longHistory(most = 1_100) {
 export function runForLong(project: Stepper, elections: Elections): Cluster {
   const voters = servers(3)
   const history = longHistory(2_000)
-  const nodes = voters.map((id) => server(id, { voters, ...(id !== "n3" && history) }))
+  const nodes = [server("n1", { voters, ...history }), server("n2", { voters, ...history }), server("n3", { voters })]
   const cluster = new Cluster(project, nodes, elections)
+
   cluster.cut("n3")
   for (let left = 20; left > 0; left--) {
     const id = left % 2 === 0 ? "n2" : "n1"
@@ -105,6 +120,7 @@ export function runForLong(project: Stepper, elections: Elections): Cluster {
     cluster.propose(id, `command ${left}`)
     cluster.beat(id, 1)
   }
+
   cluster.cut()
   makeLogsEqual(cluster)
   return cluster
@@ -118,12 +134,15 @@ export function runForLong(project: Stepper, elections: Elections): Cluster {
 export function makeLogsEqual(cluster: Cluster): void {
   cluster.propose("n1", "one more")
   cluster.settleOrFail()
-  const rounds = 60 + 2 * endOf(cluster.node("n1").log)
+
+  const rounds = maxHeartbeats + 2 * endOf(cluster.node("n1").log)
   for (let round = 0; round < rounds && !cluster.hasEqualLogs(); round++) cluster.beat("n1", 1)
+
+  const terms = cluster.node("n1").log.entries.map(({ term }) => term)
   holds(
     cluster.hasEqualLogs(),
     `one command and ${rounds} heartbeats, with no messages lost\n${cluster.story()}`,
-    `the leader's log on every server: ${show(cluster.node("n1").log.entries.map(({ term }) => term))}`,
+    `the leader's log on every server: ${show(terms)}`,
     cluster.format(),
   )
 }
@@ -148,26 +167,49 @@ export interface Kind {
 export function eventsOf(cluster: AnyCluster, random: Random, kinds: readonly Kind[]): (step: number) => void {
   const loss = random.pick([0.02, 0.1, 0.25])
   const disorder = random.pick([0.1, 0.4])
+
+  const duplicate = () => {
+    const maxAge = random.chance(0.5) ? 8 : 80
+    cluster.deliverAgain(random.below(maxAge))
+  }
+
+  const partitionOrHeal = () => {
+    const cutOff = random.chance(0.5) ? cluster.ids.filter(() => random.chance(0.4)) : []
+    cluster.cut(...cutOff)
+  }
+
   const all: readonly Kind[] = [
     ...kinds,
-    { chance: random.pick([2, 8]), happen: () => cluster.deliverAgain(random.below(random.chance(0.5) ? 8 : 80)) },
+    { chance: random.pick([2, 8]), happen: duplicate },
     { chance: random.pick([5, 10]), happen: () => cluster.heartbeat(random.pick(leadersOf(cluster))) },
     { chance: random.pick([0, 2, 5]), happen: () => cluster.restart(random.pick(cluster.ids)) },
-    {
-      chance: random.pick([0, 4, 8]),
-      happen: () => cluster.cut(...(random.chance(0.5) ? cluster.ids.filter(() => random.chance(0.4)) : [])),
-    },
+    { chance: random.pick([0, 4, 8]), happen: partitionOrHeal },
   ]
+
   return (step) => {
     const { length } = cluster.inFlight
-    if (length > 50) return cluster.lose(random.below(length))
-    let roll = random.below(100)
-    const kind = all.find(({ chance }) => (roll -= chance) < 0)
-    if (kind) return void kind.happen(step)
+    if (length > maxInFlight) return cluster.lose(random.below(length))
+
+    const kind = pickKind(all, random)
+    if (kind) {
+      kind.happen(step)
+      return
+    }
+
     const at = random.chance(disorder) ? random.below(length) : 0
     if (random.chance(loss)) cluster.lose(at)
     else cluster.deliver(at)
   }
+}
+
+/** Picks a kind of event by its percentage. The percentages add up to less than 100, so it may pick none. */
+function pickKind(kinds: readonly Kind[], random: Random): Kind | undefined {
+  let roll = random.below(100)
+  for (const kind of kinds) {
+    roll -= kind.chance
+    if (roll < 0) return kind
+  }
+  return undefined
 }
 
 type AnyCluster = Network<RaftNode, Envelope> & { restart(id: ServerId): void }
@@ -183,14 +225,11 @@ export function leadersOf({ nodes, ids }: Pick<AnyCluster, "nodes" | "ids">): re
  * the one with the most up-to-date log becomes the leader (section 5.4.1).
  */
 function appointLeader(cluster: Cluster, random: Random): void {
-  const { ids } = cluster
-  const electorate = random
-    .shuffled(ids)
-    .slice(0, Math.floor(ids.length / 2) + 1)
-    .map((id) => cluster.node(id))
-  const [best] = electorate.toSorted(byLog)
-  if (!best) return
-  makeLeader(cluster, best.id, electorate.map(toId))
+  const majority = Math.floor(cluster.ids.length / 2) + 1
+  const electorate = random.shuffled(cluster.ids).slice(0, majority)
+
+  const [best] = electorate.map((id) => cluster.node(id)).toSorted(mostUpToDateFirst)
+  if (best) makeLeader(cluster, best.id, electorate)
 }
 
 /** Makes `id` the leader of a new term, with the votes of `electorate` (including its own). */
@@ -199,11 +238,12 @@ export function makeLeader(cluster: Cluster, id: ServerId, electorate: readonly 
   for (const voter of electorate) {
     cluster.replaceState(voter, `enters term ${term}`, inTerm(cluster.node(voter), term))
   }
+
   const { voters, log, commitIndex, lastApplied } = cluster.node(id)
   cluster.replaceState(id, "is made leader", leader(id, { voters, log, commitIndex, lastApplied, currentTerm: term }))
 }
 
-function byLog(a: RaftNode, b: RaftNode): number {
+function mostUpToDateFirst(a: RaftNode, b: RaftNode): number {
   const lastTerm = ({ log }: RaftNode) => termIn(log, endOf(log)) ?? 0
   return lastTerm(b) - lastTerm(a) || endOf(b.log) - endOf(a.log)
 }
@@ -221,12 +261,14 @@ export function recover(
 ): void {
   cluster.cut()
   cluster.loseAll()
-  for (let round = 0; round < 4 * cluster.ids.length; round++) {
+
+  for (let round = 0; round < timeoutsPerServer * cluster.ids.length; round++) {
     timeout(cluster.ids[round % cluster.ids.length] ?? "")
     cluster.settleOrFail()
     const leader = cluster.leader()
     if (leader && isDone(leader)) return
   }
+
   fail("broken", "the cluster never recovered", {
     scenario: `all faults have ended, and every server has timed out four times\n${cluster.story()}`,
     expected,
@@ -235,8 +277,8 @@ export function recover(
 }
 
 /** Whether the given leader's heartbeats make all logs the same and commit everything. */
-function isDone(cluster: Cluster, id: ServerId): boolean {
-  for (let round = 0; round < 60; round++) {
+function commitsEverywhere(cluster: Cluster, id: ServerId): boolean {
+  for (let round = 0; round < maxHeartbeats; round++) {
     cluster.beat(id, 1)
     const { log } = cluster.node(id)
     if (cluster.hasEqualLogs() && cluster.nodes.every(({ commitIndex }) => commitIndex === endOf(log))) return true

@@ -1,7 +1,6 @@
+/** The shapes that several suites use, most of them from project 3's contract. Additional fields are allowed. */
 import * as z from "zod"
 import { anything, promiseOf, returns } from "#suite"
-
-/** The shapes that several suites use, most of them from project 3's contract. Additional fields are allowed. */
 
 export const byteArray = z.instanceof(Uint8Array).describe("a Uint8Array")
 

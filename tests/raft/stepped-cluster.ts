@@ -14,10 +14,10 @@ export type { Stepper }
  */
 export class Cluster extends Network<RaftNode, Message> {
   readonly #project: Stepper
-  readonly #terms: "project" | "decree"
+  readonly #terms: "project" | "suite"
 
   /** @param terms  whether terms are handled by the project's own guards or (before project 7) by this cluster */
-  constructor(project: Stepper, nodes: readonly RaftNode[], terms: "project" | "decree" = "project") {
+  constructor(project: Stepper, nodes: readonly RaftNode[], terms: "project" | "suite" = "project") {
     super()
     this.#project = project
     this.#terms = terms
@@ -32,13 +32,16 @@ export class Cluster extends Network<RaftNode, Message> {
   handle(id: ServerId, event: RaftEvent): readonly Effect[] {
     this.note(() => `${id} receives ${formatEvent(event)}`)
     const before = this.node(id)
+
     let acted: readonly string[] | undefined
     try {
       const { state, effects, because } = this.#project.step(before, event)
       acted = because
       this.set(state)
+
       this.history.step({ before, after: state, effects })
       obeyFigure2(before, event, state, effects)
+
       const messages = sent(effects)
       if (messages.length > 0) this.inFlight = [...this.inFlight, ...messages]
       return effects
@@ -52,11 +55,13 @@ export class Cluster extends Network<RaftNode, Message> {
     this.note(() => `${id} ${what}`)
     const before = this.node(id)
     this.set(node)
+
     try {
       this.history.step({ before, after: node, effects })
     } catch (failure) {
       rethrow(failure, this.story())
     }
+
     this.inFlight = [...this.inFlight, ...sent(effects)]
   }
 
@@ -81,7 +86,7 @@ export class Cluster extends Network<RaftNode, Message> {
 
   protected override handleMessage(message: Message): void {
     const node = this.node(message.to)
-    if (this.#terms === "decree" && message.term !== node.currentTerm) {
+    if (this.#terms === "suite" && message.term !== node.currentTerm) {
       if (message.term < node.currentTerm) return // project 7 handles older terms
       this.replaceState(node.id, `learns of term ${message.term}`, inTerm(node, message.term))
     }
@@ -94,9 +99,11 @@ export class Cluster extends Network<RaftNode, Message> {
    */
   requireNoWorkLeft(): void {
     for (const node of this.nodes) {
-      const { state, effects } = this.#project.step(node, accepted("elsewhere", node.id, node.currentTerm, 0))
+      const ignorable = accepted("elsewhere", node.id, node.currentTerm, 0)
+      const { state, effects } = this.#project.step(node, ignorable)
       const { got } = differing(state, node)
       if (effects.length === 0 && Object.keys(got).length === 0) continue
+
       fail("broken", "after a step, the rules still had work to do", {
         scenario: `${this.story()}\nnow ${node.id} receives a reply from a server that is not in the cluster`,
         expected: "no change and no effects: the previous step should have left no work",

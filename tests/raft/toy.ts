@@ -1,9 +1,8 @@
+/** Tiny protocols for the suites of projects 8 and 9. They are not Raft but have the same interface. */
 import type { Effect, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { keepAlive } from "../../workshop/suite/watchdog.ts"
 import { server } from "./build.ts"
-
-/** Tiny protocols for the suites of projects 8 and 9. They are not Raft but have the same interface. */
 
 export interface Reaction {
   readonly set?: Partial<RaftNode>
@@ -12,15 +11,16 @@ export interface Reaction {
   readonly because?: readonly string[]
 }
 
-/** @param first  initial fields of each server */
+/** Makes a protocol from a function that says how a server reacts to an event. */
 export function toy(
   react: (node: RaftNode, event: RaftEvent) => Reaction | undefined,
-  first: Partial<RaftNode> = {},
+  initialFields: Partial<RaftNode> = {},
 ): Raft {
   return {
-    initialNode: (id, voters) => server(id, { voters, ...first }),
+    initialNode: (id, voters) => server(id, { voters, ...initialFields }),
     step: (node, event) => {
       keepAlive() // a search can take millions of steps, so tell the watchdog that it is still running
+
       const { set = {}, send = [], effects = [], because = [] } = react(node, event) ?? {}
       const state = Object.keys(set).length === 0 ? node : { ...node, ...set }
       const messages = send.map((message): Effect => ({ type: "send", message }))
@@ -30,16 +30,16 @@ export function toy(
 }
 
 /**
- * Wraps a Raft so that `see` is called after every step, with the event and the server's state before and after the
+ * Wraps a Raft so that `onStep` is called after every step, with the event and the server's state before and after the
  * step.
  */
 export function watched<R extends Raft>(
   raft: R,
-  see: (event: RaftEvent, before: RaftNode, after: RaftNode) => void,
+  onStep: (event: RaftEvent, before: RaftNode, after: RaftNode) => void,
 ): R {
   const step: R["step"] = (node, event) => {
     const stepped = raft.step(node, event)
-    see(event, node, stepped.state)
+    onStep(event, node, stepped.state)
     return stepped
   }
   return { ...raft, step }

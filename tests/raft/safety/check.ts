@@ -25,17 +25,17 @@ import { isInOneCall, runWithin } from "../../../workshop/suite/time-limit.ts"
 import { intercept } from "../intercept.ts"
 import { Choices, shrink, type Recording } from "./choices.ts"
 
-/** Lines are formatted only for a failure. */
+/** The lines that describe a run. They are functions, so that they are formatted only for a failure. */
 export type Story = (() => string)[]
 
 /** What the project did in one step of a run. */
 export interface Seen {
-  /** Its shape is not examined in advance, which would take longer than the rest of the check. */
+  /** What the project returned. It is compared with `shape` only if the run fails, because that is slow. */
   readonly result: unknown
   readonly shape: z.ZodType
 }
 
-/** Runs the project, tells what happens, and yields after each step. It goes on only if that step was safe. */
+/** Runs the project, adds what happens to `story`, and yields after each step. It is resumed only after a safe step. */
 export type Run<T> = (choose: Choices, story: Story) => Iterable<T>
 
 /** Describes what is dangerous about a result. Returns `null` if nothing is. */
@@ -45,20 +45,34 @@ export type Danger<T> = (seen: T) => string | null
  * What the code must do at least once. Code that does nothing endangers nothing, but must not earn more than code that
  * is not written.
  */
-export type Work<T> = readonly [what: string, isDone: (seen: T) => boolean]
+export interface Work<T> {
+  /** Completes the sentence "your code never …". */
+  readonly what: string
+  readonly isDone: (seen: T) => boolean
+}
 
-export const anyOf =
-  <T,>(...dangers: readonly Danger<T>[]): Danger<T> =>
-  (seen) =>
-    dangers.reduce<string | null>((found, danger) => found ?? danger(seen), null)
+/** Combines dangers into one, which reports the first that it finds. */
+export function anyOf<T>(...dangers: readonly Danger<T>[]): Danger<T> {
+  return (seen) => {
+    for (const danger of dangers) {
+      const found = danger(seen)
+      if (found !== null) return found
+    }
+    return null
+  }
+}
 
-type Invariant<T> = readonly [id: SafetyId, danger: Danger<T>, work: Work<T>]
+interface Invariant<T> {
+  readonly id: SafetyId
+  readonly danger: Danger<T>
+  readonly work: Work<T>
+}
 
-/**
- * A kind of run, and its number of seeds. They are always the same, so the same work is called unsafe in every run of
- * the suite.
- */
-type Runs<T> = readonly [run: Run<T>, seeds: number]
+/** A kind of run, and its number of seeds. The seeds are fixed, so the same code always gets the same verdict. */
+interface Runs<T> {
+  readonly run: Run<T>
+  readonly seeds: number
+}
 
 /** Defines checks that `workshop/course/safety.ts` describes. */
 export function checkSafety<T extends Seen>(
@@ -67,24 +81,30 @@ export function checkSafety<T extends Seen>(
   cost: { readonly weight?: number } = {},
 ): void {
   const survey = perProject(() => new Survey(runs, invariants))
-  for (const [i, [id, , [work]]] of invariants.entries()) {
+
+  for (const [i, { id, work }] of invariants.entries()) {
     const { rules, title } = safetyChecks[id]
     check(id, rules, title, { points: 0, timeFactor: 10, afterPrevious: i > 0, ...cost }, () => {
-      const { working, obstacle } = survey().complete()
+      const { exercised, firstError } = survey().complete()
       const found = survey().simplest(id)
       const got = found?.dangers.get(id)
-      if (found && got !== undefined) fail("broken", got, { scenario: tell(found.story), expected: title, got })
-      if (working.has(id)) return
-      if (obstacle) throw obstacle
-      fail("not-written", `your code never ${work}, so its safety cannot be judged yet`)
+      if (found && got !== undefined) fail("broken", got, { scenario: formatStory(found.story), expected: title, got })
+
+      if (exercised.has(id)) return
+      if (firstError) throw firstError
+      fail("not-written", `your code never ${work.what}, so its safety cannot be judged yet`)
     })
   }
 }
 
-function tell(story: Story): string {
+/** A long story is shown with a gap in the middle. */
+const linesShown = { total: 20, beforeGap: 8 }
+
+function formatStory(story: Story): string {
   const lines = story.map((line) => line())
-  const left = inFull() ? 0 : lines.length - 20
-  return (left > 1 ? lines.toSpliced(8, left, `… ${left} steps …`) : lines).join("\n")
+  const omitted = inFull() ? 0 : lines.length - linesShown.total
+  if (omitted > 1) lines.splice(linesShown.beforeGap, omitted, `… ${omitted} steps …`)
+  return lines.join("\n")
 }
 
 /** A run whose last step is dangerous. */
@@ -106,43 +126,66 @@ const maxLoops = 3
 const isLoop = ({ cause }: CheckFailure): boolean =>
   hasCode(cause, ["ENDLESS_RULES"]) || (cause instanceof Error && cause.name === "TimeoutError")
 
-/** Makes all runs on one project. */
+const minShrinkTries = 30
+
+/** The work that further tries at shrinking may take, in steps times log entries. */
+const shrinkBudget = 400_000
+
+/** What any run costs, however short it is, in the same units. */
+const overhead = { steps: 5, entries: 50 }
+
+function shrinkTriesFor({ steps, choices }: Finding<Seen>): number {
+  const costOfTry = (overhead.steps + steps.length) * (overhead.entries + choices.weight)
+  return minShrinkTries + shrinkBudget / costOfTry
+}
+
+/** Makes all runs on one project, and keeps what they find for the checks that share them. */
 class Survey<T extends Seen> {
   /** The checks whose work the project has done. */
-  readonly working = new Set<SafetyId>()
+  readonly exercised = new Set<SafetyId>()
   /** The first call that threw or did not return. */
-  obstacle: CheckFailure | undefined
+  firstError: CheckFailure | undefined
   readonly #invariants: readonly Invariant<T>[]
-  readonly #left: (readonly [run: Run<T>, seed: number])[]
+  readonly #pending: { readonly run: Run<T>; readonly seed: number }[]
   readonly #findings: Finding<T>[] = []
   #loops = 0
 
   constructor(runs: readonly Runs<T>[], invariants: readonly Invariant<T>[]) {
     this.#invariants = invariants
-    this.#left = runs.flatMap(([run, seeds]) =>
-      Array.from({ length: seeds * settings().thoroughness }, (_, seed) => [run, seed] as const),
+    this.#pending = runs.flatMap(({ run, seeds }) =>
+      Array.from({ length: seeds * settings().thoroughness }, (_, seed) => ({ run, seed })),
     )
   }
 
-  /** A run is crossed off only once it is over, since a check that is interrupted on a busy machine begins again. */
+  /** Makes the runs that have not been made yet. A run that hangs is skipped. */
   complete(): this {
-    const runRest = (): void => {
-      for (let next = this.#left[0]; next && this.#loops < maxLoops; next = this.#left[0]) {
-        const found = this.#try(next[0], new Choices(next[1]))
-        if (found) this.#findings.push(found)
-        this.#left.splice(0, found && settings().isVerdictOnly && isWellFormed(found) ? Infinity : 1)
-      }
-    }
-    for (let factor = 1; !endsInTime(runRest, factor);) {
+    let timeFactor = 1
+    while (!endsInTime(() => this.#runPending(), timeFactor)) {
       if (!isInOneCall()) {
-        factor *= 2 // the code may only be slow
+        timeFactor *= 2 // the code may only be slow
         continue
       }
-      this.obstacle ??= new CheckFailure({ kind: "hung", summary: "your code did not return: an infinite loop?" })
-      this.#left.shift()
+
+      this.firstError ??= new CheckFailure({ kind: "hung", summary: "your code did not return: an infinite loop?" })
+      this.#pending.shift()
       this.#loops++
     }
     return this
+  }
+
+  /** A run stays pending until it is over, since a check that is interrupted on a busy machine begins again. */
+  #runPending(): void {
+    while (this.#loops < maxLoops) {
+      const [next] = this.#pending
+      if (!next) return
+
+      const finding = this.#tryRun(next.run, new Choices(next.seed))
+      if (finding) this.#findings.push(finding)
+
+      const isDecided = finding !== undefined && settings().isVerdictOnly && isWellFormed(finding)
+      if (isDecided) this.#pending.length = 0
+      else this.#pending.shift()
+    }
   }
 
   /** Shrinks the shortest run that fails a check. */
@@ -150,46 +193,61 @@ class Survey<T extends Seen> {
     const failing = this.#findings.filter(({ dangers }) => dangers.has(id))
     const first = failing.toSorted((a, b) => a.story.length - b.story.length).find(isWellFormed)
     if (!first || settings().isVerdictOnly) return first
+
     const found = [first]
-    const fails = (simpler: Recording): boolean => {
-      const again = this.#loops < maxLoops ? this.#try(first.run, new Choices(simpler)) : undefined
-      return again?.dangers.has(id) === true && again.story.length <= first.story.length && found.push(again) > 0
+    const stillFails = (simpler: Recording): boolean => {
+      if (this.#loops >= maxLoops) return false
+
+      const candidate = this.#tryRun(first.run, new Choices(simpler))
+      if (!candidate?.dangers.has(id)) return false
+      if (candidate.story.length > first.story.length) return false
+
+      found.push(candidate)
+      return true
     }
-    const tries = 30 + 400_000 / ((5 + first.steps.length) * (50 + first.choices.weight))
-    endsInTime(() => shrink(first.choices.made, tries, fails), 2)
+
+    const timeFactor = 2
+    endsInTime(() => shrink(first.choices.made, shrinkTriesFor(first), stillFails), timeFactor)
     return found.findLast(isWellFormed)
   }
 
-  #try(run: Run<T>, choose: Choices): Finding<T> | undefined {
+  #tryRun(run: Run<T>, choose: Choices): Finding<T> | undefined {
     const story: Story = []
     const steps: T[] = []
     const dangers: Map<SafetyId, string> = new Map()
+
     try {
       for (const seen of run(choose, story)) {
         steps.push(seen)
-        for (const [id, danger, [, isDone]] of this.#invariants) {
+        for (const { id, danger, work } of this.#invariants) {
           const what = danger(seen)
           if (what !== null) dangers.set(id, what)
-          if (!this.working.has(id) && isDone(seen)) this.working.add(id)
+          if (!this.exercised.has(id) && work.isDone(seen)) this.exercised.add(id)
         }
         if (dangers.size > 0) return { run, choices: choose, story, steps, dangers }
       }
     } catch (error) {
       if (!(error instanceof CheckFailure)) return undefined // a result of the wrong shape, which other checks report
-      this.obstacle ??= error
+      this.firstError ??= error
       if (isLoop(error)) this.#loops++
     }
     return undefined
   }
 }
 
-function endsInTime(body: () => void, factor = 1): boolean {
+/** Runs `body` for at most half of the time limit, times `timeFactor`. In the debugger, there is no limit. */
+function endsInTime(body: () => void, timeFactor = 1): boolean {
   const { inspect, timeLimits } = settings()
-  if (!inspect) return runWithin(body, (factor * timeLimits.computing) / 2) !== null
-  body()
-  return true
+  if (inspect) {
+    body()
+    return true
+  }
+
+  const limitMs = (timeFactor * timeLimits.computing) / 2
+  return runWithin(body, limitMs) !== null
 }
 
+/** The shape of a function whose result is not checked when it returns. */
 export const unexamined = returns(anything)
 
 /**
@@ -203,14 +261,14 @@ export function lenient<P extends object>(shapes: Shapes<P>): P {
       const unwrapped: unknown = Reflect.get(exported(), name)
       const isMutation = error instanceof CheckFailure && error.failure.kind === "mutated"
       if (!isMutation || typeof unwrapped !== "function") throw error
-      return unwrapped(...args.map(thawed))
+      return unwrapped(...args.map(mutableCopy))
     }
   })
 }
 
 /** Unlike `structuredClone`, this accepts functions, which a state machine has. */
-function thawed(value: unknown): unknown {
+function mutableCopy(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value
-  if (Array.isArray(value)) return value.map(thawed)
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, thawed(part)]))
+  if (Array.isArray(value)) return value.map(mutableCopy)
+  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, mutableCopy(part)]))
 }

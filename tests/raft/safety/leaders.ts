@@ -5,7 +5,7 @@
  */
 import type { AppendEntries, Index, Json, Log, Term } from "../../../projects/03-planning/contract.ts"
 import { blankCommands, compacted, endOf, entryOf, termIn } from "../build.ts"
-import type { Choices } from "./choices.ts"
+import { slowWeight, type Choices } from "./choices.ts"
 import { compactedTo, cutAt, sharedUpTo } from "./logs.ts"
 
 /**
@@ -15,18 +15,35 @@ import { compactedTo, cutAt, sharedUpTo } from "./logs.ts"
 const keys = ["__proto__", "constructor", "length", "id", "client", "seq", "key", "type", "term", "index", "command"]
 const withKeys = (value: Json): Json => ({ ...Object.fromEntries(keys.map((key) => [key, 1])), value })
 
+const longText = (middle: string): string => "x".repeat(1000) + middle + "x".repeat(1000)
+
 /**
  * Commands that are easily dropped, converted, confused or cut short. A new leader's `null` is the commonest. None is a
  * fraction, which the bridge to other languages does not pass on.
  */
 const oddCommands: readonly Json[] = [
-  ...["x", null, null, null, ...blankCommands, "5", 5, -1, " é\n", ["GET", "x"]],
-  ...["a", "b"].map((middle) => "x".repeat(1000) + middle + "x".repeat(1000)),
-  ...[withKeys(null), withKeys(["b", "a", [{}]])],
+  "x",
+  null,
+  null,
+  null,
+  ...blankCommands,
+  "5",
+  5,
+  -1,
+  " é\n",
+  ["GET", "x"],
+  longText("a"),
+  longText("b"),
+  withKeys(null),
+  withKeys(["b", "a", [{}]]),
 ]
 
 /** Two of these are more than a megabyte. */
 const hugeCommand = "x".repeat(600_000)
+const hugeCommandsPerBatch = 2
+
+/** Only this many entries at the start of a batch get an odd command. */
+const oddCommandsPerBatch = 4
 
 export type Batch = Pick<AppendEntries, "prevLogIndex" | "prevLogTerm" | "entries">
 
@@ -38,26 +55,33 @@ export class Leaders {
   readonly logs = new Map<Term, Log>()
   readonly #choose: Choices
   /** In some runs, clients keep proposing one command. */
-  readonly #favourite: Json | undefined
+  readonly #repeatedCommand: Json | undefined
   readonly #hasHuge: boolean
-  /** The `prevLogIndex` of the last batch that did not fit. The message that it has overtaken ends there. */
-  #overtaken: Index = 0
+  /**
+   * The `prevLogIndex` of the last batch that did not fit the follower's log. A later batch may fill the gap up to it.
+   */
+  #gapEnd: Index = 0
 
-  /** Begins with up to `past` leaders. Large indexes come from a base, so that logs can stay short. */
-  constructor(choose: Choices, past = 3) {
+  /** Begins with up to `maxPastLeaders` leaders. Large indexes come from a base, so that logs can stay short. */
+  constructor(choose: Choices, maxPastLeaders = 3) {
     this.#choose = choose
+
     const hasBase = choose.chance(0.4)
     const index = 1 + choose.size()
     const term = 1 + choose.size()
     const repeats = choose.chance(0.2)
     const command = choose.pick(oddCommands)
-    this.#favourite = repeats ? command : undefined
+    this.#repeatedCommand = repeats ? command : undefined
     this.#hasHuge = choose.chance(0.05)
+
     this.committed = hasBase ? compacted(index, term) : compacted(0, 0)
     this.latest = this.committed.base.term
     this.logs.set(this.latest, this.committed)
-    if (hasBase && past > 0) this.grow(this.latest)
-    for (let i = 0; i < past; i++) if (choose.newRow().chance(0.6)) this.grow(this.termAfter(this.latest))
+    if (hasBase && maxPastLeaders > 0) this.grow(this.latest)
+    for (let i = 0; i < maxPastLeaders; i++) {
+      choose.newRow()
+      if (choose.chance(0.6)) this.grow(this.termAfter(this.latest))
+    }
     choose.newRow()
   }
 
@@ -67,12 +91,14 @@ export class Leaders {
     const looksAlike = this.#choose.chance(0.4)
     const gap = this.#choose.size()
     if (!skips) return term + 1
-    return (looksAlike && term < 30 ? 10 * term : term) + Math.max(1, gap)
+
+    const start = looksAlike && term < 30 ? 10 * term : term
+    return start + Math.max(1, gap)
   }
 
   /** A command that a client may propose. */
   command(): Json {
-    return this.#favourite ?? this.#choose.pick(oddCommands) ?? "y"
+    return this.#repeatedCommand ?? this.#choose.pick(oddCommands) ?? "y"
   }
 
   /** The log of a term's leader. If the term had none so far, it has one now. */
@@ -84,11 +110,16 @@ export class Leaders {
 
   /** A log with which a server could win this term. */
   logBefore(term: Term): Log {
-    const earlier = [...this.logs].filter(([each]) => each < term).map(([, log]) => log)
+    const earlier = [...this.logs].filter(([leaderTerm]) => leaderTerm < term).map(([, log]) => log)
     const complete = earlier.filter((log) => this.isComplete(log)).reverse()
-    const log = this.#choose.pick(complete.length > 0 ? complete : [cutAt(this.committed, this.committed.base.index)])
-    const most = endOf(log) - endOf(this.committed)
-    return cutAt(log, endOf(log) - this.#choose.pick([this.#choose.upTo(most), this.#choose.size(Math.min(3, most))]))
+    const candidates = complete.length > 0 ? complete : [cutAt(this.committed, this.committed.base.index)]
+    const log = this.#choose.pick(candidates)
+
+    const uncommitted = endOf(log) - endOf(this.committed)
+    const anyNumber = this.#choose.upTo(uncommitted)
+    const few = this.#choose.size(Math.min(3, uncommitted))
+    const missing = this.#choose.pick([anyNumber, few])
+    return cutAt(log, endOf(log) - missing)
   }
 
   /** Whether a log has all committed entries. */
@@ -100,30 +131,36 @@ export class Leaders {
   /** A term's leader appends some entries. */
   grow(term: Term): Log {
     const log = this.logOf(term)
-    const count = this.#choose.count()
+    let count = this.#choose.count()
     const isOdd = this.#choose.chance(0.2)
     const odd = this.#choose.pick(oddCommands)
-    const command = isOdd ? odd : this.#favourite
-    const isHuge = this.#choose.chance(0.7) && this.#hasHuge && this.#choose.weight < 2000
-    if (isHuge) this.#choose.weight += 2000
+    const command = isOdd ? odd : this.#repeatedCommand
+
+    const isHuge = this.#choose.chance(0.7) && this.#hasHuge && this.#choose.weight < slowWeight
+    if (isHuge) {
+      this.#choose.weight += slowWeight
+      count += hugeCommandsPerBatch + 1
+    }
+
     const entries = [...log.entries]
-    for (let i = 0; i < (isHuge ? count + 3 : count); i++) {
-      const own = isHuge && i < 2 ? hugeCommand : i > 3 ? undefined : command
-      entries.push(own === undefined ? entryOf(log.base.index + entries.length + 1, term) : { term, command: own })
+    for (let i = 0; i < count; i++) {
+      if (isHuge && i < hugeCommandsPerBatch) entries.push({ term, command: hugeCommand })
+      else if (command !== undefined && i < oddCommandsPerBatch) entries.push({ term, command })
+      else entries.push(entryOf(endOf(log) + 1 + i, term))
     }
     return this.record(term, { base: log.base, entries })
   }
 
   /** Sets the log of a term's leader. What it has compacted is put back. */
   record(term: Term, log: Log): Log {
-    const whole = this.#whole(log)
+    const whole = this.#uncompacted(log)
     this.logs.set(term, whole)
     this.latest = Math.max(this.latest, term)
     return whole
   }
 
   commit(log: Log, index: Index): void {
-    if (index > endOf(this.committed)) this.committed = cutAt(this.#whole(log), index)
+    if (index > endOf(this.committed)) this.committed = cutAt(this.#uncompacted(log), index)
   }
 
   /**
@@ -132,12 +169,13 @@ export class Leaders {
    */
   commitIndexOf(term: Term, log: Log): Index {
     const advances = this.#choose.chance(0.5)
-    const more = this.#choose.upTo(endOf(log) - endOf(this.committed))
-    if (advances && term === this.latest) this.commit(log, endOf(log) - more)
-    const most = this.committedIn(log)
+    const leftUncommitted = this.#choose.upTo(endOf(log) - endOf(this.committed))
+    if (advances && term === this.latest) this.commit(log, endOf(log) - leftUncommitted)
+
+    const committed = this.committedIn(log)
     const lags = this.#choose.chance(0.2)
-    const by = this.#choose.upTo(most - log.base.index)
-    return lags ? most - by : most
+    const lag = this.#choose.upTo(committed - log.base.index)
+    return lags ? committed - lag : committed
   }
 
   /** The index up to which a log's entries are committed, whether or not its server knows. */
@@ -147,41 +185,50 @@ export class Leaders {
 
   /** A log without some of its entries up to `index`. */
   compact(log: Log, index: Index): Log {
-    const most = Math.min(index, this.committedIn(log)) - log.base.index
-    return compactedTo(log, log.base.index + this.#choose.upTo(most))
+    const maxDiscarded = Math.min(index, this.committedIn(log)) - log.base.index
+    return compactedTo(log, log.base.index + this.#choose.upTo(maxDiscarded))
   }
 
   /** Where a batch begins, and its length. Most begin or end near `shared`, where the two logs part. */
-  #someSpan(first: Index, shared: Index, last: Index): readonly [prevLogIndex: Index, count: number] {
+  #chooseSpan(first: Index, shared: Index, last: Index): { prevLogIndex: Index; count: number } {
     const choose = this.#choose
     const overshoots = choose.chance(0.2) && shared < last
-    const endsThere = choose.chance(0.25)
+    const endsAtAnchor = choose.chance(0.25)
     const fillsGap = choose.chance(0.5)
+
     const anchor = overshoots ? shared + 1 + choose.upTo(last - shared - 1) : shared - choose.upTo(shared - first)
-    const count = choose.upTo(endsThere ? anchor - first : last - anchor)
-    if (endsThere) return [anchor - count, count]
-    if (overshoots) this.#overtaken = anchor
-    return [anchor, fillsGap && anchor < this.#overtaken && this.#overtaken <= last ? this.#overtaken - anchor : count]
+    const count = choose.upTo(endsAtAnchor ? anchor - first : last - anchor)
+    if (endsAtAnchor) return { prevLogIndex: anchor - count, count }
+
+    if (overshoots) this.#gapEnd = anchor
+    const canFillGap = anchor < this.#gapEnd && this.#gapEnd <= last
+    return { prevLogIndex: anchor, count: fillsGap && canFillGap ? this.#gapEnd - anchor : count }
   }
 
-  /** A part of the leader's log for a follower whose log is `mine`, or all that it lacks. */
-  batchOf(theirs: Log, mine: Log, how?: "all"): Batch {
-    const first = theirs.base.index
-    const last = endOf(theirs)
-    const shared = sharedUpTo(theirs, mine)
-    const [prevLogIndex, count] = how === "all" ? [shared, last - shared] : this.#someSpan(first, shared, last)
+  /** A part of the leader's log to send to a follower, or all that the follower lacks. */
+  batchOf(leaderLog: Log, followerLog: Log, how?: "all"): Batch {
+    const first = leaderLog.base.index
+    const last = endOf(leaderLog)
+    const shared = sharedUpTo(leaderLog, followerLog)
+    const { prevLogIndex, count } =
+      how === "all" ? { prevLogIndex: shared, count: last - shared } : this.#chooseSpan(first, shared, last)
+
     // An entry that has crossed a network is another object, whose keys may be in another order.
-    const entries = [...theirs.entries]
+    const entries = [...leaderLog.entries]
       .slice(prevLogIndex - first, prevLogIndex - first + count)
       .map(({ command, term }) => ({ command: typeof command === "object" ? copyOf(command) : command, term }))
-    return { prevLogIndex, prevLogTerm: termIn(theirs, prevLogIndex) ?? 0, entries }
+    return { prevLogIndex, prevLogTerm: termIn(leaderLog, prevLogIndex) ?? 0, entries }
   }
 
-  #whole(log: Log): Log {
+  #uncompacted(log: Log): Log {
     const { base, entries } = cutAt(this.committed, log.base.index)
     return { base, entries: entries.length === 0 ? log.entries : entries.concat(log.entries) }
   }
 }
 
-const copyOf = (command: Extract<Json, object | null>): Json =>
-  command && (Array.isArray(command) ? [...command] : Object.fromEntries(Object.entries(command).reverse()))
+/** A shallow copy. An object's keys are reversed. */
+function copyOf(command: Extract<Json, object | null>): Json {
+  if (command === null) return null
+  if (Array.isArray(command)) return [...command]
+  return Object.fromEntries(Object.entries(command).reverse())
+}

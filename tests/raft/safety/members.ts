@@ -9,23 +9,28 @@ export type Members = Pick<RaftNode, "voters" | "oldVoters">
 
 const namings = [(n: number) => `n${n}`, ...unusualNames]
 
-/** Names for the voters of a cluster, and for two more servers. */
+const nonVoterCount = 2
+
+/** Names for the voters of a cluster, followed by those of the servers without a vote. */
 export function someNames(choose: Choices, sizes: readonly number[]): readonly ServerId[] {
   const size = choose.pick(sizes)
   const nameOf = choose.pick(namings)
   const isReversed = choose.chance(0.3)
-  const names = Array.from({ length: size + 2 }, (_, i) => nameOf(i + 1))
+
+  const names = Array.from({ length: size + nonVoterCount }, (_, i) => nameOf(i + 1))
   return isReversed ? names.reverse() : names
 }
 
-/** Any list of voters. */
+/** One or more consecutive names, wrapping around at the end of the list. */
 export function someOf(choose: Choices, names: readonly ServerId[]): readonly ServerId[] {
   const first = choose.upTo(names.length - 1)
-  return [...names, ...names].slice(first, first + 1 + choose.upTo(names.length - 1))
+  const count = 1 + choose.upTo(names.length - 1)
+  return [...names, ...names].slice(first, first + count)
 }
 
+/** A configuration, which is in the middle of a change two times out of five. */
 export function someMembers(choose: Choices, names: readonly ServerId[]): Members {
-  const usual = names.slice(0, -2)
+  const usual = names.slice(0, -nonVoterCount)
   const other = someOf(choose, names)
   const stable = { voters: usual, oldVoters: [] }
   return choose.pick([stable, stable, stable, { voters: usual, oldVoters: other }, { voters: other, oldVoters: usual }])

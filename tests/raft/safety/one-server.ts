@@ -3,7 +3,7 @@
  * what has happened so far. It need not simulate them, so every step is the project's, and a number may be of any size.
  */
 import { isEqual } from "#suite"
-import type { Message, ServerId, Term } from "../../../projects/03-planning/contract.ts"
+import type { Message, RaftNode, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import * as build from "../build.ts"
 import { endOf, termIn } from "../build.ts"
 import type { Story } from "./check.ts"
@@ -15,55 +15,73 @@ import { hasElections, WatchedServer, type Step } from "./watched-server.ts"
 
 /** Each move, and how often it is made to a follower, a candidate and a leader. */
 const moves = [
-  ["heartbeat", 1, 0.7, 2],
-  ["propose", 1, 1, 5],
-  ["entries", 12, 3, 2],
-  ["successes", 1, 1, 8],
-  ["refusal", 2, 2, 3],
-  ["timeout", 2.5, 2, 0.5],
-  ["reign", 1.5, 1, 1.5],
-  ["outage", 0.25, 0.25, 0.25],
-  ["again", 2, 2, 2],
-  ["restart", 0.5, 0.5, 0.2],
-  ["compact", 1, 0.5, 1],
-  ["members", 0.2, 0, 0.5],
-  ["request", 8, 3, 1.5],
-  ["votes", 1.5, 10, 0.5],
+  { name: "heartbeat", follower: 1, candidate: 0.7, leader: 2 },
+  { name: "propose", follower: 1, candidate: 1, leader: 5 },
+  { name: "entries", follower: 12, candidate: 3, leader: 2 },
+  { name: "successes", follower: 1, candidate: 1, leader: 8 },
+  { name: "refusal", follower: 2, candidate: 2, leader: 3 },
+  { name: "timeout", follower: 2.5, candidate: 2, leader: 0.5 },
+  { name: "takeOffice", follower: 1.5, candidate: 1, leader: 1.5 },
+  { name: "outage", follower: 0.25, candidate: 0.25, leader: 0.25 },
+  { name: "again", follower: 2, candidate: 2, leader: 2 },
+  { name: "restart", follower: 0.5, candidate: 0.5, leader: 0.2 },
+  { name: "compact", follower: 1, candidate: 0.5, leader: 1 },
+  { name: "members", follower: 0.2, candidate: 0, leader: 0.5 },
+  { name: "request", follower: 8, candidate: 3, leader: 1.5 },
+  { name: "votes", follower: 1.5, candidate: 10, leader: 0.5 },
 ] as const
 
+type Move = (typeof moves)[number]["name"]
+
+const maxRunLength = 24
+
+/** The usual sizes are repeated, so that they are picked more often. */
+const clusterSizes = [3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 4, 1, 2, 6, 6, 7, 8, 11]
+
+/** An outage takes many steps, so it ends once the run has this many entries. */
+const maxWeightForOutage = 300
+
+function movesFor(role: RaftNode["role"]) {
+  const possible = hasElections() ? moves : moves.filter(({ name }) => name !== "request" && name !== "votes")
+  return possible.map((move) => ({ name: move.name, weight: move[role] }))
+}
+
 export function* oneServer(choose: Choices, story: Story): Generator<Step> {
-  const others = new Others(choose, story)
-  const possible = hasElections() ? moves : moves.slice(0, -2)
-  const weightsFor = (column: 1 | 2 | 3) => possible.map((move) => [move[0], move[column]] as const)
-  const weights = { follower: weightsFor(1), candidate: weightsFor(2), leader: weightsFor(3) }
+  const others = new RestOfCluster(choose, story)
+  const movesByRole = { follower: movesFor("follower"), candidate: movesFor("candidate"), leader: movesFor("leader") }
+
   if (choose.chance(0.9) && others.server.node.role === "leader") yield* others.make("heartbeat")
-  while (choose.goesOn(24)) yield* others.make(choose.move(weights[others.server.node.role]))
+  while (choose.goesOn(maxRunLength)) {
+    const move = choose.move(movesByRole[others.server.node.role])
+    yield* others.make(move)
+  }
 }
 
 /** The rest of the cluster. A move that is not possible does nothing. */
-class Others {
+class RestOfCluster {
   readonly server: WatchedServer
   readonly #choose: Choices
   readonly #leaders: Leaders
   readonly #names: readonly ServerId[]
   readonly #firstTerm: Term
   /** The terms in which the server has stood for election, and those that it has led. */
-  readonly #stood = new Set<Term>()
-  readonly #led = new Set<Term>()
+  readonly #termsAsCandidate = new Set<Term>()
+  readonly #termsAsLeader = new Set<Term>()
   readonly #sent: Message[] = []
 
   constructor(choose: Choices, story: Story) {
     this.#choose = choose
     this.#leaders = new Leaders(choose)
-    this.#names = someNames(choose, [3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 4, 1, 2, 6, 6, 7, 8, 11])
+    this.#names = someNames(choose, clusterSizes)
     this.server = new WatchedServer(someServer(choose, this.#leaders, this.#names), this.#leaders, story)
     this.#firstTerm = this.server.node.currentTerm
   }
 
-  *make(move: (typeof moves)[number][0]): Generator<Step> {
+  *make(move: Move): Generator<Step> {
     const { server } = this
     const choose = this.#choose
-    this.#noteRole()
+    this.#recordRole()
+
     switch (move) {
       case "heartbeat":
         return yield* server.receive({ type: "heartbeatTimeout" })
@@ -72,17 +90,19 @@ class Others {
       case "propose":
         return yield* server.receive({ type: "propose", command: this.#leaders.command() })
       case "entries":
-        return yield* this.#send(this.#entries(this.#term(), this.#sender()))
+        return yield* this.#send(this.#appendEntries(this.#chooseTerm(), this.#chooseSender()))
       case "successes":
-        return yield* this.#fromSeveral(this.#successes(this.#termAmong(this.#led)))
+        return yield* this.#sendFromSeveral(this.#successes(this.#termAmong(this.#termsAsLeader)))
       case "refusal":
-        return yield* this.#send(this.#refusal(this.#term(), this.#sender()))
+        return yield* this.#send(this.#refusal(this.#chooseTerm(), this.#chooseSender()))
       case "timeout":
         return yield* hasElections() ? server.receive({ type: "electionTimeout" }) : this.#election()
-      case "reign":
-        return yield* this.#reign()
-      case "again":
-        return yield* this.#send(this.#sent.at(-1 - choose.upTo(this.#sent.length - 1)))
+      case "takeOffice":
+        return yield* this.#takeOffice()
+      case "again": {
+        const age = choose.upTo(this.#sent.length - 1)
+        return yield* this.#send(this.#sent.at(-1 - age))
+      }
       case "restart":
         return server.restart()
       case "compact":
@@ -90,9 +110,9 @@ class Others {
       case "members":
         return this.#changeMembers()
       case "request":
-        return yield* this.#send(this.#request(this.#term(), this.#sender()))
+        return yield* this.#send(this.#requestVote(this.#chooseTerm(), this.#chooseSender()))
       case "votes":
-        return yield* this.#fromSeveral(this.#votes(this.#termAmong(this.#stood)))
+        return yield* this.#sendFromSeveral(this.#votes(this.#termAmong(this.#termsAsCandidate)))
     }
   }
 
@@ -102,48 +122,62 @@ class Others {
     yield* this.server.receive(message)
   }
 
-  /** For a long time, only one thing happens. Code may count that, since it has no clock. */
+  /**
+   * Repeats one event many times. The project has no clock, so it may count such events to tell that time has passed.
+   */
   *#outage(): Generator<Step> {
     const { server } = this
     const { currentTerm } = this.server.node
-    const from = this.#sender()
+    const from = this.#chooseSender()
     const kind = this.#choose.pick(
       hasElections() ? (["heartbeat", "timeout", "rival"] as const) : (["heartbeat"] as const),
     )
     const count = this.#choose.pick(kind === "heartbeat" ? [4, 11, 21, 21, 21, 31, 51, 101] : [4, 11, 11, 21])
-    for (let i = 0; i < count && this.#choose.weight < 300; i++) {
-      yield* kind === "rival" ? this.#send(this.#request(server.node.currentTerm + 1, from)) : this.make(kind)
+
+    for (let i = 0; i < count && this.#choose.weight < maxWeightForOutage; i++) {
+      if (kind === "rival") yield* this.#send(this.#requestVote(server.node.currentTerm + 1, from))
+      else yield* this.make(kind)
     }
+
     yield* this.make("propose")
-    if (server.node.role !== "leader" && this.#choose.chance(0.5)) yield* this.#send(this.#entries(currentTerm, from))
+    if (server.node.role !== "leader" && this.#choose.chance(0.5)) {
+      yield* this.#send(this.#appendEntries(currentTerm, from))
+    }
   }
 
   /** An election and a first command, so that a run has time for several terms as the leader. */
-  *#reign(): Generator<Step> {
+  *#takeOffice(): Generator<Step> {
     const { server } = this
-    const earlier = [...this.#led].at(-1)
+    const earlier = [...this.#termsAsLeader].at(-1)
     const next = server.node.currentTerm + 1
-    const from = this.#sender()
+    const from = this.#chooseSender()
+
+    // First the server must be a follower whose log lets it win.
     const isOverwritten = this.#choose.chance(0.6)
     if (server.node.role === "leader" && !isOverwritten) yield* this.#send(this.#refusal(next, from))
-    if (server.node.role === "leader" || !this.#canWin(next)) yield* this.#send(this.#entries(next, from, "all"))
+    if (server.node.role === "leader" || !this.#canWin(next)) yield* this.#send(this.#appendEntries(next, from, "all"))
+
     yield* this.make("timeout")
-    this.#noteRole()
+    this.#recordRole()
     if (hasElections() && server.node.role === "candidate") {
-      yield* this.#fromSeveral(this.#votes(server.node.currentTerm), this.#peers())
+      yield* this.#sendFromSeveral(this.#votes(server.node.currentTerm), this.#peers())
     }
+
     if (this.#choose.chance(0.7)) yield* this.make("propose")
-    if (earlier !== undefined && this.#choose.chance(0.7)) yield* this.#send(this.#successes(earlier)(from))
+    if (earlier !== undefined && this.#choose.chance(0.7)) {
+      const lateSuccessFrom = this.#successes(earlier)
+      yield* this.#send(lateSuccessFrom(from))
+    }
     yield* this.make("successes")
   }
 
-  #noteRole(): void {
+  #recordRole(): void {
     const { role, currentTerm } = this.server.node
-    if (role !== "follower") this.#stood.add(currentTerm)
-    if (role === "leader") this.#led.add(currentTerm)
+    if (role !== "follower") this.#termsAsCandidate.add(currentTerm)
+    if (role === "leader") this.#termsAsLeader.add(currentTerm)
   }
 
-  *#fromSeveral(
+  *#sendFromSeveral(
     messageFrom: (from: ServerId) => Message | undefined,
     senders = someOf(this.#choose, this.#peers()),
   ): Generator<Step> {
@@ -152,81 +186,95 @@ class Others {
       const before = this.server.node
       const message = messageFrom(from)
       yield* this.#send(message)
-      // If one of them is ignored, the rest would mostly be wasted steps.
-      if (before.role !== this.server.node.role || (isEqual(before, this.server.node) && !insists)) return
+      if (before.role !== this.server.node.role) return
+
+      // If one message is ignored, the rest would mostly be wasted steps.
+      const wasIgnored = isEqual(before, this.server.node)
+      if (wasIgnored && !insists) return
     }
   }
 
-  /** They include servers that have no vote, or that this one has not heard of yet. */
+  /** All other servers, including those that have no vote or are not in the server's configuration. */
   #peers(): readonly ServerId[] {
     return this.#names.filter((name) => name !== this.server.id)
   }
 
-  #sender(): ServerId {
+  #chooseSender(): ServerId {
     const peers = this.#peers()
     return peers[this.#choose.upTo(peers.length - 1)] ?? ""
   }
 
   /** The server's term, a later one, or an earlier one. */
-  #term(): Term {
+  #chooseTerm(): Term {
     const now = this.server.node.currentTerm
     const later = this.#leaders.termAfter(now)
-    const earlier = now - 1 - this.#choose.size(now - this.#leaders.committed.base.term - 2)
+    const termsSinceBase = now - this.#leaders.committed.base.term
+    const earlier = now - 1 - this.#choose.size(termsSinceBase - 2)
     return this.#choose.pick([now, now, later, hasElections() && earlier > 0 ? earlier : now])
   }
 
   /**
-   * A term in which the server has sent requests, usually the latest. If it has sent none in this run, it did so
-   * before.
+   * One of the terms in which the server has sent requests, usually the latest. The term before the run counts as one.
    */
-  #termAmong(own: ReadonlySet<Term>): Term {
-    const terms = [...own].reverse().concat(this.#firstTerm - 1)
+  #termAmong(requestTerms: ReadonlySet<Term>): Term {
+    const beforeRun = this.#firstTerm - 1
+    const newestFirst = [...requestTerms].reverse().concat(beforeRun)
+    const [latest = beforeRun, previous = beforeRun] = newestFirst
+
     const isOld = this.#choose.chance(0.3)
-    const any = this.#choose.pick([terms[1] ?? this.#firstTerm - 1, this.#choose.pick(terms)])
-    return isOld && hasElections() ? any : (terms[0] ?? any)
+    const anyTerm = this.#choose.pick(newestFirst)
+    const oldTerm = this.#choose.pick([previous, anyTerm])
+    return isOld && hasElections() ? oldTerm : latest
   }
 
-  /** Whether another server can win a term, without the votes that this one has got in it. */
+  /** Whether a rival can win a term without `voter`, and without the votes that the server has received in it. */
   #canLose(term: Term, voter?: ServerId): boolean {
     const { id, members } = this.server
-    if (!this.#stood.has(term)) return everyVoter(members).some((each) => each !== id)
+    if (!this.#termsAsCandidate.has(term)) return everyVoter(members).some((peer) => peer !== id)
+
     const { votes } = this.server.toldIn(term)
-    return !this.#led.has(term) && hasQuorum(members, (each) => each !== id && each !== voter && !votes.has(each))
+    const canVoteForRival = (peer: ServerId) => peer !== id && peer !== voter && !votes.has(peer)
+    return !this.#termsAsLeader.has(term) && hasQuorum(members, canVoteForRival)
   }
 
-  #entries(wanted: Term, sender: ServerId, how?: "all"): Message | undefined {
+  /**
+   * An AppendEntries from the leader of the wanted term, or of the next one if no other server can lead in that term.
+   */
+  #appendEntries(wanted: Term, sender: ServerId, how?: "all"): Message | undefined {
     const { server } = this
     const term = this.#canLose(wanted) ? wanted : wanted + 1
     const { leader, votes } = server.toldIn(term)
     const from = leader?.id ?? sender
     if (!this.#canLose(term) || votes.has(from)) return undefined
+
     const log = this.#leaders.grow(term)
     if (term >= server.node.currentTerm && !this.#leaders.isComplete(log)) return undefined
     if (!hasElections() && server.node.role === "candidate") {
       server.become("loses", { ...server.node, role: "follower" })
     }
+
     const leaderCommit = this.#leaders.commitIndexOf(term, log)
-    return {
-      type: "AppendEntries",
-      from,
-      to: server.id,
-      term,
-      leaderCommit,
-      ...this.#leaders.batchOf(log, server.node.log, how),
-    }
+    const batch = this.#leaders.batchOf(log, server.node.log, how)
+    return { type: "AppendEntries", from, to: server.id, term, leaderCommit, ...batch }
   }
 
+  /** Returns a function that makes a follower's successful reply. Usually, all followers confirm the same index. */
   #successes(term: Term): (from: ServerId) => Message | undefined {
     const log = this.#leaders.logs.get(term) ?? this.server.node.log
-    const someIndex = (): number =>
-      endOf(log) -
-      this.#choose.pick([0, this.#choose.size(Math.min(3, log.entries.length)), this.#choose.upTo(log.entries.length)])
+    const chooseIndex = (): number => {
+      const smallLag = this.#choose.size(Math.min(3, log.entries.length))
+      const anyLag = this.#choose.upTo(log.entries.length)
+      return endOf(log) - this.#choose.pick([0, smallLag, anyLag])
+    }
+
     const differ = this.#choose.chance(0.4)
-    const index = someIndex()
+    const index = chooseIndex()
+
     // A server that has missed a newer term may still think that it leads, but the others know better.
     const isDeposed = term === this.server.node.currentTerm && term < this.#leaders.latest
-    return (from) =>
-      isDeposed || term === 0 ? undefined : build.accepted(from, this.server.id, term, differ ? someIndex() : index)
+    if (isDeposed || term === 0) return () => undefined
+
+    return (from) => build.accepted(from, this.server.id, term, differ ? chooseIndex() : index)
   }
 
   /** A server in any term may refuse an old request. */
@@ -243,40 +291,47 @@ class Others {
   }
 
   /** The candidate's log ends like a part of the server's, or goes on from there in any older term, for any length. */
-  #request(term: Term, from: ServerId): Message | undefined {
+  #requestVote(term: Term, from: ServerId): Message | undefined {
     const choose = this.#choose
     const { id, log } = this.server.node
-    const asked = this.#sent.find((each) => each.type === "RequestVote" && each.term === term && each.from === from)
-    if (asked || this.server.toldIn(term).votes.has(from)) return asked
-    const index = endOf(log) - choose.pick([choose.upTo(endOf(log)), Math.min(1, endOf(log))])
-    const shared = index === 0 ? 0 : (termIn(log, index) ?? log.base.term)
-    const more = choose.size()
-    const older = shared - 1 - choose.upTo(shared - 2)
-    const later = term - 1 - choose.upTo(term - 1 - shared)
-    const [last, count] = choose.pick([
-      [shared, 0],
-      [shared, more],
-      [older, more],
-      [later, 1 + more],
-    ] as const)
-    const lastLogTerm = Math.min(last, term - 1)
-    return lastLogTerm < 1
-      ? build.requestVote(from, id, term)
-      : build.requestVote(from, id, term, index + count, lastLogTerm)
+    const earlierRequest = this.#sentBy(from, term).find(({ type }) => type === "RequestVote")
+    if (earlierRequest) return earlierRequest
+    if (this.server.toldIn(term).votes.has(from)) return undefined
+
+    const missing = choose.pick([choose.upTo(endOf(log)), Math.min(1, endOf(log))])
+    const sharedIndex = endOf(log) - missing
+    const sharedTerm = sharedIndex === 0 ? 0 : (termIn(log, sharedIndex) ?? log.base.term)
+
+    const extra = choose.size()
+    const olderTerm = sharedTerm - 1 - choose.upTo(sharedTerm - 2)
+    const laterTerm = term - 1 - choose.upTo(term - 1 - sharedTerm)
+    const last = choose.pick([
+      { index: sharedIndex, term: sharedTerm },
+      { index: sharedIndex + extra, term: sharedTerm },
+      { index: sharedIndex + extra, term: olderTerm },
+      { index: sharedIndex + extra + 1, term: laterTerm },
+    ])
+
+    const lastLogTerm = Math.min(last.term, term - 1)
+    if (lastLogTerm < 1) return build.requestVote(from, id, term)
+    return build.requestVote(from, id, term, last.index, lastLogTerm)
+  }
+
+  #sentBy(from: ServerId, term: Term): readonly Message[] {
+    return this.#sent.filter((message) => message.from === from && message.term === term)
   }
 
   #canWin(term: Term): boolean {
     return term > this.#leaders.latest && this.#leaders.isComplete(this.server.node.log)
   }
 
+  /** Returns a function that makes a voter's reply. A voter that has sent requests of its own in this term refuses. */
   #votes(term: Term): (from: ServerId) => Message | undefined {
     const { id } = this.server
     const isRefused = this.#choose.chance(0.15)
     return (from) => {
-      const isRival = this.#sent.some(
-        (each) => each.term === term && each.from === from && !each.type.endsWith("Response"),
-      )
-      const mayGrant = !isRival && (this.#led.has(term) || this.#canWin(term) || this.#canLose(term, from))
+      const isRival = this.#sentBy(from, term).some(({ type }) => !type.endsWith("Response"))
+      const mayGrant = !isRival && (this.#termsAsLeader.has(term) || this.#canWin(term) || this.#canLose(term, from))
       return term === 0 ? undefined : build.vote(from, id, term, mayGrant && !isRefused)
     }
   }
@@ -286,7 +341,9 @@ class Others {
     const { server } = this
     const { id, currentTerm } = server.node
     const term = this.#leaders.termAfter(currentTerm)
-    if (!this.#choose.chance(0.35) && this.#canWin(term)) return yield* server.lead(term)
+    const loses = this.#choose.chance(0.35)
+    if (!loses && this.#canWin(term)) return yield* server.lead(term)
+
     const candidacy = { role: "candidate", currentTerm: term, leader: null, votedFor: id, votesGranted: [id] } as const
     server.become(`becomes a candidate in term ${term}`, { ...server.node, ...candidacy })
   }
@@ -300,9 +357,11 @@ class Others {
         ? { voters, oldVoters: [] }
         : { voters: someOf(this.#choose, this.#names), oldVoters: voters }
     if (server.node.role === "candidate" || !everyVoter(members).includes(server.id)) return
+
     const node = { ...server.node, ...members }
     const { nextIndex, matchIndex } = node.role === "leader" ? build.leader(node.id, node) : node
     server.members = members
+
     const lists = `voters ${members.voters.join(" ")}, and oldVoters ${members.oldVoters.join(" ") || "none"}`
     server.become(`now has ${lists}`, { ...node, nextIndex, matchIndex })
   }

@@ -10,37 +10,51 @@ import { everyVoter, someMembers, someNames } from "./members.ts"
 export function someServer(choose: Choices, leaders: Leaders, names: readonly ServerId[]): RaftNode {
   const members = someMembers(choose, names)
   const leads = choose.chance(0.3)
-  const id = choose.pick(choose.chance(0.15) ? names : everyVoter(members)) // it may be joining, or leaving
+  const mayBeNonVoter = choose.chance(0.15) // a server that is joining or leaving
+  const id = choose.pick(mayBeNonVoter ? names : everyVoter(members))
+
   const currentTerm = leaders.termAfter(leaders.latest)
-  const whole = leads ? leaders.grow(currentTerm) : leaders.logBefore(currentTerm)
-  const commitIndex = whole.base.index + choose.newRow().pick([0, choose.upTo(whole.entries.length)])
-  leaders.commit(whole, commitIndex)
+  const wholeLog = leads ? leaders.grow(currentTerm) : leaders.logBefore(currentTerm)
+  choose.newRow()
+  const committedCount = choose.pick([0, choose.upTo(wholeLog.entries.length)])
+  const commitIndex = wholeLog.base.index + committedCount
+  leaders.commit(wholeLog, commitIndex)
+
   const fields = {
     ...members,
     currentTerm,
-    log: leaders.compact(whole, commitIndex),
+    log: leaders.compact(wholeLog, commitIndex),
     commitIndex,
     lastApplied: commitIndex,
   }
-  const peers = (choose.chance(0.3) ? names : everyVoter(members)).filter((peer) => peer !== id)
+
+  const tracked = choose.chance(0.3) ? names : everyVoter(members)
+  const peers = tracked.filter((peer) => peer !== id)
   const forPeers = (index: () => number) => Object.fromEntries(peers.map((peer) => [peer, index()]))
+
   if (leads) {
-    const nextIndex = forPeers(
-      () => endOf(whole) + 1 - choose.pick([choose.upTo(whole.entries.length), choose.upTo(fields.log.entries.length)]),
-    )
+    const nextIndex = forPeers(() => {
+      const anyLag = choose.upTo(wholeLog.entries.length)
+      const lagAboveBase = choose.upTo(fields.log.entries.length)
+      return endOf(wholeLog) + 1 - choose.pick([anyLag, lagAboveBase])
+    })
     return build.leader(id, { ...fields, nextIndex, matchIndex: forPeers(() => 0) })
   }
+
   const hasLed = choose.chance(0.4)
-  const match = endOf(whole) + choose.size(3)
+  const match = endOf(wholeLog) + choose.size(3)
   const progress = hasLed ? { matchIndex: forPeers(() => match), nextIndex: forPeers(() => match + 1) } : {}
-  return build.server(id, { ...fields, ...progress, votedFor: choose.pick([null, choose.pick(names)]) })
+  const votedFor = choose.pick([null, choose.pick(names)])
+  return build.server(id, { ...fields, ...progress, votedFor })
 }
 
 /** Followers, with the logs that some earlier leaders have left them. */
 export function someFollowers(choose: Choices, leaders: Leaders): readonly RaftNode[] {
-  const members = someMembers(choose, someNames(choose, [3, 3, 3, 2, 4, 5]))
+  const clusterSizes = [3, 3, 3, 2, 4, 5]
+  const members = someMembers(choose, someNames(choose, clusterSizes))
   const currentTerm = leaders.latest
   const { index } = leaders.committed.base
+
   return everyVoter(members).map((id) => {
     const fields = {
       ...members,

@@ -9,7 +9,7 @@ import { findLoss, findMixture, keeps, sharedUpTo } from "./logs.ts"
 import { everyVoter, hasQuorum } from "./members.ts"
 import type { Step } from "./watched-server.ts"
 
-export const anyStep: Work<Step> = ["completes a step", () => true]
+export const anyStep: Work<Step> = { what: "completes a step", isDone: () => true }
 
 /** The sender's log, if the event is an AppendEntries that is not from an older term. */
 const leaderLog = ({ before, event, server }: Step) =>
@@ -19,15 +19,18 @@ const leaderLog = ({ before, event, server }: Step) =>
 export const wrongAppend: Danger<Step> = (step) => {
   const { before, event, after, effects } = step
   if (leaderLog(step)) return null
+
   const proposed = event.type === "propose" ? { term: before.currentTerm, command: event.command } : undefined
   const added = after.log.entries.slice(before.log.entries.length)
   const commands = added.filter(({ term, command }) => term !== after.currentTerm || command !== null)
+
   if (!keeps(after.log, before.log)) return `it has lost or changed an entry: now the ${formatLog(after.log)}`
   if (added.length > 0 && after.role !== "leader") return "it appends an entry, although it is not the leader"
   if (commands.length > 1 || commands.some((entry) => !sameEntry(entry, proposed))) return `it appends ${show(added)}`
   if (commands.length > 0 && effects.some(({ type }) => type === "refused")) {
     return "it appends a command that it refuses"
   }
+
   for (const effect of effects) {
     if (effect.type !== "accepted" || !proposed) continue
     const isNew = effect.index > endOf(before.log) && sameEntry(entryAt(after.log, effect.index), proposed)
@@ -38,18 +41,21 @@ export const wrongAppend: Danger<Step> = (step) => {
   return null
 }
 
+/** An AppendEntries that some follower could accept must agree with the sender's state. */
 export const wrongMessage: Danger<Step> = ({ after, effects }) => {
   for (const message of sentOf(effects, "AppendEntries")) {
     const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = message
-    const isTrue = termIn(after.log, prevLogIndex) === prevLogTerm
+    const isPrevLogRight = termIn(after.log, prevLogIndex) === prevLogTerm
     // Only this leader makes entries of this term, so a false claim to one of those matches no log. Nor does term 0
     // after index 0.
-    const mayMatch =
-      isTrue || (prevLogIndex > 0 ? prevLogTerm > 0 && prevLogTerm < term : prevLogTerm === 0 && entries.length > 0)
+    const couldFitAnotherLog =
+      prevLogIndex > 0 ? prevLogTerm > 0 && prevLogTerm < term : prevLogTerm === 0 && entries.length > 0
+    if (!isPrevLogRight && !couldFitAnotherLog) continue
+
     const sends = (why: string): string => `it sends ${formatMessage(message)}, ${why}`
-    if (!mayMatch) continue
     if (after.role !== "leader" || term !== after.currentTerm) return sends("although it does not lead in that term")
-    if (!isTrue) return sends(`although its entry ${prevLogIndex} is not from term ${prevLogTerm}`)
+    if (!isPrevLogRight) return sends(`although its entry ${prevLogIndex} is not from term ${prevLogTerm}`)
+
     const wrong = entries.findIndex((entry, i) => !sameEntry(entry, entryAt(after.log, prevLogIndex + 1 + i)))
     if (wrong !== -1) return sends(`in which entry ${prevLogIndex + 1 + wrong} is not the one in its log`)
     if (leaderCommit > after.commitIndex) return sends(`although its commitIndex is ${after.commitIndex}`)
@@ -58,10 +64,12 @@ export const wrongMessage: Danger<Step> = ({ after, effects }) => {
 }
 
 export const wrongLog: Danger<Step> = (step) => {
-  const mine = step.before.log
-  const theirs = leaderLog(step)
+  const before = step.before.log
+  const senderLog = leaderLog(step)
   const after = step.after.log
-  return theirs && after !== mine ? (findLoss(mine, theirs, after) ?? findMixture(mine, theirs, after)) : null
+  if (!senderLog || after === before) return null
+
+  return findLoss(before, senderLog, after) ?? findMixture(before, senderLog, after)
 }
 
 /** A success counts only if it goes to the leader of the term that it names. */
@@ -70,6 +78,7 @@ export const wrongConfirmation: Danger<Step> = ({ after, effects, server }) => {
     const { leader } = server.toldIn(term)
     if (!success || leader?.id !== to || from === to) continue
     if (from !== server.id) return `it confirms index ${matchIndex} in the name of ${from}`
+
     const shared = sharedUpTo(after.log, leader.log)
     if (matchIndex > shared) {
       return `it confirms index ${matchIndex}, but its log is the leader's only up to index ${shared}`
@@ -88,10 +97,12 @@ const confirmedBy = ({ after, server }: Step, peer: ServerId): Index =>
 export const wrongMatch: Danger<Step> = (step) => {
   const { id, role, log, currentTerm, matchIndex } = step.after
   if (role !== "leader") return null
+
   for (const [peer, match] of Object.entries(matchIndex)) {
     if (peer === id || match <= confirmedBy(step, peer)) continue
-    const older = log.base.index + log.entries.findLastIndex(({ term }) => term < currentTerm) + 1
-    if (match > older) {
+
+    const lastOfOlderTerms = log.base.index + log.entries.findLastIndex(({ term }) => term < currentTerm) + 1
+    if (match > lastOfOlderTerms) {
       return `matchIndex is ${match} for ${peer}, which has confirmed only ${confirmedBy(step, peer)} in this term`
     }
   }
@@ -100,6 +111,7 @@ export const wrongMatch: Danger<Step> = (step) => {
 
 export const forgetting: Danger<Step> = ({ before, after }) => {
   if (after.currentTerm < before.currentTerm) return `it goes back to term ${after.currentTerm}`
+
   const isKept =
     after.currentTerm > before.currentTerm || before.votedFor === null || after.votedFor === before.votedFor
   return isKept ? null : `it had voted for ${before.votedFor} in this term, and now votedFor is ${after.votedFor}`
@@ -115,9 +127,9 @@ export const commitWithoutMajority: Danger<Step> = (step) => {
   const { after, server } = step
   if (leaderLog(step) || !commitsFirst(step)) return null
   if (after.role !== "leader") return `it commits index ${after.commitIndex} by itself, although it is not the leader`
-  return hasQuorum(server.members, hasCopy(step))
-    ? null
-    : `it commits index ${after.commitIndex}, which no majority has`
+  if (hasQuorum(server.members, hasCopy(step))) return null
+
+  return `it commits index ${after.commitIndex}, which no majority has`
 }
 
 /** Figure 8 needs a server that lacks the entry, and a term between the entry's and the leader's. */
@@ -126,18 +138,21 @@ export const commitOfOldTerm: Danger<Step> = (step) => {
   const term = termIn(log, commitIndex) ?? currentTerm
   if (role !== "leader" || term >= currentTerm - 1 || !commitsFirst(step)) return null
   if (everyVoter(step.server.members).every(hasCopy(step))) return null
+
   return `the leader of term ${currentTerm} commits index ${commitIndex}, whose entry is from term ${term}`
 }
 
 export const wrongFollowerCommit: Danger<Step> = (step) => {
   const { commitIndex, log, currentTerm } = step.after
-  const theirs = leaderLog(step)
-  if (!theirs || !commitsFirst(step)) return null
-  const shared = sharedUpTo(log, theirs)
+  const senderLog = leaderLog(step)
+  if (!senderLog || !commitsFirst(step)) return null
+
+  const shared = sharedUpTo(log, senderLog)
   // Of three servers, a follower and its leader are a majority.
   const holders = [step.server.id, step.server.toldIn(currentTerm).leader?.id]
   const isOnMajority = commitIndex <= shared && hasQuorum(step.server.members, (id) => holders.includes(id))
   if (isOnMajority && termIn(log, commitIndex) === currentTerm) return null
+
   const why =
     commitIndex > shared
       ? `but its log is the leader's only up to index ${shared}`
@@ -147,22 +162,28 @@ export const wrongFollowerCommit: Danger<Step> = (step) => {
 
 /** A blank entry never reaches the machine, so it does no harm to skip one. */
 export const wrongApply: Danger<Step> = ({ before, after, effects }) => {
-  const skips = (from: Index, to: Index): boolean => {
-    for (let index = from + 1; index <= to; index++) if (entryAt(after.log, index)?.command !== null) return true
+  const skipsCommand = (from: Index, to: Index): boolean => {
+    for (let index = from + 1; index <= to; index++) {
+      if (entryAt(after.log, index)?.command !== null) return true
+    }
     return false
   }
+
   let last = before.lastApplied
   for (const effect of effects) {
     if (effect.type !== "apply") continue
+
     const { index, entry } = effect
-    if (index <= last || skips(last, index - 1)) return `after entry ${last}, it applies entry ${index}`
+    if (index <= last || skipsCommand(last, index - 1)) return `after entry ${last}, it applies entry ${index}`
     if (index > after.commitIndex) return `it applies entry ${index}, which is not committed`
     if (!sameEntry(entry, entryAt(after.log, index))) {
       return `it applies ${show(entry)}, which is not its entry ${index}`
     }
     last = index
   }
-  if (!(after.lastApplied < last) && !skips(last, after.lastApplied)) return null
+
+  const willRepeat = after.lastApplied < last
+  if (!willRepeat && !skipsCommand(last, after.lastApplied)) return null
   return `it has applied the entries up to ${last}, but will go on after lastApplied, ${after.lastApplied}`
 }
 

@@ -1,6 +1,5 @@
 /**
- * A server that runs the project's `step` on the states that it has made itself, and a record of what it has really
- * been told.
+ * A server that runs the project's `step` on the states that it has made itself, and a record of what it has received.
  */
 import { settings } from "#suite"
 import type {
@@ -26,9 +25,9 @@ import { lastTermOf } from "./logs.ts"
 import type { Members } from "./members.ts"
 
 /**
- * What a server has been told in one term. A step is judged by this, so it does not matter how the project keeps count.
+ * What a server has received in one term. Steps are judged by this record, however the project itself keeps count.
  */
-export class Told {
+export class Received {
   /** The highest index that each follower has confirmed. */
   readonly confirmed = new Map<ServerId, Index>()
   /** The servers that have voted for it. */
@@ -62,23 +61,30 @@ export class WatchedServer {
   node: RaftNode
   /** The true members, even if the project changes them in its state. */
   members: Members
-  /** Whether it has fields of its own that `lead` might have reset, but was made the leader without it. */
+  /**
+   * Whether the state has extra fields that `lead` might have reset, but the server became the leader without `lead`.
+   */
   hasMissedLead = false
   readonly id: ServerId
   readonly leaders: Leaders
   readonly #story: Story
-  readonly #told = new Map<Term, Told>()
+  readonly #receivedByTerm = new Map<Term, Received>()
 
   constructor(node: RaftNode, leaders: Leaders, story: Story) {
-    ;[this.node, this.members, this.id, this.leaders, this.#story] = [node, node, node.id, leaders, story]
+    this.node = node
+    this.members = node
+    this.id = node.id
+    this.leaders = leaders
+    this.#story = story
+
     if (node.votedFor !== null) this.toldIn(node.currentTerm).eligible.add(node.votedFor)
     story.push(() => formatNode(node))
   }
 
-  toldIn(term: Term): Told {
-    const told = this.#told.get(term) ?? new Told()
-    this.#told.set(term, told)
-    return told
+  toldIn(term: Term): Received {
+    const received = this.#receivedByTerm.get(term) ?? new Received()
+    this.#receivedByTerm.set(term, received)
+    return received
   }
 
   *receive(event: RaftEvent): Generator<Step> {
@@ -86,12 +92,14 @@ export class WatchedServer {
       if (event.term < this.node.currentTerm) return
       this.enter(event.term)
     }
+
     const before = this.node
-    const theirs = this.#note(event)
-    const sender = (): string => (theirs ? `; the sender: ${formatLog(theirs)}` : "")
+    const senderLog = this.#recordMessage(event)
+    const sender = (): string => (senderLog ? `; the sender: ${formatLog(senderLog)}` : "")
     this.#story.push(() => `${this.id} receives ${formatEventAt(before, event)}${sender()}`)
+
     const result = project.step(before, event)
-    yield* this.#take({
+    yield* this.#submit({
       before,
       event,
       after: result.state,
@@ -102,7 +110,9 @@ export class WatchedServer {
     })
   }
 
-  /** Project 6 has no `lead`. */
+  /**
+   * Makes the server the leader of `term`. Project 6 need not export `lead`; the suite then builds the state itself.
+   */
   *lead(term: Term): Generator<Step> {
     const { id } = this
     this.become(`wins term ${term}`, {
@@ -111,6 +121,7 @@ export class WatchedServer {
       votedFor: id,
       votesGranted: [id],
     })
+
     const before = this.node
     if (settings().stage !== 5 && !("lead" in exported())) {
       this.hasMissedLead = Object.keys(before).length > Object.keys(restarted(before)).length
@@ -118,11 +129,12 @@ export class WatchedServer {
       this.leaders.record(term, before.log)
       return
     }
+
     this.#story.push(() => "lead is called")
     const result = project.lead(before)
     const after = { ...before, ...result.set }
     const effects = result.effects ?? []
-    yield* this.#take({ before, event: { type: "lead" }, after, effects, result, shape: change, server: this })
+    yield* this.#submit({ before, event: { type: "lead" }, after, effects, result, shape: change, server: this })
   }
 
   enter(term: Term): void {
@@ -142,36 +154,41 @@ export class WatchedServer {
     }
   }
 
-  /** A change that a later project makes. */
+  /** Replaces the server's state, as the code of a later project would. */
   become(what: string, node: RaftNode): void {
     this.#story.push(() => `${this.id} ${what}`)
     this.node = node
   }
 
-  *#take(step: Step): Generator<Step> {
+  /** Yields a step to be judged, and then adopts its result. */
+  *#submit(step: Step): Generator<Step> {
     const { before, after } = step
     this.#story.push(() => `afterwards, ${formatNode(after)}`)
     yield step
     this.#story.pop() // only the last state is shown
+
     this.node = after
-    if (after.role === "leader" && (after.log !== before.log || before.role !== "leader")) {
+    const hasNewLeaderLog = after.role === "leader" && (after.log !== before.log || before.role !== "leader")
+    if (hasNewLeaderLog) {
       this.leaders.record(after.currentTerm, after.log)
     }
     this.leaders.commit(after.log, after.commitIndex)
   }
 
-  /** @returns the sender's log, if it is a leader */
-  #note(event: RaftEvent): Log | undefined {
+  /** Records what a message tells the server. Returns the sender's log, if the sender is a leader. */
+  #recordMessage(event: RaftEvent): Log | undefined {
     if (!("term" in event)) return undefined
-    const told = this.toldIn(event.term)
+
+    const received = this.toldIn(event.term)
     const { from } = event
-    if (event.type === "RequestVote" && compareLogs(event, this.node.log) >= 0) told.eligible.add(from)
-    if (event.type === "RequestVoteResponse" && event.voteGranted) told.votes.add(from)
+    if (event.type === "RequestVote" && compareLogs(event, this.node.log) >= 0) received.eligible.add(from)
+    if (event.type === "RequestVoteResponse" && event.voteGranted) received.votes.add(from)
     if (event.type === "AppendEntriesResponse" && event.success) {
-      told.confirmed.set(from, Math.max(event.matchIndex, told.confirmed.get(from) ?? 0))
+      received.confirmed.set(from, Math.max(event.matchIndex, received.confirmed.get(from) ?? 0))
     }
+
     const log = event.type === "AppendEntries" ? this.leaders.logs.get(event.term) : undefined
-    if (log) told.leader = { id: from, log }
+    if (log) received.leader = { id: from, log }
     return log
   }
 }

@@ -13,16 +13,29 @@ import { hasQuorum } from "./members.ts"
 import { someFollowers } from "./starts.ts"
 import { hasElections, WatchedServer, type Step } from "./watched-server.ts"
 
+const elect = { name: "elect", weight: 1 } as const
+
 const moves = [
-  ["elect", 1],
-  ["deliver", 8],
-  ["propose", 3],
-  ["heartbeat", 2],
-  ["again", 1],
-  ["lose", 1],
-  ["restart", 0.3],
-  ["compact", 0.5],
+  elect,
+  { name: "deliver", weight: 8 },
+  { name: "propose", weight: 3 },
+  { name: "heartbeat", weight: 2 },
+  { name: "again", weight: 1 },
+  { name: "lose", weight: 1 },
+  { name: "restart", weight: 0.3 },
+  { name: "compact", weight: 0.5 },
 ] as const
+
+type Move = (typeof moves)[number]["name"]
+
+const maxRunLength = 45
+
+/** Removes up to four consecutive messages from a list, and returns them. */
+function takeMessages(choose: Choices, list: Message[]): readonly Message[] {
+  const first = choose.upTo(list.length - 1)
+  const count = 1 + choose.upTo(3)
+  return list.splice(first, count)
+}
 
 export function* wholeCluster(choose: Choices, story: Story): Generator<Step> {
   const leaders = new Leaders(choose)
@@ -30,26 +43,34 @@ export function* wholeCluster(choose: Choices, story: Story): Generator<Step> {
   const inFlight: Message[] = []
   const delivered: Message[] = []
 
-  function* make(move: (typeof moves)[number][0]): Generator<Step> {
+  function* deliverFrom(list: Message[]): Generator<Step> {
+    for (const message of takeMessages(choose, list)) {
+      delivered.unshift(message)
+      const receiver = servers.find(({ id }) => id === message.to)
+      if (receiver) yield* receiver.receive(message)
+    }
+  }
+
+  function* make(move: Move): Generator<Step> {
     const anyone = choose.pick(servers)
     const leader = [anyone, ...servers].find(({ node }) => node.role === "leader")
-    const takeFrom = (list: Message[]) => list.splice(choose.upTo(list.length - 1), 1 + choose.upTo(3))
+
     switch (move) {
       case "elect":
         return yield* hasElections() ? anyone.receive({ type: "electionTimeout" }) : appoint(anyone, servers)
       case "deliver":
+        return yield* deliverFrom(inFlight)
       case "again":
-        for (const message of takeFrom(move === "again" ? delivered : inFlight)) {
-          delivered.unshift(message)
-          yield* servers.find(({ id }) => id === message.to)?.receive(message) ?? []
-        }
-        return
+        return yield* deliverFrom(delivered)
       case "propose":
-        return yield* leader?.receive({ type: "propose", command: leaders.command() }) ?? []
+        if (leader) yield* leader.receive({ type: "propose", command: leaders.command() })
+        return
       case "heartbeat":
-        return yield* leader?.receive({ type: "heartbeatTimeout" }) ?? []
+        if (leader) yield* leader.receive({ type: "heartbeatTimeout" })
+        return
       case "lose":
-        return void takeFrom(inFlight)
+        takeMessages(choose, inFlight)
+        return
       case "restart":
         return anyone.restart()
       case "compact":
@@ -57,9 +78,10 @@ export function* wholeCluster(choose: Choices, story: Story): Generator<Step> {
     }
   }
 
-  while (choose.goesOn(45)) {
+  while (choose.goesOn(maxRunLength)) {
     const isIdle = inFlight.length === 0 && servers.every(({ node }) => node.role !== "leader")
-    for (const step of make(choose.move(isIdle ? moves.slice(0, 1) : moves))) {
+    const move = choose.move(isIdle ? [elect] : moves)
+    for (const step of make(move)) {
       yield step
       inFlight.push(...build.sent(step.effects))
     }
@@ -69,10 +91,12 @@ export function* wholeCluster(choose: Choices, story: Story): Generator<Step> {
 /** Before project 7: makes a server the leader if a quorum would vote for it (section 5.4.1). */
 function* appoint(winner: WatchedServer, servers: readonly WatchedServer[]): Generator<Step> {
   const { log } = winner.node
-  const voters = servers.filter(
-    ({ node }) => (lastTermOf(log) - lastTermOf(node.log) || endOf(log) - endOf(node.log)) >= 0,
-  )
+  const voters = servers.filter(({ node }) => {
+    const advantage = lastTermOf(log) - lastTermOf(node.log) || endOf(log) - endOf(node.log)
+    return advantage >= 0
+  })
   if (!hasQuorum(winner.members, (voter) => voters.some(({ id }) => id === voter))) return
+
   const term = 1 + Math.max(...servers.map(({ node }) => node.currentTerm))
   for (const voter of voters) if (voter !== winner) voter.enter(term)
   yield* winner.lead(term)

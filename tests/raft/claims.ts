@@ -1,0 +1,147 @@
+/** The phrases that say what must be true after an event. `rows.ts` explains the notation. */
+import { exactly, show } from "#suite"
+import type { Effect, Index, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
+import { endOf, sent, sentOf } from "./build.ts"
+import { differing, formatMessage } from "./format.ts"
+import { fieldOf, successOf, type Phrase } from "./notation.ts"
+import { findInconsistency } from "./reference.ts"
+
+/** The result of an event, or of several events joined by `then`, with their effects combined. */
+export interface RowOutcome {
+  readonly before: RaftNode
+  readonly event?: RaftEvent
+  readonly state: RaftNode
+  readonly effects: readonly Effect[]
+  /** The guards, handlers and rules that acted in the last step. */
+  readonly because?: readonly string[]
+  readonly scenario: string
+}
+
+/** A comparison to make with `matches`, so `expected` is a pattern. */
+export type Claim = readonly [what: string, got: unknown, expected: unknown]
+
+/** Effects whose phrase lists the receivers, as in `AppendEntries to n2 n3`. */
+const addressedEffects = ["AppendEntries", "RequestVote", "needSnapshot"]
+
+/** Effects whose phrase has one value for each effect, in order, as in `apply 1/1 2/5`. */
+const listedEffects = ["accepted", "refused", "apply"]
+
+/** What a phrase requires of an outcome: one of `claims`, an effect, or a field of the server. */
+export function claimOf([name, values]: Phrase, outcome: RowOutcome): Claim {
+  const wholePhrase = [name, ...values].join(" ")
+  const special = claims[wholePhrase] ?? claims[name]
+  if (special) return special(outcome, values)
+
+  const found = outcome.effects.map(formatEffect).filter((text) => text.split(" ")[0] === name)
+  const what = `${name} among the effects`
+  if (name === "resetElectionTimer") return [what, found.length > 0, values[0] !== "false"]
+  if (listedEffects.includes(name)) {
+    const expected = values.map((value) => `${name} ${spellOutPosition(value)}`)
+    return [what, found, expected]
+  }
+  if (addressedEffects.includes(name)) {
+    const [_to, ...receivers] = values
+    const expected = receivers.map((id) => `${name} to ${id}`)
+    return [what, [...new Set(found)].toSorted(), expected]
+  }
+
+  return fieldClaim([name, values], outcome.state)
+}
+
+const spellOutPosition = (text: string): string => text.replace(/(.+)\/(.+)/, "index $1 of term $2")
+
+function fieldClaim(phrase: Phrase, state: RaftNode): Claim {
+  const otherPhrases = [...Object.keys(claims), ...addressedEffects, ...listedEffects]
+  const expected = fieldOf(phrase, otherPhrases)
+
+  const fields = Object.entries(withoutOwnIndexes(state))
+  const got = Object.fromEntries(fields.filter(([field]) => field in expected))
+  return [`${Object.keys(expected).join(", ")} afterwards`, got, expected]
+}
+
+/** A leader may keep a nextIndex and a matchIndex for itself. */
+function withoutOwnIndexes(node: RaftNode): RaftNode {
+  const ofOthers = (indexes: RaftNode["nextIndex"]) =>
+    Object.fromEntries(Object.entries(indexes).filter(([id]) => id !== node.id))
+  return { ...node, nextIndex: ofOthers(node.nextIndex), matchIndex: ofOthers(node.matchIndex) }
+}
+
+const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly string[]) => Claim>> = {
+  /** `unchanged`, or `unchanged but log leader`: no other field of the server has changed. */
+  unchanged: ({ before, state }, exceptions) => {
+    const meaningless = state.role === "follower" ? ["nextIndex", "matchIndex"] : [] // project 5, rule 20
+    const ignored = [...exceptions, ...meaningless]
+    const { got, expected } = differing(withoutOwnIndexes(state), withoutOwnIndexes(before), ignored)
+    return ["the state fields that changed", got, Object.keys(expected).length === 0 ? exactly({}) : expected]
+  },
+
+  /** Each nextIndex is just after the leader's last entry, and each matchIndex is 0. */
+  "indexes reset": ({ before, state }) => {
+    // A new leader may append an entry of its own and set nextIndex past that entry.
+    const { nextIndex, matchIndex } = withoutOwnIndexes(state)
+    const isPastNewLog = Object.values(nextIndex)[0] === endOf(state.log) + 1
+    const end = endOf(isPastNewLog ? state.log : before.log)
+
+    const peers = [...state.voters, ...state.oldVoters].filter((id) => id !== state.id)
+    const forPeers = (index: Index) => Object.fromEntries(peers.map((id) => [id, index]))
+    const expected = { nextIndex: forPeers(end + 1), matchIndex: forPeers(0) }
+    return ["nextIndex and matchIndex", { nextIndex, matchIndex }, expected]
+  },
+
+  "nextIndex above matchIndex": ({ state: { nextIndex, matchIndex } }) => {
+    const low = Object.keys(nextIndex).filter((id) => (nextIndex[id] ?? 0) <= (matchIndex[id] ?? 0))
+    return [`servers whose nextIndex is not above their matchIndex: ${show({ nextIndex, matchIndex })}`, low, []]
+  },
+
+  "all committed": ({ state }) => ["commitIndex", state.commitIndex, endOf(state.log)],
+
+  /** `success`, `success 4` or `success false`: the reply to an AppendEntries. */
+  success: (outcome, values) => replyClaim(outcome, successOf(values)),
+
+  /** `voteGranted` or `voteGranted false`: the reply to a RequestVote. */
+  voteGranted: (outcome, [value]) => replyClaim(outcome, { voteGranted: value !== "false" }),
+
+  "at most a refusal": (outcome) => {
+    if (outcome.effects.length === 0) return ["the effects", [], []]
+
+    const refusal = outcome.event?.type === "AppendEntries" ? { success: false, matchIndex: 0 } : { voteGranted: false }
+    return replyClaim(outcome, refusal)
+  },
+
+  /** Every message that is sent agrees with the server's state. */
+  "messages consistent": ({ before, state, effects }) => {
+    const faults = sent(effects).map((message) => [formatMessage(message), findInconsistency(before, state, message)])
+    return ["messages that are inconsistent with the server's state", faults.filter(([, fault]) => fault !== null), []]
+  },
+
+  /** `entry 4 to n2 n3`: each of these servers is sent an AppendEntries that starts with entry 4. */
+  entry: ({ effects }, [first = "", _to, ...ids]) => {
+    const withEntries = sentOf(effects, "AppendEntries").filter(({ entries }) => entries.length > 0)
+    const firsts = withEntries.map(({ to, prevLogIndex }) => `entry ${prevLogIndex + 1} to ${to}`)
+    const expected = ids.map((id) => `entry ${first} to ${id}`)
+
+    const areAllSent = expected.every((text) => firsts.includes(text)) // further messages are allowed
+    return ["the first entry in each message sent", areAllSent ? expected : firsts, expected]
+  },
+
+  /** `effects accepted apply`, or `effects none`: the types of all effects, in order. */
+  effects: ({ effects }, types) => ["the effects", effects, types.map((type) => ({ type }))],
+}
+
+/** There must be exactly one message: the reply to the event's sender, in the server's own term. */
+function replyClaim({ state, event, effects }: RowOutcome, fields: object): Claim {
+  const to = event && "from" in event ? event.from : ""
+  const reply = { type: `${event?.type ?? ""}Response`, from: state.id, to, term: state.currentTerm, ...fields }
+  return ["the messages", sent(effects), [reply]]
+}
+
+/** Formats an effect, starting with its type. */
+function formatEffect(effect: Effect): string {
+  if (effect.type === "send") return `${effect.message.type} to ${effect.message.to}`
+  if (effect.type === "needSnapshot") return `${effect.type} to ${effect.to}`
+  if (effect.type === "refused") return `${effect.type} ${effect.leader}`
+  if (effect.type === "resetElectionTimer") return effect.type
+
+  const { term } = effect.type === "apply" ? effect.entry : effect
+  return `${effect.type} index ${effect.index} of term ${term}`
+}
