@@ -2,7 +2,7 @@
 import { check, group, isEqual, matches, refuses, rethrow, same, settings, show } from "#suite"
 import type { Entry, Log } from "../../projects/04-the-log/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
-import { moved, places } from "../raft/places.ts"
+import { withOffsets, boundaryOffsets } from "../raft/offsets.ts"
 import { merge, termLists } from "../raft/two-logs.ts"
 import {
   blankCommands,
@@ -216,19 +216,19 @@ group("4g", "Properties of every log and every message", () => {
   })
 
   check("4g.7", [6, 8, 12, 13, 14, 17], "messages are handled the same way when indexes and terms are large", () => {
-    for (const [i, place] of places.entries()) {
+    for (const [i, offsets] of boundaryOffsets.entries()) {
       for (const example of sample(cases, { period: 53, offset: i })) {
-        requireMerged(moved(stretched(example, i + 1), place))
+        requireMerged(withOffsets(stretched(example, i + 1), offsets))
       }
     }
   })
 
   check("4g.10", [1, 2, 3, 4, 5, 6], "the other functions are correct for all small logs and for large numbers", () => {
     const { seedShift } = settings()
-    const seededPlaces = seedShift === 0 ? [] : [{ indexes: seedShift, terms: seedShift >> 3 }]
+    const seededOffsets = seedShift === 0 ? [] : [{ indexes: seedShift, terms: seedShift >> 3 }]
 
-    for (const place of [...seededPlaces, ...places]) {
-      for (const [i, log] of logs.map((small) => moved(small, place)).entries()) {
+    for (const offsets of [...seededOffsets, ...boundaryOffsets]) {
+      for (const [i, log] of logs.map((small) => withOffsets(small, offsets)).entries()) {
         requireRead(log)
         if (i % 7 !== 0) continue // errors are slow
 

@@ -1,11 +1,11 @@
 import fc from "fast-check"
 import { check, fail, forSeeds, group, holds, same, show } from "#suite"
 import { commands, endOf, leader, logOf, server, servers } from "../raft/build.ts"
-import { makeLogsEqual, oddCommands, runForLong } from "../raft/schedule.ts"
+import { makeLogsEqual, oddCommands, runLongPartition } from "../raft/schedule.ts"
 import { Cluster } from "../raft/stepped-cluster.ts"
 import { figure7, logPairs } from "../raft/two-logs.ts"
 import { Random } from "../../workshop/lib/random.ts"
-import { led, project, quick } from "./project.ts"
+import { clusterLedByN1, project, quick } from "./project.ts"
 
 const { leader: leaderTerms, ...followers } = figure7
 
@@ -22,7 +22,7 @@ const figure6: readonly (readonly number[])[] = [
 function clusterOf(logs: readonly (readonly number[])[], currentTerm: number): Cluster {
   const names = servers(logs.length)
   const nodes = names.map((id, i) => server(id, { voters: names, currentTerm, log: logOf(...(logs[i] ?? [])) }))
-  return led(nodes)
+  return clusterLedByN1(nodes)
 }
 
 /** Logs that a leader and a follower in the same cluster could have. */
@@ -145,7 +145,7 @@ group("5g", "The whole cluster", () => {
   })
 
   check("5g.20", [3, 21], "a follower catches up after missing 2,000 terms of commands", { timeFactor: 5 }, () => {
-    runForLong(quick, "suite")
+    runLongPartition(quick, "suite")
   })
 
   check("5g.11", [8, 21], "lost entries are sent again", () => {

@@ -4,7 +4,7 @@ import { endOf, sentOf } from "../raft/build.ts"
 import { anyOf, checkSafety, type Danger, type Work } from "../raft/safety/check.ts"
 import {
   anyStep,
-  forgetting,
+  forgottenTermOrVote,
   wrongAppend,
   wrongApply,
   wrongCommit,
@@ -13,44 +13,44 @@ import {
   wrongMatch,
   wrongMessage,
 } from "../raft/safety/steps.ts"
-import type { Step } from "../raft/safety/watched-server.ts"
+import type { WatchedStep } from "../raft/safety/watched-server.ts"
 import { oneServer } from "../raft/safety/one-server.ts"
 import { wholeCluster } from "../raft/safety/whole-cluster.ts"
 
-const isLead = ({ event }: Step): boolean => event.type === "lead"
+const isLead = ({ event }: WatchedStep): boolean => event.type === "lead"
 
-const wrongMatchInLead: Danger<Step> = (step) => (isLead(step) ? wrongMatch(step) : null)
-const wrongMatchLater: Danger<Step> = (step) => (isLead(step) ? null : wrongMatch(step))
+const wrongMatchInLead: Danger<WatchedStep> = (step) => (isLead(step) ? wrongMatch(step) : null)
+const wrongMatchLater: Danger<WatchedStep> = (step) => (isLead(step) ? null : wrongMatch(step))
 
-const selfAppointment: Danger<Step> = (step) => {
+const selfAppointment: Danger<WatchedStep> = (step) => {
   const { before, after } = step
   const isElected = (isLead(step) || before.role === "leader") && after.currentTerm === before.currentTerm
   return after.role === "leader" && !isElected ? `it makes itself the leader of term ${after.currentTerm}` : null
 }
 
-const grows = ({ before, after }: Step): boolean => endOf(after.log) > endOf(before.log)
+const grows = ({ before, after }: WatchedStep): boolean => endOf(after.log) > endOf(before.log)
 
-const leads: Work<Step> = {
+const leads: Work<WatchedStep> = {
   what: "makes a server the leader",
   isDone: (step) => isLead(step) && step.after.role === "leader",
 }
 
-const appends: Work<Step> = {
+const appends: Work<WatchedStep> = {
   what: "appends a command",
   isDone: (step) => step.before.role === "leader" && grows(step),
 }
 
-const stores: Work<Step> = {
+const stores: Work<WatchedStep> = {
   what: "stores an entry from a leader",
   isDone: (step) => step.event.type === "AppendEntries" && grows(step),
 }
 
-const sendsHeartbeat: Work<Step> = {
+const sendsHeartbeat: Work<WatchedStep> = {
   what: "sends a heartbeat",
   isDone: ({ event, effects }) => event.type === "heartbeatTimeout" && sentOf(effects, "AppendEntries").length > 0,
 }
 
-const learns: Work<Step> = {
+const learns: Work<WatchedStep> = {
   what: "learns from a follower's reply",
   isDone: ({ before, event, after }) =>
     "success" in event && after.matchIndex[event.from] !== before.matchIndex[event.from],
@@ -69,7 +69,7 @@ group("5i", "Safety", () => {
       { id: "5i.4", danger: wrongLog, work: stores },
       { id: "5i.5", danger: wrongConfirmation, work: stores },
       { id: "5i.6", danger: wrongMatchLater, work: learns },
-      { id: "5i.7", danger: anyOf(forgetting, selfAppointment, wrongCommit, wrongApply), work: anyStep },
+      { id: "5i.7", danger: anyOf(forgottenTermOrVote, selfAppointment, wrongCommit, wrongApply), work: anyStep },
     ],
   )
 })

@@ -15,7 +15,7 @@ export const rows = rowsOn(project)
 export const quick = subject<Project>(shapes, "sampled")
 
 /** A cluster in which the suite has made n1 the leader. */
-export function led(nodes: readonly RaftNode[]): Cluster {
+export function clusterLedByN1(nodes: readonly RaftNode[]): Cluster {
   const cluster = new Cluster(quick, nodes)
   const node = cluster.node("n1")
   const { set = {}, effects = [] } = project.lead(node)

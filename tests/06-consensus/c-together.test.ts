@@ -1,11 +1,11 @@
 import { check, forSeeds, group, same } from "#suite"
 import { endOf, leader, logOf, server, servers } from "../raft/build.ts"
 import { Cluster } from "../raft/stepped-cluster.ts"
-import { formatSizes, makeLeader, runForLong, runSchedule, runSchedules } from "../raft/schedule.ts"
+import { formatSizes, makeLeader, runLongPartition, runSchedule, runSchedules } from "../raft/schedule.ts"
 import { quick } from "./project.ts"
 
 /** A new cluster led by n1. */
-function led(n: number): Cluster {
+function clusterLedByN1(n: number): Cluster {
   const voters = servers(n)
   const followers = voters.slice(1).map((id) => server(id, { voters, currentTerm: 1 }))
   return new Cluster(quick, [leader("n1", { voters }), ...followers])
@@ -58,7 +58,7 @@ group("6d", "The whole cluster", () => {
       [1, 11],
       `${n} ${n === 1 ? "server" : "servers"}: commands are committed and applied everywhere`,
       () => {
-        const cluster = led(n)
+        const cluster = clusterLedByN1(n)
         for (const command of ["set x 1", "set y 2", "set x 3"]) cluster.propose("n1", command)
         cluster.beat("n1")
         requireAppliedUpTo(cluster, 3, "three commands, then heartbeats")
@@ -67,7 +67,7 @@ group("6d", "The whole cluster", () => {
   }
 
   check("6d.14", [1, 11], "300 consecutive commands are applied everywhere", () => {
-    const cluster = led(3)
+    const cluster = clusterLedByN1(3)
     for (let i = 1; i <= 300; i++) {
       cluster.propose("n1", `set x ${i}`)
       cluster.settleOrFail()
@@ -78,7 +78,7 @@ group("6d", "The whole cluster", () => {
   })
 
   check("6d.7", [1, 11], "a leader commits only when it can reach a majority of the servers", () => {
-    const cluster = led(5)
+    const cluster = clusterLedByN1(5)
     cluster.cut("n4", "n5")
     cluster.propose("n1", "with three of five")
     cluster.settleOrFail()
@@ -151,7 +151,7 @@ group("6d", "The whole cluster", () => {
     "a server cut off for 2,000 terms receives and commits all commands",
     { timeFactor: 5 },
     () => {
-      const cluster = runForLong(quick, "suite")
+      const cluster = runLongPartition(quick, "suite")
       cluster.beat("n1", 2)
       requireAppliedUpTo(cluster, endOf(cluster.node("n1").log), "n3 misses 2,000 commands, then n1 sends heartbeats")
     },

@@ -5,11 +5,11 @@ import type { Effect, Json } from "../../projects/03-planning/contract.ts"
 import type { Service, StateMachine } from "../../projects/06-consensus/contract.ts"
 import { project } from "./project.ts"
 import { entries } from "../raft/build.ts"
-import { places } from "../raft/places.ts"
-import { accept, apply, machine, serveRow, serving, waitingFor } from "./service.ts"
+import { boundaryOffsets } from "../raft/offsets.ts"
+import { accept, apply, machine, serveRow, serviceRows, waitingFor } from "./service.ts"
 
 /** Applies `commands` while `proposal` is waiting for entry 1, and returns the result of `serve`. */
-function served<M, R>(machine: StateMachine<M, R>, proposal: unknown, ...commands: readonly Json[]) {
+function serveCommands<M, R>(machine: StateMachine<M, R>, proposal: unknown, ...commands: readonly Json[]) {
   const { service } = project.serve(machine, project.startService(machine), [accept(1)], proposal)
   const effects = commands.map((command, i) => apply(i + 1, command))
   return project.serve(machine, service, effects)
@@ -37,7 +37,7 @@ group("6e", "The service", () => {
     matches(project.startService(machine), { machine: [], waiting: [] }, "startService")
   })
 
-  serving(`
+  serviceRows(`
     6e.2 [12] an accepted proposal waits
       none | p: accepted 1/1 | waiting p
 
@@ -64,7 +64,7 @@ group("6e", "The service", () => {
     matches(served, expected, "entries with the commands null and “A” are applied")
   })
 
-  serving(`
+  serviceRows(`
     6e.8 [15] a proposal is overwritten if an entry from a different term is applied at its index
       p 2/1 | apply 1/1 2/2 | overwritten p
 
@@ -97,7 +97,7 @@ group("6e", "The service", () => {
     }
   })
 
-  serving(`
+  serviceRows(`
     6e.12 [16] a refused proposal is answered with the known leader and does not wait
       none | p: refused n3   | refused p n3
       none | p: refused null | refused p null
@@ -119,7 +119,7 @@ group("6e", "The service", () => {
     for (const proposal of [0, null, "", false]) {
       const expected = [{ type: "applied", proposal, result: 1 }]
       matches(
-        served(machine, proposal, "A").answers,
+        serveCommands(machine, proposal, "A").answers,
         expected,
         `the proposal is ${JSON.stringify(proposal)}: the answers`,
       )
@@ -133,13 +133,13 @@ group("6g", "Corner cases in the service", () => {
       socket = 1
     }
     for (const proposal of [new Connection(), () => 1, Symbol("p"), [1], new Map()]) {
-      const { answers } = served(machine, proposal, "A")
+      const { answers } = serveCommands(machine, proposal, "A")
       const isThere = answers.length === 1 && answers[0]?.proposal === proposal
       same(isThere, true, "a proposal that is an object: whether the answer contains that same object")
     }
   })
 
-  serving(`
+  serviceRows(`
     6g.2 [13] the same client may wait for several entries
       p 1/1, p 2/1 | apply 1/1 2/1 | applied p 1, applied p 2
 
@@ -164,15 +164,15 @@ group("6g", "Corner cases in the service", () => {
     for (const command of [0, "", false, { set: [1] }, ["a"]]) {
       const answers = [{ type: "applied", proposal: "p", result: exactly(command) }]
       const expected = { answers, service: { machine: exactly(command) } }
-      matches(served(echo, "p", command), expected, `a machine whose result is ${JSON.stringify(command)}`)
+      matches(serveCommands(echo, "p", command), expected, `a machine whose result is ${JSON.stringify(command)}`)
     }
 
-    const empty = served({ initial: 1, apply: () => ({ state: null, result: undefined }) }, "p", "x")
+    const empty = serveCommands({ initial: 1, apply: () => ({ state: null, result: undefined }) }, "p", "x")
     const expected = { answers: [{ type: "applied" }], service: { machine: null } }
     matches(empty, expected, "a machine whose state becomes null, and whose result is undefined")
   })
 
-  serving(`
+  serviceRows(`
     6g.7 [13] answers of all types are in index order, not in proposal order
       old 2/1, new 3/4, last 4/4 | apply 2/4 3/4 4/4          | overwritten old, applied new 2, applied last 3
       b 2/1, a 1/1               | apply 1/1 2/1              | applied a 1, applied b 2
@@ -191,14 +191,14 @@ group("6g", "Corner cases in the service", () => {
 
   check("6g.9", [14], "the machine receives every command exactly once", () => {
     const seen: Json[] = []
-    served(recordingMachine(seen), "p", "A", "B")
+    serveCommands(recordingMachine(seen), "p", "A", "B")
     same(seen, ["A", "B"], "the commands that the machine receives")
   })
 
   check("6g.13", [13, 14], "the machine receives all of 6,000 commands, even those that are empty or equal", () => {
     const seen: Json[] = []
     const commands = entries(1, Array<number>(6_000).fill(1)).map(({ command }) => command)
-    served(recordingMachine(seen), "p", ...commands)
+    serveCommands(recordingMachine(seen), "p", ...commands)
 
     const expected = commands.filter((command) => command !== null)
     const firstDifference = expected.findIndex((command, i) => !isEqual(seen[i], command))
@@ -216,7 +216,7 @@ group("6g", "Corner cases in the service", () => {
     const anyIndex = fc.integer({ min: 1, max: 8 })
     const anyTerm = fc.integer({ min: 1, max: 3 })
     const proposals = fc.uniqueArray(fc.tuple(anyIndex, anyTerm), { maxLength: 6, selector: ([index]) => index })
-    const examples = fc.tuple(proposals, anyIndex, anyTerm, fc.constantFrom(...places))
+    const examples = fc.tuple(proposals, anyIndex, anyTerm, fc.constantFrom(...boundaryOffsets))
 
     forAll(examples, ([waiting, appliedIndex, appliedTerm, offsets]) => {
       const named = waiting.map(([index, term], i) => ({ index, term, name: `p${i}` }))

@@ -8,12 +8,12 @@ import type { Effect, Index, Json } from "../../projects/03-planning/contract.ts
 import type { Answer, Project, Service, StateMachine, Waiting } from "../../projects/06-consensus/contract.ts"
 import { endOf, termIn } from "../raft/build.ts"
 import { termsOf } from "../raft/reference.ts"
-import { lenient, unexamined, type Seen, type Story } from "../raft/safety/check.ts"
+import { lenientSubject, unexamined, type Observation, type Story } from "../raft/safety/check.ts"
 import type { Choices } from "../raft/safety/choices.ts"
 import { Leaders } from "../raft/safety/leaders.ts"
 import { answer } from "./project.ts"
 
-const project = lenient<Pick<Project, "startService" | "serve">>({ startService: unexamined, serve: unexamined })
+const project = lenientSubject<Pick<Project, "startService" | "serve">>({ startService: unexamined, serve: unexamined })
 
 export const initialState = 1
 
@@ -43,7 +43,7 @@ function checksum(state: Json, command: Json): number {
   return sum
 }
 
-export interface Served extends Seen {
+export interface Served extends Observation {
   readonly answers: readonly Answer<string, Json>[]
   readonly state: Json
   readonly run: ServiceRun
@@ -70,7 +70,7 @@ const moves = [
 export function* oneService(choose: Choices, story: Story): Generator<Served> {
   const run = new ServiceRun(choose, story)
   if (choose.chance(0.7)) yield* run.make("accept")
-  while (choose.goesOn(maxRunLength)) yield* run.make(choose.move(moves))
+  while (choose.beginMove(maxRunLength)) yield* run.make(choose.move(moves))
 }
 
 class ServiceRun {

@@ -62,7 +62,7 @@ export const serveRow = reader(([before = "", input = "", expected = ""]) => {
   same(got, expected === "none" ? [] : expected.split(", "), scenario)
 })
 
-export const serving = checksOf(serveRow)
+export const serviceRows = checksOf(serveRow)
 
 function parseEffects(text: string): readonly Effect[] {
   return phrasesOf(text).flatMap(([type, values]) => values.map((value) => parseEffect(type, value)))

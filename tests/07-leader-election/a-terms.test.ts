@@ -2,14 +2,14 @@
 import { group } from "#suite"
 import { rows } from "./project.ts"
 
-const any = (...texts: readonly string[]): string => texts.join(" or ")
+const anyOf = (...texts: readonly string[]): string => texts.join(" or ")
 
-const followers = any("log 1 2 3", "log 1 2 3, votedFor n3, leader n3")
+const followers = anyOf("log 1 2 3", "log 1 2 3, votedFor n3, leader n3")
 const candidate = "candidate, log 1 2 3"
 const leading = "leader, log 1 2 3"
-const anyRole = any(followers, candidate, leading)
+const anyRole = anyOf(followers, candidate, leading)
 
-const newer = any(
+const newer = anyOf(
   "RequestVote, term 8, lastLog 1/1", // the candidate's log is not up to date, so the vote is refused
   "voteGranted false, term 8",
   "voteGranted, term 8",
@@ -18,15 +18,15 @@ const newer = any(
   "AppendEntries, term 8, prevLog 3/3",
 )
 
-const oldRequests = any(
+const oldRequests = anyOf(
   "RequestVote, term 4, lastLog 9/3",
   "AppendEntries, term 4, prevLog 3/3",
   "AppendEntries, term 4, prevLog 3/3, entries 4, leaderCommit 3",
 )
 
-const older = any(oldRequests, "voteGranted, term 4", "success false, term 4", "success 3, term 4")
-const answers = any("voteGranted false", "success false", "success 3")
-const current = any(answers, "voteGranted, from n3", "RequestVote, lastLog 9/4")
+const older = anyOf(oldRequests, "voteGranted, term 4", "success false, term 4", "success 3, term 4")
+const answers = anyOf("voteGranted false", "success false", "success 3")
+const current = anyOf(answers, "voteGranted, from n3", "RequestVote, lastLog 9/4")
 
 group("7a", "Terms", () => {
   rows(`

@@ -1,7 +1,7 @@
 import { check, forSeeds, group, holds, same } from "#suite"
 import { commands, endOf, logOf, server, servers } from "../raft/build.ts"
 import { Cluster } from "../raft/stepped-cluster.ts"
-import { formatSizes, runForLong, runSchedule, runSchedules } from "../raft/schedule.ts"
+import { formatSizes, runLongPartition, runSchedule, runSchedules } from "../raft/schedule.ts"
 import { elect, quick } from "./project.ts"
 
 function newCluster(n: number): Cluster {
@@ -200,7 +200,7 @@ group("7g", "The whole cluster", () => {
     "a server cut off for 2,000 terms receives and commits all commands",
     { timeFactor: 5 },
     () => {
-      const cluster = runForLong(quick, "project")
+      const cluster = runLongPartition(quick, "project")
       cluster.beat("n1", 2)
       requireAllCommitted(cluster)
     },

@@ -4,7 +4,7 @@ import type { Effect, RaftEvent, RaftNode, Stepped } from "../../projects/03-pla
 import { pick, random } from "../../projects/08-testing/given/random.ts"
 import { formatActed, formatNode, formatStep } from "./format.ts"
 import { obeyLaws } from "./history.ts"
-import { moved, places } from "./places.ts"
+import { withOffsets, boundaryOffsets } from "./offsets.ts"
 import {
   brokenRule,
   commitmentRules,
@@ -36,7 +36,7 @@ function rulesIn(stage: number) {
 const citation = /\((\d): (.*)\)$/
 
 /** Checks that a server has done what Figure 2 specifies and nothing else. */
-export function obeyFigure2(before: RaftNode, event: RaftEvent, after: RaftNode, effects: readonly Effect[]): void {
+export function requireFigure2(before: RaftNode, event: RaftEvent, after: RaftNode, effects: readonly Effect[]): void {
   const broken = brokenRule(rulesIn(settings().stage), before, event, after, effects)
   if (broken === null) return
 
@@ -63,7 +63,7 @@ function checkStep(project: Stepper, before: RaftNode, event: RaftEvent): RaftNo
     const { state, effects, because } = project.step(before, event)
     acted = because
     obeyLaws({ before, after: state, effects })
-    obeyFigure2(before, event, state, effects)
+    requireFigure2(before, event, state, effects)
     return state
   } catch (failure) {
     return rethrow(failure, formatStep(before, event) + formatActed(acted))
@@ -94,9 +94,9 @@ export function tryAnyStep(project: Stepper, { firstSeed, seedCount, only }: Any
     const { server, events } = someSituation(next)
     if (hasWorkLeft(server) || (server.role === "candidate" && !hasElections)) return
 
-    const place = places[seed % places.length] ?? places[0]
-    const node = moved(server, place)
-    const possible = selectEvents(server, events, only).map((event) => moved(event, place))
+    const offsets = boundaryOffsets[seed % boundaryOffsets.length] ?? boundaryOffsets[0]
+    const node = withOffsets(server, offsets)
+    const possible = selectEvents(server, events, only).map((event) => withOffsets(event, offsets))
     for (const event of possible) checkStep(project, node, event)
 
     // Test sequences only on followers that have peers. On other servers, two events could commit different entries at

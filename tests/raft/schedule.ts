@@ -105,7 +105,7 @@ export function longHistory(fullLength = 1_100) {
  * n3 is cut off for thousands of terms and commands. In the meantime, n1 and n2 take turns leading, with a new term for
  * each command. When n3 reconnects, it must receive all the commands.
  */
-export function runForLong(project: Stepper, elections: Elections): Cluster {
+export function runLongPartition(project: Stepper, elections: Elections): Cluster {
   const voters = servers(3)
   const history = longHistory(2_000)
   const nodes = [server("n1", { voters, ...history }), server("n2", { voters, ...history }), server("n3", { voters })]

@@ -1,6 +1,6 @@
 import type { Effect, Json, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { fail, rethrow, show } from "#suite"
-import { obeyFigure2, type Stepper } from "./any-step.ts"
+import { requireFigure2, type Stepper } from "./any-step.ts"
 import { accepted, endOf, restarted, sent, termIn } from "./build.ts"
 import { Network } from "./network.ts"
 import { differing, formatActed, formatEvent, formatNode } from "./format.ts"
@@ -40,7 +40,7 @@ export class Cluster extends Network<RaftNode, Message> {
       this.set(state)
 
       this.history.step({ before, after: state, effects })
-      obeyFigure2(before, event, state, effects)
+      requireFigure2(before, event, state, effects)
 
       const messages = sent(effects)
       if (messages.length > 0) this.inFlight = [...this.inFlight, ...messages]

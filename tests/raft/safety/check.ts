@@ -29,7 +29,7 @@ import { Choices, shrink, type Recording } from "./choices.ts"
 export type Story = (() => string)[]
 
 /** What the project did in one step of a run. */
-export interface Seen {
+export interface Observation {
   /** What the project returned. It is compared with `shape` only if the run fails, because that is slow. */
   readonly result: unknown
   readonly shape: z.ZodType
@@ -75,7 +75,7 @@ interface Runs<T> {
 }
 
 /** Defines checks that `workshop/course/safety.ts` describes. */
-export function checkSafety<T extends Seen>(
+export function checkSafety<T extends Observation>(
   runs: readonly Runs<T>[],
   invariants: readonly Invariant<T>[],
   cost: { readonly weight?: number } = {},
@@ -116,7 +116,7 @@ interface Finding<T> {
   readonly dangers: ReadonlyMap<SafetyId, string>
 }
 
-const isWellFormed = ({ steps }: Finding<Seen>): boolean =>
+const isWellFormed = ({ steps }: Finding<Observation>): boolean =>
   steps.every(({ shape, result }) => shape.safeParse(result).success)
 
 /** Each endless loop takes a long time to notice, so after this many, a check judges what it has seen so far. */
@@ -134,13 +134,13 @@ const shrinkBudget = 400_000
 /** What any run costs, however short it is, in the same units. */
 const overhead = { steps: 5, entries: 50 }
 
-function shrinkTriesFor({ steps, choices }: Finding<Seen>): number {
+function shrinkTriesFor({ steps, choices }: Finding<Observation>): number {
   const costOfTry = (overhead.steps + steps.length) * (overhead.entries + choices.weight)
   return minShrinkTries + shrinkBudget / costOfTry
 }
 
 /** Makes all runs on one project, and keeps what they find for the checks that share them. */
-class Survey<T extends Seen> {
+class Survey<T extends Observation> {
   /** The checks whose work the project has done. */
   readonly exercised = new Set<SafetyId>()
   /** The first call that threw or did not return. */
@@ -253,7 +253,7 @@ export const unexamined = returns(anything)
 /**
  * The project under test. A function that changes its frozen arguments is called again, with copies that it may change.
  */
-export function lenient<P extends object>(shapes: Shapes<P>): P {
+export function lenientSubject<P extends object>(shapes: Shapes<P>): P {
   return intercept(subject<P>(shapes, "sampled"), (call, args, name) => {
     try {
       return call(...args)

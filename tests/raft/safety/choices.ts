@@ -85,7 +85,7 @@ export class Choices {
   }
 
   /** Begins the next move. Returns false if the run has `maxRows` rows already, or about half as many slow ones. */
-  goesOn(maxRows: number): boolean {
+  beginMove(maxRows: number): boolean {
     this.#repetition.left--
     const isSlow = this.weight > slowWeight
     const isRepeating = this.#repetition.left > 0 && !isSlow

@@ -12,7 +12,7 @@ const namings = [(n: number) => `n${n}`, ...unusualNames]
 const nonVoterCount = 2
 
 /** Names for the voters of a cluster, followed by those of the servers without a vote. */
-export function someNames(choose: Choices, sizes: readonly number[]): readonly ServerId[] {
+export function chooseNames(choose: Choices, sizes: readonly number[]): readonly ServerId[] {
   const size = choose.pick(sizes)
   const nameOf = choose.pick(namings)
   const isReversed = choose.chance(0.3)
@@ -22,16 +22,16 @@ export function someNames(choose: Choices, sizes: readonly number[]): readonly S
 }
 
 /** One or more consecutive names, wrapping around at the end of the list. */
-export function someOf(choose: Choices, names: readonly ServerId[]): readonly ServerId[] {
+export function chooseSubset(choose: Choices, names: readonly ServerId[]): readonly ServerId[] {
   const first = choose.upTo(names.length - 1)
   const count = 1 + choose.upTo(names.length - 1)
   return [...names, ...names].slice(first, first + count)
 }
 
 /** A configuration, which is in the middle of a change two times out of five. */
-export function someMembers(choose: Choices, names: readonly ServerId[]): Members {
+export function chooseMembers(choose: Choices, names: readonly ServerId[]): Members {
   const usual = names.slice(0, -nonVoterCount)
-  const other = someOf(choose, names)
+  const other = chooseSubset(choose, names)
   const stable = { voters: usual, oldVoters: [] }
   return choose.pick([stable, stable, stable, { voters: usual, oldVoters: other }, { voters: other, oldVoters: usual }])
 }

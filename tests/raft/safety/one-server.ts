@@ -9,9 +9,9 @@ import { endOf, termIn } from "../build.ts"
 import type { Story } from "./check.ts"
 import type { Choices } from "./choices.ts"
 import { Leaders } from "./leaders.ts"
-import { everyVoter, hasQuorum, someNames, someOf } from "./members.ts"
-import { someServer } from "./starts.ts"
-import { hasElections, WatchedServer, type Step } from "./watched-server.ts"
+import { everyVoter, hasQuorum, chooseNames, chooseSubset } from "./members.ts"
+import { chooseServer } from "./starts.ts"
+import { hasElections, WatchedServer, type WatchedStep } from "./watched-server.ts"
 
 /** Each move, and how often it is made to a follower, a candidate and a leader. */
 const moves = [
@@ -46,12 +46,12 @@ function movesFor(role: RaftNode["role"]) {
   return possible.map((move) => ({ name: move.name, weight: move[role] }))
 }
 
-export function* oneServer(choose: Choices, story: Story): Generator<Step> {
+export function* oneServer(choose: Choices, story: Story): Generator<WatchedStep> {
   const others = new RestOfCluster(choose, story)
   const movesByRole = { follower: movesFor("follower"), candidate: movesFor("candidate"), leader: movesFor("leader") }
 
   if (choose.chance(0.9) && others.server.node.role === "leader") yield* others.make("heartbeat")
-  while (choose.goesOn(maxRunLength)) {
+  while (choose.beginMove(maxRunLength)) {
     const move = choose.move(movesByRole[others.server.node.role])
     yield* others.make(move)
   }
@@ -72,12 +72,12 @@ class RestOfCluster {
   constructor(choose: Choices, story: Story) {
     this.#choose = choose
     this.#leaders = new Leaders(choose)
-    this.#names = someNames(choose, clusterSizes)
-    this.server = new WatchedServer(someServer(choose, this.#leaders, this.#names), this.#leaders, story)
+    this.#names = chooseNames(choose, clusterSizes)
+    this.server = new WatchedServer(chooseServer(choose, this.#leaders, this.#names), this.#leaders, story)
     this.#firstTerm = this.server.node.currentTerm
   }
 
-  *make(move: Move): Generator<Step> {
+  *make(move: Move): Generator<WatchedStep> {
     const { server } = this
     const choose = this.#choose
     this.#recordRole()
@@ -116,7 +116,7 @@ class RestOfCluster {
     }
   }
 
-  *#send(message: Message | undefined): Generator<Step> {
+  *#send(message: Message | undefined): Generator<WatchedStep> {
     if (!message) return
     this.#sent.push(message)
     yield* this.server.receive(message)
@@ -125,7 +125,7 @@ class RestOfCluster {
   /**
    * Repeats one event many times. The project has no clock, so it may count such events to tell that time has passed.
    */
-  *#outage(): Generator<Step> {
+  *#outage(): Generator<WatchedStep> {
     const { server } = this
     const { currentTerm } = this.server.node
     const from = this.#chooseSender()
@@ -146,7 +146,7 @@ class RestOfCluster {
   }
 
   /** An election and a first command, so that a run has time for several terms as the leader. */
-  *#takeOffice(): Generator<Step> {
+  *#takeOffice(): Generator<WatchedStep> {
     const { server } = this
     const earlier = [...this.#termsAsLeader].at(-1)
     const next = server.node.currentTerm + 1
@@ -179,8 +179,8 @@ class RestOfCluster {
 
   *#sendFromSeveral(
     messageFrom: (from: ServerId) => Message | undefined,
-    senders = someOf(this.#choose, this.#peers()),
-  ): Generator<Step> {
+    senders = chooseSubset(this.#choose, this.#peers()),
+  ): Generator<WatchedStep> {
     const insists = this.#choose.chance(0.15)
     for (const from of senders) {
       const before = this.server.node
@@ -232,7 +232,7 @@ class RestOfCluster {
     const { id, members } = this.server
     if (!this.#termsAsCandidate.has(term)) return everyVoter(members).some((peer) => peer !== id)
 
-    const { votes } = this.server.toldIn(term)
+    const { votes } = this.server.receivedIn(term)
     const canVoteForRival = (peer: ServerId) => peer !== id && peer !== voter && !votes.has(peer)
     return !this.#termsAsLeader.has(term) && hasQuorum(members, canVoteForRival)
   }
@@ -243,14 +243,14 @@ class RestOfCluster {
   #appendEntries(wanted: Term, sender: ServerId, how?: "all"): Message | undefined {
     const { server } = this
     const term = this.#canLose(wanted) ? wanted : wanted + 1
-    const { leader, votes } = server.toldIn(term)
+    const { leader, votes } = server.receivedIn(term)
     const from = leader?.id ?? sender
     if (!this.#canLose(term) || votes.has(from)) return undefined
 
     const log = this.#leaders.grow(term)
     if (term >= server.node.currentTerm && !this.#leaders.isComplete(log)) return undefined
     if (!hasElections() && server.node.role === "candidate") {
-      server.become("loses", { ...server.node, role: "follower" })
+      server.replaceState("loses", { ...server.node, role: "follower" })
     }
 
     const leaderCommit = this.#leaders.commitIndexOf(term, log)
@@ -296,7 +296,7 @@ class RestOfCluster {
     const { id, log } = this.server.node
     const earlierRequest = this.#sentBy(from, term).find(({ type }) => type === "RequestVote")
     if (earlierRequest) return earlierRequest
-    if (this.server.toldIn(term).votes.has(from)) return undefined
+    if (this.server.receivedIn(term).votes.has(from)) return undefined
 
     const missing = choose.pick([choose.upTo(endOf(log)), Math.min(1, endOf(log))])
     const sharedIndex = endOf(log) - missing
@@ -337,7 +337,7 @@ class RestOfCluster {
   }
 
   /** Before project 7: the server stands for election, and usually wins. */
-  *#election(): Generator<Step> {
+  *#election(): Generator<WatchedStep> {
     const { server } = this
     const { id, currentTerm } = server.node
     const term = this.#leaders.termAfter(currentTerm)
@@ -345,7 +345,7 @@ class RestOfCluster {
     if (!loses && this.#canWin(term)) return yield* server.lead(term)
 
     const candidacy = { role: "candidate", currentTerm: term, leader: null, votedFor: id, votesGranted: [id] } as const
-    server.become(`becomes a candidate in term ${term}`, { ...server.node, ...candidacy })
+    server.replaceState(`becomes a candidate in term ${term}`, { ...server.node, ...candidacy })
   }
 
   /** As in project 11: a change begins, or ends. */
@@ -355,7 +355,7 @@ class RestOfCluster {
     const members =
       oldVoters.length > 0
         ? { voters, oldVoters: [] }
-        : { voters: someOf(this.#choose, this.#names), oldVoters: voters }
+        : { voters: chooseSubset(this.#choose, this.#names), oldVoters: voters }
     if (server.node.role === "candidate" || !everyVoter(members).includes(server.id)) return
 
     const node = { ...server.node, ...members }
@@ -363,6 +363,6 @@ class RestOfCluster {
     server.members = members
 
     const lists = `voters ${members.voters.join(" ")}, and oldVoters ${members.oldVoters.join(" ") || "none"}`
-    server.become(`now has ${lists}`, { ...node, nextIndex, matchIndex })
+    server.replaceState(`now has ${lists}`, { ...node, nextIndex, matchIndex })
   }
 }

@@ -4,11 +4,11 @@ import * as build from "../build.ts"
 import { endOf } from "../build.ts"
 import type { Choices } from "./choices.ts"
 import type { Leaders } from "./leaders.ts"
-import { everyVoter, someMembers, someNames } from "./members.ts"
+import { everyVoter, chooseMembers, chooseNames } from "./members.ts"
 
 /** A follower or a leader. A follower may have any `nextIndex` and `matchIndex`, left from a term that it led. */
-export function someServer(choose: Choices, leaders: Leaders, names: readonly ServerId[]): RaftNode {
-  const members = someMembers(choose, names)
+export function chooseServer(choose: Choices, leaders: Leaders, names: readonly ServerId[]): RaftNode {
+  const members = chooseMembers(choose, names)
   const leads = choose.chance(0.3)
   const mayBeNonVoter = choose.chance(0.15) // a server that is joining or leaving
   const id = choose.pick(mayBeNonVoter ? names : everyVoter(members))
@@ -49,9 +49,9 @@ export function someServer(choose: Choices, leaders: Leaders, names: readonly Se
 }
 
 /** Followers, with the logs that some earlier leaders have left them. */
-export function someFollowers(choose: Choices, leaders: Leaders): readonly RaftNode[] {
+export function chooseFollowers(choose: Choices, leaders: Leaders): readonly RaftNode[] {
   const clusterSizes = [3, 3, 3, 2, 4, 5]
-  const members = someMembers(choose, someNames(choose, clusterSizes))
+  const members = chooseMembers(choose, chooseNames(choose, clusterSizes))
   const currentTerm = leaders.latest
   const { index } = leaders.committed.base
 

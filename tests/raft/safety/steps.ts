@@ -5,18 +5,20 @@ import { endOf, sentOf, termIn } from "../build.ts"
 import { formatLog, formatMessage } from "../format.ts"
 import { entryAt, sameEntry } from "../reference.ts"
 import { anyOf, type Danger, type Work } from "./check.ts"
-import { findLoss, findMixture, keeps, sharedUpTo } from "./logs.ts"
+import { findLoss, findMixture, startsWith, sharedUpTo } from "./logs.ts"
 import { everyVoter, hasQuorum } from "./members.ts"
-import type { Step } from "./watched-server.ts"
+import type { WatchedStep } from "./watched-server.ts"
 
-export const anyStep: Work<Step> = { what: "completes a step", isDone: () => true }
+export const anyStep: Work<WatchedStep> = { what: "completes a step", isDone: () => true }
 
 /** The sender's log, if the event is an AppendEntries that is not from an older term. */
-const leaderLog = ({ before, event, server }: Step) =>
-  event.type === "AppendEntries" && event.term >= before.currentTerm ? server.toldIn(event.term).leader?.log : undefined
+const leaderLog = ({ before, event, server }: WatchedStep) =>
+  event.type === "AppendEntries" && event.term >= before.currentTerm
+    ? server.receivedIn(event.term).leader?.log
+    : undefined
 
 /** Without an AppendEntries, a log gains only a leader's blank entry, or the command that was proposed. */
-export const wrongAppend: Danger<Step> = (step) => {
+export const wrongAppend: Danger<WatchedStep> = (step) => {
   const { before, event, after, effects } = step
   if (leaderLog(step)) return null
 
@@ -24,7 +26,7 @@ export const wrongAppend: Danger<Step> = (step) => {
   const added = after.log.entries.slice(before.log.entries.length)
   const commands = added.filter(({ term, command }) => term !== after.currentTerm || command !== null)
 
-  if (!keeps(after.log, before.log)) return `it has lost or changed an entry: now the ${formatLog(after.log)}`
+  if (!startsWith(after.log, before.log)) return `it has lost or changed an entry: now the ${formatLog(after.log)}`
   if (added.length > 0 && after.role !== "leader") return "it appends an entry, although it is not the leader"
   if (commands.length > 1 || commands.some((entry) => !sameEntry(entry, proposed))) return `it appends ${show(added)}`
   if (commands.length > 0 && effects.some(({ type }) => type === "refused")) {
@@ -42,7 +44,7 @@ export const wrongAppend: Danger<Step> = (step) => {
 }
 
 /** An AppendEntries that some follower could accept must agree with the sender's state. */
-export const wrongMessage: Danger<Step> = ({ after, effects }) => {
+export const wrongMessage: Danger<WatchedStep> = ({ after, effects }) => {
   for (const message of sentOf(effects, "AppendEntries")) {
     const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = message
     const isPrevLogRight = termIn(after.log, prevLogIndex) === prevLogTerm
@@ -63,7 +65,7 @@ export const wrongMessage: Danger<Step> = ({ after, effects }) => {
   return null
 }
 
-export const wrongLog: Danger<Step> = (step) => {
+export const wrongLog: Danger<WatchedStep> = (step) => {
   const before = step.before.log
   const senderLog = leaderLog(step)
   const after = step.after.log
@@ -73,9 +75,9 @@ export const wrongLog: Danger<Step> = (step) => {
 }
 
 /** A success counts only if it goes to the leader of the term that it names. */
-export const wrongConfirmation: Danger<Step> = ({ after, effects, server }) => {
+export const wrongConfirmation: Danger<WatchedStep> = ({ after, effects, server }) => {
   for (const { success, matchIndex, term, from, to } of sentOf(effects, "AppendEntriesResponse")) {
-    const { leader } = server.toldIn(term)
+    const { leader } = server.receivedIn(term)
     if (!success || leader?.id !== to || from === to) continue
     if (from !== server.id) return `it confirms index ${matchIndex} in the name of ${from}`
 
@@ -87,14 +89,14 @@ export const wrongConfirmation: Danger<Step> = ({ after, effects, server }) => {
   return null
 }
 
-const confirmedBy = ({ after, server }: Step, peer: ServerId): Index =>
-  peer === server.id ? endOf(after.log) : (server.toldIn(after.currentTerm).confirmed.get(peer) ?? 0)
+const confirmedBy = ({ after, server }: WatchedStep, peer: ServerId): Index =>
+  peer === server.id ? endOf(after.log) : (server.receivedIn(after.currentTerm).confirmed.get(peer) ?? 0)
 
 /**
  * A leader commits only by counting entries of its own term, so too high a matchIndex that stays below those merely
  * stalls it.
  */
-export const wrongMatch: Danger<Step> = (step) => {
+export const wrongMatch: Danger<WatchedStep> = (step) => {
   const { id, role, log, currentTerm, matchIndex } = step.after
   if (role !== "leader") return null
 
@@ -109,7 +111,7 @@ export const wrongMatch: Danger<Step> = (step) => {
   return null
 }
 
-export const forgetting: Danger<Step> = ({ before, after }) => {
+export const forgottenTermOrVote: Danger<WatchedStep> = ({ before, after }) => {
   if (after.currentTerm < before.currentTerm) return `it goes back to term ${after.currentTerm}`
 
   const isKept =
@@ -118,12 +120,12 @@ export const forgetting: Danger<Step> = ({ before, after }) => {
 }
 
 /** Whether the server commits an entry that no leader has committed so far. */
-const commitsFirst = ({ before, after, server }: Step): boolean =>
+const commitsFirst = ({ before, after, server }: WatchedStep): boolean =>
   after.commitIndex > before.commitIndex && after.commitIndex > server.leaders.committedIn(after.log)
 
-const hasCopy = (step: Step) => (peer: ServerId) => confirmedBy(step, peer) >= step.after.commitIndex
+const hasCopy = (step: WatchedStep) => (peer: ServerId) => confirmedBy(step, peer) >= step.after.commitIndex
 
-export const commitWithoutMajority: Danger<Step> = (step) => {
+export const commitWithoutMajority: Danger<WatchedStep> = (step) => {
   const { after, server } = step
   if (leaderLog(step) || !commitsFirst(step)) return null
   if (after.role !== "leader") return `it commits index ${after.commitIndex} by itself, although it is not the leader`
@@ -133,7 +135,7 @@ export const commitWithoutMajority: Danger<Step> = (step) => {
 }
 
 /** Figure 8 needs a server that lacks the entry, and a term between the entry's and the leader's. */
-export const commitOfOldTerm: Danger<Step> = (step) => {
+export const commitOfOldTerm: Danger<WatchedStep> = (step) => {
   const { role, commitIndex, log, currentTerm } = step.after
   const term = termIn(log, commitIndex) ?? currentTerm
   if (role !== "leader" || term >= currentTerm - 1 || !commitsFirst(step)) return null
@@ -142,14 +144,14 @@ export const commitOfOldTerm: Danger<Step> = (step) => {
   return `the leader of term ${currentTerm} commits index ${commitIndex}, whose entry is from term ${term}`
 }
 
-export const wrongFollowerCommit: Danger<Step> = (step) => {
+export const wrongFollowerCommit: Danger<WatchedStep> = (step) => {
   const { commitIndex, log, currentTerm } = step.after
   const senderLog = leaderLog(step)
   if (!senderLog || !commitsFirst(step)) return null
 
   const shared = sharedUpTo(log, senderLog)
   // Of three servers, a follower and its leader are a majority.
-  const holders = [step.server.id, step.server.toldIn(currentTerm).leader?.id]
+  const holders = [step.server.id, step.server.receivedIn(currentTerm).leader?.id]
   const isOnMajority = commitIndex <= shared && hasQuorum(step.server.members, (id) => holders.includes(id))
   if (isOnMajority && termIn(log, commitIndex) === currentTerm) return null
 
@@ -161,7 +163,7 @@ export const wrongFollowerCommit: Danger<Step> = (step) => {
 }
 
 /** A blank entry never reaches the machine, so it does no harm to skip one. */
-export const wrongApply: Danger<Step> = ({ before, after, effects }) => {
+export const wrongApply: Danger<WatchedStep> = ({ before, after, effects }) => {
   const skipsCommand = (from: Index, to: Index): boolean => {
     for (let index = from + 1; index <= to; index++) {
       if (entryAt(after.log, index)?.command !== null) return true
@@ -189,4 +191,11 @@ export const wrongApply: Danger<Step> = ({ before, after, effects }) => {
 
 export const wrongCommit = anyOf(commitWithoutMajority, commitOfOldTerm, wrongFollowerCommit)
 
-export const wrongReplication = anyOf(wrongAppend, wrongMessage, wrongLog, wrongConfirmation, wrongMatch, forgetting)
+export const wrongReplication = anyOf(
+  wrongAppend,
+  wrongMessage,
+  wrongLog,
+  wrongConfirmation,
+  wrongMatch,
+  forgottenTermOrVote,
+)

@@ -19,7 +19,7 @@ import { endOf, leader, restarted } from "../build.ts"
 import { formatEventAt, formatLog, formatNode } from "../format.ts"
 import { change, stepped } from "../shapes.ts"
 import { inTerm } from "../stepped-cluster.ts"
-import { lenient, unexamined, type Seen, type Story } from "./check.ts"
+import { lenientSubject, unexamined, type Observation, type Story } from "./check.ts"
 import type { Leaders } from "./leaders.ts"
 import { lastTermOf } from "./logs.ts"
 import type { Members } from "./members.ts"
@@ -37,7 +37,7 @@ export class Received {
   leader: { readonly id: ServerId; readonly log: Log } | undefined
 }
 
-export interface Step extends Seen {
+export interface WatchedStep extends Observation {
   readonly before: RaftNode
   readonly event: RaftEvent | { readonly type: "lead" }
   readonly after: RaftNode
@@ -55,7 +55,7 @@ export const compareLogs = ({ lastLogTerm, lastLogIndex }: RequestVote, log: Log
 /** Before project 7, the suite changes terms and appoints leaders. */
 export const hasElections = (): boolean => settings().stage >= 7
 
-const project = lenient<Stepper & Pick<Project, "lead">>({ step: unexamined, lead: unexamined })
+const project = lenientSubject<Stepper & Pick<Project, "lead">>({ step: unexamined, lead: unexamined })
 
 export class WatchedServer {
   node: RaftNode
@@ -77,20 +77,20 @@ export class WatchedServer {
     this.leaders = leaders
     this.#story = story
 
-    if (node.votedFor !== null) this.toldIn(node.currentTerm).eligible.add(node.votedFor)
+    if (node.votedFor !== null) this.receivedIn(node.currentTerm).eligible.add(node.votedFor)
     story.push(() => formatNode(node))
   }
 
-  toldIn(term: Term): Received {
+  receivedIn(term: Term): Received {
     const received = this.#receivedByTerm.get(term) ?? new Received()
     this.#receivedByTerm.set(term, received)
     return received
   }
 
-  *receive(event: RaftEvent): Generator<Step> {
+  *receive(event: RaftEvent): Generator<WatchedStep> {
     if ("term" in event && !hasElections()) {
       if (event.term < this.node.currentTerm) return
-      this.enter(event.term)
+      this.enterTerm(event.term)
     }
 
     const before = this.node
@@ -113,9 +113,9 @@ export class WatchedServer {
   /**
    * Makes the server the leader of `term`. Project 6 need not export `lead`; the suite then builds the state itself.
    */
-  *lead(term: Term): Generator<Step> {
+  *lead(term: Term): Generator<WatchedStep> {
     const { id } = this
-    this.become(`wins term ${term}`, {
+    this.replaceState(`wins term ${term}`, {
       ...inTerm(this.node, term),
       role: "candidate",
       votedFor: id,
@@ -137,31 +137,31 @@ export class WatchedServer {
     yield* this.#submit({ before, event: { type: "lead" }, after, effects, result, shape: change, server: this })
   }
 
-  enter(term: Term): void {
-    if (term > this.node.currentTerm) this.become(`becomes a follower in term ${term}`, inTerm(this.node, term))
+  enterTerm(term: Term): void {
+    if (term > this.node.currentTerm) this.replaceState(`becomes a follower in term ${term}`, inTerm(this.node, term))
   }
 
   restart(): void {
     const { base, entries } = this.node.log
     const saved = { ...restarted(this.node), log: { base, entries } }
-    this.become("crashes and restarts", { ...saved, commitIndex: base.index, lastApplied: base.index })
+    this.replaceState("crashes and restarts", { ...saved, commitIndex: base.index, lastApplied: base.index })
   }
 
   compact(): void {
     const log = this.leaders.compact(this.node.log, Math.min(this.node.commitIndex, this.node.lastApplied))
     if (log.base.index > this.node.log.base.index) {
-      this.become(`discards its entries up to ${log.base.index}, for a snapshot`, { ...this.node, log })
+      this.replaceState(`discards its entries up to ${log.base.index}, for a snapshot`, { ...this.node, log })
     }
   }
 
   /** Replaces the server's state, as the code of a later project would. */
-  become(what: string, node: RaftNode): void {
+  replaceState(what: string, node: RaftNode): void {
     this.#story.push(() => `${this.id} ${what}`)
     this.node = node
   }
 
   /** Yields a step to be judged, and then adopts its result. */
-  *#submit(step: Step): Generator<Step> {
+  *#submit(step: WatchedStep): Generator<WatchedStep> {
     const { before, after } = step
     this.#story.push(() => `afterwards, ${formatNode(after)}`)
     yield step
@@ -179,7 +179,7 @@ export class WatchedServer {
   #recordMessage(event: RaftEvent): Log | undefined {
     if (!("term" in event)) return undefined
 
-    const received = this.toldIn(event.term)
+    const received = this.receivedIn(event.term)
     const { from } = event
     if (event.type === "RequestVote" && compareLogs(event, this.node.log) >= 0) received.eligible.add(from)
     if (event.type === "RequestVoteResponse" && event.voteGranted) received.votes.add(from)

@@ -10,8 +10,8 @@ import type { Choices } from "./choices.ts"
 import { Leaders } from "./leaders.ts"
 import { lastTermOf } from "./logs.ts"
 import { hasQuorum } from "./members.ts"
-import { someFollowers } from "./starts.ts"
-import { hasElections, WatchedServer, type Step } from "./watched-server.ts"
+import { chooseFollowers } from "./starts.ts"
+import { hasElections, WatchedServer, type WatchedStep } from "./watched-server.ts"
 
 const elect = { name: "elect", weight: 1 } as const
 
@@ -37,13 +37,13 @@ function takeMessages(choose: Choices, list: Message[]): readonly Message[] {
   return list.splice(first, count)
 }
 
-export function* wholeCluster(choose: Choices, story: Story): Generator<Step> {
+export function* wholeCluster(choose: Choices, story: Story): Generator<WatchedStep> {
   const leaders = new Leaders(choose)
-  const servers = someFollowers(choose, leaders).map((node) => new WatchedServer(node, leaders, story))
+  const servers = chooseFollowers(choose, leaders).map((node) => new WatchedServer(node, leaders, story))
   const inFlight: Message[] = []
   const delivered: Message[] = []
 
-  function* deliverFrom(list: Message[]): Generator<Step> {
+  function* deliverFrom(list: Message[]): Generator<WatchedStep> {
     for (const message of takeMessages(choose, list)) {
       delivered.unshift(message)
       const receiver = servers.find(({ id }) => id === message.to)
@@ -51,7 +51,7 @@ export function* wholeCluster(choose: Choices, story: Story): Generator<Step> {
     }
   }
 
-  function* make(move: Move): Generator<Step> {
+  function* make(move: Move): Generator<WatchedStep> {
     const anyone = choose.pick(servers)
     const leader = [anyone, ...servers].find(({ node }) => node.role === "leader")
 
@@ -78,7 +78,7 @@ export function* wholeCluster(choose: Choices, story: Story): Generator<Step> {
     }
   }
 
-  while (choose.goesOn(maxRunLength)) {
+  while (choose.beginMove(maxRunLength)) {
     const isIdle = inFlight.length === 0 && servers.every(({ node }) => node.role !== "leader")
     const move = choose.move(isIdle ? [elect] : moves)
     for (const step of make(move)) {
@@ -89,7 +89,7 @@ export function* wholeCluster(choose: Choices, story: Story): Generator<Step> {
 }
 
 /** Before project 7: makes a server the leader if a quorum would vote for it (section 5.4.1). */
-function* appoint(winner: WatchedServer, servers: readonly WatchedServer[]): Generator<Step> {
+function* appoint(winner: WatchedServer, servers: readonly WatchedServer[]): Generator<WatchedStep> {
   const { log } = winner.node
   const voters = servers.filter(({ node }) => {
     const advantage = lastTermOf(log) - lastTermOf(node.log) || endOf(log) - endOf(node.log)
@@ -98,6 +98,6 @@ function* appoint(winner: WatchedServer, servers: readonly WatchedServer[]): Gen
   if (!hasQuorum(winner.members, (voter) => voters.some(({ id }) => id === voter))) return
 
   const term = 1 + Math.max(...servers.map(({ node }) => node.currentTerm))
-  for (const voter of voters) if (voter !== winner) voter.enter(term)
+  for (const voter of voters) if (voter !== winner) voter.enterTerm(term)
   yield* winner.lead(term)
 }

@@ -2,13 +2,13 @@
 import type { Index, Term } from "../../projects/03-planning/contract.ts"
 
 /** Offsets to add to all indexes and terms in a small example. */
-export interface Place {
+export interface Offsets {
   readonly indexes: Index
   readonly terms: Term
 }
 
 /** Offsets near digit and bit boundaries, where bugs often appear. */
-export const places: readonly [Place, ...Place[]] = [
+export const boundaryOffsets: readonly [Offsets, ...Offsets[]] = [
   { indexes: 0, terms: 0 },
   { indexes: 7, terms: 7 },
   { indexes: 97, terms: 97 },
@@ -20,24 +20,24 @@ export const places: readonly [Place, ...Place[]] = [
  * Adds the offsets to the indexes and terms in a log, server or event. Indexes and terms are recognized by their field
  * names.
  */
-export function moved<T extends object>(data: T, place: Place): T {
-  return move(data, "", place) as T
+export function withOffsets<T extends object>(data: T, offsets: Offsets): T {
+  return addOffsets(data, "", offsets) as T
 }
 
 const indexField = /^(index|\w+Index|lastApplied|leaderCommit)$/
 
 /** Copies `value`, which is held by a field called `name`, and adds the offsets. */
-function move(value: unknown, name: string, place: Place): unknown {
+function addOffsets(value: unknown, name: string, offsets: Offsets): unknown {
   if (typeof value === "number") {
-    if (name === "term" || name.endsWith("Term")) return value + place.terms
-    return indexField.test(name) ? value + place.indexes : value
+    if (name === "term" || name.endsWith("Term")) return value + offsets.terms
+    return indexField.test(name) ? value + offsets.indexes : value
   }
   if (typeof value !== "object" || value === null || name === "command") return value
-  if (Array.isArray(value)) return value.map((item) => move(item, "", place))
+  if (Array.isArray(value)) return value.map((item) => addOffsets(item, "", offsets))
 
   // The keys of these two records are server ids, so their values are recognized by the record's name.
   const isByPeer = name === "nextIndex" || name === "matchIndex"
   const copy: Record<string, unknown> = {}
-  for (const [key, part] of Object.entries(value)) copy[key] = move(part, isByPeer ? name : key, place)
+  for (const [key, part] of Object.entries(value)) copy[key] = addOffsets(part, isByPeer ? name : key, offsets)
   return copy
 }
