@@ -1,3 +1,4 @@
+// The shorthand for moments and histories is explained in `moments.ts`.
 import { check, group, holds, matches, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { History } from "../../projects/08-testing/contract.ts"
@@ -8,22 +9,22 @@ import { emptyHistory } from "../raft/reference.ts"
 import { committed } from "./moments.ts"
 import { project } from "./project.ts"
 
-function remembered(before: Partial<History>, node: RaftNode) {
+function callRemember(before: Partial<History>, node: RaftNode) {
   const history = { ...emptyHistory, ...before }
   const scenario = `${show(history)}\nthen ${formatNode(node)}${formatApplied(node)}\nthe history afterwards`
   return { history, got: project.remember(history, node), scenario }
 }
 
 function expectRemembers(before: Partial<History>, node: RaftNode, changes: Partial<History>): void {
-  const { history, got, scenario } = remembered(before, node)
+  const { history, got, scenario } = callRemember(before, node)
   const expected = { ...history, ...changes }
   matches(got, expected, scenario)
 }
 
 function expectSameHistory(before: Partial<History>, node: RaftNode): void {
-  const { history, got, scenario } = remembered(before, node)
-  const other = show(got) === show(history) ? "a copy of it" : show(got)
-  holds(got === history, scenario, "the history object that was passed in", other)
+  const { history, got, scenario } = callRemember(before, node)
+  const description = show(got) === show(history) ? "a copy of it" : show(got)
+  holds(got === history, scenario, "the history object that was passed in", description)
 }
 
 group("8a", "Properties", () => {
@@ -41,6 +42,7 @@ group("8a", "Properties", () => {
     expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 3 }), {
       committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }),
     })
+
     expectRemembers(
       { committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }) },
       leader("n3", { currentTerm: 9, log: logOf(1, 1, 4, 4), commitIndex: 4 }),
@@ -57,6 +59,7 @@ group("8a", "Properties", () => {
       server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 4, lastApplied: 2 }),
       { applied: entries(1, [1, 1]) },
     )
+
     expectRemembers(
       {
         committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }, { term: 4, by: 7 }),
@@ -74,23 +77,28 @@ group("8a", "Properties", () => {
       applied: entries(1, [1, 4]),
     }
     expectSameHistory(history, leader("n3", { currentTerm: 7 }))
+
     expectRemembers(history, server("n3", { currentTerm: 9, log: logOf(2, 2, 9), commitIndex: 3, lastApplied: 3 }), {
       committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }, { term: 9, by: 9 }),
       applied: entries(1, [1, 4, 9]),
     })
+
     expectSameHistory(history, server("n3", { currentTerm: 9, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
   })
 
   check("8a.5", [1], "`remember` records only entries that are in the log", () => {
     matches(project.emptyHistory, emptyHistory, "`emptyHistory`")
+
     expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 4), commitIndex: 5, lastApplied: 5 }), {
       committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }),
       applied: entries(1, [1, 4]),
     })
+
     expectSameHistory(
       { committed: committed({ term: 1, by: 4 }, { term: 4, by: 4 }), applied: entries(1, [1, 4]) },
       server("n3", { currentTerm: 7, log: compacted(3, 4, 4, 4), commitIndex: 5, lastApplied: 5 }),
     )
+
     expectRemembers(
       {
         committed: committed({ term: 1, by: 4 }, { term: 4, by: 4 }, { term: 4, by: 4 }),
@@ -117,10 +125,12 @@ group("8a", "Properties", () => {
     expectSameHistory(history, leader("n2", { currentTerm: 7, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
     expectSameHistory(history, leader("n3", { currentTerm: 7, log: logOf(1, 4) }))
     expectSameHistory(history, server("n1", { currentTerm: 7, log: logOf(1), commitIndex: 9, lastApplied: 9 }))
+
     expectSameHistory(
       history,
       server("n1", { currentTerm: 7, log: compacted(2, 1, 4), commitIndex: 3, lastApplied: 3 }),
     )
+
     expectRemembers(history, leader("n1", { currentTerm: 8, log: logOf(1, 4), commitIndex: 2, lastApplied: 2 }), {
       leaders: { 7: "n2", 8: "n1" },
       committed: committed({ term: 1, by: 7 }, { term: 4, by: 8 }),

@@ -1,5 +1,7 @@
+// The shorthand for moments and histories is explained in `moments.ts`.
 import { check, group, same } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../raft/build.ts"
+import { figure3 } from "../raft/reference.ts"
 import { momentOf, otherCommandAt, reread, spelled } from "./moments.ts"
 import { project, sometimes } from "./project.ts"
 import { verdictsOf } from "./verdicts.ts"
@@ -7,7 +9,7 @@ import { verdictsOf } from "./verdicts.ts"
 group("8a", "Properties", () => {
   check("8a.7", [9], "the first eight `properties` have the right names, kinds and scopes", () => {
     const descriptions = project.properties.map(({ name, kind, of }, i) =>
-      i < 5 ? `${name}: ${kind}, of a ${of}` : `${name}: ${kind}`,
+      i < figure3.length ? `${name}: ${kind}, of a ${of}` : `${name}: ${kind}`,
     )
     const expected = [
       "Election Safety: always, of a state",
@@ -21,6 +23,7 @@ group("8a", "Properties", () => {
     ]
     same(descriptions.slice(0, 8), expected, "the first eight items in `properties`")
     same(new Set(descriptions).size, descriptions.length, "the number of distinct names in `properties`")
+
     const quiet = momentOf({ after: { id: "n2", currentTerm: 1 } })
     for (const { name, kind } of project.properties) {
       if (kind === "always") verdictsOf(name).expectHolds("a new cluster", quiet)
@@ -31,6 +34,7 @@ group("8a", "Properties", () => {
   check("8a.8", [3], "Election Safety: broken by a second leader in the same term", () => {
     const { expectBroken, expectHolds } = verdictsOf("Election Safety")
     const history = { leaders: { 3: "n3", 7: "n1" } }
+
     expectBroken(
       "n1 leads, and n2 is elected in the same term",
       momentOf({
@@ -39,6 +43,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectBroken(
       "n1 was the leader and has since crashed",
       momentOf({
@@ -47,6 +52,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectBroken(
       "n1 was the leader and has since seen a later term",
       momentOf({
@@ -55,6 +61,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectBroken(
       "n2 leads, and n1 is elected in the same term",
       momentOf({
@@ -63,6 +70,7 @@ group("8a", "Properties", () => {
         history: { leaders: { 7: "n2" } },
       }),
     )
+
     expectBroken(
       "the leader of an older term adopts the newer term and keeps leading",
       momentOf({
@@ -71,6 +79,7 @@ group("8a", "Properties", () => {
         history: { leaders: { 5: "n1", 7: "n2" } },
       }),
     )
+
     expectHolds(
       "n1 was the leader in an older term",
       momentOf({
@@ -84,6 +93,7 @@ group("8a", "Properties", () => {
   check("8a.9", [3, 10], "Election Safety holds with leaders in different terms", () => {
     const { expectBroken, expectHolds } = verdictsOf("Election Safety")
     const before = [leader("n1", { currentTerm: 7 })]
+
     expectHolds(
       "n1 was the leader in an older term",
       momentOf({
@@ -92,18 +102,22 @@ group("8a", "Properties", () => {
         history: { leaders: { 7: "n1" } },
       }),
     )
+
     expectHolds(
       "n2 is only a candidate",
       momentOf({ before, after: { id: "n2", role: "candidate", currentTerm: 7 }, history: { leaders: { 7: "n1" } } }),
     )
+
     expectHolds(
       "n2 is a follower",
       momentOf({ before, after: { id: "n2", currentTerm: 7 }, history: { leaders: { 7: "n1" } } }),
     )
+
     expectHolds(
       "the leader accepts a command",
       momentOf({ before, after: { id: "n1", log: logOf(7) }, history: { leaders: { 7: "n1" } } }),
     )
+
     expectHolds(
       "n1 is elected again",
       momentOf({
@@ -112,10 +126,12 @@ group("8a", "Properties", () => {
         history: { leaders: { 7: "n1" } },
       }),
     )
+
     expectHolds(
       "there was no leader before",
       momentOf({ before: [candidate("n1", { currentTerm: 7 })], after: { id: "n1", role: "leader" } }),
     )
+
     expectBroken(
       "n1 leads, and n2 is elected in the same term",
       momentOf({
@@ -133,26 +149,32 @@ group("8a", "Properties", () => {
     expectBroken("all its entries were removed", momentOf({ before, after: { id: "n1", log: logOf() } }))
     expectBroken("its last entry is different", momentOf({ before, after: { id: "n1", log: logOf(2, 7, 8) } }))
     expectBroken("its first entry is different", momentOf({ before, after: { id: "n1", log: logOf(3, 7, 7) } }))
+
     expectBroken(
       "its first entry is different, and an entry was appended",
       momentOf({ before, after: { id: "n1", log: logOf(3, 7, 7, 7) } }),
     )
+
     expectBroken(
       "its last entry has a different command",
       momentOf({ before, after: { id: "n1", log: otherCommandAt(3, logOf(2, 7, 7)) } }),
     )
+
     expectBroken(
       "its first entry has a different command, and an entry was appended",
       momentOf({ before, after: { id: "n1", log: otherCommandAt(1, logOf(2, 7, 7, 7)) } }),
     )
+
     expectBroken(
       "its first entry was compacted, and the last one was removed",
       momentOf({ before, after: { id: "n1", log: compacted(1, 2, 7) } }),
     )
+
     expectBroken(
       "its first entry was compacted, and the second one is different",
       momentOf({ before, after: { id: "n1", log: compacted(1, 2, 6, 7) } }),
     )
+
     expectBroken(
       "its log is compacted, and the last entry was removed",
       momentOf({
@@ -160,6 +182,7 @@ group("8a", "Properties", () => {
         after: { id: "n1", log: compacted(1, 2, 7) },
       }),
     )
+
     expectHolds("it appends an entry", momentOf({ before, after: { id: "n1", log: logOf(2, 7, 7, 7) } }))
   })
 
@@ -171,12 +194,15 @@ group("8a", "Properties", () => {
       const { expectBroken, expectHolds } = verdictsOf("Leader Append-Only")
       const before = [leader("n1", { currentTerm: 7, log: logOf(2, 7, 7) })]
       expectHolds("a leader appends an entry", momentOf({ before, after: { id: "n1", log: logOf(2, 7, 7, 7) } }))
+
       expectHolds(
         "the entries are equal but are new objects",
         momentOf({ before, after: { id: "n1", log: reread(logOf(2, 7, 7)) } }),
       )
+
       expectHolds("a leader compacts its log", momentOf({ before, after: { id: "n1", log: compacted(2, 7, 7) } }))
       expectHolds("a leader compacts its whole log", momentOf({ before, after: { id: "n1", log: compacted(3, 7) } }))
+
       expectHolds(
         "a follower loses entries",
         momentOf({
@@ -184,6 +210,7 @@ group("8a", "Properties", () => {
           after: { id: "n1", log: logOf(2) },
         }),
       )
+
       expectHolds(
         "it loses entries as it is elected (strange, but it was not the leader before)",
         momentOf({
@@ -191,14 +218,17 @@ group("8a", "Properties", () => {
           after: { id: "n1", role: "leader", currentTerm: 7, log: logOf(2) },
         }),
       )
+
       expectHolds(
         "a leader is deposed and loses entries in the same step",
         momentOf({ before, after: { id: "n1", role: "follower", currentTerm: 8, log: logOf(2) } }),
       )
+
       expectHolds(
         "the leader of term 7 becomes the leader of term 8 (the rule applies only within one term)",
         momentOf({ before, after: { id: "n1", role: "leader", currentTerm: 8, log: logOf(2) } }),
       )
+
       expectHolds(
         "equal commands with their properties in a different order",
         momentOf({
@@ -206,6 +236,7 @@ group("8a", "Properties", () => {
           after: { id: "n1", log: reread(spelled(2, 7)) },
         }),
       )
+
       expectBroken("a leader loses an entry", momentOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
     },
   )

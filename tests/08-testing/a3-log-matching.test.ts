@@ -1,3 +1,4 @@
+// The shorthand for moments and histories is explained in `moments.ts`.
 import { check, group } from "#suite"
 import type { Log } from "../../projects/03-planning/contract.ts"
 import { compacted, logOf, server } from "../raft/build.ts"
@@ -8,15 +9,15 @@ import { verdictsOf } from "./verdicts.ts"
 function expectLogs(verdict: "holds" | "broken", what: string, first: Log, second: Log): void {
   const { expectHolds, expectBroken } = verdictsOf("Log Matching")
   const expect = verdict === "holds" ? expectHolds : expectBroken
-  for (const [id, log, other, its] of [
-    ["n1", first, "n3", second],
-    ["n3", second, "n1", first],
-    ["n3", second, "n2", first],
-  ] as const) {
-    expect(
-      what,
-      momentOf({ before: [server(other, { currentTerm: 9, log: its })], after: { id, currentTerm: 9, log } }),
-    )
+  const placements = [
+    { id: "n1", log: first, otherId: "n3", otherLog: second },
+    { id: "n3", log: second, otherId: "n1", otherLog: first },
+    { id: "n3", log: second, otherId: "n2", otherLog: first },
+  ]
+
+  for (const { id, log, otherId, otherLog } of placements) {
+    const before = [server(otherId, { currentTerm: 9, log: otherLog })]
+    expect(what, momentOf({ before, after: { id, currentTerm: 9, log } }))
   }
 }
 
@@ -24,24 +25,28 @@ group("8a", "Properties", () => {
   check("8a.12", [5], "Log Matching: broken when entries with the same index and term differ", () => {
     expectLogs("broken", "the first entry's command differs", otherCommandAt(1, logOf(7)), logOf(7))
     expectLogs("broken", "the last entry's command differs", otherCommandAt(2, logOf(2, 7)), logOf(2, 7))
+
     expectLogs(
       "broken",
       "an entry's command differs, and so do later entries",
       otherCommandAt(2, logOf(2, 7, 7)),
       logOf(2, 7, 8),
     )
+
     expectLogs(
       "broken",
       "the shorter log's last entry differs from the longer log's entry at that index",
       logOf(2, 7, 8, 8),
       otherCommandAt(2, logOf(2, 7)),
     )
+
     expectLogs(
       "broken",
       "the first entry's command differs, and commands are objects",
       spelled(2, 7),
       otherCommandAt(1, spelled(2, 7)),
     )
+
     expectLogs("holds", "the last entries have different terms", otherCommandAt(2, logOf(2, 7)), logOf(2, 8))
   })
 
@@ -49,24 +54,28 @@ group("8a", "Properties", () => {
     expectLogs("broken", "entry 2 matches, entry 1 differs", logOf(2, 7), logOf(3, 7))
     expectLogs("broken", "entries 3 and 4 match, entry 2 differs", logOf(1, 2, 6, 7), logOf(1, 3, 6, 7))
     expectLogs("broken", "entry 3 matches, entries 2 and 4 differ", logOf(1, 2, 6, 7, 8), logOf(1, 3, 6, 9))
+
     expectLogs(
       "broken",
       "entry 3 matches, entry 1 has a different command",
       otherCommandAt(1, logOf(1, 2, 7)),
       logOf(1, 2, 7),
     )
+
     expectLogs(
       "broken",
       "entry 4 matches, entry 3 differs; one log is compacted",
       compacted(2, 1, 2, 7),
       logOf(1, 1, 3, 7),
     )
+
     expectLogs(
       "broken",
       "both logs are compacted; entry 3 has the same term, but a different command",
       compacted(1, 1, 1, 7),
       otherCommandAt(3, compacted(2, 1, 7, 7)),
     )
+
     expectLogs("holds", "the logs do not match again after they diverge", logOf(1, 2, 6), logOf(1, 3, 7))
   })
 
@@ -78,12 +87,14 @@ group("8a", "Properties", () => {
     expectLogs("holds", "uncommitted entries from two leaders, and one log is shorter", logOf(1, 2, 2, 2), logOf(1, 3))
     expectLogs("holds", "one log is empty", logOf(), logOf(4, 4))
     expectLogs("holds", "the logs have nothing in common", logOf(2), logOf(3))
+
     expectLogs(
       "holds",
       "equal commands with their properties in a different order",
       spelled(2, 7),
       reread(spelled(2, 7)),
     )
+
     expectLogs("holds", "one log is compacted", compacted(2, 2, 7), logOf(1, 2, 7))
     expectLogs("holds", "one log is fully compacted", compacted(3, 7), logOf(1, 2, 7, 7))
     expectLogs("holds", "one log starts after the other ends", compacted(4, 7, 7), logOf(1, 2))
@@ -101,10 +112,12 @@ group("8a", "Properties", () => {
         server("n1", { currentTerm: 9, log: logOf(1, 2) }),
         server("n3", { currentTerm: 9, log: logOf(1, 3, 6, 7) }),
       ]
+
       expectBroken(
         "entries 3 and 4 match, entry 2 differs",
         momentOf({ before, after: { id: "n1", log: logOf(1, 2, 6, 7) } }),
       )
+
       expectHolds("the old entry is also replaced", momentOf({ before, after: { id: "n1", log: logOf(1, 3, 6, 7) } }))
     },
   )

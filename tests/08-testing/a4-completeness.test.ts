@@ -1,3 +1,4 @@
+// The shorthand for moments and histories is explained in `moments.ts`.
 import { check, group } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../raft/build.ts"
 import { committed, momentOf, otherCommandAt, reread, spelled } from "./moments.ts"
@@ -14,6 +15,7 @@ group("8a", "Properties", () => {
         leaders: { 7: "n1" },
         committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }, { term: 7, by: 7 }),
       }
+
       expectBroken(
         "a leader is elected without the last committed entry",
         momentOf({
@@ -22,6 +24,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectBroken(
         "the leader of the very next term lacks the last committed entry",
         momentOf({
@@ -30,6 +33,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectBroken(
         "it lacks a term 2 entry that was committed in term 7",
         momentOf({
@@ -38,10 +42,12 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectBroken(
         "its log is empty",
         momentOf({ before: [candidate("n3", { currentTerm: 9 })], after: { id: "n3", role: "leader" }, history }),
       )
+
       expectBroken(
         "it has a different entry at index 3",
         momentOf({
@@ -50,6 +56,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectBroken(
         "it has a different entry at index 3, and a longer log",
         momentOf({
@@ -58,6 +65,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectBroken(
         "it has a different command at index 2",
         momentOf({
@@ -66,6 +74,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectBroken(
         "its log is compacted and lacks entry 3",
         momentOf({
@@ -74,6 +83,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectBroken(
         "the only entry was committed in term 1",
         momentOf({
@@ -82,6 +92,7 @@ group("8a", "Properties", () => {
           history: { committed: committed({ term: 1, by: 1 }) },
         }),
       )
+
       expectHolds(
         "it has that entry",
         momentOf({
@@ -100,6 +111,7 @@ group("8a", "Properties", () => {
     () => {
       const { expectBroken, expectHolds } = verdictsOf("Leader Completeness")
       const history = { leaders: { 7: "n1", 9: "n3" }, committed: committed({ term: 1, by: 1 }) }
+
       expectBroken(
         "a leader's committed entry is replaced",
         momentOf({
@@ -108,6 +120,7 @@ group("8a", "Properties", () => {
           history: { leaders: { 7: "n1", 9: "n3" }, committed: committed({ term: 1, by: 1 }, { term: 7, by: 7 }) },
         }),
       )
+
       expectBroken(
         "the term 7 leader, unaware of the new one, commits an entry that the term 9 leader lacks",
         momentOf({
@@ -119,6 +132,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectBroken(
         "a follower in term 7 is the first to learn that the entry is committed",
         momentOf({
@@ -130,6 +144,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectHolds(
         "the term 9 leader has the entry",
         momentOf({
@@ -151,6 +166,7 @@ group("8a", "Properties", () => {
     () => {
       const { expectBroken, expectHolds } = verdictsOf("Leader Completeness")
       const history = { leaders: { 3: "n3" }, committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }) }
+
       expectBroken(
         "the term 3 leader, whose log lacks entry 2, learns of term 9 and does not step down",
         momentOf({
@@ -159,6 +175,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectHolds(
         "its log has both entries",
         momentOf({
@@ -180,6 +197,7 @@ group("8a", "Properties", () => {
         leaders: { 5: "n3", 7: "n1" },
         committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }, { term: 7, by: 7 }),
       }
+
       expectHolds(
         "it has all committed entries",
         momentOf({
@@ -188,6 +206,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectHolds(
         "it has all committed entries and more",
         momentOf({
@@ -196,6 +215,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectHolds(
         "its entries are equal but are different objects",
         momentOf({
@@ -204,6 +224,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectHolds(
         "its log is compacted",
         momentOf({
@@ -212,6 +233,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectHolds(
         "its log is fully compacted",
         momentOf({
@@ -220,6 +242,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectHolds(
         "it leads term 7 itself, so the entry was not committed in an earlier term",
         momentOf({
@@ -228,6 +251,7 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectHolds(
         "the term 5 leader lacks the entry, but its term precedes the commit",
         momentOf({
@@ -239,6 +263,7 @@ group("8a", "Properties", () => {
           history: { leaders: { 5: "n3", 7: "n1" }, committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }) },
         }),
       )
+
       expectHolds(
         "entry 2, from term 2, was committed in term 7; the term 5 leader need not have it",
         momentOf({
@@ -247,11 +272,14 @@ group("8a", "Properties", () => {
           history,
         }),
       )
+
       expectHolds(
         "a candidate lacks committed entries",
         momentOf({ after: { id: "n3", role: "candidate", currentTerm: 9, log: logOf(1) }, history }),
       )
+
       expectHolds("a follower lacks committed entries", momentOf({ after: { id: "n3", currentTerm: 9 }, history }))
+
       expectHolds(
         "it has equal commands with their properties in a different order",
         momentOf({
@@ -263,6 +291,7 @@ group("8a", "Properties", () => {
           },
         }),
       )
+
       expectBroken(
         "it lacks the last committed entry",
         momentOf({

@@ -1,3 +1,4 @@
+// The shorthand for moments and histories is explained in `moments.ts`.
 import { check, group } from "#suite"
 import { compacted, entries, logOf, server } from "../raft/build.ts"
 import { momentOf, otherCommandAt, reread, spelled } from "./moments.ts"
@@ -7,6 +8,7 @@ group("8a", "Properties", () => {
   check("8a.18", [7], "State Machine Safety: broken when a different entry is applied at an index", () => {
     const { expectBroken, expectHolds } = verdictsOf("State Machine Safety")
     const history = { applied: entries(1, [1, 2, 7]) }
+
     expectBroken(
       "an entry from a different term at index 3",
       momentOf({
@@ -15,6 +17,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectBroken(
       "a different command at index 3",
       momentOf({
@@ -25,6 +28,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectBroken(
       "a different entry at index 2, applied together with the first entry",
       momentOf({
@@ -33,6 +37,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectBroken(
       "the first entry differs, the others are the same",
       momentOf({
@@ -41,6 +46,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectBroken(
       "all entries differ, and there are more than were ever applied",
       momentOf({
@@ -49,6 +55,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectBroken(
       "a different entry at index 3 of a compacted log",
       momentOf({
@@ -57,6 +64,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectBroken(
       "an entry that was applied is replaced in the log",
       momentOf({
@@ -65,6 +73,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectHolds(
       "the same entry",
       momentOf({
@@ -79,6 +88,7 @@ group("8a", "Properties", () => {
     const { expectBroken, expectHolds } = verdictsOf("State Machine Safety")
     const before = [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 3 })]
     const history = { applied: entries(1, [1, 2, 7]) }
+
     expectHolds(
       "the same entry",
       momentOf({
@@ -87,6 +97,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectHolds(
       "the entries are equal but are different objects",
       momentOf({
@@ -95,6 +106,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectHolds(
       "a new entry at index 4",
       momentOf({
@@ -103,6 +115,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectHolds(
       "a different entry at index 3, not applied",
       momentOf({
@@ -111,6 +124,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectHolds(
       "a different entry at index 3, committed but not applied",
       momentOf({
@@ -119,7 +133,9 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectHolds("a restart", momentOf({ before, after: { id: "n2", commitIndex: 0, lastApplied: 0 }, history }))
+
     expectHolds(
       "only the first entry is applied, and it is the same",
       momentOf({
@@ -128,7 +144,9 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectHolds("its log is compacted", momentOf({ before, after: { id: "n2", log: compacted(2, 2, 7) }, history }))
+
     expectHolds(
       "its log is compacted, and the entry is new",
       momentOf({
@@ -137,6 +155,7 @@ group("8a", "Properties", () => {
         history,
       }),
     )
+
     expectHolds(
       "equal commands with their properties in a different order",
       momentOf({
@@ -148,6 +167,7 @@ group("8a", "Properties", () => {
         },
       }),
     )
+
     expectBroken(
       "an entry from a different term",
       momentOf({

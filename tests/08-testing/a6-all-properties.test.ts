@@ -1,3 +1,4 @@
+// The shorthand for moments and histories is explained in `moments.ts`.
 import { check, forSeeds, group, holds, matches, same, settings } from "#suite"
 import type { Property } from "../../projects/08-testing/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
@@ -11,7 +12,7 @@ import { correct, withBugs, withVariants } from "./rafts.ts"
 import { walk } from "./schedules.ts"
 import { verdictsOf } from "./verdicts.ts"
 
-const choices = await withVariants([
+const variants = await withVariants([
   "no-op",
   "pipelining",
   "at-the-heartbeat",
@@ -19,7 +20,8 @@ const choices = await withVariants([
   "own-structure",
   "apply-one-by-one",
 ])
-const correctRafts = [{ id: "ours", raft: correct }, ...choices]
+const correctRafts = [{ id: "ours", raft: correct }, ...variants]
+
 const buggyRafts = await withBugs([
   "log-gap",
   "log-prev-term-ignored",
@@ -38,78 +40,54 @@ const buggyRafts = await withBugs([
 group("8a", "Properties", () => {
   check("8a.20", [8], "the sentence describing a broken property mentions the servers, terms and indexes", () => {
     const shift = settings().seedShift // so that a fixed sentence cannot mention all the terms
-    const before = [
-      server("n1", { currentTerm: 47 + shift, log: logOf(41 + shift, 41 + shift, 41 + shift, 45 + shift) }),
-    ]
+    const shifted = (...terms: readonly number[]) => terms.map((term) => term + shift)
+    const shiftedLog = (...terms: readonly number[]) => logOf(...shifted(...terms))
+    const currentTerm = 47 + shift
+    const n1 = server("n1", { currentTerm, log: shiftedLog(41, 41, 41, 45) })
+
     verdictsOf("Election Safety").expectMentions(
-      ["n1", "n2", 47 + shift],
+      ["n1", "n2", currentTerm],
       momentOf({
-        before: [leader("n1", { currentTerm: 47 + shift }), candidate("n2", { currentTerm: 47 + shift })],
+        before: [leader("n1", { currentTerm }), candidate("n2", { currentTerm })],
         after: { id: "n2", role: "leader" },
-        history: { leaders: { [47 + shift]: "n1" } },
+        history: { leaders: { [currentTerm]: "n1" } },
       }),
     )
+
     verdictsOf("Leader Append-Only").expectMentions(
-      ["n2", 47 + shift, 5],
+      ["n2", currentTerm, 5],
       momentOf({
-        before: [
-          leader("n2", {
-            currentTerm: 47 + shift,
-            log: logOf(41 + shift, 41 + shift, 41 + shift, 41 + shift, 41 + shift),
-          }),
-        ],
-        after: { id: "n2", log: logOf(41 + shift, 41 + shift, 41 + shift, 41 + shift) },
+        before: [leader("n2", { currentTerm, log: shiftedLog(41, 41, 41, 41, 41) })],
+        after: { id: "n2", log: shiftedLog(41, 41, 41, 41) },
       }),
     )
+
     verdictsOf("Log Matching").expectMentions(
       ["n1", "n3", 4, 45 + shift],
-      momentOf({
-        before,
-        after: {
-          id: "n3",
-          currentTerm: 47 + shift,
-          log: otherCommandAt(4, logOf(41 + shift, 41 + shift, 41 + shift, 45 + shift)),
-        },
-      }),
+      momentOf({ before: [n1], after: { id: "n3", currentTerm, log: otherCommandAt(4, shiftedLog(41, 41, 41, 45)) } }),
     )
+
     verdictsOf("Log Matching").expectMentions(
       ["n1", "n3", 45 + shift],
-      momentOf({
-        before,
-        after: { id: "n3", currentTerm: 47 + shift, log: logOf(41 + shift, 44 + shift, 44 + shift, 45 + shift) },
-      }),
+      momentOf({ before: [n1], after: { id: "n3", currentTerm, log: shiftedLog(41, 44, 44, 45) } }),
     )
+
+    const entry = { term: 41 + shift, by: 45 + shift }
     verdictsOf("Leader Completeness").expectMentions(
-      ["n3", 47 + shift, 4],
+      ["n3", currentTerm, 4],
       momentOf({
-        before: [
-          server("n1", { currentTerm: 47 + shift, log: logOf(41 + shift, 41 + shift, 41 + shift, 45 + shift) }),
-          candidate("n3", { currentTerm: 47 + shift, log: logOf(41 + shift, 41 + shift, 41 + shift) }),
-        ],
+        before: [n1, candidate("n3", { currentTerm, log: shiftedLog(41, 41, 41) })],
         after: { id: "n3", role: "leader" },
-        history: {
-          committed: committed(
-            { term: 41 + shift, by: 45 + shift },
-            { term: 41 + shift, by: 45 + shift },
-            { term: 41 + shift, by: 45 + shift },
-            { term: 41 + shift, by: 45 + shift },
-          ),
-        },
+        history: { committed: committed(entry, entry, entry, entry) },
       }),
     )
+
     verdictsOf("State Machine Safety").expectMentions(
       ["n3", 4, 46 + shift],
       momentOf({
-        before: [
-          server("n3", {
-            currentTerm: 47 + shift,
-            log: logOf(41 + shift, 41 + shift, 41 + shift, 46 + shift),
-            commitIndex: 4,
-            lastApplied: 3,
-          }),
-        ],
+        before: [server("n3", { currentTerm, log: shiftedLog(41, 41, 41, 46), commitIndex: 4, lastApplied: 3 })],
         after: { id: "n3", lastApplied: 4 },
-        history: { applied: entries(1, [41 + shift, 41 + shift, 41 + shift, 45 + shift]) },
+        history: { applied: entries(1, shifted(41, 41, 41, 45)) },
       }),
     )
   })
@@ -120,18 +98,22 @@ group("8a", "Properties", () => {
       true,
       momentOf({ before: [candidate("n2", { currentTerm: 7 })], after: { id: "n2", role: "leader" } }),
     )
+
     verdictsOf("a leader is elected").expectHappens(
       false,
       momentOf({ after: { id: "n2", role: "candidate", currentTerm: 7 } }),
     )
+
     verdictsOf("an entry is committed").expectHappens(
       true,
       momentOf({ before, after: { id: "n2", commitIndex: 1 }, history: { leaders: { 7: "n2" } } }),
     )
+
     verdictsOf("an entry is committed").expectHappens(
       false,
       momentOf({ before, after: { id: "n2", log: logOf(7, 7, 7) }, history: { leaders: { 7: "n2" } } }),
     )
+
     verdictsOf("entries are committed in two terms").expectHappens(
       true,
       momentOf({
@@ -140,6 +122,7 @@ group("8a", "Properties", () => {
         history: { committed: committed({ term: 7, by: 7 }) },
       }),
     )
+
     verdictsOf("entries are committed in two terms").expectHappens(
       false,
       momentOf({
@@ -148,10 +131,12 @@ group("8a", "Properties", () => {
         history: { committed: committed({ term: 7, by: 7 }) },
       }),
     )
+
     verdictsOf("entries are committed in two terms").expectHappens(
       false,
       momentOf({ before, after: { id: "n2", commitIndex: 1 }, history: { leaders: { 7: "n2" } } }),
     )
+
     verdictsOf("entries are committed in two terms").expectHappens(
       true,
       momentOf({
@@ -159,6 +144,7 @@ group("8a", "Properties", () => {
         history: { committed: committed({ term: 5, by: 9 }, { term: 5, by: 7 }, { term: 5, by: 9 }) },
       }),
     )
+
     verdictsOf("entries are committed in two terms").expectHappens(
       false,
       momentOf({ before: [leader("n3", { currentTerm: 9, log: logOf(5, 7) })], after: { id: "n3", commitIndex: 2 } }),
@@ -167,8 +153,9 @@ group("8a", "Properties", () => {
 
   check("8a.27", [9], "the `sometimes` properties are true at the right moments of random schedules", () => {
     const required = properties
-      .filter((each) => each.kind === "sometimes")
+      .filter((property) => property.kind === "sometimes")
       .filter(({ name }) => sometimesNames.includes(name))
+
     forSeeds(827, 6, (seed) => {
       for (const { moment } of walk(correct, 3, seed, 250)) {
         if (!moment) continue
@@ -184,29 +171,33 @@ group("8a", "Properties", () => {
     const wrong = stateProperty("wrong", () => "all wrong")
     const rare = happens("rare", "step", () => true)
     const moment = momentOf({ after: { id: "n2", currentTerm: 7 } })
-    const asks = (properties: readonly Property[], expected: unknown) => {
+
+    const expectInspect = (properties: readonly Property[], expected: unknown) => {
       const names = properties.map(({ name }) => name).join(", ")
       matches(project.inspect(properties, moment), expected, `inspect: ${names}\n${formatMoment(moment)}`)
     }
-    asks([fine, rare, late, wrong], { property: "late", what: "late: n2" })
-    asks([wrong, late], { property: "wrong", what: "all wrong" })
-    asks([fine, rare], null)
-    asks([], null)
+
+    expectInspect([fine, rare, late, wrong], { property: "late", what: "late: n2" })
+    expectInspect([wrong, late], { property: "wrong", what: "all wrong" })
+    expectInspect([fine, rare], null)
+    expectInspect([], null)
+
     forSeeds(822, 20, (seed) => {
       const random = new Random(seed)
-      const some = Array.from({ length: random.below(9) }, () => random.pick([fine, fine, rare, rare, late, wrong]))
-      asks(some, inspect(some, moment))
+      const list = Array.from({ length: random.below(9) }, () => random.pick([fine, fine, rare, rare, late, wrong]))
+      expectInspect(list, inspect(list, moment))
     })
-    const second = momentOf({
+
+    const twoLeaders = momentOf({
       before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 7 })],
       after: { id: "n2", role: "leader" },
       history: { leaders: { 7: "n1" } },
     })
-    const what = says("Election Safety", second)
+    const what = says("Election Safety", twoLeaders)
     matches(
-      project.inspect(project.properties, second),
+      project.inspect(project.properties, twoLeaders),
       { property: "Election Safety", what },
-      `inspect, all of \`properties\`\n${formatMoment(second)}`,
+      `inspect, all of \`properties\`\n${formatMoment(twoLeaders)}`,
     )
   })
 
@@ -216,7 +207,10 @@ group("8a", "Properties", () => {
         const servers = [3, 5, 4][seed % 3] ?? 3
         for (const { moment, action } of walk(raft, servers, seed, 150)) {
           if (!moment) continue
-          const wrong = project.properties.find((each) => each.kind === "always" && each.broken(moment) !== null)
+
+          const wrong = project.properties.find(
+            (property) => property.kind === "always" && property.broken(moment) !== null,
+          )
           if (wrong?.kind !== "always") continue
           holds(
             false,
@@ -230,13 +224,14 @@ group("8a", "Properties", () => {
   })
 
   check("8a.24", [3, 4, 5, 6, 7, 10], "violations in random schedules are found immediately", { timeFactor: 6 }, () => {
-    const mine = figure3.map(({ name }) => always(name))
+    const underTest = figure3.map(({ name }) => always(name))
     forSeeds(8003, 3, (seed) => {
       for (const { id, raft } of buggyRafts) {
         for (const { moment, action } of walk(raft, 3, seed, 250)) {
           if (!moment) continue
-          const expected = figure3.filter((each) => each.broken(moment) !== null).map(({ name }) => name)
-          const got = mine.filter((each) => each.broken(moment) !== null).map(({ name }) => name)
+
+          const expected = figure3.filter((property) => property.broken(moment) !== null).map(({ name }) => name)
+          const got = underTest.filter((property) => property.broken(moment) !== null).map(({ name }) => name)
           // Format the moment only on a mismatch, because formatting is the slowest part of this loop.
           if (got.join() !== expected.join()) {
             same(

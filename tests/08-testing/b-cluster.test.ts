@@ -20,12 +20,63 @@ const m1 = requestVote("n1", "n2", 1)
 const m2 = requestVote("n1", "n3", 1)
 const m3 = vote("n2", "n1", 1)
 
+/** The parts of a cluster state to compare. The order of the messages in flight does not matter. */
+function partsOf({ nodes, inFlight, history }: World) {
+  return { nodes, inFlight: inFlight.map(textOf).toSorted(), history }
+}
+
+/** Adds an impossible action before every seventh one. */
+function withImpossibleActions(actions: readonly Action[]): readonly Action[] {
+  const padded: Action[] = []
+  for (const [i, action] of actions.entries()) {
+    if (i % 7 === 0) padded.push(crash("n9"))
+    padded.push(action)
+  }
+  return padded
+}
+
+/** Compares `act` and `replay` with the reference solution, on one random schedule. */
+function compareWithReference(seed: number): void {
+  const raft = seed % 2 === 0 ? correct : ownStructure
+  const servers = seed % 3 === 0 ? 5 : 3
+
+  const actions: Action[] = []
+  let end = begin(raft, servers)
+  for (const { before, action, ...expected } of walk(raft, servers, seed, 120)) {
+    actions.push(action)
+    end = expected.world
+
+    const { world, moment } = acts(raft, before, action)
+    const scenario = `${formatWorld(before)}\n${formatAction(action)}`
+    matches(world.nodes, expected.world.nodes, `${scenario}: the servers`)
+    same(partsOf(world).inFlight, partsOf(expected.world).inFlight, `${scenario}: what is in flight`)
+    matches(world.history, expected.world.history, `${scenario}: the history`)
+    matches(moment, expected.moment, `${scenario}: the moment`)
+  }
+
+  const { schedule, world } = project.replay(raft, { servers, actions: withImpossibleActions(actions) })
+  const scenario = "a random schedule with impossible actions added, replayed"
+  matches(schedule.actions, actions, scenario)
+  matches(partsOf(world), partsOf(end), `${scenario}: the cluster state at the end`)
+
+  const maxTerm = seed % 4
+  const limit = noServer("a low term", ({ currentTerm }) => currentTerm > maxTerm)
+  const got = project.replay(raft, { servers, actions }, [limit])
+  const expected = replay(raft, { servers, actions }, [limit])
+  matches(
+    [got.violation, got.schedule],
+    [expected.violation, expected.schedule],
+    `a random schedule, replayed until a term exceeds ${maxTerm}`,
+  )
+}
+
 group("8b", "The cluster", () => {
   check("8b.1", [12], "`begin` creates n1 to nN with `initialNode`, no messages in flight and an empty history", () => {
     for (const n of [1, 2, 3, 5]) {
       const nodes = servers(n).map((id) => server(id, { voters: servers(n) }))
       matches(project.begin(correct, n), worldOf([], nodes), `begin, ${n} servers`)
     }
+
     const late = toy(() => undefined, { currentTerm: 17 })
     const terms = project.begin(late, 2).nodes.map(({ currentTerm }) => currentTerm)
     same(terms, [17, 17], "a protocol whose servers start in term 17: their terms")
@@ -41,14 +92,17 @@ group("8b", "The cluster", () => {
     const voters = ["n1", "n2", "n4"]
     const persistent = { voters, oldVoters: ["n1", "n3"], currentTerm: 7, votedFor: "n1", log: logOf(2, 7) }
     const before = leader("n1", { ...persistent, commitIndex: 2, lastApplied: 1, matchIndex: { n2: 2 } })
+
     for (const node of [before, candidate("n1", persistent), server("n1", { ...persistent, leader: "n2" })]) {
       const scenario = `${formatNode(node)}\nrestart`
       const after = project.restart(correct, node)
       matches(after, server("n1", persistent), scenario)
       same(textOf(after.nextIndex) + textOf(after.matchIndex), "{}{}", `${scenario}: nextIndex and matchIndex`)
     }
+
     const voted = server("n1", { ...persistent, votedFor: "n4", leader: "n4" })
     same(project.restart(correct, voted).votedFor, "n4", `${formatNode(voted)}\nrestart: votedFor`)
+
     const fresh = { commitIndex: 5, leader: "n9", votesGranted: ["n1"] }
     const other = toy(() => undefined, { ...fresh, currentTerm: 3 })
     const label = "another protocol, whose initialNode returns commitIndex 5, leader n9, term 3 and n1's vote"
@@ -60,6 +114,7 @@ group("8b", "The cluster", () => {
     const after = project.restart(ownStructure, withMore)
     const label = "a Raft that counts its steps in a field that `initialNode` does not set; restart"
     holds(!("steps" in after), label, "no such field", show(after))
+
     const counting: Raft = {
       ...toy(() => undefined),
       initialNode: (id, voters) => ({ ...server(id, { voters }), mine: 0 }),
@@ -72,6 +127,7 @@ group("8b", "The cluster", () => {
   check("8b.5", [14], "`timeout`, `heartbeat` and `propose` pass an event to the server", () => {
     expectAct({ inFlight: [], action: timeout("n2"), receives: ["n2", { type: "electionTimeout" }], after: [] })
     expectAct({ inFlight: [], action: heartbeat("n3"), receives: ["n3", { type: "heartbeatTimeout" }], after: [] })
+
     expectAct({
       inFlight: [],
       action: propose("n1", "x"),
@@ -89,6 +145,7 @@ group("8b", "The cluster", () => {
       receives: ["n1", { type: "electionTimeout" }],
       after: [m2, m1, m2],
     })
+
     expectAct({
       inFlight: [m3],
       action: heartbeat("n2"),
@@ -96,6 +153,7 @@ group("8b", "The cluster", () => {
       receives: ["n2", { type: "heartbeatTimeout" }],
       after: [m3, m2, m1, m2],
     })
+
     expectAct({
       inFlight: [m1, m3],
       action: propose("n3", "x"),
@@ -103,6 +161,7 @@ group("8b", "The cluster", () => {
       receives: ["n3", { type: "propose", command: "x" }],
       after: [m1, m3, m2, m1, m2],
     })
+
     expectAct({ inFlight: [m3, m1], action: deliver(m1), answers, receives: ["n2", m1], after: [m3, m2, m1, m2] })
   })
 
@@ -110,6 +169,7 @@ group("8b", "The cluster", () => {
     const before = leader("n2", { currentTerm: 7, log: logOf(7, 7), commitIndex: 2, lastApplied: 2 })
     const world = worldOf([m1, m3], [server("n1"), before, server("n3")])
     const { world: after, moment } = acts(correct, world, { type: "crash", server: "n2" })
+
     const restarted = server("n2", { currentTerm: 7, votedFor: "n2", log: logOf(7, 7) })
     const scenario = `${formatWorld(world)}\ncrash n2`
     matches(after.nodes, [server("n1"), restarted, server("n3")], `${scenario}: the servers`)
@@ -131,6 +191,7 @@ group("8b", "The cluster", () => {
       after: [m1, m2, m3],
       inAnyOrder: true,
     })
+
     expectAct({
       inFlight: [m1, m2, m3],
       action: duplicate(m2),
@@ -138,6 +199,7 @@ group("8b", "The cluster", () => {
       after: [m1, m2, m3],
       inAnyOrder: true,
     })
+
     expectAct({
       inFlight: [m1, m2, m3],
       action: duplicate(m3),
@@ -155,6 +217,7 @@ group("8b", "The cluster", () => {
 
   check("8b.11", [15], "if several messages are equal, only one is affected", () => {
     expectAct({ inFlight: [m1, m1], action: deliver(m1), receives: ["n2", m1], after: [m1] })
+
     expectAct({
       inFlight: [m1, m3, m1, m1],
       action: deliver(m1),
@@ -162,9 +225,11 @@ group("8b", "The cluster", () => {
       after: [m1, m1, m3],
       inAnyOrder: true,
     })
+
     expectAct({ inFlight: [m1, m1], action: drop(m1), receives: null, after: [m1] })
     expectAct({ inFlight: [m1, m3, m1, m1], action: drop(m1), receives: null, after: [m1, m1, m3], inAnyOrder: true })
     expectAct({ inFlight: [m1, m1], action: duplicate(m1), receives: ["n2", m1], after: [m1, m1] })
+
     expectAct({
       inFlight: [m1, m3, m1, m1],
       action: duplicate(m1),
@@ -175,13 +240,14 @@ group("8b", "The cluster", () => {
   })
 
   check("8b.12", [15], "a message read from a file matches the identical one in flight", () => {
-    const sending = (key: string) => {
-      const log = { base: { index: 0, term: 0 }, entries: [{ term: 3, command: { op: "set", args: [key, null] } }] }
-      const from = { from: "n1", to: "n2", term: 3, prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 }
-      return { type: "AppendEntries", ...from, entries: log.entries } as const
+    const messageSetting = (key: string) => {
+      const entries = [{ term: 3, command: { op: "set", args: [key, null] } }]
+      const header = { from: "n1", to: "n2", term: 3, prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 }
+      return { type: "AppendEntries", ...header, entries } as const
     }
-    const x = sending("x")
-    const y = sending("y")
+    const x = messageSetting("x")
+    const y = messageSetting("y")
+
     for (const type of ["deliver", "drop", "duplicate"] as const) {
       const world = { ...worldOf([]), inFlight: [y, x, m3] }
       const action = JSON.parse(JSON.stringify({ type, message: x })) as Action
@@ -189,6 +255,7 @@ group("8b", "The cluster", () => {
       const expected = world.inFlight.filter((message) => type === "duplicate" || message !== x)
       const label = `${formatWorld(world)}\n${formatAction(action)}, read from a file: what is in flight`
       same(after.inFlight.map(textOf).toSorted(), expected.map(textOf).toSorted(), label)
+
       const none = project.act(counters(9), { ...world, inFlight: [y] }, action)
       same(none, null, `${formatAction(action)}, when only a similar message with a different command is in flight`)
     }
@@ -202,13 +269,16 @@ group("8b", "The cluster", () => {
       inFlight: [m3, last],
       history: { leaders: { 2: "n3" }, committed: [], applied: [] },
     }
+
     const action = { type: "deliver", message: last } as const
     const { world: after, moment } = acts(correct, world, action)
+
     const scenario = `${formatWorld(world)}\n${formatAction(action)}`
     const expected = act(correct, world, action)
     matches(moment, expected?.moment, `${scenario}: the moment`)
     matches(moment?.history.leaders, { 2: "n3", 7: "n1" }, `${scenario}: the leaders in the moment's history`)
     matches(after, expected?.world, `${scenario}: the cluster state`)
+
     const effects = acts(correct, worldOf([]), { type: "timeout", server: "n2" }).moment?.effects ?? []
     const label = "n2 times out in a new cluster: the moment's effects"
     const hasReset = effects.some(({ type }) => type === "resetElectionTimer")
@@ -256,9 +326,15 @@ group("8b", "The cluster", () => {
     const failing = toy((_, { type }) => {
       throw new RangeError(`no ${type} today`)
     })
-    const events = ["electionTimeout", "propose", "RequestVote", "RequestVote"]
-    for (const [i, action] of [timeout("n1"), propose("n3", "x"), deliver(m1), duplicate(m1)].entries()) {
-      const message = `no ${events[i] ?? ""} today`
+    const cases = [
+      { action: timeout("n1"), event: "electionTimeout" },
+      { action: propose("n3", "x"), event: "propose" },
+      { action: deliver(m1), event: "RequestVote" },
+      { action: duplicate(m1), event: "RequestVote" },
+    ]
+
+    for (const { action, event } of cases) {
+      const message = `no ${event} today`
       const scenario = `a step that throws "${message}": ${formatAction(action)}`
       refuses(() => project.act(failing, worldOf([m1]), action), "RangeError", [message], scenario)
     }
@@ -273,13 +349,16 @@ group("8b", "The cluster", () => {
       propose("n1", "d"),
       crash("n2"),
     ])
+
     const { world, violation, schedule: taken } = project.replay(commandLoggers, schedule, [])
     const scenario = `servers that log every command\n${formatSchedule(schedule)}\nreplay`
     const commands = world.nodes.map(({ log }) => log.entries.map(({ command }) => command))
     same(commands, [["a", "d"], ["c"]], `${scenario}: the commands in the logs`)
     same(violation, null, `${scenario}: violation`)
+
     const possible = scheduleOf(2, [propose("n1", "a"), propose("n2", "c"), propose("n1", "d"), crash("n2")])
     matches(taken, possible, `${scenario}: the returned schedule, which has only the possible actions`)
+
     const nothing = project.replay(commandLoggers, { servers: 3, actions: [] }, [])
     same(nothing.world, project.begin(commandLoggers, 3), "replay of an empty schedule: the cluster state")
   })
@@ -295,12 +374,15 @@ group("8b", "The cluster", () => {
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
     const more = noServer("not even more", ({ commitIndex }) => commitIndex >= 3)
     const scenario = `servers that count heartbeats\n${formatSchedule(schedule)}\nreplay`
+
     const stopped = project.replay(counters(9), schedule, [more, many])
     const violation = { property: "not too many", what: "n1 is in a forbidden state" }
     matches(stopped.violation, violation, `${scenario}; with a limit of 1: the violation and its description`)
     same(stopped.schedule.actions.length, 3, `${scenario}; with a limit of 1: how many actions were taken`)
+
     const counts = stopped.world.nodes.map(({ commitIndex }) => commitIndex)
     same(counts, [2, 1], `${scenario}; with a limit of 1: the servers' counts at the end`)
+
     const whole = project.replay(counters(9), schedule, [])
     const label = `${scenario}, no properties: violation, actions taken`
     same([whole.violation, whole.schedule.actions.length], [null, 5], label)
@@ -315,69 +397,41 @@ group("8b", "The cluster", () => {
       timeout("n1"),
       heartbeat("n1"),
     ])
+
     const { violation, schedule: taken } = project.replay(brokenClocks, schedule, [])
     const scenario = `a step that throws "the clock is broken" on a timeout after two heartbeats\n${formatSchedule(schedule)}`
     same(violation?.property, "step throws", `${scenario}\nreplay: the violated property`)
+
     const what = violation?.what ?? ""
     holds(what.includes("the clock is broken"), `${scenario}\nreplay: \`what\``, "the clock is broken", what)
     same(taken.actions.length, 5, `${scenario}\nreplay: the actions taken, including the one that throws`)
   })
 
   check("8b.20", [19], "`replay` checks `properties` by default", () => {
-    const asked = [
+    const requests = [
       timeout("n1"),
       timeout("n2"),
       deliver(requestVote("n1", "n3", 1)),
       deliver(requestVote("n2", "n3", 1)),
     ]
-    const first = [...asked, deliver(vote("n3", "n1", 1))]
+    const first = [...requests, deliver(vote("n3", "n1", 1))]
     const schedule = scheduleOf(3, [...first, deliver(vote("n3", "n2", 1)), heartbeat("n1")])
+
     const { violation, schedule: taken } = project.replay(voteTwice, schedule)
     const scenario = `a Raft in which servers vote for every candidate\n${formatSchedule(schedule)}\nreplay`
     holds(violation !== null, `${scenario}: the violation`, "a violation, because a term has two leaders", "null")
+
     const explicit = project.replay(voteTwice, schedule, project.properties)
     same([violation, taken], [explicit.violation, explicit.schedule], `${scenario}, with and without \`properties\``)
+
     const second = project.replay(voteTwice, schedule, project.properties.slice(0, 1))
     const label = `${scenario}, Election Safety only: the violated property, the number of actions taken`
     same([second.violation?.property, second.schedule.actions.length], ["Election Safety", 6], label)
+
     const right = project.replay(correct, scheduleOf(3, first))
     same(right.violation, null, `a correct Raft\n${formatSchedule(schedule)}, up to the first leader: violation`)
   })
 
-  const isRight = (seed: number): void => {
-    const raft = seed % 2 === 0 ? correct : ownStructure
-    const servers = seed % 3 === 0 ? 5 : 3
-    const actions: Action[] = []
-    let end = begin(raft, servers)
-    for (const { before, action, ...expected } of walk(raft, servers, seed, 120)) {
-      actions.push(action)
-      end = expected.world
-      const { world, moment } = acts(raft, before, action)
-      const scenario = `${formatWorld(before)}\n${formatAction(action)}`
-      matches(world.nodes, expected.world.nodes, `${scenario}: the servers`)
-      const [got, wanted] = [world, expected.world].map(({ inFlight }) => inFlight.map(textOf).toSorted())
-      same(got, wanted, `${scenario}: what is in flight`)
-      matches(world.history, expected.world.history, `${scenario}: the history`)
-      matches(moment, expected.moment, `${scenario}: the moment`)
-    }
-    const withImpossible = actions.flatMap((action, i) => [...(i % 7 === 0 ? [crash("n9")] : []), action])
-    const { schedule, world } = project.replay(raft, { servers, actions: withImpossible })
-    const scenario = "a random schedule with impossible actions added, replayed"
-    matches(schedule.actions, actions, scenario)
-    const partsOf = ({ nodes, inFlight, history }: World) => ({
-      nodes,
-      inFlight: inFlight.map(textOf).toSorted(),
-      history,
-    })
-    matches(partsOf(world), partsOf(end), `${scenario}: the cluster state at the end`)
-    const limit = noServer("a low term", ({ currentTerm }) => currentTerm > seed % 4)
-    const [got, ours] = [project.replay, replay].map((each) => each(raft, { servers, actions }, [limit]))
-    matches(
-      [got?.violation, got?.schedule],
-      [ours?.violation, ours?.schedule],
-      `a random schedule, replayed until a term exceeds ${seed % 4}`,
-    )
-  }
   const title = "in random schedules, every action produces the right cluster state and moment"
-  check("8b.21", [14, 15, 16, 19], title, { timeFactor: 6 }, () => forSeeds(820, 6, isRight))
+  check("8b.21", [14, 15, 16, 19], title, { timeFactor: 6 }, () => forSeeds(820, 6, compareWithReference))
 })

@@ -40,9 +40,16 @@ const bugsByServers: Readonly<Record<number, readonly string[]>> = {
   ],
   5: ["log-conflict-keeps-tail", "commit-max", "count-dup-votes"],
 }
-const plantedFor = async ([n, ids]: readonly [string, readonly string[]]) =>
-  (await withBugs(ids)).map((bug) => ({ ...bug, what: `planted: ${bug.id}; ${n} servers`, servers: Number(n) }))
-const planted = (await Promise.all(Object.entries(bugsByServers).map(plantedFor))).flat()
+
+async function loadBugs(servers: number, ids: readonly string[]) {
+  const bugs = await withBugs(ids)
+  return bugs.map((bug) => ({ ...bug, what: `planted: ${bug.id}; ${servers} servers`, servers }))
+}
+
+const loading = Object.entries(bugsByServers).map(([servers, ids]) => loadBugs(Number(servers), ids))
+const planted = (await Promise.all(loading)).flat()
+
+// A check that searches several times for each bug uses only some of them.
 const rare = ["log-truncate-always", "candidate-same-term", "count-old-votes"]
 const frequent = planted.filter(({ id, servers }) => servers === 3 && !rare.includes(id))
 const few = planted.filter(({ id }) => ["log-dup-append", "vote-twice"].includes(id))
@@ -59,8 +66,11 @@ const oneCommitTerm = stateProperty("all entries are committed in one term", ({ 
 )
 
 function formatOptions({ raft: _, properties, onProgress: __, ...numbers }: SearchOptions): string {
-  const names = properties ? `, properties: ${properties.map(({ name }) => name).join(", ")}` : ""
-  return `search with ${show(numbers)}${names}`
+  const text = `search with ${show(numbers)}`
+  if (!properties) return text
+
+  const names = properties.map(({ name }) => name)
+  return `${text}, properties: ${names.join(", ")}`
 }
 
 interface Finding {
@@ -80,13 +90,41 @@ function finds(what: string, options: SearchOptions & Pick<Required<SearchOption
   const { found, schedules } = searched
   const scenario = `${what}\n${formatOptions(options)}`
   if (!found) return fail("broken", "no violation found", { scenario, got: `none in ${schedules} schedules` })
+
   const { schedule, violation } = found
   const again = replay(options.raft, schedule, options.properties)
-  const proof = `${scenario}\n${formatSchedule(schedule)}\nreplayed by the suite`
-  same(schedule.servers, options.servers, `${proof}: the number of servers`)
-  same(again.violation?.property, violation.property, `${proof}: the violated property`)
-  same(again.schedule.actions.length, schedule.actions.length, `${proof}: how many actions ran, up to the violation`)
+  const replayScenario = `${scenario}\n${formatSchedule(schedule)}\nreplayed by the suite`
+  same(schedule.servers, options.servers, `${replayScenario}: the number of servers`)
+  same(again.violation?.property, violation.property, `${replayScenario}: the violated property`)
+  same(
+    again.schedule.actions.length,
+    schedule.actions.length,
+    `${replayScenario}: how many actions ran, up to the violation`,
+  )
   return { found, searched, scenario }
+}
+
+function requireReplayable(raft: Raft, { schedule, violation }: Found, what: string): void {
+  const again = project.replay(raft, schedule, figure3)
+  const got = { schedule: again.schedule, violation: again.violation }
+  matches(got, { schedule, violation }, `${what}\n${formatSchedule(schedule)}\nreplayed`)
+}
+
+/** Replays the schedules that the search finds, and checks that each of `names` happens on each of the `n` servers. */
+function requireOnEveryServer(n: number, names: readonly string[], nameOf: (action: Action) => string): void {
+  const missing = new Set(names.flatMap((name) => servers(n).map((id) => `${name} ${id}`)))
+
+  for (let seed = 1; seed <= 300 && missing.size > 0; seed++) {
+    const { found } = project.search({ raft: correct, servers: n, seed, schedules: 1, properties: [noProgress] })
+    if (!found) continue
+
+    const again = replay(correct, found.schedule, [noProgress])
+    if (!again.violation) continue
+    for (const action of again.schedule.actions) missing.delete(`${nameOf(action)} ${concerned(action)}`)
+  }
+
+  const scenario = `300 searches of one schedule each, on ${n} servers with a correct Raft, each ending when a server has made progress`
+  same([...missing], [], `${scenario}: what never happened`)
 }
 
 group("8c", "Search", { timeFactor: 6 }, () => {
@@ -96,6 +134,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     )
     const searches = [...all, { what: "a correct Raft", options: { raft: correct, servers: 3, seed: 9, schedules: 4 } }]
     const first = searches.map(({ what, options }) => ({ what, options, searched: project.search(options) }))
+
     await reloadProject() // so that the project cannot reuse its earlier results
     for (const { what, options, searched } of first.reverse()) {
       matches(project.search(options), searched, `${what}\n${formatOptions(options)}, repeated after other searches`)
@@ -108,12 +147,13 @@ group("8c", "Search", { timeFactor: 6 }, () => {
      * command.
      */
     const secondHalves = (seed: number, schedules: number): readonly string[] => {
-      const each: string[][] = [[]]
-      const raft = watched(correct, ({ type }, { id }) => each.at(-1)?.push(`${type} ${id}`))
-      const onProgress = () => each.push([])
+      const eventsBySchedule: string[][] = [[]]
+      const raft = watched(correct, ({ type }, { id }) => eventsBySchedule.at(-1)?.push(`${type} ${id}`))
+      const onProgress = () => eventsBySchedule.push([])
       project.search({ raft, servers: 3, seed, schedules, actions: 60, onProgress })
-      return each.slice(0, schedules).map((events) => events.slice(events.length / 2).join())
+      return eventsBySchedule.slice(0, schedules).map((events) => events.slice(events.length / 2).join())
     }
+
     const single = [1, 2, 3, 4, 5, 6].flatMap((seed) => secondHalves(seed, 1))
     same(
       new Set(single).size,
@@ -134,23 +174,19 @@ group("8c", "Search", { timeFactor: 6 }, () => {
           const { found, searched, scenario } = finds(what, options)
           const { schedules } = searched
           same(found.seed, seed + schedules - 1, `${scenario}\nthe seed of the last schedule that was tried`)
+
           await reloadProject()
           const again = (more: Partial<SearchOptions>) => project.search({ ...options, ...more }).found
           const first = again({ seed: found.seed, schedules: 1 })
           matches(first, found, `${scenario}\none schedule, with found.seed`)
           if (schedules === 1) continue
+
           same(again({ schedules: schedules - 1 }), null, `${scenario}\nthe first search, with one schedule fewer`)
           matches(again({ seed: seed + 1 }), found, `${scenario}\na search starting one seed later`)
         }
       }
     },
   )
-
-  const requireReplayable = (raft: Raft, { schedule, violation }: Found, what: string): void => {
-    const again = project.replay(raft, schedule, figure3)
-    const got = { schedule: again.schedule, violation: again.violation }
-    matches(got, { schedule, violation }, `${what}\n${formatSchedule(schedule)}\nreplayed`)
-  }
 
   check("8c.4", [21], "a failing schedule can be replayed and ends with the violation", () => {
     for (const { what, raft, servers } of frequent) {
@@ -166,35 +202,20 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  /**
-   * Replays the schedules that the search finds, and checks that each of `things` happens on each of the `n` servers.
-   */
-  const requireOnEveryServer = (n: number, things: string, nameOf: (action: Action) => string): void => {
-    const missing = new Set(things.split(" ").flatMap((thing) => servers(n).map((id) => `${thing} ${id}`)))
-    for (let seed = 1; seed <= 300 && missing.size > 0; seed++) {
-      const { found } = project.search({ raft: correct, servers: n, seed, schedules: 1, properties: [noProgress] })
-      const again = found && replay(correct, found.schedule, [noProgress])
-      if (!again?.violation) continue
-      for (const action of again.schedule.actions) missing.delete(`${nameOf(action)} ${concerned(action)}`)
-    }
-    const scenario = `300 searches of one schedule each, on ${n} servers with a correct Raft, each ending when a server has made progress`
-    same([...missing], [], `${scenario}: what never happened`)
-  }
-
   check("8c.6", [22], "every kind of action occurs on every server", () => {
-    for (const n of [3, 5]) {
-      requireOnEveryServer(n, "timeout heartbeat propose crash deliver duplicate drop", ({ type }) => type)
-    }
+    const types = ["timeout", "heartbeat", "propose", "crash", "deliver", "duplicate", "drop"]
+    for (const n of [3, 5]) requireOnEveryServer(n, types, ({ type }) => type)
   })
 
   check("8c.7", [22], "messages of all four types arrive at every server", () => {
-    const types = "AppendEntries AppendEntriesResponse RequestVote RequestVoteResponse"
+    const types = ["AppendEntries", "AppendEntriesResponse", "RequestVote", "RequestVoteResponse"]
     requireOnEveryServer(3, types, (action) => (action.type === "deliver" ? action.message.type : ""))
   })
 
   check("8c.8", [22, 24], "with a correct Raft, leaders are elected and entries are committed in two terms", () => {
     for (const n of [3, 5]) {
       finds("a correct Raft", { raft: correct, servers: n, seed: 1, schedules: 300, properties: [oneCommitTerm] })
+
       let missing: readonly string[] = sometimesNames
       for (const most of [40, 300]) {
         if (missing.length === 0) continue // for most projects, 40 schedules are enough
@@ -207,25 +228,29 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  const limits = [
-    { schedules: 1, actions: 1 },
-    { schedules: 4, actions: 7 },
-    { schedules: 9, actions: 40 },
-  ]
   check("8c.9", [23], "a search tries at most `schedules` schedules of at most `actions` actions", () => {
-    for (const [what, raft] of [
-      ["a correct Raft", correct],
-      ["servers that count their timeouts and send nothing", clocks],
-    ] as const) {
+    const limits = [
+      { schedules: 1, actions: 1 },
+      { schedules: 4, actions: 7 },
+      { schedules: 9, actions: 40 },
+    ]
+    const protocols = [
+      { what: "a correct Raft", raft: correct },
+      { what: "servers that count their timeouts and send nothing", raft: clocks },
+    ]
+
+    for (const { what, raft } of protocols) {
       for (const limit of limits) {
         let moments = 0
         const options = { raft, servers: 3, seed: 1, ...limit, properties: [observer(() => moments++)] }
         const { searched, lengths } = searchWithProgress(options)
         const scenario = `${what}\n${formatOptions(options)}`
         same(searched.schedules, limit.schedules, `${scenario}\nschedules`)
+
         const isFine = lengths.every((length) => length > 0 && length <= limit.actions)
         const most = `1 to ${limit.actions} each`
         holds(isFine, `${scenario}\nactions in each schedule, according to onProgress`, most, lengths.join(", "))
+
         // Dropping a message counts as an action, but no properties are checked afterwards.
         const { actions } = searched
         const agree = raft === correct ? actions >= moments : actions === moments
@@ -237,7 +262,9 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
   check("8c.10", [23], "`onProgress` is called after every schedule, with the totals so far", () => {
     const options = { raft: correct, servers: 3, seed: 7, schedules: 12, actions: 30 }
-    for (const { what, ...search } of [{ what: "a correct Raft", ...options }, ...quick.map(searchFor)]) {
+    const searches = [{ what: "a correct Raft", ...options }, ...quick.map(searchFor)]
+
+    for (const { what, ...search } of searches) {
       const { searched, progress, lengths } = searchWithProgress(search)
       const { schedules, actions, found } = searched
       const scenario = `${what}\n${formatOptions(search)}`
@@ -246,30 +273,43 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       same(progress.at(-1)?.actions, actions, `${scenario}: \`actions\` in the last call, and in the result`)
       if (found) same(lengths.at(-1), found.schedule.actions.length, `${scenario}: actions in the last schedule`)
     }
+
     // Stopping the search at a schedule's last moment gives a lower bound on the number of actions, including dropped
     // messages.
     for (let seed = 1; seed <= 9; seed++) {
       let moments = 0
       const one = { ...options, seed, schedules: 1 }
       const whole = project.search({ ...one, properties: [observer(() => moments++)] }).actions
-      const last = stateProperty("not the last moment", () => (--moments === 0 ? "the last moment" : null))
-      const most = project.search({ ...one, properties: [last] }).actions
-      holds(most <= whole, `a correct Raft\n${formatOptions(one)}: actions`, `${most} or more`, String(whole))
+
+      const last = stateProperty("not the last moment", () => {
+        moments--
+        return moments === 0 ? "the last moment" : null
+      })
+      const lowerBound = project.search({ ...one, properties: [last] }).actions
+      holds(
+        lowerBound <= whole,
+        `a correct Raft\n${formatOptions(one)}: actions`,
+        `${lowerBound} or more`,
+        String(whole),
+      )
     }
   })
 
   check("8c.11", [23], "the first violation ends the search, however late it occurs", () => {
-    const late = [1, 3, 6, 9, 12, 15].flatMap((most) => [
-      { what: `term ${most}`, is: ({ currentTerm }: RaftNode) => currentTerm >= most },
-      { what: `entry ${most}`, is: ({ log }: RaftNode) => log.entries.length >= most },
+    const milestones = [1, 3, 6, 9, 12, 15].flatMap((n) => [
+      { what: `term ${n}`, hasReached: ({ currentTerm }: RaftNode) => currentTerm >= n },
+      { what: `entry ${n}`, hasReached: ({ log }: RaftNode) => log.entries.length >= n },
     ])
-    for (const { what, is } of late) {
+
+    for (const { what, hasReached } of milestones) {
       let isReached = false
-      const raft = watched(correct, (_, __, after) => {
-        isReached ||= is(after)
+      const raft = watched(correct, (_event, _before, after) => {
+        isReached ||= hasReached(after)
       })
-      const options = { raft, servers: 3, seed: 4, schedules: 40, properties: [noServer(`no ${what}`, is)] }
-      if (project.search(options).found || isReached) {
+
+      const options = { raft, servers: 3, seed: 4, schedules: 40, properties: [noServer(`no ${what}`, hasReached)] }
+      const { found } = project.search(options)
+      if (found || isReached) {
         finds(`a correct Raft, in which a server reaches ${what}`, options)
       }
     }
@@ -279,8 +319,10 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     const { searched, lengths } = searchWithProgress({ raft: clocks, servers: 1, seed: 1 }) // the cheapest protocol
     const scenario = "a server that counts its timeouts; a search with default options"
     same(searched.schedules, 1000, `${scenario}: schedules`)
+
     const longest = Math.max(...lengths)
     holds(longest <= 250 && longest > 125, `${scenario}: actions in the longest schedule`, "250", String(longest))
+
     for (const { what, raft } of quick) {
       const { found } = project.search({ raft, servers: 3, seed: 12 })
       holds(found !== null, `${what}; a search with default options`, "a violation", "none")
@@ -295,6 +337,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       after.role === "follower" &&
       effects.length === 0 &&
       before.currentTerm === after.currentTerm
+
     const conditions: readonly (readonly [string, (moment: Moment) => boolean])[] = [
       ["term 4", ({ after }) => after.currentTerm >= 4],
       ["term 9", ({ after }) => after.currentTerm >= 9],
@@ -307,38 +350,55 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       ["a leader crashes", isCrash],
       ["term minus one", ({ after }) => after.currentTerm === -1],
     ]
-    const rare = conditions.map(([name, is], i) => happens(name, i % 2 === 0 ? "step" : "state", is))
+    const rare = conditions.map(([name, condition], i) => happens(name, i % 2 === 0 ? "step" : "state", condition))
+
     for (let seed = 1; seed <= 16; seed++) {
       const missing = new Map(conditions)
       const watch = observer((moment) => {
-        for (const [name, is] of missing) if (is(moment)) missing.delete(name)
+        for (const [name, condition] of missing) {
+          if (condition(moment)) missing.delete(name)
+        }
       })
+
       const options = { raft: correct, servers: 3, seed, schedules: 1 + (seed % 5), actions: 90 }
       const { never } = project.search({ ...options, properties: [watch, ...rare] })
       same(never.toSorted(), [...missing.keys()].toSorted(), `a correct Raft\n${formatOptions(options)}: \`never\``)
     }
+
     const { never } = project.search({ raft: clocks, servers: 2, seed: 1, schedules: 3 })
     const missing = sometimesNames.filter((name) => never.includes(name))
     same(missing, sometimesNames, "a protocol without leaders: the `sometimes` properties listed in `never`")
   })
 
   check("8c.14", [25], "a step that throws is reported", () => {
-    for (const [what, is] of [
-      [
-        "starts an election in term 3",
-        (node: RaftNode, type: string) => node.currentTerm === 2 && type === "electionTimeout",
-      ],
-      ["receives a proposal as leader", (node: RaftNode, type: string) => node.role === "leader" && type === "propose"],
-      ["receives a reply to its entries", (_: RaftNode, type: string) => type === "AppendEntriesResponse"],
-    ] as const) {
+    const triggers: readonly { what: string; shouldThrow: (node: RaftNode, type: string) => boolean }[] = [
+      {
+        what: "starts an election in term 3",
+        shouldThrow: (node, type) => node.currentTerm === 2 && type === "electionTimeout",
+      },
+      {
+        what: "receives a proposal as leader",
+        shouldThrow: (node, type) => node.role === "leader" && type === "propose",
+      },
+      { what: "receives a reply to its entries", shouldThrow: (_, type) => type === "AppendEntriesResponse" },
+    ]
+
+    for (const { what, shouldThrow } of triggers) {
       const raft = watched(correct, (event, node) => {
-        if (is(node, event.type)) throw new RangeError(`unexpected event, ${node.id}`)
+        if (shouldThrow(node, event.type)) throw new RangeError(`unexpected event, ${node.id}`)
       })
+
       const options = { raft, servers: 3, seed: 1, schedules: 200, properties: figure3 }
       const { found, scenario } = finds(`a Raft whose step throws when a server ${what}`, options)
       same(found.violation.property, "step throws", `${scenario}\nthe violated property`)
-      const said = found.violation.what
-      holds(said.includes("unexpected event"), `${scenario}\nwhat`, 'the error message, "unexpected event"', said)
+
+      const description = found.violation.what
+      holds(
+        description.includes("unexpected event"),
+        `${scenario}\nwhat`,
+        'the error message, "unexpected event"',
+        description,
+      )
     }
   })
 

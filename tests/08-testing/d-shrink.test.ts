@@ -38,13 +38,16 @@ function shrinks(raft: Raft, schedule: Schedule, properties: readonly Property[]
   const whole = replay(raft, schedule, properties)
   if (!whole.violation) throw new Error(`${what}: the schedule breaks nothing`)
   const { property } = whole.violation
+
   const small = project.shrink(raft, schedule, properties)
   const scenario = `${what}\n${formatSchedule(schedule, 12)}\nwhich breaks "${property}", shrunk to\n${formatSchedule(small)}`
   const again = replay(raft, small, properties)
   same(small.servers, schedule.servers, `${scenario}\nthe number of servers`)
   same(again.violation?.property ?? null, property, `${scenario}\nthe property that it breaks`)
+
   const { length } = again.schedule.actions
   same(length, small.actions.length, `${scenario}\nhow many actions ran, up to the violation`)
+
   for (const [i, action] of small.actions.entries()) {
     const without = { ...small, actions: small.actions.toSpliced(i, 1) }
     const isNeeded = replay(raft, without, properties).violation?.property !== property
@@ -73,6 +76,26 @@ function puzzle(passes: (logged: ReadonlySet<Json>) => boolean): Always {
 
 function proposals(commands: readonly Json[]): Schedule {
   return { servers: 2, actions: [...commands, "now"].map((command) => ({ type: "propose", server: "n1", command })) }
+}
+
+const oneTo = (n: number): readonly number[] => Array.from({ length: n }, (_, i) => i + 1)
+
+/** A condition on the commands that a schedule must keep: `a` or `b`, or `a` only with `b`. */
+interface Clause {
+  readonly a: number
+  readonly b: number
+  readonly relation: "or" | "only with"
+}
+
+function randomClause(random: Random, commands: number): Clause {
+  const a = 1 + random.below(commands)
+  const b = 1 + random.below(commands)
+  return { a, b, relation: random.below(3) === 0 ? "or" : "only with" }
+}
+
+function isSatisfied({ a, b, relation }: Clause, logged: ReadonlySet<Json>): boolean {
+  if (logged.has(b)) return true
+  return relation === "or" ? logged.has(a) : !logged.has(a)
 }
 
 group("8d", "Shrink", () => {
@@ -108,6 +131,7 @@ group("8d", "Shrink", () => {
   check("8d.3", [28], "a schedule in which every action is needed is left unchanged", () => {
     const all = [heartbeat("n2"), heartbeat("n2"), heartbeat("n2")]
     shrinksTo(all, counters(9), scheduleOf(2, all), [atMostTwo])
+
     const one = noServer("no heartbeat at all", ({ commitIndex }) => commitIndex >= 1)
     shrinksTo([heartbeat("n1")], counters(9), scheduleOf(1, [heartbeat("n1")]), [one])
   })
@@ -115,11 +139,10 @@ group("8d", "Shrink", () => {
   check("8d.4", [28], "an action is removed even if it becomes unnecessary only after others are removed", () => {
     const n = 12
     /** Command 1 can always be removed, command 2 only after command 1, and so on. */
-    const chain = puzzle((logged) =>
-      Array.from({ length: n - 1 }, (_, i) => i + 1).every((i) => !logged.has(i) || logged.has(i + 1)),
-    )
-    const up = Array.from({ length: n }, (_, i) => i + 1)
-    const scattered = up.map((_, i) => (i % 2 === 0 ? n - i / 2 : (i + 1) / 2))
+    const chain = puzzle((logged) => oneTo(n - 1).every((i) => !logged.has(i) || logged.has(i + 1)))
+    const up = oneTo(n)
+    const scattered = [12, 1, 11, 2, 10, 3, 9, 4, 8, 5, 7, 6]
+
     for (const commands of [up, up.toReversed(), scattered, scattered.toReversed()]) {
       const what = `servers that log commands; command k can be omitted only if all lower ones are omitted: ${commands.join(", ")}`
       const small = shrinks(commandLoggers, proposals(commands), [chain], what)
@@ -131,17 +154,11 @@ group("8d", "Shrink", () => {
     forSeeds(850, 60, (seed) => {
       const random = new Random(seed)
       const n = 4 + random.below(12)
-      const clauses = Array.from(
-        { length: n },
-        () => [1 + random.below(n), 1 + random.below(n), random.below(3)] as const,
-      )
-      const property = puzzle((logged) =>
-        clauses.every(([a, b, kind]) =>
-          kind === 0 ? logged.has(a) || logged.has(b) : !logged.has(a) || logged.has(b),
-        ),
-      )
-      const needs = clauses.map(([a, b, kind]) => `${a} ${kind === 0 ? "or" : "only with"} ${b}`)
-      const commands = Array.from({ length: n }, (_, i) => i + 1).toSorted(() => random.next() - 0.5)
+      const clauses = Array.from({ length: n }, () => randomClause(random, n))
+      const property = puzzle((logged) => clauses.every((clause) => isSatisfied(clause, logged)))
+
+      const needs = clauses.map(({ a, b, relation }) => `${a} ${relation} ${b}`)
+      const commands = oneTo(n).toSorted(() => random.next() - 0.5)
       shrinks(commandLoggers, proposals(commands), [property], `servers that log commands; needed: ${needs.join(", ")}`)
     })
   })
@@ -151,8 +168,9 @@ group("8d", "Shrink", () => {
       if (type === "heartbeatTimeout") return { set: { commitIndex: commitIndex + 1 } }
       return type === "electionTimeout" && commitIndex === 0 ? { set: { role: "leader" } } : undefined
     })
+
     const noLeader = noServer("no server leads", ({ role }) => role === "leader")
-    const beats = [
+    const actions = [
       heartbeat("n2"),
       timeout("n2"),
       heartbeat("n1"),
@@ -161,6 +179,7 @@ group("8d", "Shrink", () => {
       timeout("n2"),
       heartbeat("n1"),
     ]
+
     for (const properties of [
       [atMostTwo, noLeader],
       [noLeader, atMostTwo],
@@ -168,14 +187,14 @@ group("8d", "Shrink", () => {
       shrinksTo(
         [heartbeat("n1"), heartbeat("n1"), heartbeat("n1")],
         leadsBeforeHeartbeat,
-        scheduleOf(2, beats),
+        scheduleOf(2, actions),
         properties,
       )
     }
   })
 
   check("8d.7", [27, 28], "a schedule whose last step throws can be shrunk", () => {
-    const beats = [
+    const actions = [
       timeout("n1"),
       heartbeat("n2"),
       heartbeat("n1"),
@@ -185,21 +204,23 @@ group("8d", "Shrink", () => {
       heartbeat("n2"),
       timeout("n1"),
     ]
-    shrinksTo([heartbeat("n1"), heartbeat("n1"), timeout("n1")], brokenClocks, scheduleOf(2, beats), figure3)
+    shrinksTo([heartbeat("n1"), heartbeat("n1"), timeout("n1")], brokenClocks, scheduleOf(2, actions), figure3)
   })
 
   check("8d.8", [27, 28], "a duplicate that is needed for the violation is kept", () => {
-    const asked = toy(({ id, currentTerm, commitIndex }, { type }) => {
+    const countsRequests = toy(({ id, currentTerm, commitIndex }, { type }) => {
       if (type === "electionTimeout" && currentTerm === 0) {
         return { set: { currentTerm: 1 }, send: [requestVote(id, "n2", 1)] }
       }
       return type === "RequestVote" ? { set: { commitIndex: commitIndex + 1 } } : undefined
     })
+
     const message = requestVote("n1", "n2", 1)
-    const asks = [duplicate(message), crash("n3"), duplicate(message), deliver(message)]
+    const deliveries = [duplicate(message), crash("n3"), duplicate(message), deliver(message)]
+
     const small = shrinks(
-      asked,
-      scheduleOf(3, [timeout("n1"), heartbeat("n2"), ...asks]),
+      countsRequests,
+      scheduleOf(3, [timeout("n1"), heartbeat("n2"), ...deliveries]),
       [atMostTwo],
       "a message that arrives three times",
     )
@@ -227,8 +248,10 @@ group("8d", "Shrink", () => {
       figure3,
       "planted: commits an entry from an older term by counting replicas (Figure 8)",
     )
+
     const read = JSON.parse(JSON.stringify(schedule)) as Schedule
     shrinks(figure8, read, figure3, "Figure 8, with the schedule read from a file")
+
     const again = shrinks(figure8, small, figure3, "Figure 8, shrunk again")
     const most = small.actions.length
     const got = again.actions.length
@@ -238,6 +261,7 @@ group("8d", "Shrink", () => {
   check("8d.12", [27, 28], "`shrink` checks `properties` by default and leaves the given schedule unchanged", () => {
     const [first] = planted
     if (!first) return
+
     const schedule = violating(first.raft, 2)
     const text = JSON.stringify(schedule)
     const small = project.shrink(first.raft, schedule)
@@ -247,6 +271,7 @@ group("8d", "Shrink", () => {
       project.shrink(first.raft, schedule, project.properties),
       `${label}\nthe result when \`properties\` is passed explicitly`,
     )
+
     const { violation } = replay(first.raft, small, project.properties)
     holds(violation !== null, `${label}\nthe property that it breaks`, "one of `properties`", "none")
     same(JSON.stringify(schedule), text, `${label}\nthe schedule passed to shrink`)

@@ -1,6 +1,6 @@
 import { check, forSeeds, group, holds, same } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
-import type { Property, Raft, Schedule } from "../../projects/08-testing/contract.ts"
+import type { Property, Raft, Schedule, Violation } from "../../projects/08-testing/contract.ts"
 import { crash, deliver, drop, duplicate, heartbeat, propose, scheduleOf, timeout } from "./actions.ts"
 import { figure3, replay } from "../raft/reference.ts"
 import { noServer } from "./laws.ts"
@@ -15,6 +15,14 @@ import { requestVote, vote } from "../raft/build.ts"
 const voteTwice = await withBug("vote-twice")
 const logGap = await withBug("log-gap")
 
+const serversAndNumbers = /\bn?\d+/g
+
+/** Numbers that are neither part of a name nor after a decimal point. */
+const standaloneNumbers = /(?<![\w.])\d+/g
+
+/** A first character that would continue a name, as the 0 in n10 continues n1. */
+const continuesName = /^[\w-]/
+
 /** The lines of an explanation: those before the actions, the actions (found by their numbers), and those after. */
 interface Sections {
   readonly before: readonly string[]
@@ -24,18 +32,20 @@ interface Sections {
 
 function sectionsOf(text: string, count: number, scenario: string): Sections {
   const lines = text.split("\n")
-  const places: number[] = []
+  const lineIndexes: number[] = []
   for (let number = 1; number <= count; number++) {
-    const from = places.at(-1) ?? -1
+    const from = lineIndexes.at(-1) ?? -1
     const at = lines.findIndex((line, i) => i > from && startsWith(line, number))
     const expected = `a line starting with "${number}."`
     holds(at !== -1, `${scenario}\nexplain:\n${text}`, expected, "no such line in the right place")
-    places.push(at)
+    lineIndexes.push(at)
   }
-  const [first = 0, last = -1] = [places[0], places.at(-1)]
+
+  const first = lineIndexes[0] ?? lines.length
+  const last = lineIndexes.at(-1) ?? -1
   return {
-    before: lines.slice(0, count === 0 ? lines.length : first),
-    actions: places.map((at) => lines[at] ?? ""),
+    before: lines.slice(0, first),
+    actions: lineIndexes.map((at) => lines[at] ?? ""),
     after: lines.slice(last + 1),
   }
 }
@@ -55,7 +65,20 @@ function explains(raft: Raft, schedule: Schedule, properties: readonly Property[
   const { before, actions, after } = sectionsOf(text, taken.actions.length, scenario)
   const label = `${scenario}\nexplain:\n${text}`
   const head = before.join("\n")
+
+  requireHead(head, violation, properties, label)
+  requireActionLines(actions, taken, label)
+
+  const extraLine = after.find((line) => startsWith(line, taken.actions.length + 1))
+  same(extraLine ?? null, null, `${label}\nan extra numbered line after the last action`)
+  for (const node of world.nodes) requireRow(node, after, label)
+  return head
+}
+
+/** The text before the actions must name the violation, or no property if there is none. */
+function requireHead(head: string, violation: Violation | null, properties: readonly Property[], label: string): void {
   holds(head.trim() !== "", label, "lines before the first action that say what is broken, or that nothing is", "none")
+
   if (violation) {
     holds(head.includes(violation.property), label, `"${violation.property}" at the start`, head)
     if (violation.property !== "step throws") {
@@ -65,46 +88,65 @@ function explains(raft: Raft, schedule: Schedule, properties: readonly Property[
     const named = properties.filter(({ name }) => head.includes(name)).map(({ name }) => name)
     same(named, [], `${label}\nnothing is broken; properties mentioned at the start`)
   }
+}
+
+/** Each action's line must name its server, and different kinds of actions must be worded differently. */
+function requireActionLines(lines: readonly string[], taken: Schedule, label: string): void {
   for (const [i, action] of taken.actions.entries()) {
-    const line = actions[i] ?? ""
+    const line = lines[i] ?? ""
     holds(isIn(concerned(action), line), label, `${concerned(action)} on the line for action ${i + 1}`, line)
   }
+
   const kinds = taken.actions.map(({ type }) => (type === "duplicate" ? "deliver" : type))
-  const said = actions.map((line) => line.replace(/\bn?\d+/g, ""))
-  const isSaid = said.every((text, i) => kinds[said.indexOf(text)] === kinds[i])
-  holds(isSaid, label, "each action's line to say what happens", "the same text for different kinds of actions")
-  const more = after.find((line) => startsWith(line, taken.actions.length + 1))
-  same(more ?? null, null, `${label}\nan extra numbered line after the last action`)
-  for (const node of world.nodes) hasRow(node, after, label)
-  return head
+  const wordings = lines.map((line) => line.replace(serversAndNumbers, ""))
+  const isUnambiguous = wordings.every((wording, i) => kinds[wordings.indexOf(wording)] === kinds[i])
+  holds(isUnambiguous, label, "each action's line to say what happens", "the same text for different kinds of actions")
 }
 
 const roles = ["follower", "candidate", "leader"] as const
 
 /** Checks that the tables have a row for the server, with its name, the terms in its log (in order) and its role. */
-function hasRow({ id, log, role }: RaftNode, lines: readonly string[], label: string): void {
-  const terms = log.entries.map(({ term }) => term)
-  const own = lines
+function requireRow(node: RaftNode, lines: readonly string[], label: string): void {
+  const { id, log, role } = node
+  const rows = lines
     .map((line) => line.trim())
-    .filter((row) => row.startsWith(id) && !/^[\w-]/.test(row.slice(id.length)))
-  // The last table shows the final state.
-  const rows = own.filter((row) => roles.some((each) => row.includes(each))).slice(-1)
-  const fits = rows.some((row) => {
-    const end = row.lastIndexOf(role)
-    if (end === -1 || roles.some((other) => other !== role && row.includes(other))) return false
-    const numbers = (row.slice(id.length, end).match(/(?<![\w.])\d+/g) ?? []).map(Number)
-    if (numbers.length > 3 * terms.length + 10) return false
-    let at = 0
-    for (const number of numbers) if (number === terms[at]) at++
-    return at === terms.length
-  })
-  const expected = `a line after the last action that starts with ${id}, followed by the terms ${terms.join(" ") || "(none)"} and the role ${role}`
-  holds(fits, label, expected, lines.filter((line) => line.includes(id)).join("\n") || "no line for this server")
+    .filter((row) => row.startsWith(id) && !continuesName.test(row.slice(id.length)))
+    .filter((row) => roles.some((name) => row.includes(name)))
+  const finalRow = rows.at(-1) // the last table shows the final state
+  const isRight = finalRow !== undefined && showsServer(finalRow, node)
+
+  const terms = log.entries.map(({ term }) => term).join(" ") || "(none)"
+  const expected = `a line after the last action that starts with ${id}, followed by the terms ${terms} and the role ${role}`
+  const got = lines.filter((line) => line.includes(id)).join("\n") || "no line for this server"
+  holds(isRight, label, expected, got)
+}
+
+/** Whether a row has the terms of a server's log in order, perhaps among other numbers, and then its role. */
+function showsServer(row: string, { id, log, role }: RaftNode): boolean {
+  const roleAt = row.lastIndexOf(role)
+  const hasOtherRole = roles.some((other) => other !== role && row.includes(other))
+  if (roleAt === -1 || hasOtherRole) return false
+
+  const terms = log.entries.map(({ term }) => term)
+  const numbers = row.slice(id.length, roleAt).match(standaloneNumbers) ?? []
+  const maxNumbers = 3 * terms.length + 10 // a much longer list could contain any log
+  if (numbers.length > maxNumbers) return false
+
+  let matched = 0
+  for (const number of numbers) {
+    if (Number(number) === terms[matched]) matched++
+  }
+  return matched === terms.length
 }
 
 /** n3 votes for n1, which leads term 1; with the planted bug vote-twice, n3 votes for n2 as well. */
 const elect = [timeout("n1"), deliver(requestVote("n1", "n3", 1)), deliver(vote("n3", "n1", 1))]
-const both = scheduleOf(3, [...elect, timeout("n2"), deliver(requestVote("n2", "n3", 1)), deliver(vote("n3", "n2", 1))])
+const twoLeaders = scheduleOf(3, [
+  ...elect,
+  timeout("n2"),
+  deliver(requestVote("n2", "n3", 1)),
+  deliver(vote("n3", "n2", 1)),
+])
 
 group("8e", "Explain", () => {
   check("8e.1", [30, 31, 32], "`explain` also works for a schedule that breaks nothing", () => {
@@ -113,10 +155,12 @@ group("8e", "Explain", () => {
   })
 
   check("8e.2", [30], "an explanation starts with the broken property's name and description", () => {
-    explains(voteTwice, both, figure3, "planted: vote-twice")
+    explains(voteTwice, twoLeaders, figure3, "planted: vote-twice")
+
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
     const beats = [heartbeat("n1"), heartbeat("n2"), heartbeat("n2")]
     explains(counters(9), scheduleOf(2, beats), [many], "servers that count heartbeats; a count of 2 is forbidden")
+
     const failing = toy((_, { type }) => {
       if (type === "propose") throw new RangeError("no proposals today")
       return undefined
@@ -128,10 +172,14 @@ group("8e", "Explain", () => {
   })
 
   check("8e.3", [30, 31], "`explain` checks `properties` by default", () => {
-    const text = project.explain(voteTwice, both)
-    const scenario = `planted: vote-twice\n${formatSchedule(both)}\nexplain`
-    same(text, project.explain(voteTwice, both, project.properties), `${scenario}, with and without \`properties\``)
-    explains(voteTwice, both, project.properties, "planted: vote-twice")
+    const text = project.explain(voteTwice, twoLeaders)
+    const scenario = `planted: vote-twice\n${formatSchedule(twoLeaders)}\nexplain`
+    same(
+      text,
+      project.explain(voteTwice, twoLeaders, project.properties),
+      `${scenario}, with and without \`properties\``,
+    )
+    explains(voteTwice, twoLeaders, project.properties, "planted: vote-twice")
   })
 
   check("8e.4", [31], "every kind of action gets a line that includes its number and its server", () => {
@@ -153,12 +201,14 @@ group("8e", "Explain", () => {
       ...Array.from({ length: n }, () => timeout(server)),
       propose(server, "x"),
     ]
+
     const logging = toy((node, event) => {
       if (event.type === "electionTimeout") return { set: { currentTerm: node.currentTerm + 1, role: "candidate" } }
       if (event.type === "heartbeatTimeout") return { set: { role: "leader" } }
       const { state } = commandLoggers.step(node, event)
       return state === node ? undefined : { set: state }
     })
+
     const first = [...timeouts("n1", 31), propose("n1", "x"), ...timeouts("n1", 4)]
     const schedule = scheduleOf(3, [...first, ...timeouts("n2", 33), heartbeat("n1")])
     explains(logging, schedule, [], "servers that log every command and count timeouts as terms")
@@ -169,6 +219,7 @@ group("8e", "Explain", () => {
       for (const raft of [logGap, voteTwice]) {
         explains(raft, violating(raft, seed), figure3, "a random schedule on a Raft with a planted bug")
       }
+
       const actions = Array.from(walk(correct, 5, seed + 2, 120), ({ action }) => action)
       explains(correct, { servers: 5, actions }, figure3, "a random schedule on a correct Raft with five servers")
     })

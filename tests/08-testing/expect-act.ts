@@ -1,3 +1,4 @@
+/** Checks of `act`, which performs one action on a cluster state. */
 import { holds, matches, same } from "#suite"
 import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Acted, Action, Raft, World } from "../../projects/08-testing/contract.ts"
@@ -48,14 +49,18 @@ export function expectAct({ inFlight, action, answers = [], receives, after, inA
     got.push([node.id, event])
     return { set: { commitIndex: node.commitIndex + 1 }, send: answers.map((message) => ({ ...message })), effects }
   })
+
   const world = worldOf(inFlight)
   const scenario = `${formatWorld(world)}\n${formatAction(action)}`
   const { world: reached, moment } = acts(raft, world, action)
+
   const [id = "nobody"] = receives ?? []
   matches(got, receives ? [receives] : [], `${scenario}: which server received what`)
   same(moment?.after.id ?? "nobody", id, `${scenario}: the moment's server`)
+
   const nodes = world.nodes.map((node) => (node.id === id ? { ...node, commitIndex: 1 } : node))
   same(reached.nodes, nodes, `${scenario}; each server counts its events: the servers afterwards`)
+
   const inOrder = (all: readonly Message[]) => (inAnyOrder ? all.map(textOf).toSorted() : all)
   const order = inAnyOrder ? "in any order" : "in order"
   same(inOrder(reached.inFlight), inOrder(after), `${scenario}: what is in flight, ${order}`)

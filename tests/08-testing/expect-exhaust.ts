@@ -1,3 +1,11 @@
+/**
+ * The shorthand for checks of `exhaust`. For example,
+ *
+ *     expectNoViolation(protocols.clocks, { servers: 2, terms: 1, symmetry: false }, { states: 4, depth: 2 })
+ *
+ * explores a protocol from `protocols.ts` on two servers, up to term 1, with all other bounds at 0. The search must
+ * visit 4 states, of which the farthest is 2 moves from the start.
+ */
 import { holds, matches, same } from "#suite"
 import type { Exhausted, ExhaustOptions } from "../../projects/08-testing/contract.ts"
 import { replay } from "../raft/reference.ts"
@@ -15,11 +23,8 @@ export interface Search extends Partial<ExhaustOptions["bounds"]>, Pick<Options,
 
 function optionsOf(search: Search): Options {
   const { servers = 0, terms = 0, entries = 0, messages = 0, crashes = 0, properties = [], ...rest } = search
-  return {
-    ...rest,
-    bounds: { servers, terms, entries, messages, crashes },
-    ...(properties !== "default" && { properties }),
-  }
+  const options = { ...rest, bounds: { servers, terms, entries, messages, crashes } }
+  return properties === "default" ? options : { ...options, properties }
 }
 
 /**
@@ -30,12 +35,9 @@ function optionsOf(search: Search): Options {
 export function expectNoViolation({ what, raft }: Protocol, search: Search, expected: Partial<Exhausted> = {}): void {
   const options = optionsOf(search)
   const got = project.exhaust({ ...options, raft })
-  const wanted = {
-    complete: true,
-    found: null,
-    ...expected,
-    ...(expected.never && { never: expected.never.toSorted() }),
-  }
+
+  const wanted = { complete: true, found: null, ...expected }
+  if (wanted.never) wanted.never = wanted.never.toSorted()
   matches({ ...got, never: got.never.toSorted() }, wanted, `${what}\n${formatSearch(options)}`)
 }
 
@@ -54,21 +56,25 @@ export function expectViolation(
   holds(found !== null, scenario, "a violation", "null")
   if (!found) return
   same(complete, false, `${scenario}\n\`complete\`, after a violation was found`)
+
   const { schedule, violation } = found
-  const proof = `${scenario}\n${formatSchedule(schedule)}`
-  same(schedule.servers, options.bounds.servers, `${proof}\nthe schedule's number of servers`)
-  const again = replay(options.raft, schedule, options.properties ?? project.properties)
-  const wrong = again.violation
+  const label = `${scenario}\n${formatSchedule(schedule)}`
+  same(schedule.servers, options.bounds.servers, `${label}\nthe schedule's number of servers`)
+
+  const replayed = replay(options.raft, schedule, options.properties ?? project.properties)
   same(
     violation.property,
-    wrong?.property,
-    `${proof}\nthe reported property, compared with the one broken when the suite replays the schedule`,
+    replayed.violation?.property,
+    `${label}\nthe reported property, compared with the one broken when the suite replays the schedule`,
   )
-  // The violation's description may contain more than just the error message.
-  const sentence = violation.property === "step throws" ? wrong?.what.replace(/^\w+: /, "") : wrong?.what
-  holds(violation.what.includes(sentence ?? ""), `${proof}\nwhat is wrong`, sentence ?? "", violation.what)
-  same(again.schedule.actions.length, schedule.actions.length, `${proof}\nreplayed by the suite: actions taken`)
-  if (actions !== undefined) same(schedule.actions.length, actions, `${proof}\nits length (no shorter one exists)`)
+
+  // For a step that throws, only the error's message is required, without a prefix such as "RangeError: ".
+  const description = replayed.violation?.what ?? ""
+  const sentence = violation.property === "step throws" ? description.replace(/^\w+: /, "") : description
+  holds(violation.what.includes(sentence), `${label}\nwhat is wrong`, sentence, violation.what)
+
+  same(replayed.schedule.actions.length, schedule.actions.length, `${label}\nreplayed by the suite: actions taken`)
+  if (actions !== undefined) same(schedule.actions.length, actions, `${label}\nits length (no shorter one exists)`)
 }
 
 export function formatSearch({ bounds, mode = "messages", symmetry = true, maxStates, properties }: Options): string {

@@ -1,3 +1,4 @@
+// The shorthand for searches is explained in `expect-exhaust.ts`.
 import { check, group } from "#suite"
 import { figure3 } from "../raft/reference.ts"
 import { expectNoViolation, expectViolation } from "./expect-exhaust.ts"
@@ -37,11 +38,13 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
         { servers: 2, terms: 1, messages: 1, symmetry: false },
         { states: 21, depth: 4 },
       )
+
       expectNoViolation(
         protocols.callers,
         { servers: 2, terms: 2, messages: 2, symmetry: false },
         { states: 137, depth: 8 },
       )
+
       expectNoViolation(protocols.relays(3), { servers: 2, messages: 2, symmetry: false }, { states: 22, depth: 6 })
       expectNoViolation(protocols.relays(3), { servers: 3, messages: 2, symmetry: false }, { states: 46, depth: 6 })
       expectNoViolation(protocols.pollers, { servers: 2, messages: 3, symmetry: false }, { states: 96, depth: 6 })
@@ -51,11 +54,13 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   check("8f.5", [33], "moves that would put too many different messages in flight are skipped", () => {
     expectNoViolation(protocols.callers, { servers: 3, terms: 2, messages: 1 }, { states: 1, depth: 0 })
     expectNoViolation(protocols.callers, { servers: 2, terms: 3, messages: 0 }, { states: 1, depth: 0 })
+
     expectNoViolation(
       protocols.callers,
       { servers: 3, terms: 1, messages: 2, symmetry: false },
       { states: 1025, depth: 9 },
     )
+
     expectNoViolation(protocols.pingPong(4), { servers: 2, messages: 1, symmetry: false }, { states: 21, depth: 5 })
     expectNoViolation(protocols.pingPong(4), { servers: 2, messages: 2, symmetry: false }, { states: 210, depth: 10 })
     expectNoViolation(protocols.pingPong(4), { servers: 2, messages: 3, symmetry: false }, { states: 941, depth: 11 })
@@ -68,11 +73,13 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     () => {
       expectNoViolation(protocols.counters(3), { servers: 2, crashes: 1, symmetry: false }, { states: 32 })
       expectNoViolation(protocols.counters(3), { servers: 2, crashes: 2, symmetry: false }, { states: 48 })
+
       expectNoViolation(
         protocols.callers,
         { servers: 2, terms: 2, messages: 2, crashes: 1, symmetry: false },
         { depth: 9 },
       )
+
       for (const symmetry of [true, false]) {
         expectViolation(
           protocols.counters(3),
@@ -113,73 +120,88 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
         { servers: 2, terms: 1, entries: 1, messages: 2, crashes: 1, properties: [laws.stepsBack, laws.allLead] },
         { states: 855, depth: 11, never: ["steps-back", "all-lead"] },
       )
+
       expectNoViolation(
         protocols.random(54),
         { servers: 2, terms: 1, entries: 1, messages: 2, crashes: 1, symmetry: false },
         { states: 1667, depth: 11 },
       )
+
       expectNoViolation(
         protocols.random(57),
         { servers: 2, terms: 1, entries: 1, messages: 2, crashes: 1, properties: [laws.stepsBack, laws.allLead] },
         { states: 516, depth: 8, never: ["steps-back"] },
       )
+
       expectNoViolation(
         protocols.random(57),
         { servers: 2, terms: 1, entries: 1, messages: 2, crashes: 1, symmetry: false },
         { states: 1024, depth: 8 },
       )
+
       expectNoViolation(
         protocols.random(11),
         { servers: 2, terms: 1, entries: 1, messages: 2 },
         { states: 311, depth: 9 },
       )
+
       expectNoViolation(
         protocols.random(11),
         { servers: 2, terms: 1, entries: 1, messages: 2, symmetry: false },
         { states: 597, depth: 9 },
       )
+
       expectNoViolation(
         protocols.random(73),
         { servers: 2, terms: 1, entries: 1, messages: 2 },
         { states: 147, depth: 8 },
       )
+
       expectNoViolation(
         protocols.random(73),
         { servers: 2, terms: 1, entries: 1, messages: 2, symmetry: false },
         { states: 278, depth: 8 },
       )
+
       expectNoViolation(protocols.random(28), { servers: 3, terms: 1, messages: 1 }, { states: 66, depth: 9 })
+
       expectNoViolation(
         protocols.random(28),
         { servers: 3, terms: 1, messages: 1, symmetry: false },
         { states: 340, depth: 9 },
       )
+
       expectNoViolation(
         protocols.random(91),
         { servers: 3, terms: 1, messages: 1, properties: [laws.stepsBack, laws.allLead] },
         { states: 127, depth: 12, never: ["steps-back"] },
       )
+
       expectNoViolation(
         protocols.random(91),
         { servers: 3, terms: 1, messages: 1, symmetry: false },
         { states: 649, depth: 12 },
       )
+
       for (const symmetry of [true, false]) {
         expectViolation(
           protocols.random(9),
           { servers: 2, terms: 1, entries: 1, messages: 2, crashes: 1, symmetry, properties: [laws.noNotedLeader] },
           { actions: 5 },
         )
+
         expectViolation(
           protocols.random(113),
           { servers: 2, terms: 1, entries: 1, messages: 2, symmetry, properties: [laws.noNotedLeader] },
           { actions: 9 },
         )
+
         expectViolation(
           protocols.random(18),
           { servers: 3, terms: 1, messages: 2, symmetry, properties: [laws.noNotedLeader] },
           { actions: 5 },
         )
+
         expectViolation(
           protocols.random(35),
           { servers: 3, terms: 1, messages: 2, symmetry, properties: [laws.noNotedLeader] },
@@ -200,16 +222,19 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
         { servers: 2, terms: 2, entries: 1, messages: 2 },
         { states: 1718, depth: 18 },
       )
+
       expectNoViolation(
         protocols.correct,
         { servers: 2, terms: 2, entries: 1, messages: 2, symmetry: false },
         { states: 3429, depth: 18 },
       )
+
       expectNoViolation(
         protocols.correct,
         { servers: 2, terms: 2, entries: 2, messages: 1, properties: figure3 },
         { states: 506, depth: 19 },
       )
+
       expectNoViolation(
         protocols.correct,
         { servers: 2, terms: 2, entries: 2, messages: 1, symmetry: false, properties: figure3 },

@@ -1,3 +1,4 @@
+// The shorthand for searches is explained in `expect-exhaust.ts`.
 import { check, group, refuses } from "#suite"
 import type { Always } from "../../projects/08-testing/contract.ts"
 import { figure3 } from "../raft/reference.ts"
@@ -32,12 +33,14 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       )
     }
     expectViolation(planted("vote-twice"), { servers: 3, terms: 1, messages: 3, properties: "default" })
+
     for (const symmetry of [true, false]) {
       expectViolation(
         planted("count-refusals"),
         { servers: 3, terms: 2, entries: 1, messages: 2, symmetry, properties: figure3 },
         { actions: 10 },
       )
+
       expectViolation(
         planted("commit-self-only"),
         { servers: 3, terms: 2, entries: 1, messages: 2, symmetry, properties: figure3 },
@@ -79,6 +82,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       throw new RangeError("no verdict")
     }
     const property: Always = { kind: "always", name: "throws", of: "step", broken }
+
     const bounds = { servers: 1, terms: 1, entries: 0, messages: 0, crashes: 0 }
     const exhaust = () => project.exhaust({ raft: protocols.jumpers.raft, bounds, properties: [property] })
     refuses(exhaust, "RangeError", ["no verdict"], "exhaust; after a step, a property's `broken` throws a RangeError")
@@ -94,11 +98,13 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
         { servers: 2, terms: 1, messages: 4, mode: "rounds", symmetry: false },
         { states: 9, depth: 2 },
       )
+
       expectNoViolation(
         protocols.callers,
         { servers: 3, terms: 1, messages: 6, mode: "rounds", symmetry: false },
         { states: 125, depth: 3 },
       )
+
       expectViolation(protocols.voteAnnouncers, {
         servers: 3,
         terms: 1,
@@ -106,6 +112,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
         mode: "rounds",
         properties: [laws.votesBelow(1)],
       })
+
       expectViolation(protocols.voteAnnouncers, {
         servers: 3,
         terms: 1,
@@ -113,6 +120,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
         mode: "rounds",
         properties: [laws.votesBelow(2)],
       })
+
       expectNoViolation(
         protocols.voteAnnouncers,
         { servers: 3, terms: 1, messages: 8, mode: "rounds", properties: [laws.hearsWhoWon, laws.hasTwoVotes] },
@@ -131,16 +139,19 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
         { servers: 2, messages: 4, mode: "rounds", symmetry: false },
         { states: 4, depth: 2 },
       )
+
       expectNoViolation(
         protocols.pollers,
         { servers: 3, messages: 6, mode: "rounds", symmetry: false },
         { states: 64, depth: 3 },
       )
+
       expectNoViolation(
         protocols.pingPong(5),
         { servers: 2, messages: 4, mode: "rounds", symmetry: false },
         { states: 3, depth: 1 },
       )
+
       expectViolation(
         protocols.pingPong(5),
         { servers: 2, messages: 4, mode: "rounds", symmetry: false, properties: [laws.never(5)] },
@@ -155,21 +166,25 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       { servers: 2, terms: 3, messages: 2, mode: "rounds", symmetry: false },
       { states: 16, depth: 6 },
     )
+
     expectNoViolation(
       protocols.commandLoggers,
       { servers: 2, entries: 3, messages: 2, mode: "rounds", symmetry: false },
       { states: 16, depth: 6 },
     )
+
     expectNoViolation(
       protocols.counters(4),
       { servers: 2, messages: 2, mode: "rounds", symmetry: false },
       { states: 25, depth: 8 },
     )
+
     expectViolation(
       protocols.counters(3),
       { servers: 2, messages: 2, crashes: 1, mode: "rounds", symmetry: false, properties: [laws.neverBack] },
       { actions: 2 },
     )
+
     expectNoViolation(protocols.counters(3), {
       servers: 2,
       messages: 2,
@@ -206,7 +221,9 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       mode: "rounds",
       properties: "default",
     })
+
     expectNoViolation(protocols.correct, { servers: 3, terms: 1, entries: 1, messages: 2, properties: "default" })
+
     expectViolation(planted("vote-any-log"), {
       servers: 3,
       terms: 3,

@@ -1,5 +1,6 @@
+// The shorthand for searches is explained in `expect-exhaust.ts`.
 import { check, forSeeds, group, matches, same } from "#suite"
-import type { ExhaustProgress } from "../../projects/08-testing/contract.ts"
+import type { Exhausted, ExhaustProgress } from "../../projects/08-testing/contract.ts"
 import { exhaust } from "../raft/reference.ts"
 import { expectNoViolation, expectViolation, formatSearch } from "./expect-exhaust.ts"
 import { laws, sometimesNames } from "./laws.ts"
@@ -15,6 +16,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
         { never: ["steps-to-4"] },
       )
     }
+
     for (const servers of [1, 2, 3]) {
       expectNoViolation(
         protocols.counters(3),
@@ -22,6 +24,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
         { never: ["steps-to-4"] },
       )
     }
+
     for (const servers of [1, 2, 3]) {
       for (const mode of ["messages", "rounds"] as const) {
         expectNoViolation(
@@ -31,9 +34,11 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
         )
       }
     }
+
     for (const mode of ["messages", "rounds"] as const) {
       expectNoViolation(protocols.idlers, { servers: 2, mode, properties: [laws.standsStill] }, { never: [] })
     }
+
     const { what, raft } = protocols.clocks
     const options = { raft, bounds: { servers: 2, terms: 1, entries: 0, messages: 0, crashes: 0 } }
     const { never } = project.exhaust(options)
@@ -45,52 +50,22 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   })
 
   check("8f.24", [40], "the search stops at `maxStates` states and is reported as incomplete", () => {
-    expectNoViolation(
-      protocols.clocks,
-      { servers: 3, terms: 4, symmetry: false, maxStates: 1 },
-      { states: 1, depth: 0, complete: false },
-    )
-    for (const maxStates of [2, 4]) {
-      expectNoViolation(
-        protocols.clocks,
-        { servers: 3, terms: 4, symmetry: false, maxStates },
-        { depth: 1, complete: false },
-      )
-    }
-    expectNoViolation(
-      protocols.clocks,
-      { servers: 3, terms: 4, symmetry: false, maxStates: 4 },
-      { states: 4, complete: false },
-    )
-    for (const maxStates of [5, 10]) {
-      expectNoViolation(
-        protocols.clocks,
-        { servers: 3, terms: 4, symmetry: false, maxStates },
-        { depth: 2, complete: false },
-      )
-    }
-    expectNoViolation(
-      protocols.clocks,
-      { servers: 3, terms: 4, symmetry: false, maxStates: 11 },
-      { depth: 3, complete: false },
-    )
-    expectNoViolation(
-      protocols.clocks,
-      { servers: 3, terms: 4, symmetry: false, maxStates: 60 },
-      { states: 60, complete: false },
-    )
-    expectNoViolation(
-      protocols.clocks,
-      { servers: 3, terms: 4, symmetry: false, maxStates: 124 },
-      { states: 124, complete: false },
-    )
-    for (const maxStates of [125, 126]) {
-      expectNoViolation(
-        protocols.clocks,
-        { servers: 3, terms: 4, symmetry: false, maxStates },
-        { states: 125, complete: true },
-      )
-    }
+    // Without a limit, this search finds 125 states.
+    const expectWithLimit = (maxStates: number, expected: Partial<Exhausted>) =>
+      expectNoViolation(protocols.clocks, { servers: 3, terms: 4, symmetry: false, maxStates }, expected)
+
+    expectWithLimit(1, { states: 1, depth: 0, complete: false })
+    expectWithLimit(2, { depth: 1, complete: false })
+    expectWithLimit(4, { depth: 1, complete: false })
+    expectWithLimit(4, { states: 4, complete: false })
+    expectWithLimit(5, { depth: 2, complete: false })
+    expectWithLimit(10, { depth: 2, complete: false })
+    expectWithLimit(11, { depth: 3, complete: false })
+    expectWithLimit(60, { states: 60, complete: false })
+    expectWithLimit(124, { states: 124, complete: false })
+    expectWithLimit(125, { states: 125, complete: true })
+    expectWithLimit(126, { states: 125, complete: true })
+
     expectViolation(protocols.counters(100), { servers: 1, maxStates: 10, properties: [laws.never(9)] }, { actions: 9 })
     expectNoViolation(protocols.counters(1000000000), { servers: 2, maxStates: 500 }, { states: 500, complete: false })
   })
@@ -98,32 +73,39 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   check("8f.26", [33, 34], "for additional random protocols, the number of states and the depth match ours", () => {
     forSeeds(8600, 8, (seed) => {
       const { what, raft } = protocols.random(seed)
-      const bounds = {
-        servers: seed % 4 === 0 ? 3 : 2,
-        terms: 1,
-        entries: 0,
-        messages: seed % 4 === 0 ? 1 : 2,
-        crashes: 0,
-      }
+      const size = seed % 4 === 0 ? { servers: 3, messages: 1 } : { servers: 2, messages: 2 }
+      const bounds = { servers: size.servers, terms: 1, entries: 0, messages: size.messages, crashes: 0 }
       const options = { raft, bounds, symmetry: seed % 2 === 0, properties: [laws.stepsBack] }
+
       const { states, depth, never } = exhaust(options)
       matches(project.exhaust(options), { states, depth, never }, `${what}\n${formatSearch(options)}`)
     })
   })
 
   check("8f.25", [40], "`onProgress` is called once per depth, with the number of states found so far", () => {
-    for (const [name, symmetry, terms, messages, ...levels] of [
-      ["clocks", false, 2, 0, 4, 10, 17, 23, 26, 27, 27],
-      ["clocks", true, 2, 0, 2, 4, 6, 8, 9, 10, 10],
-      ["callers", false, 2, 2, 3, 12, 28, 53, 85, 113, 133, 137, 137],
-      ["idlers", true, 0, 0, 1],
-    ] as const) {
-      const { what, raft } = protocols[name]
-      const bounds = { servers: messages > 0 ? 2 : 3, terms, entries: 0, messages, crashes: 0 }
+    // `levels` is the number of states found so far, at each depth.
+    const { clocks, callers, idlers } = protocols
+    const cases = [
+      { ...clocks, symmetry: false, servers: 3, terms: 2, messages: 0, levels: [4, 10, 17, 23, 26, 27, 27] },
+      { ...clocks, symmetry: true, servers: 3, terms: 2, messages: 0, levels: [2, 4, 6, 8, 9, 10, 10] },
+      {
+        ...callers,
+        symmetry: false,
+        servers: 2,
+        terms: 2,
+        messages: 2,
+        levels: [3, 12, 28, 53, 85, 113, 133, 137, 137],
+      },
+      { ...idlers, symmetry: true, servers: 3, terms: 0, messages: 0, levels: [1] },
+    ]
+
+    for (const { what, raft, symmetry, servers, terms, messages, levels } of cases) {
+      const bounds = { servers, terms, entries: 0, messages, crashes: 0 }
       const progress: ExhaustProgress[] = []
       const options = { raft, bounds, symmetry, properties: [] }
       const onProgress = ({ states, depth }: ExhaustProgress) => progress.push({ states, depth })
       const { depth } = project.exhaust({ ...options, onProgress })
+
       const expected = levels.map((states, i) => ({ states, depth: i }))
       const scenario = `${what}\n${formatSearch(options)}`
       matches(progress, expected, `${scenario}\nthe calls to onProgress`)

@@ -3,30 +3,33 @@ import { cpuTime } from "../../workshop/suite/watchdog.ts"
 import { alarm, falseAlarm, ours, own, rightOnes, score, inCatalogue, type Alarm, type MutantRaft } from "./scores.ts"
 
 /** Checks that none of the student's checks throws on a correct Raft. */
-function passes(wrong: Alarm | null, what: string): void {
-  if (wrong?.hung) fail("hung", `your check "${wrong.check}" did not finish on ${what}`)
-  if (wrong) holds(false, what, "all of your checks to pass", `"${wrong.check}" throws: ${wrong.message}`)
+function requireNoAlarm(failure: Alarm | null, what: string): void {
+  if (failure?.hung) fail("hung", `your check "${failure.check}" did not finish on ${what}`)
+  if (failure) holds(false, what, "all of your checks to pass", `"${failure.check}" throws: ${failure.message}`)
 }
 
 /** The result on our correct Raft. If a check throws on this Raft, its results on other Rafts are meaningless. */
 const resultOnOurs = perProject(() => ({ alarm: alarm({ raft: ours }) }))
 
 async function requireSound(): Promise<void> {
-  passes(await resultOnOurs().alarm, "our Raft, without a planted bug")
+  requireNoAlarm(await resultOnOurs().alarm, "our Raft, without a planted bug")
 }
 
 /** The first bug in the catalogue that makes a check throw. Requiring one rules out checks that can never fail. */
 const firstFound = perProject(() => ({ bug: findOne() }))
 
 async function findOne(): Promise<MutantRaft> {
-  for (const bug of inCatalogue) if ((await alarm(bug)) !== null) return bug
+  for (const bug of inCatalogue) {
+    const failure = await alarm(bug)
+    if (failure) return bug
+  }
   return fail("broken", "none of your checks finds a bug from the catalogue")
 }
 
 /** The CPU time budget, in milliseconds, for each check in this file that runs the student's checks on many Rafts. */
 const budget = 24_000
 
-const numbers = [4, 5, 6, 7] as const
+const raftProjects = [4, 5, 6, 7] as const
 
 group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
   check("8g.1", [41], "your checks pass on our Raft", async () => {
@@ -34,8 +37,8 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
     await firstFound().bug
   })
 
-  for (const [i, stage] of numbers.entries()) {
-    const variants = rightOnes.filter((each) => each.stage === stage)
+  for (const [i, stage] of raftProjects.entries()) {
+    const variants = rightOnes.filter((variant) => variant.stage === stage)
     check(
       `8g.${2 + i}`,
       [41],
@@ -48,15 +51,15 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
           const scenario = `a correct Raft, which differs from ours in project ${stage}: ${what}\n(this is allowed: ${why})`
           const expected = "your checks to take at most a second on each Raft"
           holds(cpuTime() < end, scenario, expected, "time ran out before this Raft was tried")
-          passes(await falseAlarm(variant), scenario)
+          requireNoAlarm(await falseAlarm(variant), scenario)
         }
         await firstFound().bug
       },
     )
   }
 
-  for (const [i, stage] of numbers.entries()) {
-    const bugs = inCatalogue.filter((each) => each.stage === stage)
+  for (const [i, stage] of raftProjects.entries()) {
+    const bugs = inCatalogue.filter((bug) => bug.stage === stage)
     check(
       `8g.${6 + i}`,
       [42],
@@ -65,13 +68,20 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
       async () => {
         const end = cpuTime() + budget
         await requireSound()
+
         const missed: MutantRaft[] = []
-        for (const bug of bugs) if (cpuTime() > end || (await alarm(bug)) === null) missed.push(bug)
+        for (const bug of bugs) {
+          const hasTime = cpuTime() <= end
+          const failure = hasTime ? await alarm(bug) : null
+          if (!failure) missed.push(bug)
+        }
+
+        const descriptions = missed.map(({ id, what }) => `${id} (${what})`)
         holds(
           missed.length === 0,
           `our Raft with each project ${stage} bug in the catalogue, one at a time`,
           "for each bug, a check that throws",
-          `none for ${missed.map(({ id, what }) => `${id} (${what})`).join("; ")}`,
+          `none for ${descriptions.join("; ")}`,
         )
       },
     )
@@ -85,27 +95,27 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
       { points: 4, afterPrevious: i > 0 }, // each check reuses the previous check's results
       async () => {
         await requireSound()
-        const { caught, tried, all, projects: by } = await score(enough, budget)
+
+        const { caught, tried, all, projects } = await score(enough, budget)
+        const got =
+          tried < all
+            ? `${caught} of the ${tried} that could be tried in ${budget / 1000} s (${projects}): your checks take too long`
+            : `${caught} (${projects})`
         holds(
           caught >= enough,
           `our Raft with each of ${all} planted bugs that are not in the catalogue, one at a time`,
           `at least ${enough} that make a check throw`,
-          tried < all
-            ? `${caught} of the ${tried} that could be tried in ${budget / 1000} s (${by}): your checks take too long`
-            : `${caught} (${by})`,
+          got,
         )
       },
     )
   }
+
   for (const [i, { id, raft }] of own.entries()) {
     check(`8g.${13 + i}`, [43], `your checks find ${id}, a bug planted by your instructor`, async () => {
       await requireSound()
-      holds(
-        (await alarm({ raft })) !== null,
-        "our Raft with a planted bug that is not in the catalogue",
-        "a check that throws",
-        "none",
-      )
+      const failure = await alarm({ raft })
+      holds(failure !== null, "our Raft with a planted bug that is not in the catalogue", "a check that throws", "none")
     })
   }
 })

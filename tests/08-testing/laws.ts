@@ -1,10 +1,11 @@
+/** Small properties that checks pass to the project under test, and functions that make them. */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Always, Moment, Property, Sometimes } from "../../projects/08-testing/contract.ts"
 
 /** The names of the three `sometimes` properties that the spec requires. */
 export const sometimesNames = ["a leader is elected", "an entry is committed", "entries are committed in two terms"]
 
-/** Properties of the protocols in `protocols.ts`. */
+/** Properties of the protocols in `protocols.ts`. Those protocols keep their counters in `commitIndex`. */
 export const laws = {
   never: (n: number) => noServer(`never-${n}`, ({ commitIndex }) => commitIndex === n),
   votesBelow: (n: number) => noServer(`votes-below-${n}`, ({ votesGranted }) => votesGranted.length >= n),
@@ -30,27 +31,27 @@ export function stateProperty(name: string, broken: Always["broken"]): Always {
   return { kind: "always", name, of: "state", broken }
 }
 
-/** A property that always holds and passes every moment to `see`. */
-export function observer(see: (moment: Moment) => void): Always {
+/** A property that always holds and passes every moment to `onMoment`. */
+export function observer(onMoment: (moment: Moment) => void): Always {
   return stateProperty("an observer", (moment) => {
-    see(moment)
+    onMoment(moment)
     return null
   })
 }
 
-/** A property of a state: broken when `is` is true for any server. */
-export function noServer(name: string, is: (node: RaftNode) => boolean): Always {
+/** A property of a state: broken when `isForbidden` is true for any server. */
+export function noServer(name: string, isForbidden: (node: RaftNode) => boolean): Always {
   return stateProperty(name, ({ nodes }) => {
-    const bad = nodes.find(is)
+    const bad = nodes.find(isForbidden)
     return bad ? `${bad.id} is in a forbidden state` : null
   })
 }
 
-export function happens(name: string, of: Sometimes["of"], is: (moment: Moment) => boolean): Sometimes {
-  return { kind: "sometimes", name, of, happens: is }
+export function happens(name: string, of: Sometimes["of"], condition: (moment: Moment) => boolean): Sometimes {
+  return { kind: "sometimes", name, of, happens: condition }
 }
 
-function noStep(name: string, is: (moment: Moment) => boolean): Property {
-  const broken = (moment: Moment) => (is(moment) ? `${moment.after.id} took a forbidden step` : null)
+function noStep(name: string, isForbidden: (moment: Moment) => boolean): Property {
+  const broken = (moment: Moment) => (isForbidden(moment) ? `${moment.after.id} took a forbidden step` : null)
   return { kind: "always", name, of: "step", broken }
 }

@@ -1,11 +1,21 @@
+/**
+ * The shorthand for moments and histories, which are built without any of the student's code. For example,
+ *
+ *     momentOf({
+ *       before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2) })],
+ *       after: { id: "n3", role: "leader" },
+ *       history: { leaders: { 7: "n1" }, committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }) },
+ *     })
+ *
+ * is the step in which n3, whose two entries have the terms 1 and 2, becomes the leader of term 9. n1 and n2 are in
+ * their initial state. Earlier, n1 led term 7, entry 1 was committed in term 1, and entry 2 in term 7.
+ */
 import type { Entry, Index, Json, Log, RaftNode, Term } from "../../projects/03-planning/contract.ts"
 import type { History, Moment } from "../../projects/08-testing/contract.ts"
 import { candidate, entryOf, leader, server, servers } from "../raft/build.ts"
 import { emptyHistory, figure3, remember } from "../raft/reference.ts"
 
-/** Creates moments without using any of the student's code. */
-
-export interface Change {
+export interface MomentSpec {
   /** Servers that are not listed are in their initial state. */
   readonly before?: readonly RaftNode[]
   /** What changes in one server. With a `role`, its vote and a leader's tables are set to match. */
@@ -17,29 +27,27 @@ export interface Change {
  * The moment when one server's state changes. No property is broken beforehand, so it makes no difference
  * whether a property looks at the whole cluster or only at what has changed.
  */
-export function momentOf(change: Change): Moment {
+export function momentOf(change: MomentSpec): Moment {
   const nodes = servers(3).map((id) => change.before?.find((node) => node.id === id) ?? server(id))
   const before = nodes.find(({ id }) => id === change.after.id)
   if (!before) throw new Error(`unknown server ${change.after.id}`)
   const after = changed(before, change.after)
   const history = { ...emptyHistory, ...change.history }
+
   const idle = { before, after: before, effects: [], nodes, history }
   const wrong = figure3.find(({ broken }) => broken(idle) !== null)
   if (wrong) throw new Error(`broken before the moment: ${wrong.name}`)
+
   const now = nodes.map((node) => (node === before ? after : node))
   return { before, after, effects: [], nodes: now, history: remember(history, after) }
 }
 
 function changed(before: RaftNode, fields: Partial<RaftNode>): RaftNode {
   if (fields.role === undefined) return { ...before, ...fields }
+
   const { id, currentTerm, log, commitIndex, lastApplied } = before
-  return { follower: server, candidate, leader }[fields.role](id, {
-    currentTerm,
-    log,
-    commitIndex,
-    lastApplied,
-    ...fields,
-  })
+  const build = { follower: server, candidate, leader }[fields.role]
+  return build(id, { currentTerm, log, commitIndex, lastApplied, ...fields })
 }
 
 /** A history's committed entries, from index 1: each one's term, and the term in which it was committed. */
@@ -49,10 +57,10 @@ export function committed(...all: readonly { readonly term: Term; readonly by: T
 
 /** A log in which the entry at `index` has a different command but the same term. */
 export function otherCommandAt(index: Index, log: Log): Log {
-  const place = index - log.base.index - 1
-  const entry = log.entries[place]
+  const offset = index - log.base.index - 1
+  const entry = log.entries[offset]
   if (!entry) throw new Error(`no entry at index ${index}`)
-  return { ...log, entries: log.entries.with(place, { ...entry, command: "another command" }) }
+  return { ...log, entries: log.entries.with(offset, { ...entry, command: "another command" }) }
 }
 
 /** The same log, as if it had been read from a file: new objects, with their properties in a different order. */

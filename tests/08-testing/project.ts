@@ -13,7 +13,9 @@ const history = z.object({
   committed: z.array(entry.extend({ by: natural })),
   applied: z.array(entry),
 })
+
 const world = z.object({ nodes: z.array(node), inFlight: z.array(message), history })
+
 const moment = z.object({
   before: node,
   after: node,
@@ -27,6 +29,7 @@ const action = z.discriminatedUnion("type", [
   z.object({ type: z.literal("propose"), server: id, command: z.json() }),
   z.object({ type: z.literal(["deliver", "duplicate", "drop"]), message }),
 ])
+
 const schedule = z.object({ servers: natural, actions: z.array(action) })
 const violation = z.object({ property: z.string(), what: z.string() })
 const found = z.object({ schedule, violation })
@@ -35,6 +38,7 @@ const property = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("always"), name: z.string(), broken: z.function() }),
   z.object({ kind: z.literal("sometimes"), name: z.string(), happens: z.function() }),
 ])
+
 const never = z.array(z.string())
 
 const unwrapped = subject<Project>({
@@ -58,39 +62,47 @@ const unwrapped = subject<Project>({
 })
 
 /**
- * Returns a copy of `part` whose functions stop working when the check ends, so that a project cannot reuse them in the
- * next check.
+ * Returns a copy of `value` whose functions stop working once the project is loaded again, so that a project cannot
+ * keep them for later. A value that contains no functions is returned as it is.
  */
-export function revocable<T>(part: T, to = exported()): T {
-  if (typeof part === "function") {
+export function revocable<T>(value: T, owner = exported()): T {
+  if (typeof value === "function") {
     return function (this: unknown, ...args: unknown[]): unknown {
-      return exported() === to
-        ? Reflect.apply(part, this, args)
-        : fail("broken", "your code kept one of the suite's functions")
+      if (exported() !== owner) fail("broken", "your code kept one of the suite's functions")
+      return Reflect.apply(value, this, args)
     } as T
   }
-  if (typeof part !== "object" || part === null) return part
-  if (Array.isArray(part)) {
-    return (part.some((each) => revocable(each, to) !== each) ? part.map((each) => revocable(each, to)) : part) as T
+  if (typeof value !== "object" || value === null) return value
+
+  if (Array.isArray(value)) {
+    const items = value.map((item) => revocable(item, owner))
+    const hasFunctions = items.some((item, i) => item !== value[i])
+    return hasFunctions ? (items as T) : value
   }
-  const all = Object.entries(part).map(([key, value]: [string, unknown]) => [key, value, revocable(value, to)] as const)
-  const isData = Object.getPrototypeOf(part) !== Object.prototype || all.every(([, value, other]) => value === other)
-  return isData ? part : (Object.freeze(Object.fromEntries(all.map(([key, , other]) => [key, other]))) as T)
+
+  const isPlainObject = Object.getPrototypeOf(value) === Object.prototype
+  if (!isPlainObject) return value
+
+  const originals: readonly unknown[] = Object.values(value)
+  const fields = Object.keys(value).map((key, i) => [key, revocable(originals[i], owner)] as const)
+  const hasFunctions = fields.some(([, field], i) => field !== originals[i])
+  return hasFunctions ? (Object.freeze(Object.fromEntries(fields)) as T) : value
 }
 
-export const project: Project = intercept(unwrapped, (call, args) =>
-  call(...(settings().untrusted ? args.map((arg) => revocable(arg)) : args)),
-)
+export const project: Project = intercept(unwrapped, (call, args) => {
+  const guarded = settings().untrusted ? args.map((arg) => revocable(arg)) : args
+  return call(...guarded)
+})
 
 /** The student's `always` property with the given name. */
 export function always(name: string): Always {
-  const property = project.properties.find((each) => each.name === name)
+  const property = project.properties.find((candidate) => candidate.name === name)
   if (property?.kind === "always") return property
   return fail("broken", `\`properties\` has no property of kind "always" named "${name}"`)
 }
 
 export function sometimes(name: string): Sometimes {
-  const property = project.properties.find((each) => each.name === name)
+  const property = project.properties.find((candidate) => candidate.name === name)
   if (property?.kind === "sometimes") return property
   return fail("broken", `\`properties\` has no property of kind "sometimes" named "${name}"`)
 }
@@ -107,9 +119,9 @@ export function says(name: string, moment: Moment): string | null {
 
 /** Whether `text` contains `word` as a whole word or number, not just as part of a longer one. */
 export function isIn(word: string, text: string): boolean {
-  return /^\d+$/.test(word)
-    ? new RegExp(`(?<!\\d)${word}(?!\\d)`).test(text)
-    : new RegExp(`(?<![\\w-])${word}(?![\\w-])`).test(text)
+  const isNumber = /^\d+$/.test(word)
+  const continuation = isNumber ? "\\d" : "[\\w-]"
+  return new RegExp(`(?<!${continuation})${word}(?!${continuation})`).test(text)
 }
 
 /** The server that an action affects. */

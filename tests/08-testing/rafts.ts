@@ -1,3 +1,8 @@
+/**
+ * Our own Raft, and versions of it with a planted bug or a different design that the spec allows. They contain none of
+ * the student's code. Every step tells the watchdog that the check is still running, so that a check that takes
+ * millions of steps is not mistaken for one that has hung.
+ */
 import { reference } from "../../workshop/run/code-source.ts"
 import type { RaftUnderTest } from "../../projects/08-testing/contract.ts"
 import { linkRaft, linkMutant } from "../../workshop/raft/link/link.ts"
@@ -6,29 +11,26 @@ import { isNamed } from "../../workshop/suite/mutants.ts"
 import { keepAlive } from "../../workshop/suite/watchdog.ts"
 import { watched } from "../raft/toy.ts"
 
-/**
- * Our own Raft, and versions of it with a planted bug or a different design that the spec allows. They contain none of
- * the student's code. Every step tells the watchdog that the check is still running, so that a check that takes
- * millions of steps is not mistaken for one that has hung.
- */
-
 const mutants = raftMutants()
 
 export const correct: RaftUnderTest = watched(await linkRaft(reference), keepAlive)
 
 /** Returns one version of our Raft for each of the given planted bugs from projects 4 to 7. */
-export const withBugs = (ids: readonly string[]) => Promise.all(ids.map((id) => mutantOf("bugs", id)))
+export const withBugs = (ids: readonly string[]) => Promise.all(ids.map((id) => loadMutant("bugs", id)))
 
 /** Returns one version of our Raft for each of the given variants. */
-export const withVariants = (ids: readonly string[]) => Promise.all(ids.map((id) => mutantOf("variants", id)))
+export const withVariants = (ids: readonly string[]) => Promise.all(ids.map((id) => loadMutant("variants", id)))
 
-export const withBug = async (id: string): Promise<RaftUnderTest> => (await mutantOf("bugs", id)).raft
-export const withVariant = async (id: string): Promise<RaftUnderTest> => (await mutantOf("variants", id)).raft
+export const withBug = async (id: string): Promise<RaftUnderTest> => (await loadMutant("bugs", id)).raft
+export const withVariant = async (id: string): Promise<RaftUnderTest> => (await loadMutant("variants", id)).raft
 
-async function mutantOf(kind: "bugs" | "variants", id: string) {
+async function loadMutant(kind: "bugs" | "variants", id: string) {
   for (const { stage, ...lists } of mutants) {
-    const mutant = lists[kind].find((each) => isNamed(each, id))
-    if (mutant) return { id, what: mutant.what, raft: watched(await linkMutant(stage, mutant), keepAlive) }
+    const mutant = lists[kind].find((candidate) => isNamed(candidate, id))
+    if (!mutant) continue
+
+    const raft = await linkMutant(stage, mutant)
+    return { id, what: mutant.what, raft: watched(raft, keepAlive) }
   }
   throw new Error(`"${id}" is not among the ${kind} of projects 4 to 7`)
 }

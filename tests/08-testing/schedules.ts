@@ -1,8 +1,7 @@
+/** Random schedules. They always come from the reference solution's search, never from the project under test. */
 import { deepFreeze } from "#suite"
 import type { Acted, Action, Raft, Schedule, World } from "../../projects/08-testing/contract.ts"
 import { figure3, search, tryOut, act, begin } from "../raft/reference.ts"
-
-/** Random schedules. They always come from the reference solution's search, never from the project under test. */
 
 interface Transition extends Acted {
   readonly before: World

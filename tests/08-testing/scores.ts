@@ -1,3 +1,4 @@
+/** Runs the student's checks on correct Rafts, and on Rafts with planted bugs. */
 import { reference } from "../../workshop/run/code-source.ts"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -13,8 +14,6 @@ import { reloadProject } from "../../workshop/suite/load-project.ts"
 import { keepAlive, cpuTime } from "../../workshop/suite/watchdog.ts"
 import { watched } from "../raft/toy.ts"
 import { revocable, project } from "./project.ts"
-
-/** Runs the student's checks on correct Rafts, and on Rafts with planted bugs. */
 
 export interface MutantRaft {
   /** The number of the project that this mutant belongs to. */
@@ -50,6 +49,7 @@ export async function falseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
     const known = mixtureResults()
     const tried = known.get(mixture.name) ?? alarm(mixture)
     known.set(mixture.name, tried)
+
     const wrong = await tried
     if (!wrong || wrong.hung) return wrong // don't try the variant itself after a hang: that would take just as long
   }
@@ -61,9 +61,17 @@ export async function falseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
  * logs or odd commands. List a new bug here unless it should change everybody's marks.
  */
 const notScored = [
-  ...["rep-ack-log-end-if-full", "rep-same-shape-skipped", "service-joined-key", "service-null-state"],
-  ...["commit-previous-term", "vote-packed-number", "vote-for-longer-rival", "lone-ignores-old-voters"],
-  ...["vote-by-remembered-end", "term-falls-after-leading", "vote-expires"],
+  "rep-ack-log-end-if-full",
+  "rep-same-shape-skipped",
+  "service-joined-key",
+  "service-null-state",
+  "commit-previous-term",
+  "vote-packed-number",
+  "vote-for-longer-rival",
+  "lone-ignores-old-voters",
+  "vote-by-remembered-end",
+  "term-falls-after-leading",
+  "vote-expires",
   "rep-leads-on",
   "rep-repeated-command",
   "rep-texts-as-numbers",
@@ -136,7 +144,7 @@ const notScored = [
 ]
 
 /** Rafts with a planted bug, split by whether the bug is in the students' catalogue. */
-export const [inCatalogue, others] = splitByCatalogue()
+export const { inCatalogue, notInCatalogue } = splitByCatalogue()
 
 /** The instructor's own planted bugs, if there are any. */
 export const own: readonly MutantRaft[] = privateBugs().map(({ stage, bug }) => planted(stage, bug))
@@ -148,15 +156,19 @@ function planted(stage: Stage, bug: Bug): MutantRaft {
 
 function once(link: () => Promise<RaftUnderTest>): MutantRaft["raft"] {
   let linked: Promise<RaftUnderTest> | undefined
-  return () => (linked ??= link().then((raft) => deepFreeze(watched(raft, keepAlive))))
+  return () => {
+    linked ??= link().then((raft) => deepFreeze(watched(raft, keepAlive)))
+    return linked
+  }
 }
 
-function splitByCatalogue(): readonly [inCatalogue: readonly MutantRaft[], others: readonly MutantRaft[]] {
+function splitByCatalogue() {
   const scored = mutants.map(({ stage, bugs }) => ({ stage, bugs: bugs.filter(({ id }) => !notScored.includes(id)) }))
   const all = scored.flatMap(({ stage, bugs }) => bugs.map((bug) => planted(stage, bug)))
+
   const catalogue = readFileSync(join(root, "projects/08-testing/CATALOGUE.md"), "utf8")
   const isListed = ({ id }: MutantRaft) => catalogue.includes(`| \`${id}\``)
-  return [all.filter(isListed), all.filter((each) => !isListed(each))]
+  return { inCatalogue: all.filter(isListed), notInCatalogue: all.filter((bug) => !isListed(bug)) }
 }
 
 /** A failure of one of the student's checks: the check's name and the error message. */
@@ -181,6 +193,7 @@ export async function alarm(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | n
   await reloadProject()
   const raft = revocable(linked)
   const checks = allChecks()
+
   let running = ""
   const runAll = (): void => {
     for (const check of checks) {
@@ -189,6 +202,7 @@ export async function alarm(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | n
       check.run(raft)
     }
   }
+
   try {
     if (runWithin(runAll, timeLimit)) return null
     return { check: running, message: `still running after ${timeLimit / 1000} s`, hung: true }
@@ -219,9 +233,12 @@ function allChecks(): typeof project.checks {
  * A sample of 100 bugs gives about the same score as all of them, in half the time. Shuffling ensures that every
  * project is covered.
  */
-const sample = others.toSorted((a, b) => hashOf(a) - hashOf(b)).slice(0, 100)
-const caught = perProject(() => new Map<MutantRaft, boolean>())
+const sample = notInCatalogue.toSorted((a, b) => hashOf(a) - hashOf(b)).slice(0, 100)
 
+/** For each bug that has been tried, whether the student's checks caught it. */
+const resultsByBug = perProject(() => new Map<MutantRaft, boolean>())
+
+/** A fixed pseudo-random order: a string hash, spread out by Knuth's multiplicative constant. */
 function hashOf({ id }: MutantRaft): number {
   let hash = 7
   for (const letter of id) hash = (Math.imul(hash, 31) + letter.charCodeAt(0)) | 0
@@ -243,16 +260,24 @@ export interface Score {
 export async function score(enough: number, milliseconds: number): Promise<Score> {
   const end = cpuTime() + milliseconds
   for (const mutant of sample) {
-    if (caughtOnes().length >= enough || cpuTime() > end) break
-    if (!caught().has(mutant)) caught().set(mutant, (await alarm(mutant)) !== null)
+    if (countCaught(sample) >= enough || cpuTime() > end) break
+    if (resultsByBug().has(mutant)) continue
+
+    const results = resultsByBug()
+    const failure = await alarm(mutant)
+    results.set(mutant, failure !== null)
   }
-  const projects = [...new Set(sample.map(({ stage }) => stage))].map((stage) => {
-    const tried = [...caught()].filter(([mutant]) => mutant.stage === stage)
-    const yes = tried.filter(([, isCaught]) => isCaught)
-    return `project ${stage}: ${yes.length} of ${tried.length}`
+
+  const tried = [...resultsByBug().keys()]
+  const stages = new Set(sample.map(({ stage }) => stage))
+  const projects = [...stages].map((stage) => {
+    const ofStage = tried.filter((mutant) => mutant.stage === stage)
+    return `project ${stage}: ${countCaught(ofStage)} of ${ofStage.length}`
   })
-  return { caught: caughtOnes().length, tried: caught().size, all: sample.length, projects: projects.join(", ") }
+  return { caught: countCaught(tried), tried: tried.length, all: sample.length, projects: projects.join(", ") }
 }
 
-/** The bugs outside the catalogue that have been caught so far. */
-const caughtOnes = (): readonly MutantRaft[] => [...caught()].flatMap(([bug, isCaught]) => (isCaught ? [bug] : []))
+function countCaught(bugs: readonly MutantRaft[]): number {
+  const results = resultsByBug()
+  return bugs.filter((bug) => results.get(bug)).length
+}

@@ -1,13 +1,12 @@
-import type { Json, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
-import type { Raft } from "../../projects/08-testing/contract.ts"
-import { accepted, appendEntries, endOf, requestVote, vote } from "../raft/build.ts"
-import { toy, type Reaction } from "../raft/toy.ts"
-import { Random } from "../../workshop/lib/random.ts"
-
 /**
  * Tiny protocols with the same interface as a Raft implementation; `protocols.ts` says what each one does. Their state
  * counts and the distances between states can be computed by hand. Their counters are stored in RaftNode fields.
  */
+import type { Json, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
+import type { Raft } from "../../projects/08-testing/contract.ts"
+import { accepted, appendEntries, endOf, requestVote, vote } from "../raft/build.ts"
+import { toy, type Reaction } from "../raft/toy.ts"
+import { Random } from "../../workshop/lib/random.ts"
 
 function peers({ id, voters }: RaftNode): readonly ServerId[] {
   return voters.filter((voter) => voter !== id)
@@ -52,13 +51,13 @@ export function rings(n: number): Raft {
   )
 }
 
-export const jumpers = toy(({ commitIndex: at }, { type }) => {
-  if (type === "heartbeatTimeout" && at < 9) return { set: { commitIndex: at + 1 } }
-  return type === "electionTimeout" && at === 2 ? { set: { commitIndex: 7 } } : undefined
+export const jumpers = toy(({ commitIndex: count }, { type }) => {
+  if (type === "heartbeatTimeout" && count < 9) return { set: { commitIndex: count + 1 } }
+  return type === "electionTimeout" && count === 2 ? { set: { commitIndex: 7 } } : undefined
 })
 
-export const resetters = toy(({ commitIndex: at }, { type }) => {
-  if (type === "electionTimeout" && at < 2) return { set: { commitIndex: at + 1 } }
+export const resetters = toy(({ commitIndex: count }, { type }) => {
+  if (type === "electionTimeout" && count < 2) return { set: { commitIndex: count + 1 } }
   return type === "heartbeatTimeout" ? { effects: [{ type: "resetElectionTimer" }] } : undefined
 })
 
@@ -92,6 +91,7 @@ export const throwers = toy((node, event) => {
   const { commitIndex } = node
   if (event.type === "RequestVote" && commitIndex === 2) throw new RangeError("unexpected event")
   if (event.type === "heartbeatTimeout" && commitIndex < 3) return { set: { commitIndex: commitIndex + 1 } }
+
   const { state, effects } = callers.step(node, event)
   return state === node ? undefined : { set: state, effects }
 })
@@ -114,6 +114,7 @@ export const pollers = toy((node, event) => {
   if (event.type === "heartbeatTimeout") return { send: peers(node).map((to) => appendEntries(node, to, 0)) }
   if (event.type === "AppendEntriesResponse") return { set: { matchIndex: { ...matchIndex, [event.from]: 1 } } }
   if (event.type !== "AppendEntries") return undefined
+
   const known = votesGranted.includes(event.from) ? votesGranted : [...votesGranted, event.from]
   return { set: { votesGranted: known }, send: [accepted(id, event.from, 0, 0)] }
 })
@@ -126,6 +127,7 @@ export function pingPong(n: number): Raft {
       return commitIndex === 0 ? { send: peers(node).map((to) => message(id, to, 1)) } : undefined
     }
     if (event.type !== "AppendEntriesResponse" || event.matchIndex > n) return undefined
+
     const { from, matchIndex } = event
     return { set: { commitIndex: matchIndex }, send: matchIndex < n ? [message(id, from, matchIndex + 1)] : [] }
   })
@@ -152,50 +154,73 @@ export const voteAnnouncers = toy((node, event) => {
 })
 
 /** How a server in a random protocol reacts to an event in one state. */
-interface Row {
+interface Transition {
+  /** The next state, which is kept in `commitIndex`. */
   readonly state: number
-  readonly term: boolean
+  /** Whether an election timeout increments the term. */
+  readonly incrementsTerm: boolean
   readonly role: RaftNode["role"] | undefined
-  readonly note: boolean
+  /** Whether a command is logged, or a message's sender is added to `votesGranted`. */
+  readonly records: boolean
   readonly send: "nobody" | "sender" | "all"
-  readonly yes: boolean
+  /** What the messages say. All of them are RequestVoteResponses. */
+  readonly voteGranted: boolean
 }
 
-const kinds = ["electionTimeout", "heartbeatTimeout", "propose", "yes", "no"] as const
+const kinds = ["electionTimeout", "heartbeatTimeout", "propose", "granted", "refused"]
+
+/** A server with a longer log ignores all events. */
+const maxEntries = 3
+
+function kindOf(event: RaftEvent): string {
+  if (event.type !== "RequestVoteResponse") return event.type
+  return event.voteGranted ? "granted" : "refused"
+}
 
 /** A random protocol, generated from a seed. It does not depend on the servers' names. */
 export function randomProtocol(seed: number): Raft {
   const random = new Random(seed)
   const states = 2 + random.below(2)
-  const table = Array.from({ length: states }, () => kinds.map(() => rowOf(random, states)))
+  const table = Array.from({ length: states }, () => kinds.map(() => randomTransition(random, states)))
+
   return toy((node, event) => {
-    const kind = event.type === "RequestVoteResponse" ? (event.voteGranted ? "yes" : "no") : event.type
-    const at = kinds.findIndex((each) => each === kind)
-    const row = table[node.commitIndex]?.[at]
-    if (!row || endOf(node.log) > 3) return undefined
-    const from = "from" in event ? event.from : null
-    const to = row.send === "all" ? peers(node) : row.send === "sender" && from !== null ? [from] : []
-    const notes = row.note && from !== null && !node.votesGranted.includes(from)
-    return {
-      set: {
-        commitIndex: row.state,
-        currentTerm: node.currentTerm + (kind === "electionTimeout" && row.term ? 1 : 0),
-        role: row.role ?? node.role,
-        votesGranted: notes ? [...node.votesGranted, from] : node.votesGranted,
-        log: event.type === "propose" && row.note ? withCommand(node, event.command) : node.log,
-      },
-      send: to.map((peer) => vote(node.id, peer, 0, row.yes)),
-    }
+    const column = kinds.indexOf(kindOf(event))
+    const transition = table[node.commitIndex]?.[column]
+    if (!transition || endOf(node.log) > maxEntries) return undefined
+
+    return react(node, event, transition)
   })
 }
 
-function rowOf(random: Random, states: number): Row {
+function react(node: RaftNode, event: RaftEvent, transition: Transition): Reaction {
+  const { state, incrementsTerm, role, records, send, voteGranted } = transition
+  const from = "from" in event ? event.from : null
+  const isNewTerm = event.type === "electionTimeout" && incrementsTerm
+  const addsSender = records && from !== null && !node.votesGranted.includes(from)
+
+  let receivers: readonly ServerId[] = []
+  if (send === "all") receivers = peers(node)
+  else if (send === "sender" && from !== null) receivers = [from]
+
+  return {
+    set: {
+      commitIndex: state,
+      currentTerm: isNewTerm ? node.currentTerm + 1 : node.currentTerm,
+      role: role ?? node.role,
+      votesGranted: addsSender ? [...node.votesGranted, from] : node.votesGranted,
+      log: event.type === "propose" && records ? withCommand(node, event.command) : node.log,
+    },
+    send: receivers.map((peer) => vote(node.id, peer, 0, voteGranted)),
+  }
+}
+
+function randomTransition(random: Random, states: number): Transition {
   return {
     state: random.below(states),
-    term: random.chance(0.7),
+    incrementsTerm: random.chance(0.7),
     role: random.chance(0.25) ? random.pick(["leader", "follower", "candidate"]) : undefined,
-    note: random.chance(0.5),
+    records: random.chance(0.5),
     send: random.pick(["nobody", "sender", "all"]),
-    yes: random.chance(0.5),
+    voteGranted: random.chance(0.5),
   }
 }

@@ -4,10 +4,10 @@ import { count, evenly, likely, many, uniform, refusesNaming } from "./chances.t
 import { project } from "./project.ts"
 import { always, between, quantiles } from "./runs.ts"
 
-const firstOf = (random: Random, n = 4): readonly number[] => many(n, () => random.next())
+const drawNumbers = (random: Random, n = 4): readonly number[] => many(n, () => random.next())
 
 /** A few results from each of a stream's methods. */
-function allOf(random: Random): readonly unknown[] {
+function drawFromEachMethod(random: Random): readonly unknown[] {
   return many(10, () => [random.next(), random.below(1000), random.chance(0.5), random.pick("abcdef".split(""))])
 }
 
@@ -20,7 +20,7 @@ function samplesOf(distribution: Distribution, n: number, seed = 5): readonly nu
 function unrelated(streams: Readonly<Record<string, Random>>, scenario: string): void {
   const seen = new Map<string, string>()
   for (const [name, random] of Object.entries(streams)) {
-    const numbers = firstOf(random, 100)
+    const numbers = drawNumbers(random, 100)
     for (let i = 1; i < numbers.length; i++) {
       const pair = `${numbers[i - 1]}, ${numbers[i]}`
       const other = seen.get(pair)
@@ -33,7 +33,8 @@ function unrelated(streams: Readonly<Record<string, Random>>, scenario: string):
 
 /** Compares the numbers from two streams pairwise, and fails unless the streams are independent. */
 function independent(one: Random, other: Random, scenario: string): void {
-  const pairs = many(8_000, () => 3 * Math.floor(one.next() * 3) + Math.floor(other.next() * 3))
+  const thirdOf = (random: Random) => Math.floor(random.next() * 3)
+  const pairs = many(8_000, () => 3 * thirdOf(one) + thirdOf(other))
   evenly(pairs, 9, scenario, (i) => `in thirds ${Math.floor(i / 3) + 1} and ${(i % 3) + 1} of the range`)
 }
 
@@ -55,21 +56,23 @@ group("9a", "Randomness", () => {
     for (const seed of [0, 1, 42, 2 ** 31, 2 ** 32, 2 ** 53 - 1]) {
       const one = project.createRandom(seed)
       const other = project.createRandom(seed)
-      same(allOf(one), allOf(other), `two streams with seed ${seed}, one after the other`)
+      same(drawFromEachMethod(one), drawFromEachMethod(other), `two streams with seed ${seed}, one after the other`)
+
       const a = project.createRandom(seed)
       const b = project.createRandom(seed)
-      many(20, (i) => {
+      for (let i = 0; i < 20; i++) {
         same(a.next(), b.next(), `two streams with seed ${seed}, used alternately: number ${i + 1}`)
-      })
+      }
     }
   })
 
   check("9a.2", [1], "different seeds, up to 2^53 - 1, give different streams", () => {
     const large = many(53, (i) => 2 ** i).flatMap((power) => [2 ** 53 - power, power + 2, power + 3])
     const seeds = [...new Set([...many(300, (i) => i), ...large, 2 ** 32 + 5, 2 ** 52 + 2 ** 32 + 5])]
+
     const seen = new Map<string, number>()
     for (const seed of seeds.filter(Number.isSafeInteger)) {
-      const numbers = firstOf(project.createRandom(seed)).join(", ")
+      const numbers = drawNumbers(project.createRandom(seed)).join(", ")
       const other = seen.get(numbers)
       const scenario = `the first four numbers of seeds ${other} and ${seed}`
       holds(other === undefined, scenario, "different numbers", `the same: ${numbers}`)
@@ -88,12 +91,16 @@ group("9a", "Randomness", () => {
     const numbers = many(20_000, () => random.next())
     const outside = numbers.find((number) => !(number >= 0 && number < 1))
     holds(outside === undefined, "20,000 numbers from seed 2026", "at least 0, below 1", String(outside))
+
     const tenths = numbers.map((number) => Math.floor(number * 10))
     evenly(tenths, 10, "`next`, 20,000 times", (i) => `numbers starting with 0.${i}`)
+
     const fine = numbers.map((number) => Math.floor(number * 5_000) % 5)
     evenly(fine, 5, "`next`, 20,000 times: ⌊5000 · number⌋ modulo 5", (i) => String(i))
-    const pairs = many(10_000, (i) => 4 * ((tenths[2 * i] ?? 0) % 4) + ((tenths[2 * i + 1] ?? 0) % 4))
-    const wanted = count(pairs, (pair) => pair === 0)
+
+    // Three of the ten digits are multiples of 4, so 9% of the pairs have two such digits.
+    const pairs = many(10_000, (i) => tenths.slice(2 * i, 2 * i + 2))
+    const wanted = count(pairs, (pair) => pair.every((digit) => digit % 4 === 0))
     likely(wanted, 10_000, 0.09, "`next` twice: both start with 0.0, 0.4 or 0.8")
   })
 
@@ -108,6 +115,7 @@ group("9a", "Randomness", () => {
       const drawn = many(6_000, () => random.below(n))
       evenly(drawn, n, `below(${n}), 6,000 times`)
     }
+
     const random = project.createRandom(77)
     const large = many(3_000, () => random.below(2 ** 40))
     const wrong = large.find((number) => !Number.isInteger(number) || number === 2 ** 40)
@@ -141,60 +149,70 @@ group("9a", "Randomness", () => {
   })
 
   check("9a.10", [4], "a fork does not depend on earlier draws or on other forks", () => {
-    const expected = firstOf(project.createRandom(3).fork("network"))
+    const expected = drawNumbers(project.createRandom(3).fork("network"))
+
     const drawn = project.createRandom(3)
-    allOf(drawn)
-    same(firstOf(drawn.fork("network")), expected, 'seed 3, fork("network") after 40 draws')
+    drawFromEachMethod(drawn)
+    same(drawNumbers(drawn.fork("network")), expected, 'seed 3, fork("network") after 40 draws')
+
     const others = project.createRandom(3)
-    firstOf(others.fork("disk"))
+    drawNumbers(others.fork("disk"))
     others.fork("clients")
-    same(firstOf(others.fork("network")), expected, 'seed 3, fork("network") after two other forks')
-    same(firstOf(others.fork("network")), expected, 'seed 3, fork("network") for the second time')
+    same(drawNumbers(others.fork("network")), expected, 'seed 3, fork("network") after two other forks')
+    same(drawNumbers(others.fork("network")), expected, 'seed 3, fork("network") for the second time')
+
     const parent = project.createRandom(3).fork("network")
     const drawnFrom = project.createRandom(3).fork("network")
-    allOf(drawnFrom)
-    const [nested, later] = [parent, drawnFrom].map((each) => firstOf(each.fork("n1>n2")))
+    drawFromEachMethod(drawnFrom)
+    const nested = drawNumbers(parent.fork("n1>n2"))
+    const later = drawNumbers(drawnFrom.fork("n1>n2"))
     same(later, nested, 'seed 3, fork("network").fork("n1>n2"), after 40 draws from fork("network")')
   })
 
   check("9a.11", [4], "drawing from a fork does not affect other streams", () => {
     const root = project.createRandom(4)
-    const before = firstOf(root)
+    const before = drawNumbers(root)
     const a = root.fork("a")
     const b = root.fork("b")
     const twin = root.fork("a")
+
     const ofB = many(20, () => {
       a.next()
       return b.next()
     })
-    same(ofB, firstOf(project.createRandom(4).fork("b"), 20), 'seed 4: fork("b"), while drawing from fork("a")')
-    const unused = firstOf(project.createRandom(4).fork("a"))
-    same(firstOf(twin), unused, 'seed 4: a second fork("a"), created before drawing from the first')
-    const alone = firstOf(project.createRandom(4), 8)
-    same([...before, ...firstOf(root)], alone, "seed 4: its own numbers, with forks created and used in between")
+    same(ofB, drawNumbers(project.createRandom(4).fork("b"), 20), 'seed 4: fork("b"), while drawing from fork("a")')
+
+    const unused = drawNumbers(project.createRandom(4).fork("a"))
+    same(drawNumbers(twin), unused, 'seed 4: a second fork("a"), created before drawing from the first')
+
+    const alone = drawNumbers(project.createRandom(4), 8)
+    same([...before, ...drawNumbers(root)], alone, "seed 4: its own numbers, with forks created and used in between")
   })
 
   check("9a.12", [4], "a fork depends on its parent's seed and name, and on its own name", () => {
     const root = project.createRandom(5)
     const streams: Record<string, Random> = { "seed 5": project.createRandom(5), "seed 6": project.createRandom(6) }
+
     const long = "x".repeat(40)
     const names = ["", "a", "b", "ab", "ba", "aa", "n1>n2", "n2>n1", "n1>n3", "a\u0161", "aa\u0000"]
     for (const name of [...names, `${long}a`, `${long}b`, `a${long}`, `b${long}`]) {
       streams[`seed 5, fork ${JSON.stringify(name)}`] = root.fork(name)
     }
+
     for (const [one = "", two = ""] of ["ab", "ba", "aa", "xb"]) {
       streams[`seed 5, fork "${one}", fork "${two}"`] = root.fork(one).fork(two)
     }
     for (const name of ["a", "n1>n2"]) streams[`seed 6, fork "${name}"`] = project.createRandom(6).fork(name)
     streams[`seed ${2 ** 32 + 5}, fork "a"`] = project.createRandom(2 ** 32 + 5).fork("a")
+
     unrelated(streams, "a hundred numbers from each of these streams, in consecutive pairs")
   })
 
   check("9a.20", [4], "a fork of a fork differs from a single fork with the two names joined", () => {
     const root = project.createRandom(5)
     const streams: Record<string, Random> = { 'fork "a", fork "b"': root.fork("a").fork("b") }
-    for (const between of ["", "/", ".", ",", ":", ";", ">", "-", "_", "|", "#", " ", "\n", "\u0000"]) {
-      for (const name of [`a${between}b`, `${between}a${between}b`]) {
+    for (const separator of ["", "/", ".", ",", ":", ";", ">", "-", "_", "|", "#", " ", "\n", "\u0000"]) {
+      for (const name of [`a${separator}b`, `${separator}a${separator}b`]) {
         streams[`fork ${JSON.stringify(name)}`] = root.fork(name)
       }
     }
@@ -218,11 +236,13 @@ group("9a", "Randomness", () => {
   })
 
   check("9a.15", [5], "`uniform` gives times that are evenly distributed between `from` and `to`", () => {
-    for (const [from, to] of [
-      [0, 1],
-      [150, 300],
-      [1e6, 1e6 + 10],
-    ] as const) {
+    const ranges = [
+      { from: 0, to: 1 },
+      { from: 150, to: 300 },
+      { from: 1e6, to: 1e6 + 10 },
+    ]
+
+    for (const { from, to } of ranges) {
       const scenario = `uniform, ${from} to ${to} ms, 5,000 samples`
       const samples = samplesOf({ kind: "uniform", from, to }, 5_000)
       uniform(samples, from, to, scenario)
@@ -258,6 +278,7 @@ group("9a", "Randomness", () => {
         { from: 1, to: 60, fraction: 0.95 },
         { from: 1, to: 85, fraction: 0.975 },
       ])
+
       expectSamples(quantiles([0, 10], [1, 20]), [
         { from: 10, to: 20, fraction: 1 },
         { from: 10, to: 12, fraction: 0.2 },
@@ -280,10 +301,12 @@ group("9a", "Randomness", () => {
         { from: 0, to: 10, fraction: 0.5 },
         { from: 25, to: 30, fraction: 0.25 },
       ])
+
       expectSamples(quantiles([0, 5], [0.3, 5], [0.3, 6], [0.3, 8], [1, 8]), [
         { from: 5, to: 5, fraction: 0.3 },
         { from: 8, to: 8, fraction: 0.7 },
       ])
+
       expectSamples(quantiles([0, 1], [0, 4], [1, 6], [1, 9]), [{ from: 4, to: 6, fraction: 1 }])
     },
   )
@@ -292,14 +315,16 @@ group("9a", "Randomness", () => {
     const random = project.createRandom(1)
     const nan = Number.NaN
     const infinite = Number.POSITIVE_INFINITY
-    const refused = (distribution: Distribution, ...words: readonly string[]): void => {
+    const expectRefused = (distribution: Distribution, ...words: readonly string[]): void => {
       refusesNaming(() => project.sample(distribution, random), words, `sample(${show(distribution)})`)
     }
-    for (const ms of [-1, nan, infinite]) refused({ kind: "constant", ms }, "ms")
-    for (const from of [-1, nan]) refused({ kind: "uniform", from, to: 5 }, "from")
-    for (const to of [nan, infinite]) refused({ kind: "uniform", from: 1, to }, "to")
-    refused({ kind: "uniform", from: 6, to: 5 }, "from", "to")
-    refused({ kind: "quantiles", points: [] }, "points")
+
+    for (const ms of [-1, nan, infinite]) expectRefused({ kind: "constant", ms }, "ms")
+    for (const from of [-1, nan]) expectRefused({ kind: "uniform", from, to: 5 }, "from")
+    for (const to of [nan, infinite]) expectRefused({ kind: "uniform", from: 1, to }, "to")
+    expectRefused({ kind: "uniform", from: 6, to: 5 }, "from", "to")
+    expectRefused({ kind: "quantiles", points: [] }, "points")
+
     const incomplete = [quantiles([0, 1]), quantiles([1, 1]), quantiles([0.1, 1], [1, 2]), quantiles([0, 1], [0.9, 2])]
     const falling = [
       quantiles([0, 1], [0.6, 2], [0.5, 3], [1, 4]),
@@ -313,6 +338,6 @@ group("9a", "Randomness", () => {
       quantiles([0, 1], [0.5, NaN], [1, 4]),
       quantiles([0, 1], [1, Infinity]),
     ]
-    for (const wrong of [...incomplete, ...falling, ...impossible]) refused(wrong, "points")
+    for (const wrong of [...incomplete, ...falling, ...impossible]) expectRefused(wrong, "points")
   })
 })

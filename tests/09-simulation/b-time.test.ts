@@ -1,3 +1,4 @@
+// The shorthand for callbacks and their times is explained in `recording-clock.ts`.
 import fc from "fast-check"
 import { check, cpuTime, fail, forAll, group, holds, same, settings, show } from "#suite"
 import { createClock } from "../raft/reference.ts"
@@ -9,28 +10,41 @@ function shuffled(n: number): readonly number[] {
   const all = Array.from({ length: n }, (_, i) => i)
   let state = 12_345
   for (let i = n - 1; i > 0; i--) {
+    // A Fisher-Yates shuffle, with the linear congruential generator of C's `rand`.
     state = (Math.imul(state, 1_103_515_245) + 12_345) & 0x7fffffff
     const j = (state >>> 8) % (i + 1)
-    ;[all[i], all[j]] = [all[j] ?? 0, all[i] ?? 0]
+
+    const swapped = all[i] ?? 0
+    all[i] = all[j] ?? 0
+    all[j] = swapped
   }
   return all
 }
+
+/** `cpuTime` is too slow to call for every operation. */
+const paceIntervalMs = 20
+
+/** By how much a clock may fall behind an even pace, as a fraction of the time limit. */
+const paceSlack = 0.15
 
 /**
  * Returns a function to call for each of the next `total` operations. It fails as soon as the clock is too far behind
  * to finish in time. The core allows a slow clock, which would otherwise use up the time limit in every run of the
  * suite.
  */
-function pacing(total: number, scenario: string): () => void {
+function createPacer(total: number, scenario: string): () => void {
   const start = cpuTime()
   const limit = settings().timeLimits.computing
   let done = 0
-  let nextLook = 0
+  let nextMeasurement = 0
+
   return () => {
     done++
-    if (performance.now() < nextLook) return // `cpuTime` is too slow to call every time
-    nextLook = performance.now() + 20
-    if (cpuTime() - start > limit * (0.15 + done / total) && !settings().inspect) {
+    if (performance.now() < nextMeasurement) return
+    nextMeasurement = performance.now() + paceIntervalMs
+
+    const allowed = limit * (paceSlack + done / total)
+    if (cpuTime() - start > allowed && !settings().inspect) {
       fail("broken", "the clock is too slow", { scenario })
     }
   }
@@ -51,7 +65,9 @@ group("9b", "Time", () => {
       const callbacks = times.map((time, i) => [`c${i}`, time] as const)
       const clock = new NotingClock()
       clock.schedule(Object.fromEntries(callbacks))
-      clock.expectRun(Math.max(0, ...times), Object.fromEntries(callbacks.toSorted(([, a], [, b]) => a - b)))
+
+      const inOrder = callbacks.toSorted(([, a], [, b]) => a - b)
+      clock.expectRun(Math.max(0, ...times), Object.fromEntries(inOrder))
     })
   })
 
@@ -68,11 +84,13 @@ group("9b", "Time", () => {
   check("9b.4", [8, 11], "random callbacks that schedule and cancel others are called in order", () => {
     const asks = fc.array(fc.nat({ max: 3 }), { maxLength: 3 })
     const step = fc.record({ at: fc.nat({ max: 5 }), asks, cancels: fc.option(fc.nat({ max: 25 })) })
+
     forAll(fc.array(step, { maxLength: 12 }), (steps) => {
       const names = steps.flatMap(({ asks }, i) => [`c${i}`, ...asks.map((_, j) => `c${i}.${j}`)])
-      const theirs = new NotingClock()
-      const ours = new NotingClock(createClock())
-      for (const clock of [theirs, ours]) {
+      const underTest = new NotingClock()
+      const reference = new NotingClock(createClock())
+
+      for (const clock of [underTest, reference]) {
         for (const [i, { at, asks, cancels }] of steps.entries()) {
           clock.at(at, `c${i}`, () => {
             for (const [j, delay] of asks.entries()) clock.at(at + delay, `c${i}.${j}`)
@@ -80,7 +98,11 @@ group("9b", "Time", () => {
           })
         }
       }
-      for (const until of [4, 20]) theirs.expectRun(until, Object.fromEntries(ours.run(until)))
+
+      for (const until of [4, 20]) {
+        const expected = Object.fromEntries(reference.run(until))
+        underTest.expectRun(until, expected)
+      }
     })
   })
 
@@ -111,6 +133,7 @@ group("9b", "Time", () => {
     idle.at(20, "a")
     idle.cancel("a")
     idle.expectRun(30, {})
+
     const busy = new NotingClock()
     busy.at(35, "a", () => busy.at(38, "b", () => busy.at(41, "c")))
     busy.expectRun(40, { a: 35, b: 38 })
@@ -120,25 +143,29 @@ group("9b", "Time", () => {
   check("9b.8", [10], "`run` rethrows a callback's error, and the other callbacks stay scheduled", () => {
     const clock = project.createClock()
     const called: string[] = []
-    const notes = (name: string) => () => called.push(`${name}@${clock.now}`)
+    const callbackNamed = (name: string) => () => called.push(`${name}@${clock.now}`)
     const error = new Error("thrown by a callback")
-    clock.at(3, notes("a"))
+
+    clock.at(3, callbackNamed("a"))
     clock.at(5, () => {
-      notes("b")()
+      callbackNamed("b")()
       if (called.length === 2) throw error
     })
-    clock.at(5, notes("c"))
-    clock.at(9, notes("d"))
+    clock.at(5, callbackNamed("c"))
+    clock.at(9, callbackNamed("d"))
+
     let thrown: unknown = "nothing"
     try {
       clock.run(20)
     } catch (caught) {
       thrown = caught
     }
+
     const scenario = "callbacks a at 3, b at 5 (throws), c at 5 and d at 9, run(20)"
     holds(thrown === error, `${scenario}: the error`, "the error that was thrown", show(thrown))
     same([clock.now, ...called], [5, "a@3", "b@5"], `${scenario}: the time and the callbacks called`)
-    clock.at(7, notes("e"))
+
+    clock.at(7, callbackNamed("e"))
     clock.run(20)
     const all = [20, "a@3", "b@5", "c@5", "e@7", "d@9"]
     same([clock.now, ...called], all, `${scenario}, then e at 7 and run(20) again: the time and the callbacks called`)
@@ -150,14 +177,19 @@ group("9b", "Time", () => {
     clock.cancel("b")
     clock.cancel("d")
     clock.expectRun(10, { a: 1, c: 2, e: 4 })
+
     const call = fc.record({ name: fc.constantFrom("f", "g"), at: fc.nat({ max: 2 }), isCancelled: fc.boolean() })
     forAll(fc.array(call), (calls) => {
       const shared = project.createClock()
       const got = new Array<string>()
       const functions = { f: () => got.push(`f at ${shared.now}`), g: () => got.push(`g at ${shared.now}`) }
+
       const cancels = calls.map(({ name, at }) => shared.at(at, functions[name]))
-      for (const [i, { isCancelled }] of calls.entries()) if (isCancelled) cancels[i]?.()
+      for (const [i, { isCancelled }] of calls.entries()) {
+        if (isCancelled) cancels[i]?.()
+      }
       shared.run(2)
+
       const left = calls.filter(({ isCancelled }) => !isCancelled).toSorted((a, b) => a.at - b.at)
       const expected = left.map(({ name, at }) => `${name} at ${at}`)
       same(got, expected, "the same two functions are scheduled for these times, and then some calls are cancelled")
@@ -182,11 +214,13 @@ group("9b", "Time", () => {
       clock.cancel("d")
     })
     clock.expectRun(5, { a: 5, b: 5 })
+
     clock.cancel("a")
     clock.cancel("a")
     clock.at(6, "e")
     clock.cancel("a")
     clock.expectRun(6, { d: 6, e: 6 })
+
     clock.at(8, "f")
     clock.cancel("f")
     clock.at(8, "g")
@@ -199,6 +233,7 @@ group("9b", "Time", () => {
     clock.expectRefusal("at", -1)
     clock.schedule({ a: 15, b: 20 })
     clock.expectRun(10, {})
+
     for (const method of ["at", "run"] as const) {
       for (const time of [9, 9.999, -1, NaN, -Infinity]) clock.expectRefusal(method, time)
     }
@@ -208,15 +243,18 @@ group("9b", "Time", () => {
 
   check("9b.13", [13], "100,000 callbacks run quickly", () => {
     const n = 100_000
-    for (const [label, order] of [
-      ["in random order", shuffled(n)],
-      ["in reverse order", shuffled(n).map((_, i) => n - 1 - i)],
-    ] as const) {
+    const orders = [
+      { label: "in random order", order: shuffled(n) },
+      { label: "in reverse order", order: Array.from({ length: n }, (_, i) => n - 1 - i) },
+    ]
+
+    for (const { label, order } of orders) {
       const clock = project.createClock()
       let last = -1
       let calls = 0
       let wrong = 0
-      let keepPace = pacing(n, `scheduling 100,000 callbacks ${label}`)
+
+      let keepPace = createPacer(n, `scheduling 100,000 callbacks ${label}`)
       for (const time of order) {
         keepPace()
         clock.at(time, () => {
@@ -226,7 +264,8 @@ group("9b", "Time", () => {
           last = time
         })
       }
-      keepPace = pacing(n, `running 100,000 callbacks that were scheduled ${label}`)
+
+      keepPace = createPacer(n, `running 100,000 callbacks that were scheduled ${label}`)
       clock.run(n)
       same(
         { calls, wrong },
@@ -241,7 +280,8 @@ group("9b", "Time", () => {
     const clock = project.createClock()
     let calls = 0
     let wrong = 0
-    let keepPace = pacing(n, "scheduling 100,000 callbacks in random order")
+
+    let keepPace = createPacer(n, "scheduling 100,000 callbacks in random order")
     const cancels = shuffled(n).map((time) => {
       keepPace()
       return clock.at(time, () => {
@@ -250,21 +290,25 @@ group("9b", "Time", () => {
         if (time !== clock.now) wrong++
       })
     })
-    keepPace = pacing(n, "cancelling every other one of 100,000 callbacks")
+
+    keepPace = createPacer(n, "cancelling every other one of 100,000 callbacks")
     cancels.forEach((cancel, i) => {
       keepPace()
       if (i % 2 === 0) cancel()
     })
-    keepPace = pacing(n / 2, "running 100,000 callbacks, every other one cancelled")
+
+    keepPace = createPacer(n / 2, "running 100,000 callbacks, every other one cancelled")
     clock.run(n)
     same(
       { calls, wrong },
       { calls: n / 2, wrong: 0 },
       "100,000 callbacks, every other one cancelled: the number of calls, and how many were at the wrong time",
     )
+
     let left = n
     const next = (): void => {
-      if (--left > 0) clock.at(clock.now, next)
+      left--
+      if (left > 0) clock.at(clock.now, next)
     }
     clock.at(clock.now, next)
     clock.run(n)

@@ -1,3 +1,4 @@
+// The shorthand for arrival times is explained in `recording-network.ts`.
 import fc from "fast-check"
 import { check, forAll, group, holds, same, show } from "#suite"
 import type { Link, Network, NetworkOptions } from "../../projects/09-simulation/contract.ts"
@@ -12,8 +13,13 @@ const slow = 100
 const fastOrSlow = quantiles([0, fast], [0.5, fast], [0.5, slow], [1, slow])
 
 /** How many times each of `n` messages arrives. They are sent far apart in time. */
-function arrivals(of: Network, n: number, from = "n1", to = "n2"): readonly number[] {
-  return many(n, (i) => of.send(from, to, 1_000 * i).length)
+function arrivals(net: Network, n: number, from = "n1", to = "n2"): readonly number[] {
+  return many(n, (i) => net.send(from, to, 1_000 * i).length)
+}
+
+/** Sends a message from n1 to n2, and returns how long each copy takes. */
+function delaysOf(net: Network, now: number): readonly number[] {
+  return net.send("n1", "n2", now).map((arrival) => arrival - now)
 }
 
 const rounded = (ms: number): number => Number(ms.toFixed(6))
@@ -26,21 +32,27 @@ function expectArrivals(
 ): void {
   const n = 5_000
   const times = arrivals(network(options), n)
-  for (const [copies, name] of (["lost", "once", "twice"] as const).entries()) {
-    const fraction = expected[name]
-    const happened = count(times, (each) => each === copies)
-    const what = name === "lost" ? "are lost" : `arrive ${name}`
-    if (fraction !== undefined) likely(happened, n, fraction, `${show(options)}: messages that ${what}`)
+  const outcomes = [
+    { copies: 0, what: "are lost", fraction: expected.lost },
+    { copies: 1, what: "arrive once", fraction: expected.once },
+    { copies: 2, what: "arrive twice", fraction: expected.twice },
+  ]
+
+  for (const { copies, what, fraction } of outcomes) {
+    if (fraction === undefined) continue
+
+    const happened = count(times, (arrived) => arrived === copies)
+    likely(happened, n, fraction, `${show(options)}: messages that ${what}`)
   }
 }
 
 /** Gives the link from n1 to n2 its own options, and checks when a message arrives on it and on the links beside it. */
 function expectOnlyOneLink(link: Partial<Link>, arrivals: readonly number[]): void {
-  const some = new NotingNetwork({ links: { "n1>n2": link } })
-  some.expectSend("n1", "n2", arrivals)
-  some.expectSend("n2", "n1", [5])
-  some.expectSend("n1", "n3", [5])
-  some.expectSend("n3", "n2", [5])
+  const net = new NotingNetwork({ links: { "n1>n2": link } })
+  net.expectSend("n1", "n2", arrivals)
+  net.expectSend("n2", "n1", [5])
+  net.expectSend("n1", "n3", [5])
+  net.expectSend("n3", "n2", [5])
 }
 
 group("9c", "The network", () => {
@@ -55,8 +67,8 @@ group("9c", "The network", () => {
   check("9c.2", [14], "each message has its own latency, and none arrives before it was sent", () => {
     for (const reorder of [0, 1]) {
       const scenario = `latency 20 to 60 ms, reorder ${reorder}, one message a second`
-      const random = network({ latency: between(20, 60), reorder })
-      const took = many(4_000, (i) => (random.send("n1", "n2", 1_000 * i)[0] ?? Number.NaN) - 1_000 * i)
+      const net = network({ latency: between(20, 60), reorder })
+      const took = many(4_000, (i) => delaysOf(net, 1_000 * i)[0] ?? Number.NaN)
       uniform(took, 20, 60, scenario)
     }
   })
@@ -70,7 +82,10 @@ group("9c", "The network", () => {
 
   check("9c.4", [15], "whether a message is lost does not depend on the previous one", () => {
     const times = arrivals(network({ loss: 0.5 }), 8_000)
-    const pairs = many(4_000, (i) => (times[2 * i] ?? 0) + 2 * (times[2 * i + 1] ?? 0))
+    const pairs = many(4_000, (i) => {
+      const [first = 0, second = 0] = times.slice(2 * i, 2 * i + 2)
+      return first + 2 * second // an index into `label`
+    })
     const label = ["both lost", "the second one lost", "the first one lost", "both arrive"]
     evenly(pairs, 4, "loss 0.5, pairs of messages", (i) => label[i] ?? "")
   })
@@ -88,7 +103,7 @@ group("9c", "The network", () => {
 
   check("9c.7", [16], "if a message arrives twice, each arrival has its own latency", () => {
     const twice = network({ duplicate: 1, reorder: 1, latency: between(0, 100) })
-    const early = many(4_000, (i) => count(twice.send("n1", "n2", 1_000 * i), (time) => time - 1_000 * i < 50))
+    const early = many(4_000, (i) => count(delaysOf(twice, 1_000 * i), (delay) => delay < 50))
     const label = "duplicate 1, reorder 1, latency 0 to 100 ms: how many copies of a message arrive within 50 ms"
     requireFrequencies(early, { 0: 0.25, 1: 0.5, 2: 0.25 }, label)
   })
@@ -98,6 +113,7 @@ group("9c", "The network", () => {
     let last = 0
     let held = 0
     let late = 0
+
     for (let now = 0; now < 14_000; now += 7) {
       const [time = Number.NaN] = ordered.send("n1", "n2", now)
       const early = Math.max(last, now + fast)
@@ -105,10 +121,12 @@ group("9c", "The network", () => {
       const isLate = isNear(time, now + slow)
       const scenario = `latency 10 or 100 ms, reorder 0; the previous message arrives at ${last}; one is sent at ${now}`
       holds(isEarly || isLate, scenario, `arrives at ${early} or ${now + slow}`, String(time))
+
       if (isLate) late++
       if (early > now + fast && isEarly) held++
       last = Math.max(last, time)
     }
+
     const scenario = "latency 10 or 100 ms, a message every 7 ms"
     likely(late, 2_000, 0.5, `${scenario}: messages that arrive after 100 ms`)
     holds(held > 100, scenario, "many messages that arrive together with an earlier one", String(held))
@@ -128,7 +146,7 @@ group("9c", "The network", () => {
 
   check("9c.10", [17], "with `reorder` 1, every message arrives after exactly its latency", () => {
     const free = network({ latency: fastOrSlow, reorder: 1, duplicate: 0.5 })
-    const took = many(2_000, (i) => free.send("n1", "n2", 7 * i).map((time) => time - 7 * i)).flat()
+    const took = many(2_000, (i) => delaysOf(free, 7 * i)).flat()
     requireFrequencies(
       took.map(rounded),
       { [fast]: 0.5, [slow]: 0.5 },
@@ -139,14 +157,21 @@ group("9c", "The network", () => {
   check("9c.11", [17], "a message selected for reordering is not held back and does not hold others back", () => {
     // The second message is delayed only if it is fast, the first is slow, and neither is selected for reordering.
     for (const reorder of [0.25, 0.8]) {
-      const some = network({ latency: fastOrSlow, reorder })
-      const seconds = many(8_000, (i) => {
-        some.send("n1", "n2", 1_000 * i)
-        return (some.send("n1", "n2", 1_000 * i + 1)[0] ?? Number.NaN) - 1_000 * i
+      const net = network({ latency: fastOrSlow, reorder })
+      const secondArrivals = many(8_000, (i) => {
+        const start = 1_000 * i
+        net.send("n1", "n2", start)
+        const [arrival = Number.NaN] = net.send("n1", "n2", start + 1)
+        return arrival - start
       })
+
       const held = 0.25 * (1 - reorder) ** 2
       const scenario = `latency 10 or 100 ms, reorder ${reorder}; two messages at 0 and 1: when the second arrives`
-      requireFrequencies(seconds.map(rounded), { [slow]: held, [fast + 1]: 0.5 - held, [slow + 1]: 0.5 }, scenario)
+      requireFrequencies(
+        secondArrivals.map(rounded),
+        { [slow]: held, [fast + 1]: 0.5 - held, [slow + 1]: 0.5 },
+        scenario,
+      )
     }
   })
 
@@ -164,9 +189,11 @@ group("9c", "The network", () => {
     expectOnlyOneLink({ latency: always(50) }, [50])
     expectOnlyOneLink({ duplicate: 1 }, [5, 5])
     expectOnlyOneLink({ duplicate: 1, latency: always(50) }, [50, 50])
+
     const lossy = new NotingNetwork({ loss: 1, duplicate: 1, links: { "n1>n2": { loss: 0, duplicate: 0 } } })
     lossy.expectSend("n1", "n2", [5])
     lossy.expectSend("n2", "n1", [])
+
     const free = network({ latency: fastOrSlow, links: { "n1>n2": { reorder: 1 } } })
     const took = many(1_000, (i) => (free.send("n1", "n2", i)[0] ?? 0) - i)
     const scenario = "latency 10 or 100 ms, reorder 0 (but 1 on link n1>n2); arrivals by delay in ms"
@@ -178,7 +205,8 @@ group("9c", "The network", () => {
     const alone = network(options)
     const busy = network(options)
     const expected = many(100, (i) => alone.send("n1", "n2", i))
-    many(10, (i) => busy.send("n3", "n1", i))
+
+    for (let now = 0; now < 10; now++) busy.send("n3", "n1", now)
     const got = many(100, (i) => {
       busy.send("n2", "n1", i)
       busy.send("n1", "n3", i)
@@ -186,6 +214,7 @@ group("9c", "The network", () => {
       return busy.send("n1", "n2", i)
     })
     same(got, expected, "a hundred messages from n1 to n2, with traffic on other links: when they arrive")
+
     const other = many(100, (i) => alone.send("n2", "n1", i))
     const isOther = show(other) !== show(expected)
     holds(isOther, "a hundred messages from n2 to n1", "different arrival times than on the link n1>n2", "the same")
@@ -193,68 +222,83 @@ group("9c", "The network", () => {
 
   check("9c.15", [18], "all random numbers come from the given stream", () => {
     const options = { latency: between(0, 100), loss: 0.2, duplicate: 0.2, reorder: 0.2 }
-    const of = (seed: number) => {
-      const some = network(options, seed)
-      return many(60, (i) => some.send("n1", "n2", i))
+    const arrivalsFor = (seed: number) => {
+      const net = network(options, seed)
+      return many(60, (i) => net.send("n1", "n2", i))
     }
-    same(of(2), of(2), "sixty messages, twice with the same stream: when they arrive")
-    holds(show(of(2)) !== show(of(3)), "sixty messages, with a different stream", "different times", "the same")
+
+    same(arrivalsFor(2), arrivalsFor(2), "sixty messages, twice with the same stream: when they arrive")
+    const differ = show(arrivalsFor(2)) !== show(arrivalsFor(3))
+    holds(differ, "sixty messages, with a different stream", "different times", "the same")
   })
 
   check("9c.16", [19], "a message sent in a cut direction never arrives; the other direction stays open", () => {
-    const some = new NotingNetwork()
+    const net = new NotingNetwork()
     const senders = ["n1", "n2"]
     const receivers = ["n3", "n4"]
-    const undo = some.cut(senders, receivers)
+
+    const undo = net.cut(senders, receivers)
     for (const from of senders) {
       for (const to of receivers) {
-        some.expectSend(from, to, "cut")
-        some.expectSend(to, from, [5])
+        net.expectSend(from, to, "cut")
+        net.expectSend(to, from, [5])
       }
     }
-    some.expectSend("n1", "n2", [5])
-    some.expectSend("n2", "n1", [5])
-    some.expectSend("n3", "n4", [5])
-    some.expectSend("n1", "n5", [5])
-    some.expectSend("n5", "n3", [5])
+    net.expectSend("n1", "n2", [5])
+    net.expectSend("n2", "n1", [5])
+    net.expectSend("n3", "n4", [5])
+    net.expectSend("n1", "n5", [5])
+    net.expectSend("n5", "n3", [5])
+
     undo()
-    for (const from of senders) for (const to of receivers) some.expectSend(from, to, [5])
-    some.expectSend("n3", "n1", [5])
+    for (const from of senders) {
+      for (const to of receivers) net.expectSend(from, to, [5])
+    }
+    net.expectSend("n3", "n1", [5])
   })
 
   check("9c.17", [19], "cuts stack, and undoing a cut twice is the same as undoing it once", () => {
-    const some = new NotingNetwork()
-    const first = some.cut(["n1"], ["n2"])
-    const second = some.cut(["n1"], ["n2", "n3"])
-    first()
-    some.expectSend("n1", "n2", "cut")
-    first()
-    some.expectSend("n1", "n2", "cut")
-    second()
-    some.expectSend("n1", "n2", [5])
-    const third = some.cut(["n1"], ["n2"])
-    first()
-    second()
-    some.expectSend("n1", "n2", "cut")
-    third()
-    some.expectSend("n1", "n2", [5])
+    const net = new NotingNetwork()
+    const undoFirst = net.cut(["n1"], ["n2"])
+    const undoSecond = net.cut(["n1"], ["n2", "n3"])
+
+    undoFirst()
+    net.expectSend("n1", "n2", "cut")
+    undoFirst()
+    net.expectSend("n1", "n2", "cut")
+    undoSecond()
+    net.expectSend("n1", "n2", [5])
+
+    const undoThird = net.cut(["n1"], ["n2"])
+    undoFirst()
+    undoSecond()
+    net.expectSend("n1", "n2", "cut")
+    undoThird()
+    net.expectSend("n1", "n2", [5])
 
     const server = fc.constantFrom("n1", "n2", "n3")
     const step = fc.record({ isUndo: fc.boolean(), which: fc.nat({ max: 5 }), from: server, to: server })
+    const probes = [
+      { sender: "n1", receiver: "n2" },
+      { sender: "n2", receiver: "n1" },
+      { sender: "n1", receiver: "n3" },
+      { sender: "n3", receiver: "n2" },
+    ]
+
     forAll(fc.array(step, { maxLength: 15 }), (steps) => {
       const random = new NotingNetwork()
       const cuts: { readonly link: string; readonly undo: () => void; isUndone: boolean }[] = []
       for (const { isUndo, which, from, to } of steps) {
         const old = isUndo ? cuts[which] : undefined
-        old?.undo()
-        if (old) old.isUndone = true
-        else cuts.push({ link: `${from}>${to}`, undo: random.cut([from], [to]), isUndone: false })
-        for (const [sender, receiver] of [
-          ["n1", "n2"],
-          ["n2", "n1"],
-          ["n1", "n3"],
-          ["n3", "n2"],
-        ] as const) {
+        if (old) {
+          old.undo()
+          old.isUndone = true
+        } else {
+          const undo = random.cut([from], [to])
+          cuts.push({ link: `${from}>${to}`, undo, isUndone: false })
+        }
+
+        for (const { sender, receiver } of probes) {
           const isCut = cuts.some(({ link, isUndone }) => link === `${sender}>${receiver}` && !isUndone)
           random.expectSend(sender, receiver, isCut ? "cut" : [5])
         }
@@ -272,6 +316,7 @@ group("9c", "The network", () => {
       { latency: always(Number.NaN) },
     ]
     for (const value of [-0.1, 1.01, Number.NaN]) wrong.push({ loss: value }, { duplicate: value }, { reorder: value })
+
     for (const link of wrong) {
       const fields = Object.keys(link)
       refusesNaming(
@@ -279,6 +324,7 @@ group("9c", "The network", () => {
         fields,
         `createNetwork with ${show(link)}`,
       )
+
       const links = { "n1>n2": { loss: 0.5 }, "n2>n3": link }
       refusesNaming(
         () => project.createNetwork({ ...fine, links }, random),
@@ -286,6 +332,7 @@ group("9c", "The network", () => {
         `createNetwork with links ${show(links)}`,
       )
     }
+
     const ones = project.createNetwork(
       { latency: always(5), loss: 1, duplicate: 1, reorder: 1, links: { "n1>n2": { loss: 0 } } },
       random,
@@ -294,13 +341,14 @@ group("9c", "The network", () => {
   })
 
   check("9c.19", [17, 19], "a message lost to a cut does not delay others", () => {
-    const some = network({ latency: fastOrSlow })
+    const net = network({ latency: fastOrSlow })
     for (let i = 0; i < 40; i++) {
       const now = 1_000 * i
-      const undo = some.cut(["n1"], ["n2"])
-      some.send("n1", "n2", now)
+      const undo = net.cut(["n1"], ["n2"])
+      net.send("n1", "n2", now)
       undo()
-      const [time = Number.NaN] = some.send("n1", "n2", now + 1)
+
+      const [time = Number.NaN] = net.send("n1", "n2", now + 1)
       const scenario = `latency 10 or 100 ms, reorder 0; sent at ${now} while the link is cut, and at ${now + 1}, when it is open again`
       const expected = `the second one arrives at ${now + 1 + fast} or ${now + 1 + slow}`
       holds(isNear(time, now + 1 + fast) || isNear(time, now + 1 + slow), scenario, expected, String(time))

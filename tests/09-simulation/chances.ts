@@ -1,3 +1,4 @@
+/** Statistical assertions, for checking what the project draws at random. */
 import { holds, refuses } from "#suite"
 
 /**
@@ -5,6 +6,9 @@ import { holds, refuses } from "#suite"
  * once in 10^11 runs. The seeds are fixed, so a project that passes once always passes.
  */
 const maxDeviation = 7
+
+/** The number of equal parts into which a range is divided, to see whether numbers are spread evenly. */
+const buckets = 8
 
 /** Fails unless `got` out of `n` is close to what `probability` predicts. */
 export function likely(got: number, n: number, probability: number, scenario: string): void {
@@ -18,11 +22,12 @@ export function likely(got: number, n: number, probability: number, scenario: st
  * range.
  */
 export function uniform(numbers: readonly number[], from: number, to: number, scenario: string): void {
-  const odd = numbers.find((number) => !(number >= from - 1e-6 && number <= to + 1e-6))
-  holds(odd === undefined, scenario, `${from} to ${to}`, String(odd))
-  const eighths = numbers.map((number) => Math.floor((8 * (number - from)) / (to - from)))
-  const inside = eighths.map((eighth) => Math.max(0, Math.min(7, eighth)))
-  evenly(inside, 8, scenario, (i) => `eighth ${i + 1} of ${from} to ${to}`)
+  const outlier = numbers.find((number) => !(number >= from - 1e-6 && number <= to + 1e-6))
+  holds(outlier === undefined, scenario, `${from} to ${to}`, String(outlier))
+
+  const eighths = numbers.map((number) => Math.floor((buckets * (number - from)) / (to - from)))
+  const clamped = eighths.map((eighth) => Math.max(0, Math.min(buckets - 1, eighth)))
+  evenly(clamped, buckets, scenario, (i) => `eighth ${i + 1} of ${from} to ${to}`)
 }
 
 /** Fails unless every value is a key of `parts`, and each occurs about as often as expected. */
@@ -31,10 +36,11 @@ export function requireFrequencies(
   parts: Readonly<Record<number, number>>,
   scenario: string,
 ): void {
-  const odd = values.find((value) => !(value in parts))
-  holds(odd === undefined, scenario, `one of ${Object.keys(parts).join(", ")}`, String(odd))
+  const outlier = values.find((value) => !(value in parts))
+  holds(outlier === undefined, scenario, `one of ${Object.keys(parts).join(", ")}`, String(outlier))
+
   for (const [value, probability] of Object.entries(parts)) {
-    const got = count(values, (each) => each === Number(value))
+    const got = count(values, (drawn) => drawn === Number(value))
     likely(got, values.length, probability, `${scenario}: ${value}`)
   }
 }
@@ -48,12 +54,8 @@ function near(got: number, expected: number, tolerance: number, scenario: string
   const least = Math.max(0, Math.ceil(expected - tolerance))
   const most = Math.floor(expected + tolerance)
   const range = least >= most ? String(least) : `${least} to ${most}`
-  holds(
-    Math.abs(got - expected) <= tolerance,
-    scenario,
-    `about ${Math.round(expected * 10) / 10} (${range})`,
-    String(got),
-  )
+  const rounded = Math.round(expected * 10) / 10
+  holds(Math.abs(got - expected) <= tolerance, scenario, `about ${rounded} (${range})`, String(got))
 }
 
 /** Fails unless `numbers` are all below `n` and evenly distributed. `describe` says what a number means. */
@@ -72,15 +74,17 @@ export function evenly(
     }
     counts[number] = count + 1
   }
-  counts.forEach((count, i) => {
+
+  for (const [i, count] of counts.entries()) {
     likely(count, numbers.length, 1 / n, `${scenario}: ${describe(i)}`)
-  })
+  }
 }
 
 /** Fails unless `times` (in milliseconds) has many values, all between `from` and `to` and nearly all different. */
 export function varied(times: readonly number[], from: number, to: number, scenario: string): void {
-  const odd = times.find((time) => !(time > from - 0.001 && time < to + 0.001))
-  holds(odd === undefined, scenario, `${from} to ${to} ms`, String(odd))
+  const outlier = times.find((time) => !(time > from - 0.001 && time < to + 0.001))
+  holds(outlier === undefined, scenario, `${from} to ${to} ms`, String(outlier))
+
   const { size } = new Set(times.map((time) => time.toFixed(6)))
   const got = `${size} different values out of ${times.length}`
   holds(size > 20 && size > 0.9 * times.length, scenario, "many values, nearly all different", got)
@@ -91,14 +95,17 @@ export function many<T>(n: number, draw: (i: number) => T): readonly T[] {
   return Array.from({ length: n }, (_, i) => draw(i))
 }
 
-export function count<T>(all: readonly T[], is: (one: T) => boolean): number {
-  return all.reduce((sum, one) => sum + (is(one) ? 1 : 0), 0)
+export function count<T>(items: readonly T[], predicate: (item: T) => boolean): number {
+  return items.filter((item) => predicate(item)).length
 }
 
 /** Fails unless `call` throws a RangeError whose message contains one of `words` as a whole word. */
 export function refusesNaming(call: () => unknown, words: readonly string[], scenario: string): void {
   const { message } = refuses(call, "RangeError", [], scenario)
-  const named = words.some((word) => new RegExp(`(?<![a-z])${word}(?![a-z])`, "i").test(message))
-  const expected = `a RangeError that mentions ${words.map((word) => `"${word}"`).join(" or ")}`
+  const asWholeWord = (word: string) => new RegExp(`(?<![a-z])${word}(?![a-z])`, "i")
+  const named = words.some((word) => asWholeWord(word).test(message))
+
+  const quoted = words.map((word) => `"${word}"`)
+  const expected = `a RangeError that mentions ${quoted.join(" or ")}`
   holds(named, scenario, expected, `RangeError: ${message}`)
 }

@@ -5,7 +5,7 @@ import { project } from "./project.ts"
 import { always, between } from "./runs.ts"
 
 type Kind = Fault["kind"]
-type Of<K extends Kind> = Extract<Fault, { readonly kind: K }>
+type FaultOf<K extends Kind> = Extract<Fault, { readonly kind: K }>
 
 const kinds: readonly Kind[] = ["partition", "oneWay", "pause", "crash", "slowDisk", "drift"]
 const five = ["n1", "n2", "n3", "n4", "n5"]
@@ -22,19 +22,25 @@ function faultsOf(plan: FaultPlan, seeds: number, servers: readonly string[] = f
   return many(seeds, (seed) => project.scheduleFaults(plan, servers, project.createRandom(seed))).flat()
 }
 
-function only<K extends Kind>(faults: readonly Fault[], kind: K): readonly Of<K>[] {
-  return faults.filter((fault): fault is Of<K> => fault.kind === kind)
+function only<K extends Kind>(faults: readonly Fault[], kind: K): readonly FaultOf<K>[] {
+  return faults.filter((fault): fault is FaultOf<K> => fault.kind === kind)
 }
 
-/** Fails unless each list has 1 to `most` different servers from `of`, and every server is in at least one list. */
-function chosen(lists: readonly (readonly string[])[], of: readonly string[], most: number, what: string): void {
-  const scenario = `many faults on servers ${of.join(", ")}: ${what}`
-  const isFine = (list: readonly string[]) =>
-    list.length > 0 && list.every((server) => of.includes(server)) && new Set(list).size <= most
-  const odd = lists.find((list) => !isFine(list))
-  holds(odd === undefined, scenario, `1 to ${most} of them`, show(odd))
-  const never = of.filter((server) => !lists.flat().includes(server))
-  holds(never.length === 0, scenario, "each of them at least once", `never ${never.join(", ")}`)
+/** Fails unless each list has 1 to `max` different ones of `servers`, and every server is in at least one list. */
+function requireServerLists(
+  lists: readonly (readonly string[])[],
+  servers: readonly string[],
+  max: number,
+  what: string,
+): void {
+  const scenario = `many faults on servers ${servers.join(", ")}: ${what}`
+  const isValid = (list: readonly string[]) =>
+    list.length > 0 && list.every((server) => servers.includes(server)) && new Set(list).size <= max
+  const invalid = lists.find((list) => !isValid(list))
+  holds(invalid === undefined, scenario, `1 to ${max} of them`, show(invalid))
+
+  const unused = servers.filter((server) => !lists.flat().includes(server))
+  holds(unused.length === 0, scenario, "each of them at least once", `never ${unused.join(", ")}`)
 }
 
 group("9d", "Faults", () => {
@@ -43,8 +49,11 @@ group("9d", "Faults", () => {
       for (let seed = 0; seed < 8; seed++) {
         const faults = project.scheduleFaults({ ...busy, lasting }, five, project.createRandom(seed))
         const scenario = `faults from 10000 until 70000, lasting ${show(lasting)}, seed ${seed}`
-        const wrong = faults.find(({ at, for: time }) => !(at >= 10_000 && time >= 0 && at + time <= 70_000 + 1e-6))
+        const isWithinPlan = (fault: Fault) =>
+          fault.at >= 10_000 && fault.for >= 0 && fault.at + fault.for <= 70_000 + 1e-6
+        const wrong = faults.find((fault) => !isWithinPlan(fault))
         holds(wrong === undefined, scenario, "every fault entirely between `from` and `until`", show(wrong))
+
         const times = faults.map(({ at }) => at)
         const inOrder = times.toSorted((a, b) => a - b)
         same(times, inOrder, `${scenario}: their start times, in order`)
@@ -62,11 +71,14 @@ group("9d", "Faults", () => {
       const scenario = `lasting 3000 ms, until 70000: ${show(fault)}`
       holds(isRight, scenario, `to last for ${expected} ms`, `${fault.for} ms`)
     }
+
     const whole = new Set(exact.filter(({ for: time }) => time === 3_000).map(({ kind }) => kind))
     same(whole.size, kinds.length, "lasting 3000 ms: how many fault kinds last that long")
+
     const random = faultsOf({ ...busy, lasting: between(2_000, 4_000) }, 40).filter(({ at }) => at < until - 4_000)
     const lengths = random.map(({ for: time }) => time)
     uniform(lengths, 2_000, 4_000, "lasting 2000 to 4000 ms, well before the end of the plan")
+
     const long = faultsOf({ ...busy, lasting: always(1e6) }, 3)
     const early = long.find(({ at, for: time }) => Math.abs(at + time - until) > 1e-6)
     holds(early === undefined, "faults that outlast `until` (70000)", "all to end at 70000", show(early))
@@ -84,9 +96,11 @@ group("9d", "Faults", () => {
     const plan = { from: 5_000, until: 35_000, perMinute, lasting: always(100) }
     const seeds = 800
     const faults = faultsOf(plan, seeds)
+
     for (const kind of kinds) {
       const scenario = `${perMinute[kind]} a minute, from 5000 until 35000, 800 seeds: faults of kind ${kind}`
-      about(only(faults, kind).length, (seeds * perMinute[kind]) / 2, scenario)
+      const expected = (seeds * perMinute[kind]) / 2 // the plan lasts half a minute
+      about(only(faults, kind).length, expected, scenario)
     }
   })
 
@@ -112,8 +126,8 @@ group("9d", "Faults", () => {
     const servers = ["alpha", "beta", "gamma"]
     const faults = faultsOf(busy, 20, servers)
     for (const kind of ["pause", "crash", "slowDisk", "drift"] as const) {
-      const own = only(faults, kind).map(({ server }) => [server])
-      chosen(own, servers, 1, `servers with a fault of kind ${kind}`)
+      const targets = only(faults, kind).map(({ server }) => [server])
+      requireServerLists(targets, servers, 1, `servers with a fault of kind ${kind}`)
     }
   })
 
@@ -121,12 +135,14 @@ group("9d", "Faults", () => {
     for (const servers of [["n1", "n2"], five]) {
       const insides = only(faultsOf(busy, 20, servers), "partition").map(({ inside }) => inside)
       const outsides = insides.map((inside) => servers.filter((server) => !inside.includes(server)))
-      chosen(insides, servers, servers.length - 1, "servers inside a partition")
-      chosen(outsides, servers, servers.length - 1, "servers outside a partition")
+      requireServerLists(insides, servers, servers.length - 1, "servers inside a partition")
+      requireServerLists(outsides, servers, servers.length - 1, "servers outside a partition")
       if (servers.length === 2) continue
+
       const sizes = new Set(insides.map((inside) => new Set(inside).size))
       const scenario = "many partitions of five servers"
       holds(sizes.size > 1, `${scenario}: the number inside`, "more than one size", show([...sizes]))
+
       const groups = new Set(insides.map((inside) => inside.toSorted().join(" ")))
       holds(groups.size > servers.length, scenario, "many different groups", show([...groups]))
     }
@@ -134,12 +150,13 @@ group("9d", "Faults", () => {
 
   check("9d.8", [23], "a one-way cut's `from` and `to` are non-empty and have no servers in common", () => {
     for (const servers of [["n1", "n2"], five]) {
-      const own = only(faultsOf(busy, 20, servers), "oneWay")
+      const cuts = only(faultsOf(busy, 20, servers), "oneWay")
       for (const side of ["from", "to"] as const) {
-        const lists = own.map((fault) => fault[side])
-        chosen(lists, servers, servers.length - 1, `\`${side}\` of a one-way cut`)
+        const lists = cuts.map((fault) => fault[side])
+        requireServerLists(lists, servers, servers.length - 1, `\`${side}\` of a one-way cut`)
       }
-      const both = own.find(({ from, to }) => from.some((server) => to.includes(server)))
+
+      const both = cuts.find(({ from, to }) => from.some((server) => to.includes(server)))
       holds(both === undefined, "`from` and `to` of a one-way cut", "no server in common", show(both))
     }
   })
@@ -151,6 +168,7 @@ group("9d", "Faults", () => {
       const ms = project.sample(extra, random)
       holds(Number.isFinite(ms) && ms >= 0, `a sample of extra, ${show(extra)}`, "a time", String(ms))
     }
+
     const wrong = only(faults, "drift").find(({ rate }) => !(Number.isFinite(rate) && rate > 0 && rate !== 1))
     holds(wrong === undefined, "`rate` of a drift fault", "above 0 and not 1", show(wrong))
   })
@@ -159,6 +177,7 @@ group("9d", "Faults", () => {
     const faults = faultsOf(busy, 6, ["n1"])
     const found = [...new Set(faults.map(({ kind }) => kind))].sort()
     same(found, ["crash", "drift", "pause", "slowDisk"], "faults on a single server, 10 a minute of each kind: kinds")
+
     const two = faultsOf(busy, 6, ["n1", "n2"])
     same(
       new Set(two.map(({ kind }) => kind)).size,
@@ -171,33 +190,40 @@ group("9d", "Faults", () => {
     const plan = { ...busy, lasting: between(100, 5_000) }
     const of = (seed: number) => project.scheduleFaults(plan, five, project.createRandom(seed))
     for (const seed of [1, 2, 3]) same(of(seed), of(seed), `faults from a stream with seed ${seed}, twice`)
+
     const all = new Set(many(10, (seed) => show(of(seed))))
     same(all.size, 10, "faults from ten different seeds: the number of distinct lists")
+
     const fork = () => project.createRandom(1).fork("faults")
     same(
       project.scheduleFaults(plan, five, fork()),
       project.scheduleFaults(plan, five, fork()),
       'faults from a stream with seed 1, fork("faults"), twice',
     )
-    holds(count(of(1), ({ kind }) => kind === "crash") > 0, "10 crashes a minute, for a minute", "crashes", "none")
+
+    const crashes = count(of(1), ({ kind }) => kind === "crash")
+    holds(crashes > 0, "10 crashes a minute, for a minute", "crashes", "none")
   })
 
   check("9d.12", [25], "an invalid plan is rejected", () => {
     const random = project.createRandom(1)
-    const refused = (wrong: Partial<FaultPlan>, ...words: readonly string[]): void => {
+    const expectRefused = (wrong: Partial<FaultPlan>, ...words: readonly string[]): void => {
       refusesNaming(
         () => project.scheduleFaults({ ...busy, ...wrong }, five, random),
         words,
         `from 10000, until 70000, but ${show(wrong)}`,
       )
     }
-    for (const from of [-1, Number.NaN]) refused({ from }, "from")
-    refused({ until: Number.NaN }, "until")
-    refused({ until: 9_999 }, "from", "until")
+
+    for (const from of [-1, Number.NaN]) expectRefused({ from }, "from")
+    expectRefused({ until: Number.NaN }, "until")
+    expectRefused({ until: 9_999 }, "from", "until")
+
     for (const kind of kinds) {
-      for (const rate of [-1, Number.NaN]) refused({ perMinute: { [kind]: rate } }, "perMinute")
+      for (const rate of [-1, Number.NaN]) expectRefused({ perMinute: { [kind]: rate } }, "perMinute")
     }
+
     const invalid: readonly Distribution[] = [always(-1), between(5, 4), { kind: "quantiles", points: [] }]
-    for (const lasting of invalid) refused({ lasting }, "lasting")
+    for (const lasting of invalid) expectRefused({ lasting }, "lasting")
   })
 })

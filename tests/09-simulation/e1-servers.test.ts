@@ -1,3 +1,4 @@
+// The shorthand for simulations is explained in `expect-run.ts`.
 import { check, group, holds, matches, same, show } from "#suite"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
@@ -8,25 +9,27 @@ import { varied } from "./chances.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { always, between, every, never, run, times } from "./runs.ts"
-import { counter, note, recording, saving, stepsOf, toy, type Seen } from "./toys.ts"
+import { counter, messagesIn, note, recording, saving, stepsOf, toy, type Seen } from "./toys.ts"
 import { checkWithPart } from "./with-part.ts"
 
-const beats = "heartbeatTimeout"
+const heartbeatEvent = "heartbeatTimeout"
 
 group("9e", "The run", () => {
   check("9e.1", [26], "the servers are n1, n2, …, and start with the state from `initialNode`", () => {
-    const asked = new Map<string, readonly string[]>()
+    const votersById = new Map<string, readonly string[]>()
     const seen: Seen[] = []
     const first = { leader: "n3", nextIndex: { marker: 13 } }
     const initialNode: Raft["initialNode"] = (id, voters) => {
-      asked.set(id, voters)
+      votersById.set(id, voters)
       return server(id, { voters, ...first })
     }
     run({ servers: 4, node: recording({ ...counter, initialNode }, seen), timers: { heartbeat: 600 } })
+
     const all = ["n1", "n2", "n3", "n4"]
-    const calls = [...asked].toSorted(([a], [b]) => a.localeCompare(b))
+    const calls = [...votersById].toSorted(([a], [b]) => a.localeCompare(b))
     const expected = all.map((id) => [id, all])
     same(calls, expected, "four servers: the calls to `initialNode`, each with all four names")
+
     const given = seen.map(({ before }) => before).toSorted((a, b) => a.id.localeCompare(b.id))
     const begun = all.map((id) => server(id, { voters: all, ...first }))
     matches(given, begun, "four servers: the state passed to each server's first `step`")
@@ -39,6 +42,7 @@ group("9e", "The run", () => {
       return watched({ ...counter, initialNode }, (_, before) => seen.push([id, before.id, before.leader]))
     }
     run({ node, timers: { heartbeat: 600 } })
+
     const expected = ["n1", "n2", "n3"].map((id) => [id, id, `L-${id}`])
     const scenario =
       "`node` is a function: the server each Raft was chosen for, the server that actually runs it, and its initial `leader`"
@@ -48,13 +52,19 @@ group("9e", "The run", () => {
   checkWithPart(
     "9e.3",
     [28],
-    ["timers", "9e.64"],
+    { part: "timers", id: "9e.64" },
     "every server, regardless of role, receives heartbeat timeouts at a steady rate",
     () => {
       expectRun(
         protocols.changing,
         { heartbeat: 50, duration: 1040 },
-        { heartbeatTimeout: { n1: every(50, 50, 1000), n2: every(50, 50, 1000), n3: every(50, 50, 1000) } },
+        {
+          heartbeatTimeout: {
+            n1: every(50, { from: 50, to: 1000 }),
+            n2: every(50, { from: 50, to: 1000 }),
+            n3: every(50, { from: 50, to: 1000 }),
+          },
+        },
       )
     },
   )
@@ -62,53 +72,87 @@ group("9e", "The run", () => {
   checkWithPart(
     "9e.4",
     [29],
-    ["timers", "9e.65"],
+    { part: "timers", id: "9e.65" },
     "`electionTimeout` keeps firing, regardless of what else the server does",
     () => {
-      expectRun(protocols.busy, { heartbeat: 70, election: 150 }, { electionTimeout: { n1: every(150, 150, 900) } })
-      expectRun(protocols.gossip, { heartbeat: 70, election: 150 }, { electionTimeout: { n2: every(150, 150, 900) } })
+      expectRun(
+        protocols.busy,
+        { heartbeat: 70, election: 150 },
+        { electionTimeout: { n1: every(150, { from: 150, to: 900 }) } },
+      )
+
+      expectRun(
+        protocols.gossip,
+        { heartbeat: 70, election: 150 },
+        { electionTimeout: { n2: every(150, { from: 150, to: 900 }) } },
+      )
     },
   )
 
-  checkWithPart("9e.5", [29], ["timers", "9e.66"], "`resetElectionTimer` restarts only the election timer", () => {
-    expectRun(
-      protocols.resetting2nd,
-      { heartbeat: 70, election: 100 },
-      { electionTimeout: { n1: [100, 240, 380, 520, 660, 800, 940] }, heartbeatTimeout: { n1: every(70, 70, 980) } },
-    )
-    expectRun(protocols.renewing, { heartbeat: 70, election: 100 }, { heartbeatTimeout: { n1: every(70, 70, 980) } })
-    expectRun(protocols.resetting, { heartbeat: 70, election: 100 }, { electionTimeout: { n1: [] } })
-  })
+  checkWithPart(
+    "9e.5",
+    [29],
+    { part: "timers", id: "9e.66" },
+    "`resetElectionTimer` restarts only the election timer",
+    () => {
+      expectRun(
+        protocols.resetting2nd,
+        { heartbeat: 70, election: 100 },
+        {
+          electionTimeout: { n1: [100, 240, 380, 520, 660, 800, 940] },
+          heartbeatTimeout: { n1: every(70, { from: 70, to: 980 }) },
+        },
+      )
 
-  checkWithPart("9e.6", [29], ["timers", "9e.67"], "the election timer draws a new sample each time it starts", () => {
-    const timers = { election: between(100, 200), heartbeat: never }
-    const result = run({ node: counter, duration: 60_000, timers })
-    const gaps = ["n1", "n2", "n3"].map((id) => differences([0, ...times(result, id)]))
-    const scenario = "election timer uniform from 100 to 200 ms, for a minute"
-    for (const each of gaps) {
-      varied(each, 100, 200, `${scenario}: time between timeouts`)
-      const mean = each.reduce((sum, gap) => sum + gap, 0) / each.length
-      holds(mean > 140 && mean < 160, scenario, "150 ms on average", String(mean))
-    }
-    const firsts = gaps.map(([gap]) => gap)
-    holds(new Set(firsts).size === 3, scenario, "different first timeouts on the three servers", show(firsts))
-  })
+      expectRun(
+        protocols.renewing,
+        { heartbeat: 70, election: 100 },
+        { heartbeatTimeout: { n1: every(70, { from: 70, to: 980 }) } },
+      )
+
+      expectRun(protocols.resetting, { heartbeat: 70, election: 100 }, { electionTimeout: { n1: [] } })
+    },
+  )
+
+  checkWithPart(
+    "9e.6",
+    [29],
+    { part: "timers", id: "9e.67" },
+    "the election timer draws a new sample each time it starts",
+    () => {
+      const timers = { election: between(100, 200), heartbeat: never }
+      const result = run({ node: counter, duration: 60_000, timers })
+      const gaps = ["n1", "n2", "n3"].map((id) => differences([0, ...times(result, id)]))
+      const scenario = "election timer uniform from 100 to 200 ms, for a minute"
+
+      for (const ofServer of gaps) {
+        varied(ofServer, 100, 200, `${scenario}: time between timeouts`)
+        const mean = ofServer.reduce((sum, gap) => sum + gap, 0) / ofServer.length
+        holds(mean > 140 && mean < 160, scenario, "150 ms on average", String(mean))
+      }
+
+      const firsts = gaps.map(([gap]) => gap)
+      holds(new Set(firsts).size === 3, scenario, "different first timeouts on the three servers", show(firsts))
+    },
+  )
 
   checkWithPart(
     "9e.7",
     [29],
-    ["timers", "9e.68"],
+    { part: "timers", id: "9e.68" },
     "the election timer also draws a new sample when it is reset",
     () => {
       const { node } = protocols.resetting
       const timers = { heartbeat: 1_000, election: between(400, 1_200) }
       const timeouts = times(run({ node, duration: 60_500, timers }), "n1", "electionTimeout")
-      const after = every(1_000, 1_000, 59_000).flatMap((from) => {
-        const first = timeouts.find((time) => time > from && time < from + 1_000)
-        return first === undefined ? [] : [first - from]
-      })
+
+      const delays: number[] = []
+      for (const resetAt of every(1_000, { from: 1_000, to: 59_000 })) {
+        const first = timeouts.find((time) => time > resetAt && time < resetAt + 1_000)
+        if (first !== undefined) delays.push(first - resetAt)
+      }
       varied(
-        after,
+        delays,
         400,
         1_000,
         "election timer uniform from 400 to 1,200 ms, reset every 1,000 ms: time from reset to timeout",
@@ -120,13 +164,15 @@ group("9e", "The run", () => {
     expectRun(
       protocols.saving,
       { heartbeat: 100, disk: 30, duration: 950 },
-      { heartbeatTimeout: { n2: every(100, 130, 930) } },
+      { heartbeatTimeout: { n2: every(100, { from: 130, to: 930 }) } },
     )
+
     expectRun(
       protocols.saving,
       { heartbeat: 500, election: 80, disk: 250, duration: 950 },
-      { electionTimeout: { n1: [...every(80, 80, 480), 750, 830, 910] } },
+      { electionTimeout: { n1: [...every(80, { from: 80, to: 480 }), 750, 830, 910] } },
     )
+
     expectRun(
       protocols.saving,
       { heartbeat: 100, disk: 250, duration: 1300 },
@@ -140,6 +186,7 @@ group("9e", "The run", () => {
       { heartbeat: 1000, election: 1100, disk: 250, duration: 4000 },
       { electionTimeout: { n1: [] }, heartbeatTimeout: { n1: [1250, 2250, 3250] } },
     )
+
     expectRun(
       protocols.saving,
       { heartbeat: 1000, election: 1100, disk: 250, duration: 2300 },
@@ -150,13 +197,18 @@ group("9e", "The run", () => {
   check("9e.10", [31], "each `send` effect sends one message to its receiver, over the network", () => {
     const got: Readonly<Record<string, RaftEvent[]>> = { n1: [], n2: [], n3: [] }
     const notes = [note("n1", "n2", 1), note("n1", "n3", 2), note("n1", "n2", 1)]
-    const sending = toy(({ id }, { type }) => (id === "n1" && type === beats ? { send: notes } : undefined))
-    const node = watched(sending, (event, { id }) => event.type !== beats && got[id]?.push(event))
+    const sending = toy(({ id }, { type }) => (id === "n1" && type === heartbeatEvent ? { send: notes } : undefined))
+    const node = watched(sending, (event, { id }) => {
+      if (event.type !== heartbeatEvent) got[id]?.push(event)
+    })
+
     const network = { latency: always(5), links: { "n1>n3": { latency: always(40) } } }
     const result = run({ node, duration: 199, timers: { heartbeat: 100 }, network })
+
     const scenario = "n1 sends note 1 to n2, note 2 to n3 and note 1 to n2 again at 100; latency 5 ms (40 ms to n3)"
     const [one, two] = notes
     matches(got, { n1: [], n2: [one, one], n3: [two] }, `${scenario}: who receives what`)
+
     const arrived = ["n2", "n3"].map((id) => times(result, id, "RequestVoteResponse"))
     same(arrived, [[105, 105], [140]], `${scenario}: when n2 and n3 receive messages`)
   })
@@ -164,51 +216,68 @@ group("9e", "The run", () => {
   check("9e.11", [27, 32], "`step` receives the previous step's state, and events in arrival order", () => {
     const seen: Seen[] = []
     const node = toy((self, event) => {
-      if (event.type === beats && self.id !== "n2") return { send: [1, 2, 3].map((n) => note(self.id, "n2", n)) }
-      return { save: event.type !== beats }
+      if (event.type === heartbeatEvent && self.id !== "n2") {
+        return { send: [1, 2, 3].map((n) => note(self.id, "n2", n)) }
+      }
+      return { save: event.type !== heartbeatEvent }
     })
     const network = { latency: always(5), links: { "n3>n2": { latency: always(8) } } }
     const timers = { heartbeat: 100 }
     const result = run({ node: recording(node, seen), duration: 195, timers, network, disk: always(10) })
+
     const scenario = "three notes from n1 reach n2 at 105, three from n3 at 108; n2 takes 10 ms to save each"
-    same(times(result, "n2", "RequestVoteResponse"), every(10, 115, 165), `${scenario}: when each is saved`)
-    const own = seen.filter(({ before }) => before.id === "n2")
-    const order = own.flatMap(({ event }) => ("from" in event ? [`${event.from} ${event.term}`] : []))
+    same(
+      times(result, "n2", "RequestVoteResponse"),
+      every(10, { from: 115, to: 165 }),
+      `${scenario}: when each is saved`,
+    )
+
+    const stepsOfN2 = seen.filter(({ before }) => before.id === "n2")
+    const order = messagesIn(stepsOfN2).map(({ from, term }) => `${from} ${term}`)
     same(order, ["n1 1", "n1 2", "n1 3", "n3 1", "n3 2", "n3 3"], `${scenario}: their order`)
-    const [, ...given] = own.map(({ before }) => before)
-    const left = own.slice(0, -1).map(({ after }) => after)
+
+    const [, ...given] = stepsOfN2.map(({ before }) => before)
+    const left = stepsOfN2.slice(0, -1).map(({ after }) => after)
     same(given, left, `${scenario}: \`step\` receives the previous step's state`)
   })
 
   checkWithPart(
     "9e.12",
     [32],
-    ["disk", "9e.70"],
+    { part: "disk", id: "9e.70" },
     "only a step that changed the term, the vote or the log takes time to save",
     () => {
-      const changes: readonly (readonly [string, number, (node: RaftNode) => Partial<RaftNode>])[] = [
-        ["nothing but a counter", 0, () => ({})],
-        ["the term", 40, (node) => ({ currentTerm: node.currentTerm + 1 })],
-        ["role, leader and votes granted", 0, () => ({ role: "candidate", leader: "n2", votesGranted: ["n1"] })],
-        ["the vote", 40, () => ({ votedFor: "n2" })],
-        ["the log: a new entry", 40, () => ({ log: logOf(1) })],
-        ["nothing: the log is replaced by an equal copy", 0, () => ({ log: logOf(1) })],
-        ["the log: a different last entry", 40, () => ({ log: logOf(2) })],
-        ["the log: no entries left", 40, () => ({ log: logOf() })],
-        ["the commit index", 0, () => ({ commitIndex: 1, lastApplied: 1 })],
+      const changes: readonly { what: string; saveMs: number; set: (node: RaftNode) => Partial<RaftNode> }[] = [
+        { what: "nothing but a counter", saveMs: 0, set: () => ({}) },
+        { what: "the term", saveMs: 40, set: (node) => ({ currentTerm: node.currentTerm + 1 }) },
+        {
+          what: "role, leader and votes granted",
+          saveMs: 0,
+          set: () => ({ role: "candidate", leader: "n2", votesGranted: ["n1"] }),
+        },
+        { what: "the vote", saveMs: 40, set: () => ({ votedFor: "n2" }) },
+        { what: "the log: a new entry", saveMs: 40, set: () => ({ log: logOf(1) }) },
+        { what: "nothing: the log is replaced by an equal copy", saveMs: 0, set: () => ({ log: logOf(1) }) },
+        { what: "the log: a different last entry", saveMs: 40, set: () => ({ log: logOf(2) }) },
+        { what: "the log: no entries left", saveMs: 40, set: () => ({ log: logOf() }) },
+        { what: "the commit index", saveMs: 0, set: () => ({ commitIndex: 1, lastApplied: 1 }) },
       ]
+
       const node = toy((self, { type }) => {
-        if (self.id !== "n1" || type !== beats) return undefined
-        return { set: changes[stepsOf(self)]?.[2](self) ?? {}, send: [note("n1", "n2", stepsOf(self))] }
+        if (self.id !== "n1" || type !== heartbeatEvent) return undefined
+        const step = stepsOf(self)
+        return { set: changes[step]?.set(self) ?? {}, send: [note("n1", "n2", step)] }
       })
+
       const result = run({ node, servers: 2, timers: { heartbeat: 100 }, disk: always(40), duration: 995 })
-      const leave = times(result, "n1", beats)
+      const leave = times(result, "n1", heartbeatEvent)
       const arrive = times(result, "n2", "RequestVoteResponse")
-      for (const [i, [what, time]] of changes.entries()) {
+
+      for (const [i, { what, saveMs }] of changes.entries()) {
         const begin = 100 * (i + 1)
         const scenario = `a disk that takes 40 ms; n1's step at ${begin} changes ${what}`
-        same(leave[i], begin + time, `${scenario}: when it ends`)
-        same(arrive[i], begin + time + 5, `${scenario}, and sends a note (5 ms): when it arrives`)
+        same(leave[i], begin + saveMs, `${scenario}: when it ends`)
+        same(arrive[i], begin + saveMs + 5, `${scenario}, and sends a note (5 ms): when it arrives`)
       }
     },
   )
@@ -216,17 +285,18 @@ group("9e", "The run", () => {
   checkWithPart(
     "9e.13",
     [32],
-    ["disk", "9e.71"],
+    { part: "disk", id: "9e.71" },
     "a server keeps its old state until a step is saved; each save draws a new sample",
     () => {
       const terms: string[] = []
-      const properties = [
-        observer(({ after, nodes }) =>
-          terms.push(`${after.id}: ${nodes.map(({ currentTerm }) => currentTerm).join(" ")}`),
-        ),
-      ]
+      const recorder = observer(({ after, nodes }) => {
+        const allTerms = nodes.map(({ currentTerm }) => currentTerm)
+        terms.push(`${after.id}: ${allTerms.join(" ")}`)
+      })
+      const properties = [recorder]
       const { node } = protocols.savingSender
       run({ node, servers: 2, timers: { heartbeat: 100 }, disk: always(50), duration: 170, properties })
+
       const scenario =
         "at 100, n2 handles a heartbeat and n1 starts a step that increments its term and is saved at 150"
       same(
@@ -236,7 +306,13 @@ group("9e", "The run", () => {
       )
 
       const disk = between(10, 30)
-      const saves = run({ node: saving(beats), servers: 1, timers: { heartbeat: 100 }, disk, duration: 20_050 })
+      const saves = run({
+        node: saving(heartbeatEvent),
+        servers: 1,
+        timers: { heartbeat: 100 },
+        disk,
+        duration: 20_050,
+      })
       const took = times(saves, "n1").map((time, i) => time - 100 * (i + 1))
       varied(took, 10, 30, "heartbeats that have to be saved, on a disk that takes 10 to 30 ms: how long each takes")
     },
@@ -247,8 +323,8 @@ group("9e", "The run", () => {
       protocols.sender,
       { heartbeat: 100, latency: 100, duration: 950 },
       {
-        RequestVoteResponse: { n2: every(100, 200, 900), n3: every(100, 200, 900) },
-        heartbeatTimeout: { n2: every(100, 100, 900) },
+        RequestVoteResponse: { n2: every(100, { from: 200, to: 900 }), n3: every(100, { from: 200, to: 900 }) },
+        heartbeatTimeout: { n2: every(100, { from: 100, to: 900 }) },
       },
     )
   })

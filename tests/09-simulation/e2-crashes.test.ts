@@ -1,27 +1,28 @@
+// The shorthand for simulations is explained in `expect-run.ts`.
 import { check, group, matches, same } from "#suite"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { server } from "../raft/build.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { always, crash, every, linesOf, pause, run, times } from "./runs.ts"
-import { note, recording, stepsOf, toy, type Seen } from "./toys.ts"
+import { messagesIn, note, recording, stepsOf, toy, type Seen } from "./toys.ts"
 import { checkWithPart } from "./with-part.ts"
 
-const beats = "heartbeatTimeout"
+const heartbeatEvent = "heartbeatTimeout"
 const notes = "RequestVoteResponse"
 
 group("9e", "The run", () => {
   checkWithPart(
     "9e.15",
     [33],
-    ["timers", "9e.69"],
+    { part: "timers", id: "9e.69" },
     "a server does nothing while it is down; both timers start when it restarts",
     () => {
       expectRun(
         protocols.counter,
-        { heartbeat: 100, election: 130, duration: 890, faults: [crash("n1", 250, 300)] },
+        { heartbeat: 100, election: 130, duration: 890, faults: [crash("n1", { at: 250, for: 300 })] },
         {
-          heartbeatTimeout: { n1: [100, 200, 650, 750, 850], n2: every(100, 100, 800) },
+          heartbeatTimeout: { n1: [100, 200, 650, 750, 850], n2: every(100, { from: 100, to: 800 }) },
           electionTimeout: { n1: [130, 680, 810] },
         },
       )
@@ -44,9 +45,11 @@ group("9e", "The run", () => {
         matchIndex: { n2: 1 },
       },
     }))
+
     const node = recording({ ...changing, initialNode }, seen)
     const timers = { heartbeat: 100 }
-    run({ node, servers: 1, duration: 500, timers, faults: [crash("n1", 250, 50)] })
+    run({ node, servers: 1, duration: 500, timers, faults: [crash("n1", { at: 250, for: 50 })] })
+
     const log = { base: { index: 0, term: 0 }, entries: [1, 2].map((term) => ({ term, command: "x" })) }
     const persistent = { voters: ["n1"], currentTerm: 2, votedFor: "n2", log, nextIndex: { marker: 13 } }
     const scenario = "n1 changes all of its state at 100 and 200, and crashes at 250: the state passed to its next step"
@@ -62,32 +65,37 @@ group("9e", "The run", () => {
   check("9e.17", [32, 33], "a crash loses the step being saved, its messages, and the queue", () => {
     const seen: Seen[] = []
     const node = toy((self, { type }) => {
-      if (self.id === "n1") return { send: type === beats ? [note("n1", "n2", stepsOf(self))] : [] }
-      return {
-        save: self.id === "n2" && type === notes,
-        send: self.id === "n2" && type === notes ? [note("n2", "n3", 7)] : [],
-      }
+      if (self.id === "n1") return { send: type === heartbeatEvent ? [note("n1", "n2", stepsOf(self))] : [] }
+      if (self.id === "n2" && type === notes) return { save: true, send: [note("n2", "n3", 7)] }
+      return undefined
     })
-    const faults = [crash("n2", 340, 30)]
+
+    const faults = [crash("n2", { at: 340, for: 30 })]
     const timers = { heartbeat: 100 }
     const scenario =
       "notes from n1 reach n2 at 105, 205, …; n2 takes 250 ms to save each, then tells n3; n2 is down from 340 to 370"
     const result = run({ node: recording(node, seen), timers, disk: always(250), faults, duration: 900 })
+
     // The first save would end at 355, but the server crashes. The next one lasts from 405 to 655.
     same(times(result, "n2", notes), [655], `${scenario}: when n2 finishes saving a note`)
     same(times(result, "n3", notes), [660], `${scenario}: when n3 hears from n2`)
-    const own = seen.filter(({ before, event }) => before.id === "n2" && event.type === notes)
-    const numbers = own.flatMap(({ event }) => ("from" in event ? [event.term] : []))
+
+    const noteSteps = seen.filter(({ before, event }) => before.id === "n2" && event.type === notes)
+    const numbers = messagesIn(noteSteps).map(({ term }) => term)
     same(numbers, [0, 3, 4], `${scenario}: which notes n2 handles, counting from 0`)
-    same(own[0]?.before.currentTerm, 0, `${scenario}: n2's term before the first step`)
-    same(own[1]?.before.currentTerm, 0, `${scenario}: n2's term after the crash, which interrupted the save of term 1`)
-    same(own.length, 3, `${scenario}: n2's steps for notes (at 105, at 405, and at 655 for the note from 505)`)
+    same(noteSteps[0]?.before.currentTerm, 0, `${scenario}: n2's term before the first step`)
+    same(
+      noteSteps[1]?.before.currentTerm,
+      0,
+      `${scenario}: n2's term after the crash, which interrupted the save of term 1`,
+    )
+    same(noteSteps.length, 3, `${scenario}: n2's steps for notes (at 105, at 405, and at 655 for the note from 505)`)
   })
 
   check("9e.18", [31, 33], "a server that is down misses messages; those it sent earlier still arrive", () => {
     expectRun(
       protocols.sender,
-      { heartbeat: 100, latency: 30, duration: 580, faults: [crash("n2", 220, 120)] },
+      { heartbeat: 100, latency: 30, duration: 580, faults: [crash("n2", { at: 220, for: 120 })] },
       {
         RequestVoteResponse: { n2: [130, 430, 530] },
         missed: [
@@ -96,14 +104,16 @@ group("9e", "The run", () => {
         ],
       },
     )
+
     expectRun(
       protocols.sender,
-      { heartbeat: 100, latency: 30, duration: 400, faults: [crash("n1", 210, 15)] },
+      { heartbeat: 100, latency: 30, duration: 400, faults: [crash("n1", { at: 210, for: 15 })] },
       { RequestVoteResponse: { n2: [130, 230, 355] } },
     )
+
     expectRun(
       protocols.sender,
-      { heartbeat: 100, latency: 30, duration: 290, faults: [crash("n2", 210, 10)] },
+      { heartbeat: 100, latency: 30, duration: 290, faults: [crash("n2", { at: 210, for: 10 })] },
       { RequestVoteResponse: { n2: [130, 230] } },
     )
   })
@@ -111,12 +121,13 @@ group("9e", "The run", () => {
   check("9e.19", [34], "events that arrive during a pause are queued and handled in order afterwards", () => {
     const seen: Seen[] = []
     const node = toy(({ id }, { type }) =>
-      id === "n2" || type !== beats ? undefined : { send: [1, 2].map((n) => note(id, "n2", n)) },
+      id === "n2" || type !== heartbeatEvent ? undefined : { send: [1, 2].map((n) => note(id, "n2", n)) },
     )
     const network = { latency: always(5), links: { "n3>n2": { latency: always(12) } } }
     const timers = { heartbeat: 100 }
-    const faults = [pause("n2", 102, 300)]
+    const faults = [pause("n2", { at: 102, for: 300 })]
     const result = run({ node: recording(node, seen), timers, network, faults, duration: 450 })
+
     const scenario =
       "notes reach n2 from n1 at 105, 205 and 305, from n3 at 112, 212 and 312; n2 pauses from 102 to 402"
     same(
@@ -124,19 +135,19 @@ group("9e", "The run", () => {
       Array.from({ length: 12 }, () => 402),
       `${scenario}: when they are handled`,
     )
-    const order = seen.flatMap(({ before, event }) =>
-      before.id === "n2" && "from" in event ? [`${event.from}: ${event.term}`] : [],
-    )
+
+    const stepsOfN2 = seen.filter(({ before }) => before.id === "n2")
+    const order = messagesIn(stepsOfN2).map(({ from, term }) => `${from}: ${term}`)
     const round = ["n1: 1", "n1: 2", "n3: 1", "n3: 2"]
     same(order.slice(0, 12), [...round, ...round, ...round], `${scenario}: their order`)
     same(linesOf(result.events, "missed"), [], `${scenario}: which messages are missed`)
-    same(times(result, "n1", beats), [100, 200, 300, 400], `${scenario}: n1's heartbeats`)
+    same(times(result, "n1", heartbeatEvent), [100, 200, 300, 400], `${scenario}: n1's heartbeats`)
   })
 
   check("9e.59", [30, 34], "a pause leaves at most one event from each timer in the queue", () => {
     expectRun(
       protocols.counter,
-      { heartbeat: 100, election: 80, duration: 870, faults: [pause("n1", 150, 500)] },
+      { heartbeat: 100, election: 80, duration: 870, faults: [pause("n1", { at: 150, for: 500 })] },
       { heartbeatTimeout: { n1: [100, 650, 750, 850] }, electionTimeout: { n1: [80, 650, 730, 810] } },
     )
   })
@@ -144,12 +155,13 @@ group("9e", "The run", () => {
   check("9e.20", [34], "a save that would finish during a pause finishes when the pause ends", () => {
     expectRun(
       protocols.savingSender,
-      { servers: 2, heartbeat: 100, disk: 50, duration: 310, faults: [pause("n1", 120, 180)] },
+      { servers: 2, heartbeat: 100, disk: 50, duration: 310, faults: [pause("n1", { at: 120, for: 180 })] },
       { heartbeatTimeout: { n1: [300] }, RequestVoteResponse: { n2: [305] } },
     )
+
     expectRun(
       protocols.savingSender,
-      { servers: 2, heartbeat: 100, disk: 50, duration: 160, faults: [pause("n1", 149, 2)] },
+      { servers: 2, heartbeat: 100, disk: 50, duration: 160, faults: [pause("n1", { at: 149, for: 2 })] },
       { heartbeatTimeout: { n1: [151] }, RequestVoteResponse: { n2: [156] } },
     )
   })
@@ -157,7 +169,7 @@ group("9e", "The run", () => {
   check("9e.21", [34], "after a pause, each queued event is handled once the previous one is saved", () => {
     expectRun(
       protocols.senderToSaver,
-      { heartbeat: 50, disk: 30, duration: 460, faults: [pause("n2", 150, 200)] },
+      { heartbeat: 50, disk: 30, duration: 460, faults: [pause("n2", { at: 150, for: 200 })] },
       { RequestVoteResponse: { n2: [85, 135, 380, 410, 440] } },
     )
   })

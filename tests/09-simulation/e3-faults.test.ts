@@ -1,3 +1,4 @@
+// The shorthand for simulations is explained in `expect-run.ts`.
 import { check, group, holds, matches, same, show } from "#suite"
 import type { FaultPlan } from "../../projects/09-simulation/contract.ts"
 import { expectRun } from "./expect-run.ts"
@@ -15,8 +16,9 @@ group("9e", "The run", () => {
         duration: 1150,
         faults: [{ kind: "slowDisk", server: "n1", extra: always(100), at: 300, for: 305 }],
       },
-      { steps: { n1: [210, 510, 710, 810, 1010], n2: every(200, 210, 1010) } },
+      { steps: { n1: [210, 510, 710, 810, 1010], n2: every(200, { from: 210, to: 1010 }) } },
     )
+
     expectRun(
       protocols.saving,
       {
@@ -29,6 +31,7 @@ group("9e", "The run", () => {
       },
       { steps: { n1: [200, 430, 690, 830, 1000] } },
     )
+
     const extra = always(50) // the faults in a plan share one object
     expectRun(
       protocols.saving,
@@ -42,6 +45,7 @@ group("9e", "The run", () => {
       },
       { steps: { n1: [200, 450, 700, 850, 1000] } },
     )
+
     expectRun(
       protocols.counter,
       {
@@ -49,7 +53,7 @@ group("9e", "The run", () => {
         duration: 1150,
         faults: [{ kind: "slowDisk", server: "n1", extra: always(100), at: 300, for: 600 }],
       },
-      { steps: { n1: every(200, 200, 1000) } },
+      { steps: { n1: every(200, { from: 200, to: 1000 }) } },
     )
   })
 
@@ -63,15 +67,20 @@ group("9e", "The run", () => {
         faults: [{ kind: "drift", server: "n1", rate: 2, at: 150, for: 290 }],
       },
       {
-        heartbeatTimeout: { n1: [100, 200, 250, 300, 350, 400, 450, 550, 650, 750], n2: every(100, 100, 700) },
+        heartbeatTimeout: {
+          n1: [100, 200, 250, 300, 350, 400, 450, 550, 650, 750],
+          n2: every(100, { from: 100, to: 700 }),
+        },
         electionTimeout: { n1: [120, 240, 300, 360, 420, 480, 600, 720] },
       },
     )
+
     expectRun(
       protocols.counter,
       { heartbeat: 100, duration: 795, faults: [{ kind: "drift", server: "n1", rate: 0.5, at: 150, for: 290 }] },
       { steps: { n1: [100, 200, 400, 600, 700] } },
     )
+
     expectRun(
       protocols.counter,
       {
@@ -84,6 +93,7 @@ group("9e", "The run", () => {
       },
       { steps: { n1: [100, 200, 220, 240, 260, 280, 300, 350, 400] } },
     )
+
     expectRun(
       protocols.counter,
       {
@@ -156,6 +166,7 @@ group("9e", "The run", () => {
         },
         { RequestVoteResponse: { n2: [] }, missed: [] },
       )
+
       expectRun(
         protocols.senderToSaver,
         {
@@ -166,6 +177,7 @@ group("9e", "The run", () => {
         },
         { RequestVoteResponse: { n2: [] }, missed: [{ at: 130, why: "cut" }] },
       )
+
       expectRun(
         protocols.senderToSaver,
         {
@@ -182,27 +194,51 @@ group("9e", "The run", () => {
   check("9e.27", [38], "a server is down or paused until the last of its overlapping faults has ended", () => {
     expectRun(
       protocols.counter,
-      { heartbeat: 100, duration: 990, faults: [crash("n1", 250, 300), crash("n1", 400, 350)] },
+      {
+        heartbeat: 100,
+        duration: 990,
+        faults: [crash("n1", { at: 250, for: 300 }), crash("n1", { at: 400, for: 350 })],
+      },
       { steps: { n1: [100, 200, 850, 950] } },
     )
+
     expectRun(
       protocols.counter,
-      { heartbeat: 100, duration: 990, faults: [crash("n1", 250, 500), crash("n1", 400, 50)] },
+      {
+        heartbeat: 100,
+        duration: 990,
+        faults: [crash("n1", { at: 250, for: 500 }), crash("n1", { at: 400, for: 50 })],
+      },
       { steps: { n1: [100, 200, 850, 950] } },
     )
+
     expectRun(
       protocols.counter,
-      { heartbeat: 100, duration: 990, faults: [pause("n1", 250, 300), pause("n1", 400, 350)] },
+      {
+        heartbeat: 100,
+        duration: 990,
+        faults: [pause("n1", { at: 250, for: 300 }), pause("n1", { at: 400, for: 350 })],
+      },
       { steps: { n1: [100, 200, 750, 850, 950] } },
     )
+
     expectRun(
       protocols.counter,
-      { heartbeat: 100, duration: 990, faults: [crash("n1", 250, 100), pause("n1", 220, 400)] },
+      {
+        heartbeat: 100,
+        duration: 990,
+        faults: [crash("n1", { at: 250, for: 100 }), pause("n1", { at: 220, for: 400 })],
+      },
       { steps: { n1: [100, 200, 620, 720, 820, 920] } },
     )
+
     expectRun(
       protocols.counter,
-      { heartbeat: 100, duration: 990, faults: [crash("n1", 250, 400), pause("n1", 220, 100)] },
+      {
+        heartbeat: 100,
+        duration: 990,
+        faults: [crash("n1", { at: 250, for: 400 }), pause("n1", { at: 220, for: 100 })],
+      },
       { steps: { n1: [100, 200, 750, 850, 950] } },
     )
   })
@@ -210,12 +246,25 @@ group("9e", "The run", () => {
   check("9e.53", [34, 38], "a save waits until the last of several pauses has ended", () => {
     expectRun(
       protocols.savingSender,
-      { servers: 2, heartbeat: 100, disk: 50, duration: 410, faults: [pause("n1", 120, 180), pause("n1", 200, 200)] },
+      {
+        servers: 2,
+        heartbeat: 100,
+        disk: 50,
+        duration: 410,
+        faults: [pause("n1", { at: 120, for: 180 }), pause("n1", { at: 200, for: 200 })],
+      },
       { heartbeatTimeout: { n1: [400] }, RequestVoteResponse: { n2: [405] } },
     )
+
     expectRun(
       protocols.savingSender,
-      { servers: 2, heartbeat: 100, disk: 50, duration: 410, faults: [pause("n1", 120, 280), pause("n1", 160, 40)] },
+      {
+        servers: 2,
+        heartbeat: 100,
+        disk: 50,
+        duration: 410,
+        faults: [pause("n1", { at: 120, for: 280 }), pause("n1", { at: 160, for: 40 })],
+      },
       { heartbeatTimeout: { n1: [400] }, RequestVoteResponse: { n2: [405] } },
     )
   })
@@ -227,17 +276,29 @@ group("9e", "The run", () => {
     () => {
       expectRun(
         protocols.savingSender,
-        { servers: 2, heartbeat: 100, disk: 50, duration: 440, faults: [pause("n1", 120, 200), crash("n1", 180, 100)] },
+        {
+          servers: 2,
+          heartbeat: 100,
+          disk: 50,
+          duration: 440,
+          faults: [pause("n1", { at: 120, for: 200 }), crash("n1", { at: 180, for: 100 })],
+        },
         { heartbeatTimeout: { n1: [430] }, RequestVoteResponse: { n2: [435] } },
       )
     },
   )
 
   check("9e.28", [39], "faults given as a list happen exactly as listed", () => {
-    const faults = [pause("n2", 300, 100), crash("n1", 100, 350), crash("n3", 120, 800)]
+    const faults = [
+      pause("n2", { at: 300, for: 100 }),
+      crash("n1", { at: 100, for: 350 }),
+      crash("n3", { at: 120, for: 800 }),
+    ]
     const { events } = run({ node: counter, faults })
-    const label = linesOf(events, "fault").map(({ at, begins, fault }) => [at, begins, fault])
+
+    const traced = linesOf(events, "fault").map(({ at, begins, fault }) => [at, begins, fault])
     const [second, first, third] = faults
+    // Each line is: the time, whether the fault begins or ends, and the fault.
     const expected = [
       [100, true, first],
       [120, true, third],
@@ -247,7 +308,7 @@ group("9e", "The run", () => {
       [920, false, third],
     ]
     matches(
-      label,
+      traced,
       expected,
       "n1 crashes at 100 for 350, n3 at 120 for 800, n2 pauses at 300 for 100: faults in the trace",
     )
@@ -257,15 +318,23 @@ group("9e", "The run", () => {
     const perMinute = { partition: 20, oneWay: 20, pause: 20, crash: 20, slowDisk: 20, drift: 20 }
     const plan: FaultPlan = { from: 2_000, until: 20_000, perMinute, lasting: between(100, 900) }
     const options = { node: counter, faults: plan, duration: 21_000 }
-    const drawn = (result: Run) => linesOf(result.events, "fault").filter(({ begins }) => begins)
-    const some = drawn(run(options))
+    const faultStarts = (result: Run) => linesOf(result.events, "fault").filter(({ begins }) => begins)
+
+    const baseline = faultStarts(run(options))
     const scenario = "20 faults of each kind a minute, from 2,000 to 20,000 ms: "
-    holds(some.length > 10 && some.length < 80, `${scenario}how many start`, "about 36", String(some.length))
-    same(new Set(some.map(({ fault }) => fault.kind)).size, 6, `${scenario}how many kinds there are (seed 1)`)
-    for (const { at, fault } of some) {
+    holds(
+      baseline.length > 10 && baseline.length < 80,
+      `${scenario}how many start`,
+      "about 36",
+      String(baseline.length),
+    )
+    same(new Set(baseline.map(({ fault }) => fault.kind)).size, 6, `${scenario}how many kinds there are (seed 1)`)
+
+    for (const { at, fault } of baseline) {
       const isWithin = fault.at === at && at >= 2_000 && at + fault.for <= 20_000.001
       holds(isWithin, `${scenario}when one starts`, "on schedule, within the plan", `at ${at}: ${show(fault)}`)
     }
+
     const other = run({
       ...options,
       node: gossip,
@@ -274,8 +343,13 @@ group("9e", "The run", () => {
       disk: between(0, 9),
       workload: { clients: 1 },
     })
-    same(drawn(other), some, `${scenario}the faults with a different protocol, timers, network, disk and clients`)
-    const seed2 = drawn(run({ ...options, seed: 2 }))
-    holds(show(seed2) !== show(some), `${scenario}a different seed`, "different faults", "the same")
+    same(
+      faultStarts(other),
+      baseline,
+      `${scenario}the faults with a different protocol, timers, network, disk and clients`,
+    )
+
+    const seed2 = faultStarts(run({ ...options, seed: 2 }))
+    holds(show(seed2) !== show(baseline), `${scenario}a different seed`, "different faults", "the same")
   })
 })

@@ -1,4 +1,5 @@
 /** Every fault begins and ends inside a save, a message's flight, a request and every other fault (ADR 35). */
+// The shorthand for simulations is explained in `expect-run.ts`.
 import { check, group, same } from "#suite"
 import type { Property } from "../../projects/08-testing/contract.ts"
 import type { Fault, Millis } from "../../projects/09-simulation/contract.ts"
@@ -8,15 +9,15 @@ import { always, crash, linesOf, pause, run, times } from "./runs.ts"
 import { ServerModel, talkers, timing } from "./server-model.ts"
 import { stepsOf } from "./toys.ts"
 
-type Kind = (from: Millis, to: Millis) => Fault
+type MakeFault = (from: Millis, to: Millis) => Fault
 
 const kinds = {
-  pause: (at, to) => pause("n1", at, to - at),
-  crash: (at, to) => crash("n1", at, to - at),
+  pause: (at, to) => pause("n1", { at, for: to - at }),
+  crash: (at, to) => crash("n1", { at, for: to - at }),
   slowDisk: (at, to) => ({ kind: "slowDisk", server: "n1", extra: always(13.0007), at, for: to - at }),
   drift: (at, to) => ({ kind: "drift", server: "n1", rate: 1.6, at, for: to - at }),
   partition: (at, to) => ({ kind: "partition", inside: ["n1"], at, for: to - at }),
-} satisfies Readonly<Record<string, Kind>>
+} satisfies Readonly<Record<string, MakeFault>>
 
 /**
  * Without faults, n1 saves from 100 to 143. A note reaches it at 119, and its own is in flight until 162. So these
@@ -25,22 +26,28 @@ const kinds = {
 const moments = [60, 110, 131, 155, 265]
 
 /** All ways to choose `count` of the moments, in order. */
-function choices(count: number, from = moments): readonly (readonly Millis[])[] {
+function combinations(count: number, from = moments): readonly (readonly Millis[])[] {
   if (count === 0) return [[]]
-  return from.flatMap((first, i) => choices(count - 1, from.slice(i + 1)).map((rest) => [first, ...rest]))
+  return from.flatMap((first, i) => combinations(count - 1, from.slice(i + 1)).map((rest) => [first, ...rest]))
 }
 
 /**
  * When two faults begin and end. In the last row, the save is due after the first has begun, and before the second has.
  */
-const timesOfTwo = [...choices(4), [110, 155, 180, 265]]
+const timesOfTwo = [...combinations(4), [110, 155, 180, 265]]
 
 function describeFault(fault: Fault): string {
-  const detail = "rate" in fault ? ` (rate ${fault.rate})` : "extra" in fault ? " (13 ms extra)" : ""
+  let detail = ""
+  if (fault.kind === "drift") detail = ` (rate ${fault.rate})`
+  if (fault.kind === "slowDisk") detail = " (13 ms extra)"
   return `${fault.kind}${detail} from ${fault.at} to ${fault.at + fault.for}`
 }
 
-function compareWithModel(faults: readonly Fault[]): void {
+/** Formats a time. The tiny addition keeps a rounding error from turning x.25 into x.2. */
+const formatTime = (at: Millis): string => (at + 1e-9).toFixed(1)
+
+/** Runs the project's simulation with these faults, and counts how often a server goes down. */
+function simulateWith(faults: readonly Fault[]) {
   const { heartbeat, election, disk, latency, duration } = timing
   let crashes = 0
   const counting: Property = {
@@ -48,10 +55,11 @@ function compareWithModel(faults: readonly Fault[]): void {
     name: "counts the crashes",
     of: "step",
     broken: ({ after }) => {
-      if (stepsOf(after) === 0) crashes++
+      if (stepsOf(after) === 0) crashes++ // only a crash resets the step count
       return null
     },
   }
+
   const result = run({
     node: talkers.node,
     servers: 2,
@@ -62,38 +70,46 @@ function compareWithModel(faults: readonly Fault[]): void {
     properties: [counting],
     faults,
   })
+  return { result, crashes }
+}
+
+function compareWithModel(faults: readonly Fault[]): void {
+  const { heartbeat, election, disk, latency } = timing
+  const { result, crashes } = simulateWith(faults)
   const model = new ServerModel(faults)
   const scenario = [
     talkers.what,
     `heartbeat ${heartbeat}, election ${election}, disk ${disk}, latency ${latency}`,
     `n1's faults: ${faults.map(describeFault).join("; ") || "none"}`,
   ].join("\n")
-  const format = (at: Millis): string => (at + 1e-9).toFixed(1) // so that a rounding error cannot turn x.25 into x.2
+
   const steps = linesOf(result.events, "step").filter(({ server }) => server === "n1")
-  const got = steps.map(({ at, event }) => `${format(at)} ${event}`)
-  const expected = model.steps.map(({ at, event }) => `${format(at)} ${event}`)
+  const got = steps.map(({ at, event }) => `${formatTime(at)} ${event}`)
+  const expected = model.steps.map(({ at, event }) => `${formatTime(at)} ${event}`)
   for (let i = 0; i < Math.max(got.length, expected.length); i++) {
     if (got[i] === expected[i]) continue
     const before = `n1's finished steps so far: ${got.slice(0, i).join(", ") || "none"}`
     same(got[i] ?? "none", expected[i] ?? "none", `${scenario}\n${before}\nits next step`)
   }
+
   const terms = steps.map(({ node }) => node.term)
   const saves = model.steps.map(({ term }) => term)
   same(terms, saves, `${scenario}\nn1's finished steps: ${got.join(", ")}\nits term after each`)
+
   const arrivals = times(result, "n2", "RequestVoteResponse")
-  same(arrivals.map(format), model.arrivals.map(format), `${scenario}\nwhen n1's notes reach n2`)
+  same(arrivals.map(formatTime), model.arrivals.map(formatTime), `${scenario}\nwhen n1's notes reach n2`)
   same(crashes, model.crashes, `${scenario}\nhow often n1 goes down (calls of onCrash)`)
 }
 
-function compareAlone(kind: Kind): void {
-  for (const [from = 0, to = 0] of choices(2)) compareWithModel([kind(from, to)])
+function compareAlone(kind: MakeFault): void {
+  for (const [from = 0, to = 0] of combinations(2)) compareWithModel([kind(from, to)])
 }
 
 /** The second fault begins during the first, and ends during it or after it. */
-function compareOverlapping(first: Kind, second: Kind): void {
-  for (const [a = 0, b = 0, c = 0, d = 0] of timesOfTwo) {
-    compareWithModel([first(a, d), second(b, c)])
-    compareWithModel([first(a, c), second(b, d)])
+function compareOverlapping(first: MakeFault, second: MakeFault): void {
+  for (const [firstStart = 0, secondStart = 0, earlyEnd = 0, lateEnd = 0] of timesOfTwo) {
+    compareWithModel([first(firstStart, lateEnd), second(secondStart, earlyEnd)])
+    compareWithModel([first(firstStart, earlyEnd), second(secondStart, lateEnd)])
   }
 }
 
@@ -118,10 +134,12 @@ group("9e", "The run", () => {
     expectReply(kinds.pause(70, 120), 125)
   })
 
-  for (const [id, rule, what, kind] of [
-    ["9e.61", 35, "a slow disk", kinds.slowDisk],
-    ["9e.62", 36, "a drift", kinds.drift],
-  ] as const) {
+  const timingFaults = [
+    { id: "9e.61", rule: 35, what: "a slow disk", kind: kinds.slowDisk },
+    { id: "9e.62", rule: 36, what: "a drift", kind: kinds.drift },
+  ]
+
+  for (const { id, rule, what, kind } of timingFaults) {
     check(id, [rule], `${what} may begin and end during a save, a crash or another of its kind`, () => {
       compareAlone(kind)
       compareOverlapping(kind, kind)

@@ -1,6 +1,6 @@
+// The shorthand for simulations is explained in `expect-run.ts`.
 import { check, group, holds, matches, same, show } from "#suite"
 import type { Effect } from "../../projects/03-planning/contract.ts"
-import type { Operation } from "../../projects/09-simulation/contract.ts"
 import { endOf } from "../raft/build.ts"
 import { expectRun, one } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
@@ -9,12 +9,29 @@ import { applied, instantApplier, recording, stepsOf, toy, type Seen } from "./t
 
 const refused = (leader: string | null): Effect => ({ type: "refused", leader })
 
+const shareTolerance = 0.06
+
+/** Checks that just the given names occur in `values`, each with about its share of the total. */
+function requireShares(values: readonly string[], shares: Readonly<Record<string, number>>, scenario: string): void {
+  same([...new Set(values)].sort(), Object.keys(shares).sort(), scenario)
+
+  for (const [name, share] of Object.entries(shares)) {
+    const got = values.filter((value) => value === name).length / values.length
+    const expected = `a fraction of about ${share.toFixed(2)}`
+    holds(Math.abs(got - share) < shareTolerance, `${scenario} ${name}`, expected, got.toFixed(3))
+  }
+}
+
 group("9e", "The run", () => {
   check("9e.30", [40, 41], "a client thinks, sends a request, and waits for the reply before sending the next", () => {
     expectRun(
       protocols.instant,
       { servers: 1, workload: { until: 800 } },
-      { propose: { n1: every(60, 55, 775) }, invoked: every(60, 50, 770), returned: every(60, 60, 780) },
+      {
+        propose: { n1: every(60, { from: 55, to: 775 }) },
+        invoked: every(60, { from: 50, to: 770 }),
+        returned: every(60, { from: 60, to: 780 }),
+      },
     )
   })
 
@@ -22,7 +39,7 @@ group("9e", "The run", () => {
     expectRun(
       protocols.silent,
       { servers: 1, workload: { patience: 90, until: 700 } },
-      { invoked: every(140, 50, 610), answered: 0, gaveUp: 5 },
+      { invoked: every(140, { from: 50, to: 610 }), answered: 0, gaveUp: 5 },
     )
   })
 
@@ -35,35 +52,21 @@ group("9e", "The run", () => {
       network: { latency: always(0) },
       duration: 5_000,
     })
+
     const scenario = "four clients, three keys, weights 5 (read), 3 (write) and 2 (cas)"
-    const count = (of: (operation: Operation) => string) => {
-      const counts: Record<string, number> = {}
-      for (const operation of history) counts[of(operation)] = (counts[of(operation)] ?? 0) + 1
-      return counts
-    }
-    const requireShares = (
-      what: string,
-      of: (operation: Operation) => string,
-      parts: Readonly<Record<string, number>>,
-    ) => {
-      const counts = count(of)
-      same(Object.keys(counts).sort(), Object.keys(parts).sort(), `${scenario}: ${what}`)
-      for (const [name, part] of Object.entries(parts)) {
-        const got = (counts[name] ?? 0) / history.length
-        const expected = `a fraction of about ${part.toFixed(2)}`
-        holds(Math.abs(got - part) < 0.06, `${scenario}: ${what} ${name}`, expected, got.toFixed(3))
-      }
-    }
     holds(
       history.length > 1_500,
       `${scenario}, think time 5 to 15 ms, for 5 seconds`,
       "about 2,000 requests",
       String(history.length),
     )
-    requireShares("client", ({ client }) => client, { c1: 0.25, c2: 0.25, c3: 0.25, c4: 0.25 })
-    requireShares("key", ({ key }) => key, { k1: 1 / 3, k2: 1 / 3, k3: 1 / 3 })
-    requireShares("type", ({ type }) => type, { read: 0.5, write: 0.3, cas: 0.2 })
-    const values = history.flatMap((operation) => (operation.type === "read" ? [] : [operation.value]))
+
+    const column = (field: "client" | "key" | "type") => history.map((operation) => operation[field])
+    requireShares(column("client"), { c1: 0.25, c2: 0.25, c3: 0.25, c4: 0.25 }, `${scenario}: client`)
+    requireShares(column("key"), { k1: 1 / 3, k2: 1 / 3, k3: 1 / 3 }, `${scenario}: key`)
+    requireShares(column("type"), { read: 0.5, write: 0.3, cas: 0.2 }, `${scenario}: type`)
+
+    const values = history.filter((operation) => operation.type !== "read").map(({ value }) => value)
     same(new Set(values).size, values.length, `${scenario}: the number of distinct values written`)
   })
 
@@ -78,19 +81,25 @@ group("9e", "The run", () => {
       network,
       duration: 5_000,
     })
+
     const scenario =
       "three clients and a server that applies each command immediately; all messages between servers are lost"
     matches(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
-    const commands = seen.flatMap(({ event }) => (event.type === "propose" ? [event.command] : []))
+
+    const proposals = seen.map(({ event }) => event).filter((event) => event.type === "propose")
+    const commands = proposals.map(({ command }) => command)
     same(commands.length, history.length, `${scenario}: proposed commands`)
     same(commands.includes(null), false, `${scenario}: whether a command is null`)
+
     const values = new Map<string, string>()
     for (const operation of history) {
       const value = values.get(operation.key) ?? null
       const label = `${scenario}; checking operations in order: ${show(operation)}, while the value is ${show(value)}`
       if (operation.type === "read") same(operation.result, value, `${label}: result`)
       if (operation.type === "cas") same(operation.done, operation.expected === value, `${label}: done`)
-      if (operation.type === "write" || (operation.type === "cas" && operation.done === true)) {
+
+      const hasWritten = operation.type === "write" || (operation.type === "cas" && operation.done === true)
+      if (hasWritten) {
         values.set(operation.key, operation.value)
       }
     }
@@ -113,9 +122,11 @@ group("9e", "The run", () => {
         return self.id === "n3" ? applied(self, event) : { effects: [refused("n3")] }
       })
       const { history, statistics } = run({ seed, node, workload: { ...one, until: 2_000 }, duration: 5_000 })
+
       const scenario = `n1 and n2 refuse and redirect to n3, which applies everything; one client (seed ${seed})`
       holds(history.length > 10, scenario, "many requests", String(history.length))
       matches(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
+
       const order = `${scenario}; servers are asked in this order: ${asked.slice(0, 12).join(", ")}`
       const misdirected = asked.findIndex((id, i) => i > 0 && id !== "n3" && asked[i - 1] !== "n3")
       same(misdirected, -1, `${order}: the index of the first retry not sent to n3`)
@@ -128,11 +139,16 @@ group("9e", "The run", () => {
       if (event.type !== "propose") return undefined
       return self.id === "n3" ? applied(self, event) : { effects: [refused(null)] }
     })
-    const down = { node: instantApplier, faults: [crash("n1", 0.5, 49_000), crash("n2", 0.5, 49_000)] }
-    for (const [seed, what, options] of [
-      [1, "refuse without naming a leader", { node: refusing }] as const,
-      ...[1, 2, 3, 4, 5, 6].map((seed) => [seed, "are down", down] as const),
-    ]) {
+    const down = {
+      node: instantApplier,
+      faults: [crash("n1", { at: 0.5, for: 49_000 }), crash("n2", { at: 0.5, for: 49_000 })],
+    }
+    const cases = [
+      { seed: 1, what: "refuse without naming a leader", options: { node: refusing } },
+      ...[1, 2, 3, 4, 5, 6].map((seed) => ({ seed, what: "are down", options: down })),
+    ]
+
+    for (const { seed, what, options } of cases) {
       const workload = { ...one, patience: 20_000, until: 20_000 }
       const { history, statistics } = run({ seed, ...options, workload, duration: 50_000 })
       const scenario = `n1 and n2 ${what}, n3 applies everything; timeout 20,000 ms, seed ${seed}`
@@ -145,7 +161,10 @@ group("9e", "The run", () => {
   check("9e.37", [42], title, () => {
     let count = 0
     const node = toy((self, event) => {
-      if (event.type !== "propose" || count++ % 2 === 1) return applied(self, event)
+      if (event.type !== "propose") return undefined
+      count++
+      if (count % 2 === 0) return applied(self, event)
+
       const index = endOf(self.log) + 1
       const entry = { term: self.currentTerm + 1, command: null }
       const accepted = { type: "accepted", index, term: self.currentTerm } as const
@@ -153,10 +172,13 @@ group("9e", "The run", () => {
       return { save: true, set, effects: [accepted, { type: "apply", index, entry }] }
     })
     const { history, statistics } = run({ node, servers: 1, workload: { ...one, until: 3_000 }, duration: 5_000 })
+
     const scenario = "every other proposal is accepted and immediately overwritten; the rest are applied"
     matches(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
+
     const twice = `twice as many as the ${history.length} requests`
     holds(count === 2 * history.length && count > 0, `${scenario}: proposals`, twice, String(count))
+
     expectRun(protocols.redirecting, { servers: 2, latency: 0, workload: { clients: 1 } }, { ends: 1000 })
   })
 
@@ -164,18 +186,28 @@ group("9e", "The run", () => {
     expectRun(
       protocols.instant,
       { servers: 1, latency: 40, workload: { patience: 30 } },
-      { propose: { n1: every(80, 90, 970) }, invoked: every(80, 50, 930), answered: 0, learned: [] },
+      {
+        propose: { n1: every(80, { from: 90, to: 970 }) },
+        invoked: every(80, { from: 50, to: 930 }),
+        answered: 0,
+        learned: [],
+      },
     )
+
     expectRun(
       protocols.refusing,
       { servers: 1, latency: 40, workload: { think: always(150), patience: 60 } },
-      { propose: { n1: every(210, 190, 820) } },
+      { propose: { n1: every(210, { from: 190, to: 820 }) } },
     )
+
     const { what, node } = protocols.refusing
     const workload = { ...one, think: always(2_000), patience: 300 }
-    const near = run({ node, servers: 1, workload, duration: 30_000 })
-    const asked = times(near, "n1", "propose")
-    const late = asked.filter((at) => near.history.every(({ invoked }) => at < invoked || at > invoked + 306))
+    const result = run({ node, servers: 1, workload, duration: 30_000 })
+    const asked = times(result, "n1", "propose")
+    const lastArrivalMs = 306 // the client's patience, 5 ms of latency, and 1 ms to spare
+    const isDuringRequest = (at: number) =>
+      result.history.some(({ invoked }) => at >= invoked && at <= invoked + lastArrivalMs)
+    const late = asked.filter((at) => !isDuringRequest(at))
     same(late, [], `${what}; messages take 5 ms, timeout 300 ms, think time 2,000 ms: requests sent after giving up`)
   })
 
@@ -188,14 +220,16 @@ group("9e", "The run", () => {
         heartbeat: 200,
         duration: 690,
         workload: { think: always(100), patience: 600 },
-        faults: [crash("n1", 150, 20)],
+        faults: [crash("n1", { at: 150, for: 20 })],
       },
       { invoked: [100], returned: [null] },
     )
+
     const workload = { ...one, mix: { read: 3, write: 1, cas: 0 }, until: 9_000 }
     const crashes = [2_960, 5_000, 7_000]
-    const faults = crashes.map((at) => crash("n1", at, 10))
+    const faults = crashes.map((at) => crash("n1", { at, for: 10 }))
     const { history } = run({ node: instantApplier, servers: 1, workload, duration: 10_000, faults })
+
     let value: string | null = null
     const label =
       "a server that applies only new entries and crashes at 2,960, 5,000 and 7,000: its state machine starts empty"
@@ -221,14 +255,14 @@ group("9e", "The run", () => {
           { kind: "oneWay", from: ["n1"], to: ["n2"], at: 10, for: 900 },
         ],
       },
-      { invoked: every(60, 50, 950) },
+      { invoked: every(60, { from: 50, to: 950 }) },
     )
   })
 
   check("9e.63", [34], "a pause delays clients", () => {
     expectRun(
       protocols.instant,
-      { servers: 1, duration: 320, workload: { clients: 1 }, faults: [pause("n1", 100, 200)] },
+      { servers: 1, duration: 320, workload: { clients: 1 }, faults: [pause("n1", { at: 100, for: 200 })] },
       { returned: [60, 305] },
     )
   })
@@ -239,21 +273,24 @@ group("9e", "The run", () => {
     const node = toy((self, event) => (stepsOf(self) % 4 === 3 ? undefined : applied(self, event)))
     const network = { latency: between(1, 30) }
     const { history, events } = run({ node, servers: 1, workload, network, duration: 2_010 })
+
     const scenario = "five clients and a server that replies to three out of four requests; some replies are late"
     const asked = linesOf(events, "invoke").map(({ at, client, key, what }) => [at, client, key, what])
     const requests = history.map(({ invoked, client, key, type }) => [invoked, client, key, type])
     same(requests, asked, `${scenario}: the history, compared with the trace's \`invoke\` lines`)
+
     const returns = linesOf(events, "return")
-    const answers = returns.flatMap(({ at, client, answered }) => (answered ? [`${client} at ${at}`] : []))
+    const answers = returns.filter(({ answered }) => answered).map(({ at, client }) => `${client} at ${at}`)
     const got = history
-      .flatMap(({ client, returned }) => (returned === null ? [] : [{ client, returned }]))
-      .toSorted((a, b) => a.returned - b.returned)
+      .filter(({ returned }) => returned !== null)
+      .toSorted((a, b) => (a.returned ?? 0) - (b.returned ?? 0))
       .map(({ client, returned }) => `${client} at ${returned}`)
     same(got, answers, `${scenario}: the replies, compared with the trace's \`return\` lines`)
-    const given = returns.length - answers.length
-    const many = answers.length
-    const both = "some abandoned requests, and many replies"
-    holds(given > 3 && many > 20, scenario, both, `${given} and ${many}`)
+
+    const abandoned = returns.length - answers.length
+    const expected = "some abandoned requests, and many replies"
+    holds(abandoned > 3 && answers.length > 20, scenario, expected, `${abandoned} and ${answers.length}`)
+
     expectRun(
       protocols.silent,
       { servers: 1, duration: 620, workload: { clients: 1 } },

@@ -1,3 +1,4 @@
+// The shorthand for simulations is explained in `expect-run.ts`.
 import { check, group, holds, matches, refuses, same, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Moment, Property } from "../../projects/08-testing/contract.ts"
@@ -13,19 +14,23 @@ const leads = (node: RaftNode): Partial<RaftNode> => ({ role: "leader", leader: 
 
 group("9e", "The run", () => {
   check("9e.42", [45], "the first violated property ends the run immediately", () => {
-    const third = ({ after }: Moment) => (after.id === "n2" && stepsOf(after) === 3 ? `broken at ${after.id}` : null)
+    const breaksAtThirdStep = ({ after }: Moment) =>
+      after.id === "n2" && stepsOf(after) === 3 ? `broken at ${after.id}` : null
     const fine: readonly Property[] = [
       { kind: "sometimes", name: "never", of: "state", happens: () => false },
       stateProperty("fine", () => null),
     ]
+
     const options = { node: counter, timers: { heartbeat: 100 } }
     const { violation, events } = run({
       ...options,
-      properties: [...fine, stateProperty("first", third), stateProperty("second", third)],
+      properties: [...fine, stateProperty("first", breaksAtThirdStep), stateProperty("second", breaksAtThirdStep)],
     })
+
     const scenario = "two properties are violated by n2's third heartbeat (one every 100 ms)"
     matches(violation, { property: "first", what: "broken at n2", at: 300 }, `${scenario}: violation`)
     same(events.at(-1)?.at, 300, `${scenario}: when the run ends`)
+
     const { violation: none } = run({ ...options, properties: fine })
     same(none, null, "a `sometimes` property that never comes true, and an `always` property that holds: violation")
   })
@@ -37,8 +42,10 @@ group("9e", "The run", () => {
       if (type !== "heartbeatTimeout") return undefined
       return { save: true, set: leads(self), send: [note(self.id, "n1", 1)], effects: [reset] }
     })
-    const faults = [crash("n1", 50, 5_000), crash("n2", 150, 1)]
+
+    const faults = [crash("n1", { at: 50, for: 5_000 }), crash("n2", { at: 150, for: 1 })]
     run({ node, servers: 2, timers: { heartbeat: 100 }, properties: [watch], faults, duration: 190 })
+
     const effects = [reset, { type: "send", message: note("n2", "n1", 1) }]
     const n1 = { id: "n1", role: "follower", currentTerm: 0 }
     const old = { id: "n2", role: "follower", currentTerm: 0 }
@@ -59,6 +66,7 @@ group("9e", "The run", () => {
       return { state, effects: type === "heartbeatTimeout" ? [reset] : [], because: [] }
     }
     const node = { ...counter, step }
+
     const { violation } = run({ node, servers: 1, timers: { heartbeat: 100 }, properties: [quiet] })
     const expected = { property: "has no effects", what: "it has one", at: 100 }
     matches(violation, expected, "on a heartbeatTimeout, `step` returns an effect and the same state: violation")
@@ -70,7 +78,7 @@ group("9e", "The run", () => {
     )
     const node = toy((self) => ({ set: leads(self) }))
     const options = { node, servers: 1, timers: { heartbeat: 100 } }
-    const { violation } = run({ ...options, properties: [stale], faults: [crash("n1", 250, 100)] })
+    const { violation } = run({ ...options, properties: [stale], faults: [crash("n1", { at: 250, for: 100 })] })
     const expected = { property: "keeps its role", what: "it no longer leads", at: 250 }
     matches(violation, expected, "a leader crashes at 250, which violates a property: violation")
 
@@ -94,20 +102,29 @@ group("9e", "The run", () => {
       }
       return undefined
     })
+
     const { violation, events } = run({ node: throwing, timers: { heartbeat: 100 } })
     const scenario = "n2's step throws a TypeError `unexpected heartbeat` at its third heartbeat (one every 100 ms)"
     same([violation?.property, violation?.at], ["step throws", 300], `${scenario}: violation`)
+
     const what = violation?.what ?? ""
     holds(what.includes("unexpected heartbeat"), `${scenario}: what`, "the error's message", what)
     same(events.at(-1)?.at, 300, `${scenario}: when the run ends`)
+
     const accepting = toy((_, { type }) =>
       type === "heartbeatTimeout" ? { effects: [{ type: "accepted", index: 1, term: 1 }] } : undefined,
     )
     const accepted = run({ node: accepting, timers: { heartbeat: 100 } })
     const label = "a heartbeat (at 100) produces `accepted` even though nothing was proposed: violation"
     same([accepted.violation?.property, accepted.violation?.at], ["step throws", 100], label)
-    const said = accepted.violation?.what ?? ""
-    holds(said.includes("proposal"), label, "the error message from `serve`, which mentions a proposal", said)
+
+    const description = accepted.violation?.what ?? ""
+    holds(
+      description.includes("proposal"),
+      label,
+      "the error message from `serve`, which mentions a proposal",
+      description,
+    )
   })
 
   check("9e.46", [47], "if no leader emerges in time after the last fault, the run ends (Recovery)", () => {
@@ -116,16 +133,29 @@ group("9e", "The run", () => {
       { heartbeat: 100, recovery: 500, duration: 3000 },
       { violation: { at: 500, property: "Recovery" } },
     )
+
     expectRun(
       protocols.counter,
-      { heartbeat: 100, recovery: 500, duration: 3000, faults: [crash("n1", 100, 1500), crash("n2", 300, 200)] },
+      {
+        heartbeat: 100,
+        recovery: 500,
+        duration: 3000,
+        faults: [crash("n1", { at: 100, for: 1500 }), crash("n2", { at: 300, for: 200 })],
+      },
       { violation: { at: 2100, property: "Recovery" } },
     )
+
     expectRun(
       protocols.counter,
-      { heartbeat: 100, recovery: 500, duration: 2000, faults: [crash("n1", 100, 1500), crash("n2", 300, 200)] },
+      {
+        heartbeat: 100,
+        recovery: 500,
+        duration: 2000,
+        faults: [crash("n1", { at: 100, for: 1500 }), crash("n2", { at: 300, for: 200 })],
+      },
       { violation: null },
     )
+
     const { violation } = project.simulate({ seed: 1, servers: 3, duration: 6_000, node: counter, workload: null })
     const label = "no server ever leads, no faults, `recovery` is not given: violation"
     matches(violation, { property: "Recovery", at: 5_000 }, label)
@@ -139,24 +169,28 @@ group("9e", "The run", () => {
         heartbeat: 100,
         recovery: 500,
         duration: 3000,
-        faults: [pause("n1", 850, 10), pause("n1", 950, 10)],
+        faults: [pause("n1", { at: 850, for: 10 }), pause("n1", { at: 950, for: 10 })],
       },
       { violation: null },
     )
+
     expectRun(
       protocols.leadingFrom16,
-      { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [pause("n1", 950, 10)] },
+      { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [pause("n1", { at: 950, for: 10 })] },
       { violation: { at: 1460, property: "Recovery" } },
     )
+
     expectRun(protocols.leading, { servers: 1, heartbeat: 100, recovery: 500, duration: 3000 }, { violation: null })
+
     expectRun(
       protocols.leading,
-      { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [pause("n1", 950, 10)] },
+      { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [pause("n1", { at: 950, for: 10 })] },
       { violation: null },
     )
+
     expectRun(
       protocols.leadingOnce,
-      { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [crash("n1", 950, 10)] },
+      { servers: 1, heartbeat: 100, recovery: 500, duration: 3000, faults: [crash("n1", { at: 950, for: 10 })] },
       { violation: { at: 1460, property: "Recovery" } },
     )
   })
@@ -167,6 +201,7 @@ group("9e", "The run", () => {
       { servers: 1, heartbeat: 500, recovery: 5000, duration: 40000, workload: { think: always(100), patience: 1000 } },
       { violation: { at: 11000, property: "Every client is answered" } },
     )
+
     expectRun(
       protocols.silent,
       {
@@ -175,15 +210,17 @@ group("9e", "The run", () => {
         recovery: 5000,
         duration: 40000,
         workload: { think: always(100), patience: 1000 },
-        faults: [pause("n1", 100, 1400)],
+        faults: [pause("n1", { at: 100, for: 1400 })],
       },
       { violation: { at: 12100, property: "Every client is answered" } },
     )
+
     expectRun(
       protocols.silent,
       { servers: 1, heartbeat: 500, recovery: 5000, duration: 40000, workload: { think: always(100), patience: 2600 } },
       { violation: { at: 10800, property: "Every client is answered" } },
     )
+
     expectRun(
       protocols.silent,
       { servers: 1, heartbeat: 500, recovery: 5000, duration: 10900, workload: { think: always(100), patience: 1000 } },
@@ -197,6 +234,7 @@ group("9e", "The run", () => {
       { servers: 1, heartbeat: 500, recovery: 5000, duration: 60000, workload: { think: always(100), patience: 1000 } },
       { violation: null, answered: 13 },
     )
+
     expectRun(
       protocols.silent,
       {
@@ -208,6 +246,7 @@ group("9e", "The run", () => {
       },
       { violation: null },
     )
+
     expectRun(
       protocols.ignoringC1,
       {
@@ -219,6 +258,7 @@ group("9e", "The run", () => {
       },
       { violation: { at: 11000, property: "Every client is answered" } },
     )
+
     expectRun(
       protocols.ignoringC3,
       {
@@ -250,17 +290,21 @@ group("9e", "The run", () => {
         { servers: 2, heartbeat: 100, latency: 0, duration: 195 },
         { violation: { at: 100, property: "Messages die down" } },
       )
+
       expectRun(protocols.sending3000, { servers: 2, heartbeat: 100, latency: 250, duration: 390 }, { violation: null })
+
       expectRun(
         protocols.sending3000,
         { servers: 2, heartbeat: 100, latency: 350, duration: 490 },
         { violation: { at: 400, property: "Messages die down" } },
       )
+
       expectRun(
         protocols.sending3000,
         { servers: 2, heartbeat: 100, latency: 250, duplicate: 1, duration: 390 },
         { violation: { at: 200, property: "Messages die down" } },
       )
+
       expectRun(
         protocols.sending3000,
         { servers: 2, heartbeat: 100, latency: 350, loss: 1, duration: 690 },
@@ -296,9 +340,9 @@ group("9e", "The run", () => {
       ["workload.patience", { workload: { patience: -1 } }],
       ["workload.until", { workload: { until: Number.NaN } }],
       ["recovery", { recovery: -1 }],
-      ["faults", { faults: [crash("n1", -1, 10)] }],
-      ["faults", { faults: [crash("n1", 0, Number.NaN)] }],
-      ["faults", { faults: [crash("n4", 0, 10)] }],
+      ["faults", { faults: [crash("n1", { at: -1, for: 10 })] }],
+      ["faults", { faults: [crash("n1", { at: 0, for: Number.NaN })] }],
+      ["faults", { faults: [crash("n4", { at: 0, for: 10 })] }],
       ["faults", { faults: [{ kind: "partition", inside: ["n1", "n9"], at: 0, for: 10 }] }],
       ["faults", { faults: [{ kind: "oneWay", from: ["n1"], to: ["n9"], at: 0, for: 10 }] }],
       ["faults", { faults: [{ kind: "drift", server: "n1", rate: 0, at: 0, for: 10 }] }],
@@ -307,13 +351,15 @@ group("9e", "The run", () => {
       ["faults.perMinute", { faults: { ...plan, perMinute: { crash: -1 } } }],
       ["faults.lasting", { faults: { ...plan, lasting: backwards } }],
     ]
+
     for (const [path, options] of wrong) {
       let lines = 0
       const all = { seed: 1, servers: 3, duration: 100, node: counter, onTrace: () => lines++, ...options }
       refuses(() => project.simulate(all), "RangeError", [path], `three servers with ${show(options)}`)
       same(lines, 0, `three servers with ${show(options)}: trace lines`)
     }
-    const odd = { seed: 2 ** 53 - 1, servers: 1, duration: 0, disk: between(0, 0), faults: [] }
-    same(run({ node: counter, ...odd }).violation, null, `valid options: ${show(odd)}`)
+
+    const extreme = { seed: 2 ** 53 - 1, servers: 1, duration: 0, disk: between(0, 0), faults: [] }
+    same(run({ node: counter, ...extreme }).violation, null, `valid options: ${show(extreme)}`)
   })
 })

@@ -1,5 +1,18 @@
+/**
+ * The shorthand for checks of a simulation in which nothing is random. All times are in milliseconds. For example,
+ *
+ *     expectRun(
+ *       protocols.counter,
+ *       { heartbeat: 100, duration: 890, faults: [crash("n1", { at: 250, for: 300 })] },
+ *       { heartbeatTimeout: { n1: [100, 200, 650, 750, 850], n2: every(100, { from: 100, to: 800 }) } },
+ *     )
+ *
+ * runs a protocol from `protocols.ts` on three servers, of which n1 is down from 250 to 550. n1 and n2 must finish
+ * handling a heartbeatTimeout at exactly the times listed. Most of these protocols send only "notes": messages that
+ * carry a number, and have the type RequestVoteResponse.
+ */
 import { matches, same, show } from "#suite"
-import type { Fault, Millis, Workload } from "../../projects/09-simulation/contract.ts"
+import type { Fault, Link, Millis, Operation, Workload } from "../../projects/09-simulation/contract.ts"
 import type { Protocol } from "./protocols.ts"
 import { always, linesOf, never, run, times, type Run } from "./runs.ts"
 
@@ -14,7 +27,7 @@ export interface Setup {
   readonly latency?: Millis
   readonly loss?: number
   readonly duplicate?: number
-  /** How the clients differ from `one`. Default: no clients. */
+  /** How the clients differ from `oneClient`. Default: no clients. */
   readonly workload?: Partial<Workload>
   readonly faults?: readonly Fault[]
 }
@@ -31,9 +44,7 @@ const measures = {
   ends: ({ events }: Run) => rounded(events.at(-1)?.at ?? 0),
   invoked: ({ history }: Run) => history.map(({ invoked }) => rounded(invoked)),
   returned: ({ history }: Run) => history.map(({ returned }) => (returned === null ? null : rounded(returned))),
-  /** The results that clients received for their `cas` requests. */
-  learned: ({ history }: Run) =>
-    history.flatMap((each) => (each.type === "cas" && each.done !== null ? [each.done] : [])),
+  learned: ({ history }: Run) => casResultsIn(history),
   answered: ({ statistics }: Run) => statistics.operations.answered,
   gaveUp: ({ statistics }: Run) => statistics.operations.gaveUp,
   elections: ({ statistics }: Run) => statistics.elections.map(rounded),
@@ -51,30 +62,49 @@ export interface Expected extends Measures, Times {
   readonly silentAt?: Readonly<Record<Millis, readonly string[]>>
 }
 
-export function expectRun({ what, node }: Protocol, setup: Setup, expected: Expected): void {
+/** The results that clients received for their `cas` requests. */
+function casResultsIn(history: readonly Operation[]): readonly boolean[] {
+  return history
+    .filter((operation) => operation.type === "cas")
+    .map(({ done }) => done)
+    .filter((done) => done !== null)
+}
+
+/**
+ * Runs a simulation. `loss`, `duplicate` and `disk` are passed only if given, so that their defaults are checked too.
+ */
+function runSetup(node: Protocol["node"], setup: Setup): Run {
   const { heartbeat = never, election = never, disk, latency = 5, loss, duplicate, workload, ...rest } = setup
-  const result = run({
+
+  let network: Partial<Link> = { latency: always(latency) }
+  if (loss !== undefined) network = { ...network, loss }
+  if (duplicate !== undefined) network = { ...network, duplicate }
+
+  const options = {
     ...rest,
     node,
     timers: { heartbeat, election: always(election) },
-    network: {
-      latency: always(latency),
-      ...(loss !== undefined && { loss }),
-      ...(duplicate !== undefined && { duplicate }),
-    },
+    network,
     workload: workload ? { ...one, ...workload } : null,
-    ...(disk !== undefined && { disk: always(disk) }),
-  })
+  }
+  return run(disk === undefined ? options : { ...options, disk: always(disk) })
+}
+
+export function expectRun({ what, node }: Protocol, setup: Setup, expected: Expected): void {
+  const result = runSetup(node, setup)
   const scenario = `${what}\n${show(setup)}`
+
   for (const event of [...events, "steps"] as const) {
     for (const [server, at] of Object.entries(expected[event] ?? {})) {
       const got = times(result, server, event === "steps" ? undefined : event).map(rounded)
       same(got, at, `${scenario}\n${server}: when it handled ${event}`)
     }
   }
+
   for (const [name, measure] of Object.entries(measures)) {
     if (name in expected) matches(measure(result), Reflect.get(expected, name), `${scenario}\n${name}`)
   }
+
   for (const [at, links] of Object.entries(expected.silentAt ?? {})) {
     same(silentLinks(result, Number(at)), links, `${scenario}\nthe links on which nothing arrives at ${at}`)
   }
@@ -86,10 +116,12 @@ function rounded(ms: Millis): Millis {
 
 function silentLinks({ events }: Run, at: Millis): readonly string[] {
   const steps = linesOf(events, "step")
-  const sent = new Map(steps.flatMap((step) => step.sent.map(({ id, message }) => [id, message.from] as const)))
+  const sent = steps.flatMap((step) => step.sent)
+  const senders = new Map(sent.map(({ id, message }) => [id, message.from]))
   const heard = steps
     .filter((step) => step.at === at)
-    .map((step) => `${sent.get(step.message ?? 0) ?? ""}>${step.server}`)
+    .map(({ message = 0, server }) => `${senders.get(message) ?? ""}>${server}`)
+
   const servers = [...new Set(steps.map(({ server }) => server))].toSorted()
   const links = servers.flatMap((from) => servers.filter((to) => to !== from).map((to) => `${from}>${to}`))
   return links.filter((link) => !heard.includes(link))

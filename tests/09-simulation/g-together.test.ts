@@ -6,7 +6,7 @@ import { correct as raft, withBugs, withVariants } from "../08-testing/rafts.ts"
 import { project } from "./project.ts"
 import { between, linesOf, run } from "./runs.ts"
 
-const others = await withVariants(["at-the-heartbeat", "no-op"])
+const variants = await withVariants(["at-the-heartbeat", "no-op"])
 const bugs = await withBugs([
   "propose-old-term",
   "follower-takes-commands",
@@ -45,6 +45,7 @@ function describeOptions({ seed, servers }: SimulateOptions): string {
 function passes(what: string, options: SimulateOptions): Simulated {
   const simulated = project.simulate(options)
   same(simulated.violation, null, `${what}; ${describeOptions(options)}: violation`)
+
   const verdict = checkLinearizable(simulated.history)
   if (!verdict.linearizable) {
     const { key, explanation } = verdict
@@ -61,34 +62,41 @@ group("9g", "The whole simulation", () => {
   check("9g.1", [57], "the same options give the same result and hash; a different seed gives a different run", () => {
     const first = project.simulate(withFaults(1, raft, 4_000))
     same(project.simulate(withFaults(1, raft, 4_000)), first, "the same simulation twice (seed 1)")
+
     const { hash } = project.simulate({ ...withFaults(1, raft, 4_000), seed: 3 })
     holds(hash !== first.hash, "seeds 1 and 3: hash", "a different hash", "the same")
-    const bare = (seed: number) =>
-      linesOf(run({ seed, node: raft, timers: { election: between(150, 300) } }).events, "step").map(({ at }) => at)
-    holds(show(bare(1)) !== show(bare(2)), "seeds 1 and 2, timers only: step times", "different times", "the same")
+
+    const stepTimes = (seed: number): string => {
+      const { events } = run({ seed, node: raft, timers: { election: between(150, 300) } })
+      return show(linesOf(events, "step").map(({ at }) => at))
+    }
+    holds(stepTimes(1) !== stepTimes(2), "seeds 1 and 2, timers only: step times", "different times", "the same")
   })
 
   check("9g.2", [57], "a simulation uses only its own clock and its seeded random numbers", ({ after }) => {
     const options = withFaults(4, raft, 5_000)
     const { hash } = project.simulate(options)
+
     const { random } = Math
     const { now } = Date
-    const real = performance.now.bind(performance)
+    const performanceNow = performance.now.bind(performance)
     // A `finally` block would not work here, because it does not run when an infinite loop is interrupted.
     after(() => {
       Math.random = random
       Date.now = now
-      performance.now = real
+      performance.now = performanceNow
     })
-    let asked: string | null = null
+
+    let forbiddenCall: string | null = null
     Math.random = () => {
-      asked ??= "Math.random"
+      forbiddenCall ??= "Math.random"
       return 0.123
     }
     Date.now = () => 42
     performance.now = () => 42
+
     const spied = project.simulate(options).hash
-    same(asked, null, "a call to Math.random during a simulation")
+    same(forbiddenCall, null, "a call to Math.random during a simulation")
     same(spied, hash, "a simulation while Date.now, performance.now and Math.random always return the same value: hash")
   })
 
@@ -110,28 +118,24 @@ group("9g", "The whole simulation", () => {
     )
   })
 
-  for (const [i, { what, raft: right }] of [{ what: "our Raft", raft }, ...others].entries()) {
-    check(
-      `9g.${4 + i}`,
-      [58],
-      `a correct Raft passes despite all kinds of faults (${i === 0 ? what : `variant ${i}`})`,
-      { timeFactor: 5 },
-      () => {
-        forSeeds(1, 3, (seed) => {
-          const { statistics } = passes(what, withFaults(seed, right, 12_000))
-          holds(
-            statistics.operations.answered > 10,
-            `${what}, seed ${seed}`,
-            "many replies",
-            show(statistics.operations),
-          )
-        })
-      },
-    )
+  const correctRafts = [{ what: "our Raft", raft }, ...variants]
+  for (const [i, { what, raft: right }] of correctRafts.entries()) {
+    const name = i === 0 ? what : `variant ${i}`
+    check(`9g.${4 + i}`, [58], `a correct Raft passes despite all kinds of faults (${name})`, { timeFactor: 5 }, () => {
+      forSeeds(1, 3, (seed) => {
+        const { statistics } = passes(what, withFaults(seed, right, 12_000))
+        holds(statistics.operations.answered > 10, `${what}, seed ${seed}`, "many replies", show(statistics.operations))
+      })
+    })
   }
 
   check("9g.7", [26, 58], "a cluster that mixes correct Raft implementations passes", { timeFactor: 5 }, () => {
-    const mixed = (id: string): Raft => (id === "n1" ? raft : (others[id === "n2" ? 0 : 1]?.raft ?? raft))
+    const mixed = (id: string): Raft => {
+      if (id === "n1") return raft
+      const variant = id === "n2" ? variants[0] : variants[1]
+      return variant?.raft ?? raft
+    }
+
     forSeeds(1, 2, (seed) => passes("n1 runs our Raft; n2 and n3 run two variants", withFaults(seed, mixed, 12_000)))
   })
 

@@ -29,10 +29,13 @@ const secondCandidate: CreateNemesis =
     if (event.type === "RequestVote" && after.votedFor === event.from) {
       return [{ kind: "crash", server: after.id, for: 2 }]
     }
-    return sent.flatMap((message): readonly Attack[] => {
-      if (message.type === "AppendEntries") return [{ kind: "drop", message }]
-      return message.type === "RequestVote" ? [{ kind: "delay", message, by: 150 }] : []
-    })
+
+    const attacks: Attack[] = []
+    for (const message of sent) {
+      if (message.type === "AppendEntries") attacks.push({ kind: "drop", message })
+      if (message.type === "RequestVote") attacks.push({ kind: "delay", message, by: 150 })
+    }
+    return attacks
   }
 
 /** Keeps one follower away for most of the run, and kills the leader just before the end. */
@@ -48,12 +51,13 @@ const longAbsence: CreateNemesis = () => {
         { kind: "hurry", server: away.id, for: Infinity },
       ]
     }
-    hasEnded = now > 2_900
+
+    hasEnded = now > 2_900 // a run has three seconds
     return hasEnded ? [{ kind: "crash", server: after.id, for: Infinity }] : []
   }
 }
 
-/** Tells the ticket as it stands: a repair, and then the leader's death. */
+/** Follows the ticket's story literally: a follower is repaired, and then the leader dies. */
 const repair: CreateNemesis = () => {
   let repaired: ServerId | undefined
   return ({ after, others, down }) => {
@@ -62,7 +66,10 @@ const repair: CreateNemesis = () => {
       repaired = others[1]?.id ?? ""
       return [{ kind: "crash", server: repaired, for: 500 }]
     }
-    if (!down.includes(repaired) || down.length > 1 || after.commitIndex < 3) return []
+
+    const isOnlyRepairedDown = down.includes(repaired) && down.length === 1
+    if (!isOnlyRepairedDown || after.commitIndex < 3) return []
+
     return [
       { kind: "isolate", server: after.id, for: Infinity },
       ...others.map(({ id }): Attack => ({ kind: id === repaired ? "hurry" : "isolate", server: id, for: Infinity })),
@@ -71,19 +78,21 @@ const repair: CreateNemesis = () => {
   }
 }
 
-/** A reader's: the second leader that fails is shielded from the first one's messages, and no clock is hurried. */
+/** Shields the second leader that fails from the first one's messages, and hurries no clock. */
 const shielded: CreateNemesis = () => {
   const failed: ServerId[] = []
   return ({ before, after, sent }) => {
     if (after.role !== "leader") return []
+
     const isLost = (message: Message): boolean =>
       message.type === "AppendEntries" &&
       (message.to === failed[1] || message.entries.some(({ term }) => term === after.currentTerm))
     const attacks = sent.filter(isLost).map((message): Attack => ({ kind: "drop", message }))
-    const isFirst = before.log.entries.length === 0 && after.log.entries.length > 0
-    if (isFirst) failed.push(after.id)
-    const isDue = isFirst || after.commitIndex > before.commitIndex
-    return isDue ? [...attacks, { kind: "crash", server: after.id, for: 200 }] : attacks
+
+    const isFirstEntry = before.log.entries.length === 0 && after.log.entries.length > 0
+    if (isFirstEntry) failed.push(after.id)
+    const shouldCrash = isFirstEntry || after.commitIndex > before.commitIndex
+    return shouldCrash ? [...attacks, { kind: "crash", server: after.id, for: 200 }] : attacks
   }
 }
 
@@ -91,8 +100,8 @@ const shielded: CreateNemesis = () => {
 const takingTurns: CreateNemesis =
   () =>
   ({ event, before, after, sent }) => {
-    const isDue = event.type === "propose" || after.commitIndex > before.commitIndex
-    if (after.role !== "leader" || !isDue) return []
+    const shouldCrash = event.type === "propose" || after.commitIndex > before.commitIndex
+    if (after.role !== "leader" || !shouldCrash) return []
     return [
       ...sent.map((message): Attack => ({ kind: "drop", message })),
       { kind: "crash", server: after.id, for: 250 },

@@ -5,7 +5,14 @@ import { project } from "./project.ts"
 /** A callback's name, and the time at which it was called. */
 type Call = readonly [name: string, at: Millis]
 
-/** A clock with named callbacks. It notes what is done to it, so that a failure can tell the whole story. */
+/**
+ * A clock with named callbacks, which records what is done to it for failure messages. For example,
+ *
+ *     clock.schedule({ a: 5, b: 1, c: 12 })
+ *     clock.expectRun(10, { b: 1, a: 5 })
+ *
+ * schedules three callbacks, and runs the clock until time 10. It must call b at time 1, then a at 5, and nothing else.
+ */
 export class NotingClock {
   readonly #clock: VirtualClock
   readonly #cancels = new Map<string, () => void>()
@@ -20,16 +27,13 @@ export class NotingClock {
     same(clock.now, 0, "a new clock: the current time")
   }
 
-  /**
-   * Schedules a callback.
-   * @param does  what it does when it is called
-   */
-  at(time: Millis, name: string, does?: () => void): void {
-    this.#note(`schedule ${name} at ${time}`)
+  /** Schedules a callback that records its call, and then runs `action`. */
+  at(time: Millis, name: string, action?: () => void): void {
+    this.#record(`schedule ${name} at ${time}`)
     const cancel = this.#clock.at(time, () => {
       this.#calls.push([name, this.#clock.now])
       this.#running = name
-      does?.()
+      action?.()
       this.#running = undefined
     })
     this.#cancels.set(name, cancel)
@@ -41,22 +45,23 @@ export class NotingClock {
   }
 
   cancel(name: string): void {
-    this.#note(`cancel ${name}`)
+    this.#record(`cancel ${name}`)
     this.#cancels.get(name)?.()
   }
 
-  /** @returns the calls since the last run */
+  /** Runs the clock, and returns the calls since the last run. */
   run(until: Millis): readonly Call[] {
-    this.#note(`run(${until})`)
+    this.#record(`run(${until})`)
     this.#clock.run(until)
     const calls = this.#calls
     this.#calls = []
     return calls
   }
 
-  /** @param expected  each callback that must be called and its time, in order */
+  /** Runs the clock. `expected` lists each callback that must be called and its time, in order. */
   expectRun(until: Millis, expected: Readonly<Record<string, Millis>>): void {
     same(this.#calls, [], `${this.#story.join(", ")}\nthe calls before the clock runs`)
+
     const calls = this.run(until)
     const describe = (all: readonly Call[]): string => all.map(([name, at]) => `${name} at ${at}`).join(", ") || "none"
     const story = this.#story.join(", ")
@@ -71,7 +76,7 @@ export class NotingClock {
     same(this.#clock.now, before, `after ${method}(${time}) was rejected: the current time`)
   }
 
-  #note(action: string): void {
+  #record(action: string): void {
     this.#story.push(this.#running === undefined ? action : `(in ${this.#running}: ${action})`)
   }
 }

@@ -11,7 +11,10 @@ export function network(options: Partial<NetworkOptions> = {}, seed = 1): Networ
   )
 }
 
-/** A network that notes its cuts, so that a failure can tell the whole story. */
+/**
+ * A network that records its cuts, for failure messages. For example, `expectSend("n1", "n2", [5, 5])` sends a message
+ * at time 0, which must arrive twice at time 5.
+ */
 export class NotingNetwork {
   readonly #network: Network
   readonly #story: string[]
@@ -19,13 +22,16 @@ export class NotingNetwork {
 
   constructor(options: Partial<NetworkOptions> = {}) {
     this.#network = network(options)
-    this.#story = [`latency 5 ms${Object.keys(options).length > 0 ? `, but ${show(options)}` : ""}`]
+    const hasOptions = Object.keys(options).length > 0
+    this.#story = [hasOptions ? `latency 5 ms, but ${show(options)}` : "latency 5 ms"]
   }
 
-  /** @returns a function that undoes the cut */
+  /** Cuts the links in one direction, and returns a function that undoes the cut. */
   cut(from: readonly string[], to: readonly string[]): () => void {
-    const name = `cut ${++this.#cuts}`
+    this.#cuts++
+    const name = `cut ${this.#cuts}`
     this.#story.push(`${name}: from ${from.join(" and ")} to ${to.join(" and ")}`)
+
     const undo = this.#network.cut(from, to)
     return () => {
       this.#story.push(`undo ${name}`)

@@ -3,7 +3,8 @@ import type { SimulateOptions } from "../../projects/09-simulation/contract.ts"
 import { endOf, logOf } from "../raft/build.ts"
 import { applied, counter, gossip, note, instantApplier, reset, saving, sender, silent, stepsOf, toy } from "./toys.ts"
 
-const [beat, notes] = ["heartbeatTimeout", "RequestVoteResponse"] as const
+const heartbeatEvent = "heartbeatTimeout"
+const noteEvent = "RequestVoteResponse"
 const roles = ["follower", "candidate", "leader"] as const
 const leading = { role: "leader", leader: "n1" } as const
 const following = { role: "follower", leader: null } as const
@@ -27,12 +28,12 @@ export const protocols = {
   busy: protocol(
     "servers that change their term, vote, log and role at every heartbeat, but never reset a timer",
     toy((node, { type }) => {
-      if (type !== beat) return { set: { role: "candidate" } }
+      if (type !== heartbeatEvent) return { set: { role: "candidate" } }
       return { save: true, set: { role: "leader", leader: node.id, votedFor: "n1", log: logOf(1) } }
     }),
   ),
-  saving: protocol("servers that save something at every heartbeat", saving(beat)),
-  resetting: protocol("servers that reset their election timers at every heartbeat", resetting(beat)),
+  saving: protocol("servers that save something at every heartbeat", saving(heartbeatEvent)),
+  resetting: protocol("servers that reset their election timers at every heartbeat", resetting(heartbeatEvent)),
   renewing: protocol(
     "servers that reset their election timers at every election timeout",
     resetting("electionTimeout"),
@@ -40,24 +41,24 @@ export const protocols = {
   resetting2nd: protocol(
     "servers that reset their election timers at every other heartbeat",
     toy(({ votesGranted }, { type }) => {
-      if (type !== beat) return undefined
+      if (type !== heartbeatEvent) return undefined
       const isSecond = votesGranted.length === 1
       return { set: { votesGranted: isSecond ? [] : ["n1"] }, effects: isSecond ? [reset] : [] }
     }),
   ),
   savingAndResetting: protocol(
     "servers that save something and reset their election timers at every heartbeat",
-    toy((_, { type }) => (type === beat ? { save: true, effects: [reset] } : undefined)),
+    toy((_, { type }) => (type === heartbeatEvent ? { save: true, effects: [reset] } : undefined)),
   ),
   sender: protocol("n1 sends a message to n2 and n3 at every heartbeat", sender("n2", "n3")),
   savingSender: protocol(
     "n1 saves something at every heartbeat and then sends a message to n2",
     toy(({ id }, { type }) => {
-      return id === "n1" && type === beat ? { save: true, send: [note("n1", "n2", 1)] } : undefined
+      return id === "n1" && type === heartbeatEvent ? { save: true, send: [note("n1", "n2", 1)] } : undefined
     }),
   ),
   senderToSaver: protocol("n1 sends a message to n2 at every heartbeat, and n2 saves what it receives", (id) =>
-    id === "n1" ? sender("n2") : saving(notes),
+    id === "n1" ? sender("n2") : saving(noteEvent),
   ),
 
   instant: protocol("servers that apply each proposal immediately", instantApplier),
@@ -65,9 +66,10 @@ export const protocols = {
   answering5th: protocol(
     "a leader that applies every fifth proposal and ignores the others",
     toy((node, event) => {
+      // The number of proposals so far is kept in `matchIndex`.
       const asked = (node.matchIndex.asked ?? 0) + (event.type === "propose" ? 1 : 0)
-      const due = asked % 5 === 0 ? applied(node, event) : undefined
-      return { ...due, set: { ...due?.set, ...leading, matchIndex: { asked } } }
+      const reaction = asked % 5 === 0 ? applied(node, event) : undefined
+      return { ...reaction, set: { ...reaction?.set, ...leading, matchIndex: { asked } } }
     }),
   ),
   ignoringC1: protocol("a leader that applies all proposals except those from client c1", ignoring("c1")),
@@ -75,8 +77,11 @@ export const protocols = {
   late: protocol(
     "servers that apply entries only at their heartbeats",
     toy((node, event) => {
-      const { effects = [], set } = applied(node, event) ?? {}
-      if (event.type === "propose") return { ...(set && { set }), effects: effects.slice(0, 1) }
+      if (event.type === "propose") {
+        const { effects = [], set = {} } = applied(node, event) ?? {}
+        return { set, effects: effects.filter(({ type }) => type === "accepted") }
+      }
+
       const entries = node.log.entries.slice(node.lastApplied)
       return {
         set: { lastApplied: endOf(node.log) },
@@ -114,7 +119,7 @@ export const protocols = {
   leadingBy4: protocol(
     "n1 leads for four heartbeats, follows for four, and so on",
     toy((node, { type }) => {
-      if (type !== beat || node.id !== "n1") return undefined
+      if (type !== heartbeatEvent || node.id !== "n1") return undefined
       return { set: stepsOf(node) % 8 < 4 ? leading : following }
     }),
   ),
@@ -124,7 +129,7 @@ export const protocols = {
   sending3000: protocol(
     "n1 sends 3,000 messages to n2 at every heartbeat",
     toy(({ id }, { type }) => {
-      if (id !== "n1" || type !== beat) return undefined
+      if (id !== "n1" || type !== heartbeatEvent) return undefined
       return { send: Array.from({ length: 3_000 }, (_, i) => note("n1", "n2", i)) }
     }),
   ),
@@ -137,8 +142,8 @@ function resetting(at: RaftEvent["type"]) {
 function ignoring(client: string) {
   return toy((node, event) => {
     const isIgnored = event.type === "propose" && JSON.stringify(event.command).includes(`"${client}-`)
-    const due = isIgnored ? undefined : applied(node, event)
-    return { ...due, set: { ...due?.set, ...leading } }
+    const reaction = isIgnored ? undefined : applied(node, event)
+    return { ...reaction, set: { ...reaction?.set, ...leading } }
   })
 }
 
@@ -148,8 +153,10 @@ function leadingAt(isLeader: (step: number) => boolean) {
 
 function answering(times: number) {
   return toy(({ id }, { type }) => {
-    if (type === beat && id !== "n1") return undefined
-    const count = type === beat ? 1 : times
-    return { send: Array.from({ length: count }, (_, i) => note(id, id === "n1" ? "n2" : "n1", i)) }
+    if (type === heartbeatEvent && id !== "n1") return undefined
+
+    const count = type === heartbeatEvent ? 1 : times
+    const peer = id === "n1" ? "n2" : "n1"
+    return { send: Array.from({ length: count }, (_, i) => note(id, peer, i)) }
   })
 }

@@ -1,3 +1,4 @@
+/** Runs the project's simulation with quiet defaults, and reads its trace. */
 import * as z from "zod"
 import { fail } from "#suite"
 import type { RaftEvent } from "../../projects/03-planning/contract.ts"
@@ -21,6 +22,7 @@ export type Of<T extends TraceEvent["type"]> = Extract<TraceEvent, { readonly ty
 
 export const always = (ms: number): Distribution => ({ kind: "constant", ms })
 export const between = (from: number, to: number): Distribution => ({ kind: "uniform", from, to })
+
 export const quantiles = (...points: readonly (readonly [fraction: number, ms: number])[]): Distribution => ({
   kind: "quantiles",
   points,
@@ -46,12 +48,15 @@ export function run(options: Partial<SimulateOptions> & Pick<SimulateOptions, "n
     timers: { election: always(never), heartbeat: never, ...options.timers },
     onTrace: (line) => lines.push(line),
   })
+
+  // Parsing is slow, so the trace is parsed only if a check reads it.
   let events: readonly TraceEvent[] | undefined
   return {
     ...simulated,
     lines,
     get events() {
-      return (events ??= lines.map(read))
+      events ??= lines.map(read)
+      return events
     },
   }
 }
@@ -67,34 +72,29 @@ export function linesOf<T extends TraceEvent["type"]>(events: readonly TraceEven
   return events.filter((event): event is Of<T> => event.type === type)
 }
 
-/** The times from `first` to `last`, `step` apart. */
-export function every(step: number, first: number, last: number): readonly number[] {
-  return Array.from({ length: Math.floor((last - first) / step) + 1 }, (_, i) => first + i * step)
+/** The times in a range, both ends included, `step` apart. */
+export function every(step: number, { from, to }: { from: number; to: number }): readonly number[] {
+  const length = Math.floor((to - from) / step) + 1
+  return Array.from({ length }, (_, i) => from + i * step)
 }
 
-export const crash = (server: string, at: number, time: number): Fault => ({
-  kind: "crash",
-  server,
-  at,
-  for: time,
-})
-export const pause = (server: string, at: number, time: number): Fault => ({
-  kind: "pause",
-  server,
-  at,
-  for: time,
-})
+type Period = Pick<Fault, "at" | "for">
+
+export const crash = (server: string, period: Period): Fault => ({ kind: "crash", server, ...period })
+export const pause = (server: string, period: Period): Fault => ({ kind: "pause", server, ...period })
 
 // ---- Trace lines. ----
 
 const at = z.number()
 const name = z.string()
 const loose = z.looseObject({})
+
 const sent = z.looseObject({
   id: natural,
   message: z.looseObject({ type: name, from: name, to: name }),
   arrives: z.array(at),
 })
+
 const node = z.looseObject({
   role: z.enum(["follower", "candidate", "leader"]),
   term: natural,
@@ -144,10 +144,12 @@ function isTraceEvent(json: unknown): json is TraceEvent {
 export function read(line: string): TraceEvent {
   const json = parsed(line)
   if (isTraceEvent(json)) return json
+
   const issue = shape.safeParse(json).error?.issues[0]
+  const path = issue?.path.map(String).join(".") ?? ""
   return fail("shape", `invalid line in the trace: ${issue?.message ?? "not a TraceEvent"}`, {
     expected: "a TraceEvent (contract.ts) as JSON",
-    got: `at \`${issue?.path.map(String).join(".") ?? ""}\` of ${line}`,
+    got: `at \`${path}\` of ${line}`,
   })
 }
 

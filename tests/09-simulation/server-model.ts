@@ -1,10 +1,9 @@
-import type { Fault, Millis } from "../../projects/09-simulation/contract.ts"
-import type { Protocol } from "./protocols.ts"
-import { note, reset, toy } from "./toys.ts"
-
 /**
  * Rules 27 to 38 for one server of a tiny protocol, so that a check can work out what any combination of faults does.
  */
+import type { Fault, Millis } from "../../projects/09-simulation/contract.ts"
+import type { Protocol } from "./protocols.ts"
+import { note, reset, toy } from "./toys.ts"
 
 export const talkers: Protocol = {
   what:
@@ -44,21 +43,34 @@ export class ServerModel {
   constructor(faults: readonly Fault[]) {
     this.#faults = faults
     const notes = [1, 2, 3, 4].flatMap((beat) => this.#arrival(beat * timing.heartbeat))
-    const moments = [...notes, ...faults.flatMap((fault) => [fault.at, fault.at + fault.for])]
-    for (let wasDown = true; this.#now <= timing.duration; this.#now = this.#nextOf(moments)) {
+    const faultEdges = faults.flatMap((fault) => [fault.at, fault.at + fault.for])
+
+    let wasDown = true // so that the timers start at time 0
+    while (this.#now <= timing.duration) {
       const isDown = this.#active("crash").length > 0
       if (isDown && !wasDown) this.#goDown()
-      if (!isDown && wasDown) for (const timer of ["heartbeatTimeout", "electionTimeout"] as const) this.#start(timer)
+      if (!isDown && wasDown) this.#comeUp()
+      if (!isDown) this.#handleDueEvents(notes)
+
       wasDown = isDown
-      if (isDown) continue
-      if (notes.includes(this.#now)) this.#queue.push("RequestVoteResponse")
-      for (const [timer, due] of this.#timers) if (due === this.#now) this.#queue.push(timer)
-      if (this.#active("pause").length === 0) this.#work()
+      this.#now = this.#nextTime([...notes, ...faultEdges])
     }
   }
 
-  #nextOf(moments: readonly Millis[]): Millis {
-    return Math.min(...[...moments, ...this.#timers.values(), this.#savedAt ?? 0].filter((time) => time > this.#now))
+  /** Queues the events that are due now, and handles them unless n1 is paused. */
+  #handleDueEvents(noteArrivals: readonly Millis[]): void {
+    if (noteArrivals.includes(this.#now)) this.#queue.push("RequestVoteResponse")
+    for (const [timer, due] of this.#timers) {
+      if (due === this.#now) this.#queue.push(timer)
+    }
+
+    if (this.#active("pause").length === 0) this.#drainQueue()
+  }
+
+  /** The next time at which anything happens: one of `fixedTimes`, a timeout, or the end of a save. */
+  #nextTime(fixedTimes: readonly Millis[]): Millis {
+    const times = [...fixedTimes, ...this.#timers.values(), this.#savedAt ?? 0]
+    return Math.min(...times.filter((time) => time > this.#now))
   }
 
   #active(kind: Fault["kind"], time = this.#now): readonly Fault[] {
@@ -72,6 +84,11 @@ export class ServerModel {
     return isCut || arrives > timing.duration ? [] : [arrives]
   }
 
+  #comeUp(): void {
+    this.#startTimer("heartbeatTimeout")
+    this.#startTimer("electionTimeout")
+  }
+
   #goDown(): void {
     this.crashes++
     this.#queue = []
@@ -79,23 +96,32 @@ export class ServerModel {
     this.#savedAt = null
   }
 
-  #start(timer: Timer): void {
-    const rate = this.#active("drift").reduce((product, fault) => product * ("rate" in fault ? fault.rate : 1), 1)
-    this.#timers.set(timer, this.#now + (timer === "heartbeatTimeout" ? timing.heartbeat : timing.election) / rate)
+  #startTimer(timer: Timer): void {
+    let rate = 1
+    for (const fault of this.#active("drift")) {
+      if (fault.kind === "drift") rate *= fault.rate
+    }
+
+    const interval = timer === "heartbeatTimeout" ? timing.heartbeat : timing.election
+    this.#timers.set(timer, this.#now + interval / rate)
     this.#queue = this.#queue.filter((event) => event !== timer)
   }
 
-  #work(): void {
+  /** Finishes a save that is due, and then handles queued events until one needs the disk. */
+  #drainQueue(): void {
     if (this.#savedAt !== null && this.#savedAt <= this.#now) {
       this.#savedAt = null
-      this.steps.push({ at: this.#now, event: "heartbeatTimeout", term: ++this.#term })
+      this.#term++
+      this.steps.push({ at: this.#now, event: "heartbeatTimeout", term: this.#term })
       this.arrivals.push(...this.#arrival(this.#now))
-      this.#start("electionTimeout")
+      this.#startTimer("electionTimeout")
     }
+
     while (this.#savedAt === null) {
       const event = this.#queue.shift()
       if (event === undefined) return
-      if (event !== "RequestVoteResponse") this.#start(event)
+
+      if (event !== "RequestVoteResponse") this.#startTimer(event)
       if (event === "heartbeatTimeout") this.#savedAt = this.#now + this.#timeToSave()
       else this.steps.push({ at: this.#now, event, term: this.#term })
     }

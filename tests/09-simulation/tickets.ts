@@ -1,4 +1,7 @@
-/** SPOILERS. This file says what is wrong with the Raft of each ticket. */
+/**
+ * SPOILERS. This file says what is wrong with the Raft of each ticket (a bug report that learners must reproduce). A
+ * ticket's `leads` are the stages on the way to the failure; each `find` returns where a run reached that stage.
+ */
 
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Seen } from "../../projects/09-simulation/given/attack.ts"
@@ -7,12 +10,15 @@ import type { Lead, Ticket, TicketName } from "../../workshop/raft/link/ticket.t
 
 type Step = Extract<Happening, { readonly type: "step" }>
 
-const stepsOf = (run: readonly Happening[]): readonly Step[] => run.filter((each) => each.type === "step")
+const stepsOf = (run: readonly Happening[]): readonly Step[] => run.filter((happening) => happening.type === "step")
 
-const firstStep =
-  (isIt: (seen: Seen) => boolean): Lead["find"] =>
-  (run) =>
-    stepsOf(run).find(({ seen }) => isIt(seen))
+function findStep(run: readonly Happening[], predicate: (seen: Seen) => boolean): Step | undefined {
+  return stepsOf(run).find(({ seen }) => predicate(seen))
+}
+
+function firstStep(predicate: (seen: Seen) => boolean): Lead["find"] {
+  return (run) => findStep(run, predicate)
+}
 
 const stands = ({ event, after }: Seen): boolean => event.type === "electionTimeout" && after.role === "candidate"
 const isElected = ({ before, after }: Seen): boolean => before.role !== "leader" && after.role === "leader"
@@ -27,16 +33,23 @@ const lastTerm = ({ log }: RaftNode): number => log.entries.at(-1)?.term ?? 0
 function askedAgain(run: readonly Happening[]): readonly Step[] {
   const votes = new Map<string, RaftNode>()
   const beforeRestart = new Map<string, RaftNode | undefined>()
-  return run.filter((happening): happening is Step => {
+  const found: Step[] = []
+
+  for (const happening of run) {
     if (happening.type === "begins" && happening.kind === "crash") {
       beforeRestart.set(happening.server, votes.get(happening.server))
     }
-    if (happening.type !== "step") return false
+    if (happening.type !== "step") continue
+
     const { event, after } = happening.seen
     if (after.votedFor !== null && after.votedFor !== after.id) votes.set(after.id, after)
+
     const old = beforeRestart.get(after.id)
-    return event.type === "RequestVote" && old?.currentTerm === event.term && old.votedFor !== event.from
-  })
+    const isSecondRequest =
+      event.type === "RequestVote" && old?.currentTerm === event.term && old.votedFor !== event.from
+    if (isSecondRequest) found.push(happening)
+  }
+  return found
 }
 
 const a: Ticket = {
@@ -45,11 +58,11 @@ const a: Ticket = {
     {
       what: "two servers were candidates in the same term",
       hint: "Both leaders were candidates in that term first. Usually the first candidate's request arrives before anybody else times out. What was it like that night?",
-      find: firstStep(
-        (seen) =>
-          stands(seen) &&
-          seen.others.some((each) => each.currentTerm === seen.after.currentTerm && each.votedFor === each.id),
-      ),
+      find: firstStep((seen) => {
+        const isOtherCandidate = (other: RaftNode) =>
+          other.currentTerm === seen.after.currentTerm && other.votedFor === other.id
+        return stands(seen) && seen.others.some(isOtherCandidate)
+      }),
     },
     {
       what: "a server restarted in the middle of such an election, and heard from a candidate afterwards",
@@ -63,7 +76,7 @@ const a: Ticket = {
         const replies = new Set<Seen["event"]>(askedAgain(run).flatMap(({ seen }) => seen.sent))
         const isWaitedFor = ({ event, before }: Seen): boolean =>
           replies.has(event) && "term" in event && event.term === before.currentTerm && before.role === "candidate"
-        return firstStep(isWaitedFor)(run)
+        return findStep(run, isWaitedFor)
       },
     },
   ],
@@ -71,10 +84,11 @@ const a: Ticket = {
     kind: "always",
     of: "step",
     name: "A vote survives a restart",
-    broken: ({ before, after }) =>
-      before.currentTerm === after.currentTerm && before.votedFor !== null && after.votedFor === null
-        ? `${after.id} forgot its vote for ${before.votedFor}`
-        : null,
+    broken: ({ before, after }) => {
+      const hasForgotten =
+        before.currentTerm === after.currentTerm && before.votedFor !== null && after.votedFor === null
+      return hasForgotten ? `${after.id} forgot its vote for ${before.votedFor}` : null
+    },
   },
   cause:
     "This Raft saves its vote for itself, but not a vote that it grants. A server that restarts can vote a second time in the same term, and then two candidates each have a majority. Figure 2 lists `votedFor` as persistent state.",
@@ -88,10 +102,15 @@ const refusesOldLog = ({ event, after }: Pick<Seen, "event" | "after">): boolean
 
 /** The steps from the crash of a leader that never comes back, if the other two are up in the end. */
 function afterLeadersDeath(run: readonly Happening[]): readonly Happening[] {
-  const [dead, ...more] = run.find(({ type }) => type === "truce")?.down ?? []
-  const at = run.findLastIndex((each) => each.type === "begins" && each.kind === "crash" && each.server === dead)
-  const wasLeader = run[at - 1]?.nodes.some(({ id, role }) => id === dead && role === "leader") === true
-  return wasLeader && more.length === 0 ? run.slice(at) : []
+  const [dead, ...alsoDown] = run.find(({ type }) => type === "truce")?.down ?? []
+  if (alsoDown.length > 0) return []
+
+  const crashAt = run.findLastIndex(
+    (happening) => happening.type === "begins" && happening.kind === "crash" && happening.server === dead,
+  )
+  const nodesBefore = run[crashAt - 1]?.nodes ?? []
+  const wasLeader = nodesBefore.some(({ id, role }) => id === dead && role === "leader")
+  return wasLeader ? run.slice(crashAt) : []
 }
 
 const b: Ticket = {
@@ -105,18 +124,18 @@ const b: Ticket = {
     {
       what: "one of the two stood, although it could not win",
       hint: "One of them had just been repaired. What does a server lack that has been away, and why does that matter in an election? It must still lack that when the leader dies.",
-      find: (run) => firstStep(refusesOldLog)(afterLeadersDeath(run)),
+      find: (run) => findStep(afterLeadersDeath(run), refusesOldLog),
     },
     {
       what: "it stood ten times in a row, and the other not once",
       hint: "As soon as the other server stands, it wins. Who must time out first, every time, even after your nemesis has had to stop? Read the end of the ticket again.",
       find: (run) => {
         let inARow = 0
-        return firstStep((seen) => {
+        return findStep(afterLeadersDeath(run), (seen) => {
           if (seen.after.role === "leader") inARow = 0
           else if (refusesOldLog(seen)) inARow++
           return inARow === 10
-        })(afterLeadersDeath(run))
+        })
       },
     },
   ],
@@ -125,10 +144,10 @@ const b: Ticket = {
     of: "step",
     name: "A refusal leaves the timer alone",
     broken: ({ before, after, effects }) => {
-      const refusal = effects.find(
-        (each) => each.type === "send" && each.message.type === "RequestVoteResponse" && after.votedFor === null,
-      )
-      if (refusal?.type !== "send" || before.currentTerm === after.currentTerm) return null
+      if (after.votedFor !== null || before.currentTerm === after.currentTerm) return null
+
+      const refusal = effects.find((effect) => effect.type === "send" && effect.message.type === "RequestVoteResponse")
+      if (refusal?.type !== "send") return null
       if (!effects.some(({ type }) => type === "resetElectionTimer")) return null
       return `${after.id} refuses ${refusal.message.to}, whose log is behind, and restarts its own election timer`
     },
@@ -140,10 +159,12 @@ const b: Ticket = {
 // ---- C. ----
 
 /** Whether a follower's log now ends with an entry from before its leader's term. */
-const takesOldEntry = ({ event, before, after }: Seen): boolean =>
-  event.type === "AppendEntries" &&
-  (lastTerm(before) !== lastTerm(after) || before.log.entries.length !== after.log.entries.length) &&
-  lastTerm(after) < event.term
+function takesOldEntry({ event, before, after }: Seen): boolean {
+  if (event.type !== "AppendEntries") return false
+
+  const hasLogChanged = lastTerm(before) !== lastTerm(after) || before.log.entries.length !== after.log.entries.length
+  return hasLogChanged && lastTerm(after) < event.term
+}
 
 /** Whether a server lacks another's entry, but has one from a later term, with which it can still win an election. */
 function isRival(server: RaftNode, holder: RaftNode, index: number): boolean {

@@ -1,12 +1,11 @@
-import type { Effect, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
-import type { Raft } from "../../projects/08-testing/contract.ts"
-import { endOf, vote } from "../raft/build.ts"
-import * as base from "../raft/toy.ts"
-
 /**
  * Tiny protocols whose behaviour and timing can be worked out by hand. They count their steps in `nextIndex` (which is
  * volatile), so that every step changes something and gets a line in the trace.
  */
+import type { Effect, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
+import type { Raft } from "../../projects/08-testing/contract.ts"
+import { endOf, vote } from "../raft/build.ts"
+import * as base from "../raft/toy.ts"
 
 /** With `save`, the step also changes persistent state by incrementing the term. */
 export type Reaction = base.Reaction & { readonly save?: boolean }
@@ -34,7 +33,7 @@ export function saving(on: RaftEvent["type"]): Raft {
   return toy((_, { type }) => ({ save: type === on }))
 }
 
-/** Returns a small message that carries the number `n`. */
+/** A note: a small message that carries the number `n`. It is a RequestVoteResponse, with `n` as its term. */
 export function note(from: string, to: string, n: number): Message {
   return vote(from, to, n)
 }
@@ -43,21 +42,23 @@ export function note(from: string, to: string, n: number): Message {
 export function sender(...to: readonly string[]): Raft {
   return toy((node, { type }) =>
     node.id === "n1" && type === "heartbeatTimeout"
-      ? { send: to.map((each) => note("n1", each, stepsOf(node))) }
+      ? { send: to.map((receiver) => note("n1", receiver, stepsOf(node))) }
       : undefined,
   )
 }
 
 /** On every heartbeat, every server sends a message to all others. */
-export const gossip = toy((node, { type }) =>
-  type === "heartbeatTimeout"
-    ? { send: node.voters.filter((to) => to !== node.id).map((to) => note(node.id, to, stepsOf(node))) }
-    : undefined,
-)
+export const gossip = toy((node, { type }) => {
+  if (type !== "heartbeatTimeout") return undefined
+
+  const peers = node.voters.filter((id) => id !== node.id)
+  return { send: peers.map((to) => note(node.id, to, stepsOf(node))) }
+})
 
 /** Handles a command as a one-server cluster would, by appending and applying it immediately. */
 export function applied(node: RaftNode, event: RaftEvent): Reaction | undefined {
   if (event.type !== "propose") return undefined
+
   const index = endOf(node.log) + 1
   const entry = { term: node.currentTerm, command: event.command }
   return {
@@ -84,6 +85,11 @@ export interface Seen {
   readonly before: RaftNode
   readonly event: RaftEvent
   readonly after: RaftNode
+}
+
+/** The messages that were handled in these steps. */
+export function messagesIn(steps: readonly Seen[]): readonly Message[] {
+  return steps.map(({ event }) => event).filter((event) => "from" in event)
 }
 
 /** Wraps `raft` to record each of its steps in `seen`. */

@@ -1,3 +1,6 @@
+/**
+ * Learners get the simulator's timers and disk from us, and may write their own later. Some checks cover both cases.
+ */
 import { check } from "#suite"
 
 const parts = {
@@ -13,11 +16,11 @@ const parts = {
 export function checkWithPart(
   id: string,
   rules: readonly number[],
-  further: readonly [part: keyof typeof parts, id: string],
+  further: { readonly part: keyof typeof parts; readonly id: string },
   title: string,
   body: () => void,
 ): void {
-  const { rule, name } = parts[further[0]]
+  const { rule, name } = parts[further.part]
   check(id, rules, title, body)
-  check(further[1], [...rules, rule], `with your \`${name}\`: ${title}`, body)
+  check(further.id, [...rules, rule], `with your \`${name}\`: ${title}`, body)
 }
