@@ -2,8 +2,8 @@
 import { check, group, same } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../raft/build.ts"
 import { figure3 } from "../raft/reference.ts"
-import { momentOf, otherCommandAt, reread, spelled } from "./moments.ts"
-import { project, sometimes } from "./project.ts"
+import { momentOf, otherCommandAt, reread, logOfObjects } from "./moments.ts"
+import { project, sometimesProperty } from "./project.ts"
 import { verdictsOf } from "./verdicts.ts"
 
 group("8a", "Properties", () => {
@@ -28,7 +28,11 @@ group("8a", "Properties", () => {
     for (const { name, kind } of project.properties) {
       if (kind === "always") verdictsOf(name).expectHolds("a new cluster", quiet)
     }
-    same(sometimes("a leader is elected").happens(quiet), false, 'a new cluster: whether "a leader is elected" is true')
+    same(
+      sometimesProperty("a leader is elected").happens(quiet),
+      false,
+      'a new cluster: whether "a leader is elected" is true',
+    )
   })
 
   check("8a.8", [3], "Election Safety: broken by a second leader in the same term", () => {
@@ -232,8 +236,8 @@ group("8a", "Properties", () => {
       expectHolds(
         "equal commands with their properties in a different order",
         momentOf({
-          before: [leader("n1", { currentTerm: 7, log: spelled(2, 7) })],
-          after: { id: "n1", log: reread(spelled(2, 7)) },
+          before: [leader("n1", { currentTerm: 7, log: logOfObjects(2, 7) })],
+          after: { id: "n1", log: reread(logOfObjects(2, 7)) },
         }),
       )
 

@@ -2,7 +2,7 @@
 import { check, group } from "#suite"
 import type { Log } from "../../projects/03-planning/contract.ts"
 import { compacted, logOf, server } from "../raft/build.ts"
-import { momentOf, otherCommandAt, reread, spelled } from "./moments.ts"
+import { momentOf, otherCommandAt, reread, logOfObjects } from "./moments.ts"
 import { verdictsOf } from "./verdicts.ts"
 
 /** The verdict on two logs must not depend on which server has which log, or on which one changed last. */
@@ -43,8 +43,8 @@ group("8a", "Properties", () => {
     expectLogs(
       "broken",
       "the first entry's command differs, and commands are objects",
-      spelled(2, 7),
-      otherCommandAt(1, spelled(2, 7)),
+      logOfObjects(2, 7),
+      otherCommandAt(1, logOfObjects(2, 7)),
     )
 
     expectLogs("holds", "the last entries have different terms", otherCommandAt(2, logOf(2, 7)), logOf(2, 8))
@@ -91,8 +91,8 @@ group("8a", "Properties", () => {
     expectLogs(
       "holds",
       "equal commands with their properties in a different order",
-      spelled(2, 7),
-      reread(spelled(2, 7)),
+      logOfObjects(2, 7),
+      reread(logOfObjects(2, 7)),
     )
 
     expectLogs("holds", "one log is compacted", compacted(2, 2, 7), logOf(1, 2, 7))

@@ -1,7 +1,7 @@
 // The shorthand for moments and histories is explained in `moments.ts`.
 import { check, group } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../raft/build.ts"
-import { committed, momentOf, otherCommandAt, reread, spelled } from "./moments.ts"
+import { committed, momentOf, otherCommandAt, reread, logOfObjects } from "./moments.ts"
 import { verdictsOf } from "./verdicts.ts"
 
 group("8a", "Properties", () => {
@@ -283,11 +283,11 @@ group("8a", "Properties", () => {
       expectHolds(
         "it has equal commands with their properties in a different order",
         momentOf({
-          before: [candidate("n3", { currentTerm: 9, log: reread(spelled(1, 2)) })],
+          before: [candidate("n3", { currentTerm: 9, log: reread(logOfObjects(1, 2)) })],
           after: { id: "n3", role: "leader" },
           history: {
-            committed: spelled(1, 2).entries.map((entry) => ({ ...entry, by: 2 })),
-            applied: spelled(1, 2).entries,
+            committed: logOfObjects(1, 2).entries.map((entry) => ({ ...entry, by: 2 })),
+            applied: logOfObjects(1, 2).entries,
           },
         }),
       )

@@ -1,7 +1,7 @@
 // The shorthand for moments and histories is explained in `moments.ts`.
 import { check, group } from "#suite"
 import { compacted, entries, logOf, server } from "../raft/build.ts"
-import { momentOf, otherCommandAt, reread, spelled } from "./moments.ts"
+import { momentOf, otherCommandAt, reread, logOfObjects } from "./moments.ts"
 import { verdictsOf } from "./verdicts.ts"
 
 group("8a", "Properties", () => {
@@ -159,11 +159,11 @@ group("8a", "Properties", () => {
     expectHolds(
       "equal commands with their properties in a different order",
       momentOf({
-        before: [server("n2", { currentTerm: 9, log: reread(spelled(1, 2)), commitIndex: 2 })],
+        before: [server("n2", { currentTerm: 9, log: reread(logOfObjects(1, 2)), commitIndex: 2 })],
         after: { id: "n2", lastApplied: 2 },
         history: {
-          committed: spelled(1, 2).entries.map((entry) => ({ ...entry, by: 2 })),
-          applied: spelled(1, 2).entries,
+          committed: logOfObjects(1, 2).entries.map((entry) => ({ ...entry, by: 2 })),
+          applied: logOfObjects(1, 2).entries,
         },
       }),
     )

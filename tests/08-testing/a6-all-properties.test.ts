@@ -7,7 +7,7 @@ import { figure3, inspect, properties } from "../raft/reference.ts"
 import { formatAction, formatMoment } from "./format.ts"
 import { happens, sometimesNames, stateProperty } from "./laws.ts"
 import { committed, momentOf, otherCommandAt } from "./moments.ts"
-import { always, project, says, sometimes } from "./project.ts"
+import { alwaysProperty, project, violationOf, sometimesProperty } from "./project.ts"
 import { correct, withBugs, withVariants } from "./rafts.ts"
 import { walk } from "./schedules.ts"
 import { verdictsOf } from "./verdicts.ts"
@@ -159,7 +159,7 @@ group("8a", "Properties", () => {
     forSeeds(827, 6, (seed) => {
       for (const { moment } of walk(correct, 3, seed, 250)) {
         if (!moment) continue
-        const wrong = required.find(({ name, happens }) => sometimes(name).happens(moment) !== happens(moment))
+        const wrong = required.find(({ name, happens }) => sometimesProperty(name).happens(moment) !== happens(moment))
         if (wrong) verdictsOf(wrong.name).expectHappens(wrong.happens(moment), moment, "a correct Raft")
       }
     })
@@ -193,7 +193,7 @@ group("8a", "Properties", () => {
       after: { id: "n2", role: "leader" },
       history: { leaders: { 7: "n1" } },
     })
-    const what = says("Election Safety", twoLeaders)
+    const what = violationOf("Election Safety", twoLeaders)
     matches(
       project.inspect(project.properties, twoLeaders),
       { property: "Election Safety", what },
@@ -224,7 +224,7 @@ group("8a", "Properties", () => {
   })
 
   check("8a.24", [3, 4, 5, 6, 7, 10], "violations in random schedules are found immediately", { timeFactor: 6 }, () => {
-    const underTest = figure3.map(({ name }) => always(name))
+    const underTest = figure3.map(({ name }) => alwaysProperty(name))
     forSeeds(8003, 3, (seed) => {
       for (const { id, raft } of buggyRafts) {
         for (const { moment, action } of walk(raft, 3, seed, 250)) {

@@ -2,7 +2,7 @@ import { check, deepFreeze, forSeeds, group, holds, matches, refuses, same, show
 import type { Action, Raft, World } from "../../projects/08-testing/contract.ts"
 import { candidate, leader, logOf, requestVote, server, servers, vote } from "../raft/build.ts"
 import { formatNode } from "../raft/format.ts"
-import { acts, expectAct, formatWorld, worldOf } from "./expect-act.ts"
+import { actOrFail, expectAct, formatWorld, worldOf } from "./expect-act.ts"
 import { crash, deliver, drop, duplicate, heartbeat, propose, scheduleOf, timeout } from "./actions.ts"
 import { act, begin, replay } from "../raft/reference.ts"
 import { noServer } from "./laws.ts"
@@ -11,7 +11,7 @@ import { project } from "./project.ts"
 import { correct, withBug, withVariant } from "./rafts.ts"
 import { toy } from "../raft/toy.ts"
 import { brokenClocks, counters, commandLoggers } from "./toys.ts"
-import { formatAction, formatSchedule, textOf } from "./format.ts"
+import { formatAction, formatSchedule, canonicalJson } from "./format.ts"
 
 const voteTwice = await withBug("vote-twice")
 const ownStructure = await withVariant("own-structure")
@@ -22,7 +22,7 @@ const m3 = vote("n2", "n1", 1)
 
 /** The parts of a cluster state to compare. The order of the messages in flight does not matter. */
 function partsOf({ nodes, inFlight, history }: World) {
-  return { nodes, inFlight: inFlight.map(textOf).toSorted(), history }
+  return { nodes, inFlight: inFlight.map(canonicalJson).toSorted(), history }
 }
 
 /** Adds an impossible action before every seventh one. */
@@ -46,7 +46,7 @@ function compareWithReference(seed: number): void {
     actions.push(action)
     end = expected.world
 
-    const { world, moment } = acts(raft, before, action)
+    const { world, moment } = actOrFail(raft, before, action)
     const scenario = `${formatWorld(before)}\n${formatAction(action)}`
     matches(world.nodes, expected.world.nodes, `${scenario}: the servers`)
     same(partsOf(world).inFlight, partsOf(expected.world).inFlight, `${scenario}: what is in flight`)
@@ -97,7 +97,11 @@ group("8b", "The cluster", () => {
       const scenario = `${formatNode(node)}\nrestart`
       const after = project.restart(correct, node)
       matches(after, server("n1", persistent), scenario)
-      same(textOf(after.nextIndex) + textOf(after.matchIndex), "{}{}", `${scenario}: nextIndex and matchIndex`)
+      same(
+        canonicalJson(after.nextIndex) + canonicalJson(after.matchIndex),
+        "{}{}",
+        `${scenario}: nextIndex and matchIndex`,
+      )
     }
 
     const voted = server("n1", { ...persistent, votedFor: "n4", leader: "n4" })
@@ -168,7 +172,7 @@ group("8b", "The cluster", () => {
   check("8b.7", [13, 14, 16], "`crash` restarts the server; messages stay in flight", () => {
     const before = leader("n2", { currentTerm: 7, log: logOf(7, 7), commitIndex: 2, lastApplied: 2 })
     const world = worldOf([m1, m3], [server("n1"), before, server("n3")])
-    const { world: after, moment } = acts(correct, world, { type: "crash", server: "n2" })
+    const { world: after, moment } = actOrFail(correct, world, { type: "crash", server: "n2" })
 
     const restarted = server("n2", { currentTerm: 7, votedFor: "n2", log: logOf(7, 7) })
     const scenario = `${formatWorld(world)}\ncrash n2`
@@ -251,10 +255,10 @@ group("8b", "The cluster", () => {
     for (const type of ["deliver", "drop", "duplicate"] as const) {
       const world = { ...worldOf([]), inFlight: [y, x, m3] }
       const action = JSON.parse(JSON.stringify({ type, message: x })) as Action
-      const { world: after } = acts(counters(9), world, action)
+      const { world: after } = actOrFail(counters(9), world, action)
       const expected = world.inFlight.filter((message) => type === "duplicate" || message !== x)
       const label = `${formatWorld(world)}\n${formatAction(action)}, read from a file: what is in flight`
-      same(after.inFlight.map(textOf).toSorted(), expected.map(textOf).toSorted(), label)
+      same(after.inFlight.map(canonicalJson).toSorted(), expected.map(canonicalJson).toSorted(), label)
 
       const none = project.act(counters(9), { ...world, inFlight: [y] }, action)
       same(none, null, `${formatAction(action)}, when only a similar message with a different command is in flight`)
@@ -271,7 +275,7 @@ group("8b", "The cluster", () => {
     }
 
     const action = { type: "deliver", message: last } as const
-    const { world: after, moment } = acts(correct, world, action)
+    const { world: after, moment } = actOrFail(correct, world, action)
 
     const scenario = `${formatWorld(world)}\n${formatAction(action)}`
     const expected = act(correct, world, action)
@@ -279,7 +283,7 @@ group("8b", "The cluster", () => {
     matches(moment?.history.leaders, { 2: "n3", 7: "n1" }, `${scenario}: the leaders in the moment's history`)
     matches(after, expected?.world, `${scenario}: the cluster state`)
 
-    const effects = acts(correct, worldOf([]), { type: "timeout", server: "n2" }).moment?.effects ?? []
+    const effects = actOrFail(correct, worldOf([]), { type: "timeout", server: "n2" }).moment?.effects ?? []
     const label = "n2 times out in a new cluster: the moment's effects"
     const hasReset = effects.some(({ type }) => type === "resetElectionTimer")
     holds(hasReset, label, "all of them, including resetElectionTimer", show(effects))
@@ -312,12 +316,12 @@ group("8b", "The cluster", () => {
     "`act` is pure: the old cluster state does not change, and the same action has the same result",
     () => {
       const world = deepFreeze(worldOf([m1, m2, m1, m3]))
-      const text = textOf(world)
+      const text = canonicalJson(world)
       for (const action of [timeout("n1"), crash("n2"), deliver(m1), duplicate(m2), drop(m3)]) {
         const one = project.act(correct, world, action)
         const two = project.act(correct, world, action)
         same(one, two, `${formatWorld(world)}\n${formatAction(action)}, twice from the same cluster state`)
-        same(textOf(world), text, `${formatAction(action)}: the cluster state before the action`)
+        same(canonicalJson(world), text, `${formatAction(action)}: the cluster state before the action`)
       }
     },
   )

@@ -14,7 +14,7 @@ import { watched } from "../raft/toy.ts"
 import { figure3, replay } from "../raft/reference.ts"
 import { reloadProject } from "../../workshop/suite/load-project.ts"
 import { happens, noServer, observer, sometimesNames, stateProperty } from "./laws.ts"
-import { concerned, project } from "./project.ts"
+import { affectedServer, project } from "./project.ts"
 import { correct, withBug, withBugs } from "./rafts.ts"
 import { clocks } from "./toys.ts"
 import { formatSchedule } from "./format.ts"
@@ -50,10 +50,10 @@ const loading = Object.entries(bugsByServers).map(([servers, ids]) => loadBugs(N
 const planted = (await Promise.all(loading)).flat()
 
 // A check that searches several times for each bug uses only some of them.
-const rare = ["log-truncate-always", "candidate-same-term", "count-old-votes"]
-const frequent = planted.filter(({ id, servers }) => servers === 3 && !rare.includes(id))
-const few = planted.filter(({ id }) => ["log-dup-append", "vote-twice"].includes(id))
-const quick = planted.filter(({ id }) => ["log-gap", "rep-match-guess", "vote-twice"].includes(id))
+const rareBugIds = ["log-truncate-always", "candidate-same-term", "count-old-votes"]
+const frequentBugs = planted.filter(({ id, servers }) => servers === 3 && !rareBugIds.includes(id))
+const twoBugs = planted.filter(({ id }) => ["log-dup-append", "vote-twice"].includes(id))
+const quickBugs = planted.filter(({ id }) => ["log-gap", "rep-match-guess", "vote-twice"].includes(id))
 
 /** A property that nearly every schedule breaks within a few dozen actions. */
 const noProgress = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + endOf(log) >= 10)
@@ -85,7 +85,7 @@ interface Finding {
  * the last one causes the violation. It uses the suite's properties, since the student's could report anything as a
  * violation.
  */
-function finds(what: string, options: SearchOptions & Pick<Required<SearchOptions>, "properties">): Finding {
+function expectFinds(what: string, options: SearchOptions & Pick<Required<SearchOptions>, "properties">): Finding {
   const searched = project.search(options)
   const { found, schedules } = searched
   const scenario = `${what}\n${formatOptions(options)}`
@@ -120,7 +120,7 @@ function requireOnEveryServer(n: number, names: readonly string[], nameOf: (acti
 
     const again = replay(correct, found.schedule, [noProgress])
     if (!again.violation) continue
-    for (const action of again.schedule.actions) missing.delete(`${nameOf(action)} ${concerned(action)}`)
+    for (const action of again.schedule.actions) missing.delete(`${nameOf(action)} ${affectedServer(action)}`)
   }
 
   const scenario = `300 searches of one schedule each, on ${n} servers with a correct Raft, each ending when a server has made progress`
@@ -129,7 +129,7 @@ function requireOnEveryServer(n: number, names: readonly string[], nameOf: (acti
 
 group("8c", "Search", { timeFactor: 6 }, () => {
   check("8c.1", [20], "the same options give the same result", async () => {
-    const all = quick.flatMap(({ what, raft, servers }) =>
+    const all = quickBugs.flatMap(({ what, raft, servers }) =>
       [1, 77].map((seed) => ({ what, options: { raft, servers, seed, schedules: 300, properties: figure3 } })),
     )
     const searches = [...all, { what: "a correct Raft", options: { raft: correct, servers: 3, seed: 9, schedules: 4 } }]
@@ -168,10 +168,10 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     [20],
     "a search starting from `found.seed` finds the same violation in its first schedule",
     async () => {
-      for (const { what, raft, servers } of few) {
+      for (const { what, raft, servers } of twoBugs) {
         for (const seed of [1, 4000]) {
           const options = { raft, servers, seed, schedules: 5000, properties: figure3 }
-          const { found, searched, scenario } = finds(what, options)
+          const { found, searched, scenario } = expectFinds(what, options)
           const { schedules } = searched
           same(found.seed, seed + schedules - 1, `${scenario}\nthe seed of the last schedule that was tried`)
 
@@ -189,15 +189,15 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   )
 
   check("8c.4", [21], "a failing schedule can be replayed and ends with the violation", () => {
-    for (const { what, raft, servers } of frequent) {
-      const { found, scenario } = finds(what, { raft, servers, seed: 300, schedules: 5000, properties: figure3 })
+    for (const { what, raft, servers } of frequentBugs) {
+      const { found, scenario } = expectFinds(what, { raft, servers, seed: 300, schedules: 5000, properties: figure3 })
       requireReplayable(raft, found, scenario)
     }
   })
 
   check("8c.5", [21], "a schedule can be written to a file, read back, and replayed", () => {
-    for (const { what, raft, servers } of quick) {
-      const { found, scenario } = finds(what, { raft, servers, seed: 31, schedules: 5000, properties: figure3 })
+    for (const { what, raft, servers } of quickBugs) {
+      const { found, scenario } = expectFinds(what, { raft, servers, seed: 31, schedules: 5000, properties: figure3 })
       requireReplayable(raft, JSON.parse(JSON.stringify(found)) as Found, `${scenario}\nsaved to a file and read back`)
     }
   })
@@ -214,7 +214,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
   check("8c.8", [22, 24], "with a correct Raft, leaders are elected and entries are committed in two terms", () => {
     for (const n of [3, 5]) {
-      finds("a correct Raft", { raft: correct, servers: n, seed: 1, schedules: 300, properties: [oneCommitTerm] })
+      expectFinds("a correct Raft", { raft: correct, servers: n, seed: 1, schedules: 300, properties: [oneCommitTerm] })
 
       let missing: readonly string[] = sometimesNames
       for (const most of [40, 300]) {
@@ -262,7 +262,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
   check("8c.10", [23], "`onProgress` is called after every schedule, with the totals so far", () => {
     const options = { raft: correct, servers: 3, seed: 7, schedules: 12, actions: 30 }
-    const searches = [{ what: "a correct Raft", ...options }, ...quick.map(searchFor)]
+    const searches = [{ what: "a correct Raft", ...options }, ...quickBugs.map(searchFor)]
 
     for (const { what, ...search } of searches) {
       const { searched, progress, lengths } = searchWithProgress(search)
@@ -310,7 +310,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       const options = { raft, servers: 3, seed: 4, schedules: 40, properties: [noServer(`no ${what}`, hasReached)] }
       const { found } = project.search(options)
       if (found || isReached) {
-        finds(`a correct Raft, in which a server reaches ${what}`, options)
+        expectFinds(`a correct Raft, in which a server reaches ${what}`, options)
       }
     }
   })
@@ -323,7 +323,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     const longest = Math.max(...lengths)
     holds(longest <= 250 && longest > 125, `${scenario}: actions in the longest schedule`, "250", String(longest))
 
-    for (const { what, raft } of quick) {
+    for (const { what, raft } of quickBugs) {
       const { found } = project.search({ raft, servers: 3, seed: 12 })
       holds(found !== null, `${what}; a search with default options`, "a violation", "none")
       const explicit = project.search({ raft, servers: 3, seed: 12, properties: project.properties })
@@ -389,7 +389,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       })
 
       const options = { raft, servers: 3, seed: 1, schedules: 200, properties: figure3 }
-      const { found, scenario } = finds(`a Raft whose step throws when a server ${what}`, options)
+      const { found, scenario } = expectFinds(`a Raft whose step throws when a server ${what}`, options)
       same(found.violation.property, "step throws", `${scenario}\nthe violated property`)
 
       const description = found.violation.what
@@ -406,12 +406,12 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   // interrupted and restarted.
   check("8c.15", [26], "Figure 8 is found within 10,000 schedules (3 servers)", { timeFactor: 20, points: 3 }, () => {
     const what = "planted: commits an entry from an older term by counting replicas (Figure 8)"
-    finds(what, { raft: figure8, servers: 3, seed: 1, schedules: 10_000, properties: figure3 })
+    expectFinds(what, { raft: figure8, servers: 3, seed: 1, schedules: 10_000, properties: figure3 })
   })
 
   check("8c.16", [26], "bugs are found within 5,000 schedules", { expensive: true, timeFactor: 20, points: 2 }, () => {
     for (const { what, servers, raft } of planted) {
-      finds(what, { raft, servers, seed: 12, schedules: 5000, properties: figure3 })
+      expectFinds(what, { raft, servers, seed: 12, schedules: 5000, properties: figure3 })
     }
   })
 })

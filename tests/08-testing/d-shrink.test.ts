@@ -6,7 +6,7 @@ import { Random } from "../../workshop/lib/random.ts"
 import { crash, deliver, drop, duplicate, heartbeat, propose, scheduleOf, timeout } from "./actions.ts"
 import { figure3, replay } from "../raft/reference.ts"
 import { noServer, stateProperty } from "./laws.ts"
-import { violating } from "./schedules.ts"
+import { findViolatingSchedule } from "./schedules.ts"
 import { project } from "./project.ts"
 import { correct, withBug, withBugs } from "./rafts.ts"
 import { toy } from "../raft/toy.ts"
@@ -34,7 +34,7 @@ const atMostTwo = stateProperty("two heartbeats at most", ({ nodes }) => {
  * Shrinks a schedule. The suite's own replay checks that the same property is broken, and that every action is needed.
  * @returns the shrunk schedule
  */
-function shrinks(raft: Raft, schedule: Schedule, properties: readonly Property[], what: string): Schedule {
+function expectShrinks(raft: Raft, schedule: Schedule, properties: readonly Property[], what: string): Schedule {
   const whole = replay(raft, schedule, properties)
   if (!whole.violation) throw new Error(`${what}: the schedule breaks nothing`)
   const { property } = whole.violation
@@ -57,9 +57,14 @@ function shrinks(raft: Raft, schedule: Schedule, properties: readonly Property[]
 }
 
 /** Shrinks a schedule that can be shrunk in only one way, and checks that the result is `left`. */
-function shrinksTo(left: readonly Action[], raft: Raft, schedule: Schedule, properties: readonly Property[]): void {
+function expectShrinksTo(
+  left: readonly Action[],
+  raft: Raft,
+  schedule: Schedule,
+  properties: readonly Property[],
+): void {
   const what = `a protocol that breaks: ${properties.map(({ name }) => name).join(", ")}`
-  const { actions } = shrinks(raft, schedule, properties, what)
+  const { actions } = expectShrinks(raft, schedule, properties, what)
   matches(actions, left, `${what}\n${formatSchedule(schedule)}\nthe remaining actions`)
 }
 
@@ -110,7 +115,7 @@ group("8d", "Shrink", () => {
       timeout("n2"),
       heartbeat("n1"),
     ]
-    shrinksTo([heartbeat("n1"), heartbeat("n1"), heartbeat("n1")], counters(9), scheduleOf(2, idle), [atMostTwo])
+    expectShrinksTo([heartbeat("n1"), heartbeat("n1"), heartbeat("n1")], counters(9), scheduleOf(2, idle), [atMostTwo])
   })
 
   check("8d.2", [28], "impossible actions and actions after the violation are removed", () => {
@@ -125,15 +130,15 @@ group("8d", "Shrink", () => {
       ...impossible,
       ...twice,
     ])
-    shrinksTo([...twice, heartbeat("n1")], counters(9), schedule, [atMostTwo])
+    expectShrinksTo([...twice, heartbeat("n1")], counters(9), schedule, [atMostTwo])
   })
 
   check("8d.3", [28], "a schedule in which every action is needed is left unchanged", () => {
     const all = [heartbeat("n2"), heartbeat("n2"), heartbeat("n2")]
-    shrinksTo(all, counters(9), scheduleOf(2, all), [atMostTwo])
+    expectShrinksTo(all, counters(9), scheduleOf(2, all), [atMostTwo])
 
     const one = noServer("no heartbeat at all", ({ commitIndex }) => commitIndex >= 1)
-    shrinksTo([heartbeat("n1")], counters(9), scheduleOf(1, [heartbeat("n1")]), [one])
+    expectShrinksTo([heartbeat("n1")], counters(9), scheduleOf(1, [heartbeat("n1")]), [one])
   })
 
   check("8d.4", [28], "an action is removed even if it becomes unnecessary only after others are removed", () => {
@@ -145,7 +150,7 @@ group("8d", "Shrink", () => {
 
     for (const commands of [up, up.toReversed(), scattered, scattered.toReversed()]) {
       const what = `servers that log commands; command k can be omitted only if all lower ones are omitted: ${commands.join(", ")}`
-      const small = shrinks(commandLoggers, proposals(commands), [chain], what)
+      const small = expectShrinks(commandLoggers, proposals(commands), [chain], what)
       same(small.actions.length, 1, `${what}\nthe number of remaining actions`)
     }
   })
@@ -159,7 +164,12 @@ group("8d", "Shrink", () => {
 
       const needs = clauses.map(({ a, b, relation }) => `${a} ${relation} ${b}`)
       const commands = oneTo(n).toSorted(() => random.next() - 0.5)
-      shrinks(commandLoggers, proposals(commands), [property], `servers that log commands; needed: ${needs.join(", ")}`)
+      expectShrinks(
+        commandLoggers,
+        proposals(commands),
+        [property],
+        `servers that log commands; needed: ${needs.join(", ")}`,
+      )
     })
   })
 
@@ -184,7 +194,7 @@ group("8d", "Shrink", () => {
       [atMostTwo, noLeader],
       [noLeader, atMostTwo],
     ]) {
-      shrinksTo(
+      expectShrinksTo(
         [heartbeat("n1"), heartbeat("n1"), heartbeat("n1")],
         leadsBeforeHeartbeat,
         scheduleOf(2, actions),
@@ -204,7 +214,7 @@ group("8d", "Shrink", () => {
       heartbeat("n2"),
       timeout("n1"),
     ]
-    shrinksTo([heartbeat("n1"), heartbeat("n1"), timeout("n1")], brokenClocks, scheduleOf(2, actions), figure3)
+    expectShrinksTo([heartbeat("n1"), heartbeat("n1"), timeout("n1")], brokenClocks, scheduleOf(2, actions), figure3)
   })
 
   check("8d.8", [27, 28], "a duplicate that is needed for the violation is kept", () => {
@@ -218,7 +228,7 @@ group("8d", "Shrink", () => {
     const message = requestVote("n1", "n2", 1)
     const deliveries = [duplicate(message), crash("n3"), duplicate(message), deliver(message)]
 
-    const small = shrinks(
+    const small = expectShrinks(
       countsRequests,
       scheduleOf(3, [timeout("n1"), heartbeat("n2"), ...deliveries]),
       [atMostTwo],
@@ -237,12 +247,14 @@ group("8d", "Shrink", () => {
   })
 
   check("8d.10", [27, 28], "long schedules are fully shrunk", { expensive: true, timeFactor: 10 }, () => {
-    for (const { id, raft } of planted) shrinks(raft, violating(raft), figure3, `planted: ${id}; a random schedule`)
+    for (const { id, raft } of planted) {
+      expectShrinks(raft, findViolatingSchedule(raft), figure3, `planted: ${id}; a random schedule`)
+    }
   })
 
   check("8d.11", [27, 28], "a random schedule with the Figure 8 bug is shrunk", { timeFactor: 5, points: 2 }, () => {
-    const schedule = violating(figure8)
-    const small = shrinks(
+    const schedule = findViolatingSchedule(figure8)
+    const small = expectShrinks(
       figure8,
       schedule,
       figure3,
@@ -250,9 +262,9 @@ group("8d", "Shrink", () => {
     )
 
     const read = JSON.parse(JSON.stringify(schedule)) as Schedule
-    shrinks(figure8, read, figure3, "Figure 8, with the schedule read from a file")
+    expectShrinks(figure8, read, figure3, "Figure 8, with the schedule read from a file")
 
-    const again = shrinks(figure8, small, figure3, "Figure 8, shrunk again")
+    const again = expectShrinks(figure8, small, figure3, "Figure 8, shrunk again")
     const most = small.actions.length
     const got = again.actions.length
     holds(got <= most, "Figure 8, shrunk twice", `at most ${most} actions`, String(got))
@@ -262,7 +274,7 @@ group("8d", "Shrink", () => {
     const [first] = planted
     if (!first) return
 
-    const schedule = violating(first.raft, 2)
+    const schedule = findViolatingSchedule(first.raft, 2)
     const text = JSON.stringify(schedule)
     const small = project.shrink(first.raft, schedule)
     const label = `planted: ${first.id}\n${formatSchedule(schedule, 12)}\nshrunk to\n${formatSchedule(small)}`

@@ -4,8 +4,8 @@ import type { Property, Raft, Schedule, Violation } from "../../projects/08-test
 import { crash, deliver, drop, duplicate, heartbeat, propose, scheduleOf, timeout } from "./actions.ts"
 import { figure3, replay } from "../raft/reference.ts"
 import { noServer } from "./laws.ts"
-import { violating, walk } from "./schedules.ts"
-import { concerned, isIn, project } from "./project.ts"
+import { findViolatingSchedule, walk } from "./schedules.ts"
+import { affectedServer, occursAsWord, project } from "./project.ts"
 import { correct, withBug } from "./rafts.ts"
 import { toy } from "../raft/toy.ts"
 import { counters, commandLoggers } from "./toys.ts"
@@ -35,7 +35,7 @@ function sectionsOf(text: string, count: number, scenario: string): Sections {
   const lineIndexes: number[] = []
   for (let number = 1; number <= count; number++) {
     const from = lineIndexes.at(-1) ?? -1
-    const at = lines.findIndex((line, i) => i > from && startsWith(line, number))
+    const at = lines.findIndex((line, i) => i > from && isNumbered(line, number))
     const expected = `a line starting with "${number}."`
     holds(at !== -1, `${scenario}\nexplain:\n${text}`, expected, "no such line in the right place")
     lineIndexes.push(at)
@@ -50,7 +50,7 @@ function sectionsOf(text: string, count: number, scenario: string): Sections {
   }
 }
 
-function startsWith(line: string, number: number): boolean {
+function isNumbered(line: string, number: number): boolean {
   return new RegExp(`^\\s*${number}\\.(\\s|$)`).test(line)
 }
 
@@ -58,7 +58,7 @@ function startsWith(line: string, number: number): boolean {
  * Explains a schedule and checks rules 30 to 32. Every action in `schedule` must be possible.
  * @returns the part of the explanation before the first action
  */
-function explains(raft: Raft, schedule: Schedule, properties: readonly Property[], what: string): string {
+function expectExplains(raft: Raft, schedule: Schedule, properties: readonly Property[], what: string): string {
   const { world, violation, schedule: taken } = replay(raft, schedule, properties)
   const text = project.explain(raft, schedule, properties)
   const scenario = `${what}\n${formatSchedule(schedule)}`
@@ -69,7 +69,7 @@ function explains(raft: Raft, schedule: Schedule, properties: readonly Property[
   requireHead(head, violation, properties, label)
   requireActionLines(actions, taken, label)
 
-  const extraLine = after.find((line) => startsWith(line, taken.actions.length + 1))
+  const extraLine = after.find((line) => isNumbered(line, taken.actions.length + 1))
   same(extraLine ?? null, null, `${label}\nan extra numbered line after the last action`)
   for (const node of world.nodes) requireRow(node, after, label)
   return head
@@ -94,7 +94,12 @@ function requireHead(head: string, violation: Violation | null, properties: read
 function requireActionLines(lines: readonly string[], taken: Schedule, label: string): void {
   for (const [i, action] of taken.actions.entries()) {
     const line = lines[i] ?? ""
-    holds(isIn(concerned(action), line), label, `${concerned(action)} on the line for action ${i + 1}`, line)
+    holds(
+      occursAsWord(affectedServer(action), line),
+      label,
+      `${affectedServer(action)} on the line for action ${i + 1}`,
+      line,
+    )
   }
 
   const kinds = taken.actions.map(({ type }) => (type === "duplicate" ? "deliver" : type))
@@ -151,22 +156,27 @@ const twoLeaders = scheduleOf(3, [
 group("8e", "Explain", () => {
   check("8e.1", [30, 31, 32], "`explain` also works for a schedule that breaks nothing", () => {
     const more = [propose("n1", "x"), drop(requestVote("n1", "n2", 1)), crash("n2"), heartbeat("n1")]
-    explains(correct, scheduleOf(3, [...elect, ...more]), figure3, "a correct Raft")
+    expectExplains(correct, scheduleOf(3, [...elect, ...more]), figure3, "a correct Raft")
   })
 
   check("8e.2", [30], "an explanation starts with the broken property's name and description", () => {
-    explains(voteTwice, twoLeaders, figure3, "planted: vote-twice")
+    expectExplains(voteTwice, twoLeaders, figure3, "planted: vote-twice")
 
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
     const beats = [heartbeat("n1"), heartbeat("n2"), heartbeat("n2")]
-    explains(counters(9), scheduleOf(2, beats), [many], "servers that count heartbeats; a count of 2 is forbidden")
+    expectExplains(
+      counters(9),
+      scheduleOf(2, beats),
+      [many],
+      "servers that count heartbeats; a count of 2 is forbidden",
+    )
 
     const failing = toy((_, { type }) => {
       if (type === "propose") throw new RangeError("no proposals today")
       return undefined
     })
     const thrown = scheduleOf(2, [...beats, propose("n2", "x")])
-    const head = explains(failing, thrown, figure3, "a step that throws on a proposal")
+    const head = expectExplains(failing, thrown, figure3, "a step that throws on a proposal")
     const scenario = `a step that throws "no proposals today"\n${formatSchedule(thrown)}\nexplain`
     holds(head.includes("no proposals today"), scenario, "the error message at the start", head)
   })
@@ -179,7 +189,7 @@ group("8e", "Explain", () => {
       project.explain(voteTwice, twoLeaders, project.properties),
       `${scenario}, with and without \`properties\``,
     )
-    explains(voteTwice, twoLeaders, project.properties, "planted: vote-twice")
+    expectExplains(voteTwice, twoLeaders, project.properties, "planted: vote-twice")
   })
 
   check("8e.4", [31], "every kind of action gets a line that includes its number and its server", () => {
@@ -192,8 +202,8 @@ group("8e", "Explain", () => {
       crash("n2"),
     ]
     const more = [propose("n3", "x"), timeout("n1"), timeout("n3"), heartbeat("n2"), drop(requestVote("n1", "n3", 2))]
-    explains(correct, scheduleOf(3, [...first, ...more]), figure3, "a correct Raft")
-    explains(correct, scheduleOf(3, [timeout("n1")]), figure3, "a single action on a correct Raft")
+    expectExplains(correct, scheduleOf(3, [...first, ...more]), figure3, "a correct Raft")
+    expectExplains(correct, scheduleOf(3, [timeout("n1")]), figure3, "a single action on a correct Raft")
   })
 
   check("8e.5", [32], "the tables show the terms in the final logs", () => {
@@ -211,17 +221,22 @@ group("8e", "Explain", () => {
 
     const first = [...timeouts("n1", 31), propose("n1", "x"), ...timeouts("n1", 4)]
     const schedule = scheduleOf(3, [...first, ...timeouts("n2", 33), heartbeat("n1")])
-    explains(logging, schedule, [], "servers that log every command and count timeouts as terms")
+    expectExplains(logging, schedule, [], "servers that log every command and count timeouts as terms")
   })
 
   check("8e.6", [30, 31, 32], "`explain` works for random schedules", () => {
     forSeeds(1, 1, (seed) => {
       for (const raft of [logGap, voteTwice]) {
-        explains(raft, violating(raft, seed), figure3, "a random schedule on a Raft with a planted bug")
+        expectExplains(
+          raft,
+          findViolatingSchedule(raft, seed),
+          figure3,
+          "a random schedule on a Raft with a planted bug",
+        )
       }
 
       const actions = Array.from(walk(correct, 5, seed + 2, 120), ({ action }) => action)
-      explains(correct, { servers: 5, actions }, figure3, "a random schedule on a correct Raft with five servers")
+      expectExplains(correct, { servers: 5, actions }, figure3, "a random schedule on a correct Raft with five servers")
     })
   })
 })

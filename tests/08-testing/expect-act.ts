@@ -7,7 +7,7 @@ import { toy } from "../raft/toy.ts"
 import { formatMessage, formatNode } from "../raft/format.ts"
 import { emptyHistory } from "../raft/reference.ts"
 import { project } from "./project.ts"
-import { formatAction, textOf } from "./format.ts"
+import { formatAction, canonicalJson } from "./format.ts"
 
 /** Each message is copied, since messages that are equal need not be the same object. */
 export function worldOf(
@@ -23,7 +23,7 @@ export function formatWorld({ nodes, inFlight }: World): string {
 }
 
 /** Performs an action, failing the check if the action is impossible. */
-export function acts(raft: Raft, world: World, action: Action): Acted {
+export function actOrFail(raft: Raft, world: World, action: Action): Acted {
   const acted = project.act(raft, world, action)
   holds(acted !== null, `${formatWorld(world)}\n${formatAction(action)}`, "a new cluster state", "null")
   return acted ?? { world, moment: null }
@@ -52,7 +52,7 @@ export function expectAct({ inFlight, action, answers = [], receives, after, inA
 
   const world = worldOf(inFlight)
   const scenario = `${formatWorld(world)}\n${formatAction(action)}`
-  const { world: reached, moment } = acts(raft, world, action)
+  const { world: reached, moment } = actOrFail(raft, world, action)
 
   const [id = "nobody"] = receives ?? []
   matches(got, receives ? [receives] : [], `${scenario}: which server received what`)
@@ -61,7 +61,7 @@ export function expectAct({ inFlight, action, answers = [], receives, after, inA
   const nodes = world.nodes.map((node) => (node.id === id ? { ...node, commitIndex: 1 } : node))
   same(reached.nodes, nodes, `${scenario}; each server counts its events: the servers afterwards`)
 
-  const inOrder = (all: readonly Message[]) => (inAnyOrder ? all.map(textOf).toSorted() : all)
+  const inOrder = (all: readonly Message[]) => (inAnyOrder ? all.map(canonicalJson).toSorted() : all)
   const order = inAnyOrder ? "in any order" : "in order"
   same(inOrder(reached.inFlight), inOrder(after), `${scenario}: what is in flight, ${order}`)
 }

@@ -5,7 +5,7 @@ import { normal } from "../raft/reference.ts"
 import { formatMessage, formatNode } from "../raft/format.ts"
 
 /** Returns the same text for equal data, regardless of property order. */
-export const textOf = (value: unknown): string => JSON.stringify(normal(value, new Map()))
+export const canonicalJson = (value: unknown): string => JSON.stringify(normal(value, new Map()))
 
 export function formatMoment({ before, after, nodes, history }: Moment): string {
   const lines = [formatNode(before), `becomes ${formatNode(after)}${formatApplied(after)}`]

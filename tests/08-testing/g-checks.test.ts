@@ -1,6 +1,16 @@
 import { check, fail, group, holds, perProject } from "#suite"
 import { cpuTime } from "../../workshop/suite/watchdog.ts"
-import { alarm, falseAlarm, ours, own, rightOnes, score, inCatalogue, type Alarm, type MutantRaft } from "./scores.ts"
+import {
+  runChecksOn,
+  findFalseAlarm,
+  referenceRaft,
+  instructorBugs,
+  correctVariants,
+  score,
+  inCatalogue,
+  type Alarm,
+  type MutantRaft,
+} from "./scores.ts"
 
 /** Checks that none of the student's checks throws on a correct Raft. */
 function requireNoAlarm(failure: Alarm | null, what: string): void {
@@ -9,7 +19,7 @@ function requireNoAlarm(failure: Alarm | null, what: string): void {
 }
 
 /** The result on our correct Raft. If a check throws on this Raft, its results on other Rafts are meaningless. */
-const resultOnOurs = perProject(() => ({ alarm: alarm({ raft: ours }) }))
+const resultOnOurs = perProject(() => ({ alarm: runChecksOn({ raft: referenceRaft }) }))
 
 async function requireSound(): Promise<void> {
   requireNoAlarm(await resultOnOurs().alarm, "our Raft, without a planted bug")
@@ -20,14 +30,14 @@ const firstFound = perProject(() => ({ bug: findOne() }))
 
 async function findOne(): Promise<MutantRaft> {
   for (const bug of inCatalogue) {
-    const failure = await alarm(bug)
+    const failure = await runChecksOn(bug)
     if (failure) return bug
   }
   return fail("broken", "none of your checks finds a bug from the catalogue")
 }
 
 /** The CPU time budget, in milliseconds, for each check in this file that runs the student's checks on many Rafts. */
-const budget = 24_000
+const budgetMs = 24_000
 
 const raftProjects = [4, 5, 6, 7] as const
 
@@ -38,20 +48,20 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
   })
 
   for (const [i, stage] of raftProjects.entries()) {
-    const variants = rightOnes.filter((variant) => variant.stage === stage)
+    const variants = correctVariants.filter((variant) => variant.stage === stage)
     check(
       `8g.${2 + i}`,
       [41],
       `your checks pass on ${variants.length} correct Rafts that differ from ours in project ${stage}`,
       { points: 2 },
       async () => {
-        const end = cpuTime() + budget
+        const end = cpuTime() + budgetMs
         for (const variant of variants) {
           const { what, why } = variant
           const scenario = `a correct Raft, which differs from ours in project ${stage}: ${what}\n(this is allowed: ${why})`
           const expected = "your checks to take at most a second on each Raft"
           holds(cpuTime() < end, scenario, expected, "time ran out before this Raft was tried")
-          requireNoAlarm(await falseAlarm(variant), scenario)
+          requireNoAlarm(await findFalseAlarm(variant), scenario)
         }
         await firstFound().bug
       },
@@ -66,13 +76,13 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
       `your checks find all ${bugs.length} bugs in the catalogue for project ${stage}`,
       { points: 2 },
       async () => {
-        const end = cpuTime() + budget
+        const end = cpuTime() + budgetMs
         await requireSound()
 
         const missed: MutantRaft[] = []
         for (const bug of bugs) {
           const hasTime = cpuTime() <= end
-          const failure = hasTime ? await alarm(bug) : null
+          const failure = hasTime ? await runChecksOn(bug) : null
           if (!failure) missed.push(bug)
         }
 
@@ -96,10 +106,10 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
       async () => {
         await requireSound()
 
-        const { caught, tried, all, projects } = await score(enough, budget)
+        const { caught, tried, all, projects } = await score(enough, budgetMs)
         const got =
           tried < all
-            ? `${caught} of the ${tried} that could be tried in ${budget / 1000} s (${projects}): your checks take too long`
+            ? `${caught} of the ${tried} that could be tried in ${budgetMs / 1000} s (${projects}): your checks take too long`
             : `${caught} (${projects})`
         holds(
           caught >= enough,
@@ -111,10 +121,10 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
     )
   }
 
-  for (const [i, { id, raft }] of own.entries()) {
+  for (const [i, { id, raft }] of instructorBugs.entries()) {
     check(`8g.${13 + i}`, [43], `your checks find ${id}, a bug planted by your instructor`, async () => {
       await requireSound()
-      const failure = await alarm({ raft })
+      const failure = await runChecksOn({ raft })
       holds(failure !== null, "our Raft with a planted bug that is not in the catalogue", "a check that throws", "none")
     })
   }

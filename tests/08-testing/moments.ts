@@ -31,7 +31,7 @@ export function momentOf(change: MomentSpec): Moment {
   const nodes = servers(3).map((id) => change.before?.find((node) => node.id === id) ?? server(id))
   const before = nodes.find(({ id }) => id === change.after.id)
   if (!before) throw new Error(`unknown server ${change.after.id}`)
-  const after = changed(before, change.after)
+  const after = withFields(before, change.after)
   const history = { ...emptyHistory, ...change.history }
 
   const idle = { before, after: before, effects: [], nodes, history }
@@ -42,7 +42,7 @@ export function momentOf(change: MomentSpec): Moment {
   return { before, after, effects: [], nodes: now, history: remember(history, after) }
 }
 
-function changed(before: RaftNode, fields: Partial<RaftNode>): RaftNode {
+function withFields(before: RaftNode, fields: Partial<RaftNode>): RaftNode {
   if (fields.role === undefined) return { ...before, ...fields }
 
   const { id, currentTerm, log, commitIndex, lastApplied } = before
@@ -75,7 +75,7 @@ function withReversedKeys(command: Json): Json {
 }
 
 /** A log whose commands are objects. */
-export function spelled(...terms: readonly Term[]): Log {
+export function logOfObjects(...terms: readonly Term[]): Log {
   const entry = (term: Term, i: number): Entry => ({
     term,
     command: { op: "set", key: "x", value: [i, { term }] },

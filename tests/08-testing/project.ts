@@ -95,13 +95,13 @@ export const project: Project = intercept(unwrapped, (call, args) => {
 })
 
 /** The student's `always` property with the given name. */
-export function always(name: string): Always {
+export function alwaysProperty(name: string): Always {
   const property = project.properties.find((candidate) => candidate.name === name)
   if (property?.kind === "always") return property
   return fail("broken", `\`properties\` has no property of kind "always" named "${name}"`)
 }
 
-export function sometimes(name: string): Sometimes {
+export function sometimesProperty(name: string): Sometimes {
   const property = project.properties.find((candidate) => candidate.name === name)
   if (property?.kind === "sometimes") return property
   return fail("broken", `\`properties\` has no property of kind "sometimes" named "${name}"`)
@@ -111,20 +111,20 @@ export function sometimes(name: string): Sometimes {
  * Applies one of the student's properties to a moment.
  * @returns what is wrong, or null
  */
-export function says(name: string, moment: Moment): string | null {
-  const answer: unknown = always(name).broken(deepFreeze(moment))
+export function violationOf(name: string, moment: Moment): string | null {
+  const answer: unknown = alwaysProperty(name).broken(deepFreeze(moment))
   if (answer === null || (typeof answer === "string" && answer !== "")) return answer
   return fail("shape", `\`broken\` of "${name}" returned ${show(answer)}, but it must return null or a sentence`)
 }
 
 /** Whether `text` contains `word` as a whole word or number, not just as part of a longer one. */
-export function isIn(word: string, text: string): boolean {
+export function occursAsWord(word: string, text: string): boolean {
   const isNumber = /^\d+$/.test(word)
   const continuation = isNumber ? "\\d" : "[\\w-]"
   return new RegExp(`(?<!${continuation})${word}(?!${continuation})`).test(text)
 }
 
 /** The server that an action affects. */
-export function concerned(taken: Action): string {
+export function affectedServer(taken: Action): string {
   return "server" in taken ? taken.server : taken.message.to
 }

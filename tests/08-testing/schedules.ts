@@ -21,7 +21,7 @@ export function* walk(raft: Raft, servers: number, seed: number, length: number)
 }
 
 /** A random schedule that ends with a violation of Figure 3. */
-export function violating(raft: Raft, seed = 1): Schedule {
+export function findViolatingSchedule(raft: Raft, seed = 1): Schedule {
   const { found } = search({ raft, servers: 3, seed, schedules: 10_000, properties: figure3 })
   if (!found) throw new Error("no random schedule breaks Figure 3")
   return found.schedule

@@ -24,15 +24,16 @@ export interface MutantRaft {
   readonly raft: () => Promise<RaftUnderTest>
 }
 
-export const ours = once(() => linkRaft(reference))
+export const referenceRaft = once(() => linkRaft(reference))
 const mutants = raftMutants()
 
 /** Correct Rafts that differ from ours. */
-export const rightOnes: readonly (MutantRaft & { readonly why: string })[] = mutants.flatMap(({ stage, variants }) =>
-  variants.map((variant) => {
-    const { id, what, why } = variant
-    return { stage: stage.n, id, what, why, raft: once(() => linkMutant(stage, variant)) }
-  }),
+export const correctVariants: readonly (MutantRaft & { readonly why: string })[] = mutants.flatMap(
+  ({ stage, variants }) =>
+    variants.map((variant) => {
+      const { id, what, why } = variant
+      return { stage: stage.n, id, what, why, raft: once(() => linkMutant(stage, variant)) }
+    }),
 )
 
 /**
@@ -43,17 +44,17 @@ const mixed = mixtures().map((mixture) => ({ ...mixture, raft: once(() => linkMi
 const mixtureResults = perProject(() => new Map<string, Promise<Alarm | null>>())
 
 /** The first of the student's checks that throws on the given correct Raft. */
-export async function falseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
+export async function findFalseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
   const mixture = mixed.find(({ choices }) => choices.includes(`${mutant.stage}/${mutant.id}`))
   if (mixture) {
     const known = mixtureResults()
-    const tried = known.get(mixture.name) ?? alarm(mixture)
+    const tried = known.get(mixture.name) ?? runChecksOn(mixture)
     known.set(mixture.name, tried)
 
     const wrong = await tried
     if (!wrong || wrong.hung) return wrong // don't try the variant itself after a hang: that would take just as long
   }
-  return await alarm(mutant)
+  return await runChecksOn(mutant)
 }
 
 /**
@@ -147,7 +148,7 @@ const notScored = [
 export const { inCatalogue, notInCatalogue } = splitByCatalogue()
 
 /** The instructor's own planted bugs, if there are any. */
-export const own: readonly MutantRaft[] = privateBugs().map(({ stage, bug }) => planted(stage, bug))
+export const instructorBugs: readonly MutantRaft[] = privateBugs().map(({ stage, bug }) => planted(stage, bug))
 
 function planted(stage: Stage, bug: Bug): MutantRaft {
   const { id, what } = bug
@@ -182,13 +183,13 @@ export interface Alarm {
  * The time limit for all checks on one Raft, in milliseconds. The spec allows one second of CPU time, but a machine may
  * be busy.
  */
-const timeLimit = 2_000
+const timeLimitMs = 2_000
 
 /**
  * Runs the student's checks on a Raft until one throws or does not finish. No state carries over from one Raft to the
  * next.
  */
-export async function alarm(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | null> {
+export async function runChecksOn(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | null> {
   const linked = await mutant.raft()
   await reloadProject()
   const raft = revocable(linked)
@@ -204,8 +205,8 @@ export async function alarm(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | n
   }
 
   try {
-    if (runWithin(runAll, timeLimit)) return null
-    return { check: running, message: `still running after ${timeLimit / 1000} s`, hung: true }
+    if (runWithin(runAll, timeLimitMs)) return null
+    return { check: running, message: `still running after ${timeLimitMs / 1000} s`, hung: true }
   } catch (thrown) {
     if (thrown instanceof Error && thrown.name === "NotImplemented") throw thrown
     return { check: running, message: formatThrown(thrown), hung: false }
@@ -264,7 +265,7 @@ export async function score(enough: number, milliseconds: number): Promise<Score
     if (resultsByBug().has(mutant)) continue
 
     const results = resultsByBug()
-    const failure = await alarm(mutant)
+    const failure = await runChecksOn(mutant)
     results.set(mutant, failure !== null)
   }
 

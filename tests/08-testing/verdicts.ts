@@ -2,7 +2,7 @@
 import { holds, same } from "#suite"
 import type { Moment } from "../../projects/08-testing/contract.ts"
 import { formatMoment } from "./format.ts"
-import { isIn, says, sometimes } from "./project.ts"
+import { occursAsWord, violationOf, sometimesProperty } from "./project.ts"
 
 /** Assertions about the student's property of this name. Their `what` describes the moment, for a failure message. */
 export function verdictsOf(property: string) {
@@ -10,23 +10,23 @@ export function verdictsOf(property: string) {
 
   return {
     expectHolds: (what: string, moment: Moment): void => {
-      const answer = says(property, moment)
+      const answer = violationOf(property, moment)
       holds(answer === null, scenario(what, moment), "holds", answer ?? "")
     },
 
     expectBroken: (what: string, moment: Moment): void => {
-      holds(says(property, moment) !== null, scenario(what, moment), "broken", "null: it holds")
+      holds(violationOf(property, moment) !== null, scenario(what, moment), "broken", "null: it holds")
     },
 
     /** The property must be broken, and its sentence must contain these words. */
     expectMentions: (words: readonly (string | number)[], moment: Moment): void => {
-      const answer = says(property, moment)
-      const isRight = answer !== null && words.every((word) => isIn(String(word), answer))
+      const answer = violationOf(property, moment)
+      const isRight = answer !== null && words.every((word) => occursAsWord(String(word), answer))
       holds(isRight, scenario("", moment), `a sentence that mentions ${words.join(", ")}`, answer ?? "null: it holds")
     },
 
     expectHappens: (expected: boolean, moment: Moment, what = ""): void => {
-      same(sometimes(property).happens(moment), expected, scenario(what, moment))
+      same(sometimesProperty(property).happens(moment), expected, scenario(what, moment))
     },
   }
 }

@@ -1,23 +1,23 @@
 import { check, group, holds, refuses, same, show } from "#suite"
 import type { Distribution, Random } from "../../projects/09-simulation/contract.ts"
-import { count, evenly, likely, many, uniform, refusesNaming } from "./chances.ts"
+import { count, requireEvenCounts, requireProportion, generate, requireUniform, refusesNaming } from "./chances.ts"
 import { project } from "./project.ts"
-import { always, between, quantiles } from "./runs.ts"
+import { constant, between, quantiles } from "./runs.ts"
 
-const drawNumbers = (random: Random, n = 4): readonly number[] => many(n, () => random.next())
+const drawNumbers = (random: Random, n = 4): readonly number[] => generate(n, () => random.next())
 
 /** A few results from each of a stream's methods. */
 function drawFromEachMethod(random: Random): readonly unknown[] {
-  return many(10, () => [random.next(), random.below(1000), random.chance(0.5), random.pick("abcdef".split(""))])
+  return generate(10, () => [random.next(), random.below(1000), random.chance(0.5), random.pick("abcdef".split(""))])
 }
 
 function samplesOf(distribution: Distribution, n: number, seed = 5): readonly number[] {
   const random = project.createRandom(seed)
-  return many(n, () => project.sample(distribution, random))
+  return generate(n, () => project.sample(distribution, random))
 }
 
 /** Fails if any two of the given streams share a pair of consecutive numbers. */
-function unrelated(streams: Readonly<Record<string, Random>>, scenario: string): void {
+function requireUnrelated(streams: Readonly<Record<string, Random>>, scenario: string): void {
   const seen = new Map<string, string>()
   for (const [name, random] of Object.entries(streams)) {
     const numbers = drawNumbers(random, 100)
@@ -32,10 +32,10 @@ function unrelated(streams: Readonly<Record<string, Random>>, scenario: string):
 }
 
 /** Compares the numbers from two streams pairwise, and fails unless the streams are independent. */
-function independent(one: Random, other: Random, scenario: string): void {
+function requireIndependent(one: Random, other: Random, scenario: string): void {
   const thirdOf = (random: Random) => Math.floor(random.next() * 3)
-  const pairs = many(8_000, () => 3 * thirdOf(one) + thirdOf(other))
-  evenly(pairs, 9, scenario, (i) => `in thirds ${Math.floor(i / 3) + 1} and ${(i % 3) + 1} of the range`)
+  const pairs = generate(8_000, () => 3 * thirdOf(one) + thirdOf(other))
+  requireEvenCounts(pairs, 9, scenario, (i) => `in thirds ${Math.floor(i / 3) + 1} and ${(i % 3) + 1} of the range`)
 }
 
 /** Checks which fraction of a distribution's samples lies in each range of times. */
@@ -47,7 +47,7 @@ function expectSamples(
   const samples = samplesOf(distribution, n)
   for (const { from, to, fraction } of ranges) {
     const inside = count(samples, (ms) => ms >= from - 1e-9 && ms <= to + 1e-9)
-    likely(inside, n, fraction, `${show(distribution)}: samples from ${from} to ${to} ms`)
+    requireProportion(inside, n, fraction, `${show(distribution)}: samples from ${from} to ${to} ms`)
   }
 }
 
@@ -67,8 +67,8 @@ group("9a", "Randomness", () => {
   })
 
   check("9a.2", [1], "different seeds, up to 2^53 - 1, give different streams", () => {
-    const large = many(53, (i) => 2 ** i).flatMap((power) => [2 ** 53 - power, power + 2, power + 3])
-    const seeds = [...new Set([...many(300, (i) => i), ...large, 2 ** 32 + 5, 2 ** 52 + 2 ** 32 + 5])]
+    const large = generate(53, (i) => 2 ** i).flatMap((power) => [2 ** 53 - power, power + 2, power + 3])
+    const seeds = [...new Set([...generate(300, (i) => i), ...large, 2 ** 32 + 5, 2 ** 52 + 2 ** 32 + 5])]
 
     const seen = new Map<string, number>()
     for (const seed of seeds.filter(Number.isSafeInteger)) {
@@ -88,46 +88,46 @@ group("9a", "Randomness", () => {
 
   check("9a.4", [2], "`next` returns uniformly distributed numbers that are at least 0 and below 1", () => {
     const random = project.createRandom(2026)
-    const numbers = many(20_000, () => random.next())
+    const numbers = generate(20_000, () => random.next())
     const outside = numbers.find((number) => !(number >= 0 && number < 1))
     holds(outside === undefined, "20,000 numbers from seed 2026", "at least 0, below 1", String(outside))
 
     const tenths = numbers.map((number) => Math.floor(number * 10))
-    evenly(tenths, 10, "`next`, 20,000 times", (i) => `numbers starting with 0.${i}`)
+    requireEvenCounts(tenths, 10, "`next`, 20,000 times", (i) => `numbers starting with 0.${i}`)
 
     const fine = numbers.map((number) => Math.floor(number * 5_000) % 5)
-    evenly(fine, 5, "`next`, 20,000 times: ⌊5000 · number⌋ modulo 5", (i) => String(i))
+    requireEvenCounts(fine, 5, "`next`, 20,000 times: ⌊5000 · number⌋ modulo 5", (i) => String(i))
 
     // Three of the ten digits are multiples of 4, so 9% of the pairs have two such digits.
-    const pairs = many(10_000, (i) => tenths.slice(2 * i, 2 * i + 2))
+    const pairs = generate(10_000, (i) => tenths.slice(2 * i, 2 * i + 2))
     const wanted = count(pairs, (pair) => pair.every((digit) => digit % 4 === 0))
-    likely(wanted, 10_000, 0.09, "`next` twice: both start with 0.0, 0.4 or 0.8")
+    requireProportion(wanted, 10_000, 0.09, "`next` twice: both start with 0.0, 0.4 or 0.8")
   })
 
   check("9a.5", [2], "the first numbers of many streams are evenly distributed", () => {
-    const first = many(2_000, (seed) => project.createRandom(seed).next())
-    uniform(first, 0, 1, "`createRandom(seed).next()` for seeds 0 to 1999")
+    const first = generate(2_000, (seed) => project.createRandom(seed).next())
+    requireUniform(first, 0, 1, "`createRandom(seed).next()` for seeds 0 to 1999")
   })
 
   check("9a.6", [2], "`below(n)` returns each natural number below n with equal probability", () => {
     for (const n of [1, 2, 3, 6, 10]) {
       const random = project.createRandom(n)
-      const drawn = many(6_000, () => random.below(n))
-      evenly(drawn, n, `below(${n}), 6,000 times`)
+      const drawn = generate(6_000, () => random.below(n))
+      requireEvenCounts(drawn, n, `below(${n}), 6,000 times`)
     }
 
     const random = project.createRandom(77)
-    const large = many(3_000, () => random.below(2 ** 40))
+    const large = generate(3_000, () => random.below(2 ** 40))
     const wrong = large.find((number) => !Number.isInteger(number) || number === 2 ** 40)
     holds(wrong === undefined, "below(2^40)", "natural numbers below 2^40", String(wrong))
-    uniform(large, 0, 2 ** 40, "below(2^40), 3,000 times")
+    requireUniform(large, 0, 2 ** 40, "below(2^40), 3,000 times")
   })
 
   check("9a.7", [2], "`pick` returns each item in the list with equal probability", () => {
     const random = project.createRandom(8)
     const list = ["a", "b", "c", "d", "e"]
-    const picked = many(5_000, () => list.indexOf(random.pick(list)))
-    evenly(picked, list.length, `pick(${show(list)}), 5,000 times`, (i) => list[i] ?? "")
+    const picked = generate(5_000, () => list.indexOf(random.pick(list)))
+    requireEvenCounts(picked, list.length, `pick(${show(list)}), 5,000 times`, (i) => list[i] ?? "")
     same(random.pick(["only"]), "only", 'pick(["only"])')
     same(random.pick([null]), null, "pick([null])")
   })
@@ -135,8 +135,8 @@ group("9a", "Randomness", () => {
   check("9a.8", [2], "`chance(p)` is true with probability p: never for 0, always for 1", () => {
     const random = project.createRandom(9)
     for (const probability of [0, 1, 0.01, 0.3, 0.9]) {
-      const drawn = many(6_000, () => random.chance(probability))
-      likely(count(drawn, Boolean), 6_000, probability, `chance(${probability}) is true`)
+      const drawn = generate(6_000, () => random.chance(probability))
+      requireProportion(count(drawn, Boolean), 6_000, probability, `chance(${probability}) is true`)
     }
   })
 
@@ -176,7 +176,7 @@ group("9a", "Randomness", () => {
     const b = root.fork("b")
     const twin = root.fork("a")
 
-    const ofB = many(20, () => {
+    const ofB = generate(20, () => {
       a.next()
       return b.next()
     })
@@ -205,7 +205,7 @@ group("9a", "Randomness", () => {
     for (const name of ["a", "n1>n2"]) streams[`seed 6, fork "${name}"`] = project.createRandom(6).fork(name)
     streams[`seed ${2 ** 32 + 5}, fork "a"`] = project.createRandom(2 ** 32 + 5).fork("a")
 
-    unrelated(streams, "a hundred numbers from each of these streams, in consecutive pairs")
+    requireUnrelated(streams, "a hundred numbers from each of these streams, in consecutive pairs")
   })
 
   check("9a.20", [4], "a fork of a fork differs from a single fork with the two names joined", () => {
@@ -216,23 +216,23 @@ group("9a", "Randomness", () => {
         streams[`fork ${JSON.stringify(name)}`] = root.fork(name)
       }
     }
-    unrelated(streams, "seed 5: a hundred numbers from each of these streams, in consecutive pairs")
+    requireUnrelated(streams, "seed 5: a hundred numbers from each of these streams, in consecutive pairs")
   })
 
   check("9a.13", [4], "different streams are independent", () => {
     const root = project.createRandom(6)
-    independent(root, root.fork("a"), 'seed 6, and its fork("a")')
-    independent(root.fork("n1>n2"), root.fork("n2>n1"), 'seed 6, fork("n1>n2") and fork("n2>n1")')
-    independent(project.createRandom(7), project.createRandom(8), "seeds 7 and 8")
-    const first = many(2_000, (i) => root.fork(`n${i}`).next())
-    uniform(first, 0, 1, 'seed 6: the first number of fork("n0") to fork("n1999")')
+    requireIndependent(root, root.fork("a"), 'seed 6, and its fork("a")')
+    requireIndependent(root.fork("n1>n2"), root.fork("n2>n1"), 'seed 6, fork("n1>n2") and fork("n2>n1")')
+    requireIndependent(project.createRandom(7), project.createRandom(8), "seeds 7 and 8")
+    const first = generate(2_000, (i) => root.fork(`n${i}`).next())
+    requireUniform(first, 0, 1, 'seed 6: the first number of fork("n0") to fork("n1999")')
   })
 
   check("9a.14", [5], "`constant` always gives the same time", () => {
-    expectSamples(always(0), [{ from: 0, to: 0, fraction: 1 }])
-    expectSamples(always(5), [{ from: 5, to: 5, fraction: 1 }])
-    expectSamples(always(0.25), [{ from: 0.25, to: 0.25, fraction: 1 }])
-    expectSamples(always(1e9), [{ from: 1e9, to: 1e9, fraction: 1 }])
+    expectSamples(constant(0), [{ from: 0, to: 0, fraction: 1 }])
+    expectSamples(constant(5), [{ from: 5, to: 5, fraction: 1 }])
+    expectSamples(constant(0.25), [{ from: 0.25, to: 0.25, fraction: 1 }])
+    expectSamples(constant(1e9), [{ from: 1e9, to: 1e9, fraction: 1 }])
   })
 
   check("9a.15", [5], "`uniform` gives times that are evenly distributed between `from` and `to`", () => {
@@ -245,7 +245,7 @@ group("9a", "Randomness", () => {
     for (const { from, to } of ranges) {
       const scenario = `uniform, ${from} to ${to} ms, 5,000 samples`
       const samples = samplesOf({ kind: "uniform", from, to }, 5_000)
-      uniform(samples, from, to, scenario)
+      requireUniform(samples, from, to, scenario)
       const hasFractions = samples.some((ms) => !Number.isInteger(ms))
       holds(hasFractions, scenario, "some fractional values", "whole numbers only")
     }

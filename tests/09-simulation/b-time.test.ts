@@ -3,7 +3,7 @@ import fc from "fast-check"
 import { check, cpuTime, fail, forAll, group, holds, same, settings, show } from "#suite"
 import { createClock } from "../raft/reference.ts"
 import { project } from "./project.ts"
-import { NotingClock } from "./noting-clock.ts"
+import { RecordingClock } from "./recording-clock.ts"
 
 /** The numbers from 0 to n - 1, always shuffled the same way. */
 function shuffled(n: number): readonly number[] {
@@ -52,7 +52,7 @@ function createPacer(total: number, scenario: string): () => void {
 
 group("9b", "Time", () => {
   check("9b.1", [8, 9], "the clock starts at 0 and calls callbacks in time order", () => {
-    const clock = new NotingClock()
+    const clock = new RecordingClock()
     clock.schedule({ a: 5, b: 1, c: 3, d: 0, e: 4, f: 2 })
     clock.expectRun(10, { d: 0, b: 1, f: 2, c: 3, e: 4, a: 5 })
   })
@@ -63,7 +63,7 @@ group("9b", "Time", () => {
     const someTime = fc.constantFrom(0, 1, 2, 10, 0.3, 0.1 + 0.2, 2 ** 32, 1e15)
     forAll(fc.array(someTime, { maxLength: 40 }), (times) => {
       const callbacks = times.map((time, i) => [`c${i}`, time] as const)
-      const clock = new NotingClock()
+      const clock = new RecordingClock()
       clock.schedule(Object.fromEntries(callbacks))
 
       const inOrder = callbacks.toSorted(([, a], [, b]) => a - b)
@@ -72,7 +72,7 @@ group("9b", "Time", () => {
   })
 
   check("9b.3", [8], "a callback may schedule others, even for the current time", () => {
-    const clock = new NotingClock()
+    const clock = new RecordingClock()
     clock.at(5, "a", () => {
       clock.at(5, "c", () => clock.at(5, "d"))
       clock.schedule({ h: 8, e: 6 })
@@ -87,8 +87,8 @@ group("9b", "Time", () => {
 
     forAll(fc.array(step, { maxLength: 12 }), (steps) => {
       const names = steps.flatMap(({ asks }, i) => [`c${i}`, ...asks.map((_, j) => `c${i}.${j}`)])
-      const underTest = new NotingClock()
-      const reference = new NotingClock(createClock())
+      const underTest = new RecordingClock()
+      const reference = new RecordingClock(createClock())
 
       for (const clock of [underTest, reference]) {
         for (const [i, { at, asks, cancels }] of steps.entries()) {
@@ -107,7 +107,7 @@ group("9b", "Time", () => {
   })
 
   check("9b.5", [9], "within a callback, `now` is exactly the callback's scheduled time", () => {
-    const clock = new NotingClock()
+    const clock = new RecordingClock()
     const a = 0.1 + 0.2
     const b = 1 / 3
     const c = 1e-9
@@ -117,7 +117,7 @@ group("9b", "Time", () => {
   })
 
   check("9b.6", [10], "`run` calls all callbacks up to and including `until`, and no others", () => {
-    const clock = new NotingClock()
+    const clock = new RecordingClock()
     clock.schedule({ a: 1, b: 10, c: 10.5, d: 20 })
     clock.expectRun(10, { a: 1, b: 10 })
     clock.expectRun(15, { c: 10.5 })
@@ -127,14 +127,14 @@ group("9b", "Time", () => {
   })
 
   check("9b.7", [10], "after `run`, `now` is `until`, even if nothing happened", () => {
-    const idle = new NotingClock()
+    const idle = new RecordingClock()
     idle.expectRun(0, {})
     idle.expectRun(12.5, {})
     idle.at(20, "a")
     idle.cancel("a")
     idle.expectRun(30, {})
 
-    const busy = new NotingClock()
+    const busy = new RecordingClock()
     busy.at(35, "a", () => busy.at(38, "b", () => busy.at(41, "c")))
     busy.expectRun(40, { a: 35, b: 38 })
     busy.expectRun(50, { c: 41 })
@@ -172,7 +172,7 @@ group("9b", "Time", () => {
   })
 
   check("9b.9", [8, 11], "a cancelled callback is not called", () => {
-    const clock = new NotingClock()
+    const clock = new RecordingClock()
     clock.schedule({ a: 1, b: 2, c: 2, d: 3, e: 4 })
     clock.cancel("b")
     clock.cancel("d")
@@ -197,7 +197,7 @@ group("9b", "Time", () => {
   })
 
   check("9b.10", [11], "a callback may cancel others that are scheduled for the same time or later", () => {
-    const clock = new NotingClock()
+    const clock = new RecordingClock()
     clock.at(5, "a", () => {
       clock.cancel("b")
       clock.cancel("d")
@@ -207,7 +207,7 @@ group("9b", "Time", () => {
   })
 
   check("9b.11", [11], "cancelling twice, or too late, does nothing", () => {
-    const clock = new NotingClock()
+    const clock = new RecordingClock()
     clock.schedule({ a: 5, b: 5, c: 7 })
     clock.at(6, "d", () => {
       clock.cancel("d")
@@ -229,7 +229,7 @@ group("9b", "Time", () => {
   })
 
   check("9b.12", [12], "past times and NaN are rejected, and nothing changes", () => {
-    const clock = new NotingClock()
+    const clock = new RecordingClock()
     clock.expectRefusal("at", -1)
     clock.schedule({ a: 15, b: 20 })
     clock.expectRun(10, {})

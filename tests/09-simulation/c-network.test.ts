@@ -2,10 +2,18 @@
 import fc from "fast-check"
 import { check, forAll, group, holds, same, show } from "#suite"
 import type { Link, Network, NetworkOptions } from "../../projects/09-simulation/contract.ts"
-import { count, evenly, likely, many, requireFrequencies, uniform, refusesNaming } from "./chances.ts"
+import {
+  count,
+  requireEvenCounts,
+  requireProportion,
+  generate,
+  requireFrequencies,
+  requireUniform,
+  refusesNaming,
+} from "./chances.ts"
 import { project } from "./project.ts"
-import { always, between, quantiles } from "./runs.ts"
-import { network, NotingNetwork } from "./noting-network.ts"
+import { constant, between, quantiles } from "./runs.ts"
+import { network, RecordingNetwork } from "./recording-network.ts"
 
 /** Messages are equally likely to be fast or slow. The arrival time shows which. */
 const fast = 10
@@ -14,7 +22,7 @@ const fastOrSlow = quantiles([0, fast], [0.5, fast], [0.5, slow], [1, slow])
 
 /** How many times each of `n` messages arrives. They are sent far apart in time. */
 function arrivals(net: Network, n: number, from = "n1", to = "n2"): readonly number[] {
-  return many(n, (i) => net.send(from, to, 1_000 * i).length)
+  return generate(n, (i) => net.send(from, to, 1_000 * i).length)
 }
 
 /** Sends a message from n1 to n2, and returns how long each copy takes. */
@@ -42,13 +50,13 @@ function expectArrivals(
     if (fraction === undefined) continue
 
     const happened = count(times, (arrived) => arrived === copies)
-    likely(happened, n, fraction, `${show(options)}: messages that ${what}`)
+    requireProportion(happened, n, fraction, `${show(options)}: messages that ${what}`)
   }
 }
 
 /** Gives the link from n1 to n2 its own options, and checks when a message arrives on it and on the links beside it. */
 function expectOnlyOneLink(link: Partial<Link>, arrivals: readonly number[]): void {
-  const net = new NotingNetwork({ links: { "n1>n2": link } })
+  const net = new RecordingNetwork({ links: { "n1>n2": link } })
   net.expectSend("n1", "n2", arrivals)
   net.expectSend("n2", "n1", [5])
   net.expectSend("n1", "n3", [5])
@@ -61,15 +69,15 @@ group("9c", "The network", () => {
     for (const now of [0, 3, 3, 10.5, 1e6]) {
       same(plain.send("n1", "n2", now), [now + 5], `latency 5 ms, sent at ${now}: arrival times`)
     }
-    same(network({ latency: always(0) }).send("n1", "n2", 7), [7], "latency 0 ms, sent at 7: arrival times")
+    same(network({ latency: constant(0) }).send("n1", "n2", 7), [7], "latency 0 ms, sent at 7: arrival times")
   })
 
   check("9c.2", [14], "each message has its own latency, and none arrives before it was sent", () => {
     for (const reorder of [0, 1]) {
       const scenario = `latency 20 to 60 ms, reorder ${reorder}, one message a second`
       const net = network({ latency: between(20, 60), reorder })
-      const took = many(4_000, (i) => delaysOf(net, 1_000 * i)[0] ?? Number.NaN)
-      uniform(took, 20, 60, scenario)
+      const took = generate(4_000, (i) => delaysOf(net, 1_000 * i)[0] ?? Number.NaN)
+      requireUniform(took, 20, 60, scenario)
     }
   })
 
@@ -82,12 +90,12 @@ group("9c", "The network", () => {
 
   check("9c.4", [15], "whether a message is lost does not depend on the previous one", () => {
     const times = arrivals(network({ loss: 0.5 }), 8_000)
-    const pairs = many(4_000, (i) => {
+    const pairs = generate(4_000, (i) => {
       const [first = 0, second = 0] = times.slice(2 * i, 2 * i + 2)
       return first + 2 * second // an index into `label`
     })
     const label = ["both lost", "the second one lost", "the first one lost", "both arrive"]
-    evenly(pairs, 4, "loss 0.5, pairs of messages", (i) => label[i] ?? "")
+    requireEvenCounts(pairs, 4, "loss 0.5, pairs of messages", (i) => label[i] ?? "")
   })
 
   check("9c.5", [16], "messages arrive twice with probability `duplicate`, and never more than twice", () => {
@@ -103,7 +111,7 @@ group("9c", "The network", () => {
 
   check("9c.7", [16], "if a message arrives twice, each arrival has its own latency", () => {
     const twice = network({ duplicate: 1, reorder: 1, latency: between(0, 100) })
-    const early = many(4_000, (i) => count(delaysOf(twice, 1_000 * i), (delay) => delay < 50))
+    const early = generate(4_000, (i) => count(delaysOf(twice, 1_000 * i), (delay) => delay < 50))
     const label = "duplicate 1, reorder 1, latency 0 to 100 ms: how many copies of a message arrive within 50 ms"
     requireFrequencies(early, { 0: 0.25, 1: 0.5, 2: 0.25 }, label)
   })
@@ -128,7 +136,7 @@ group("9c", "The network", () => {
     }
 
     const scenario = "latency 10 or 100 ms, a message every 7 ms"
-    likely(late, 2_000, 0.5, `${scenario}: messages that arrive after 100 ms`)
+    requireProportion(late, 2_000, 0.5, `${scenario}: messages that arrive after 100 ms`)
     holds(held > 100, scenario, "many messages that arrive together with an earlier one", String(held))
   })
 
@@ -146,7 +154,7 @@ group("9c", "The network", () => {
 
   check("9c.10", [17], "with `reorder` 1, every message arrives after exactly its latency", () => {
     const free = network({ latency: fastOrSlow, reorder: 1, duplicate: 0.5 })
-    const took = many(2_000, (i) => delaysOf(free, 7 * i)).flat()
+    const took = generate(2_000, (i) => delaysOf(free, 7 * i)).flat()
     requireFrequencies(
       took.map(rounded),
       { [fast]: 0.5, [slow]: 0.5 },
@@ -158,7 +166,7 @@ group("9c", "The network", () => {
     // The second message is delayed only if it is fast, the first is slow, and neither is selected for reordering.
     for (const reorder of [0.25, 0.8]) {
       const net = network({ latency: fastOrSlow, reorder })
-      const secondArrivals = many(8_000, (i) => {
+      const secondArrivals = generate(8_000, (i) => {
         const start = 1_000 * i
         net.send("n1", "n2", start)
         const [arrival = Number.NaN] = net.send("n1", "n2", start + 1)
@@ -180,22 +188,22 @@ group("9c", "The network", () => {
     [17],
     "each directed link is ordered separately: a message never waits for one on another link",
     () => {
-      expectOnlyOneLink({ latency: always(100) }, [100])
+      expectOnlyOneLink({ latency: constant(100) }, [100])
     },
   )
 
   check("9c.13", [18], "a link may have its own options, which apply only to its direction", () => {
     expectOnlyOneLink({ loss: 1 }, [])
-    expectOnlyOneLink({ latency: always(50) }, [50])
+    expectOnlyOneLink({ latency: constant(50) }, [50])
     expectOnlyOneLink({ duplicate: 1 }, [5, 5])
-    expectOnlyOneLink({ duplicate: 1, latency: always(50) }, [50, 50])
+    expectOnlyOneLink({ duplicate: 1, latency: constant(50) }, [50, 50])
 
-    const lossy = new NotingNetwork({ loss: 1, duplicate: 1, links: { "n1>n2": { loss: 0, duplicate: 0 } } })
+    const lossy = new RecordingNetwork({ loss: 1, duplicate: 1, links: { "n1>n2": { loss: 0, duplicate: 0 } } })
     lossy.expectSend("n1", "n2", [5])
     lossy.expectSend("n2", "n1", [])
 
     const free = network({ latency: fastOrSlow, links: { "n1>n2": { reorder: 1 } } })
-    const took = many(1_000, (i) => (free.send("n1", "n2", i)[0] ?? 0) - i)
+    const took = generate(1_000, (i) => (free.send("n1", "n2", i)[0] ?? 0) - i)
     const scenario = "latency 10 or 100 ms, reorder 0 (but 1 on link n1>n2); arrivals by delay in ms"
     requireFrequencies(took.map(rounded), { [fast]: 0.5, [slow]: 0.5 }, scenario)
   })
@@ -204,10 +212,10 @@ group("9c", "The network", () => {
     const options = { latency: between(0, 100), loss: 0.2, duplicate: 0.2, reorder: 0.2 }
     const alone = network(options)
     const busy = network(options)
-    const expected = many(100, (i) => alone.send("n1", "n2", i))
+    const expected = generate(100, (i) => alone.send("n1", "n2", i))
 
     for (let now = 0; now < 10; now++) busy.send("n3", "n1", now)
-    const got = many(100, (i) => {
+    const got = generate(100, (i) => {
       busy.send("n2", "n1", i)
       busy.send("n1", "n3", i)
       busy.send("n3", "n2", i)
@@ -215,7 +223,7 @@ group("9c", "The network", () => {
     })
     same(got, expected, "a hundred messages from n1 to n2, with traffic on other links: when they arrive")
 
-    const other = many(100, (i) => alone.send("n2", "n1", i))
+    const other = generate(100, (i) => alone.send("n2", "n1", i))
     const isOther = show(other) !== show(expected)
     holds(isOther, "a hundred messages from n2 to n1", "different arrival times than on the link n1>n2", "the same")
   })
@@ -224,7 +232,7 @@ group("9c", "The network", () => {
     const options = { latency: between(0, 100), loss: 0.2, duplicate: 0.2, reorder: 0.2 }
     const arrivalsFor = (seed: number) => {
       const net = network(options, seed)
-      return many(60, (i) => net.send("n1", "n2", i))
+      return generate(60, (i) => net.send("n1", "n2", i))
     }
 
     same(arrivalsFor(2), arrivalsFor(2), "sixty messages, twice with the same stream: when they arrive")
@@ -233,7 +241,7 @@ group("9c", "The network", () => {
   })
 
   check("9c.16", [19], "a message sent in a cut direction never arrives; the other direction stays open", () => {
-    const net = new NotingNetwork()
+    const net = new RecordingNetwork()
     const senders = ["n1", "n2"]
     const receivers = ["n3", "n4"]
 
@@ -258,7 +266,7 @@ group("9c", "The network", () => {
   })
 
   check("9c.17", [19], "cuts stack, and undoing a cut twice is the same as undoing it once", () => {
-    const net = new NotingNetwork()
+    const net = new RecordingNetwork()
     const undoFirst = net.cut(["n1"], ["n2"])
     const undoSecond = net.cut(["n1"], ["n2", "n3"])
 
@@ -286,7 +294,7 @@ group("9c", "The network", () => {
     ]
 
     forAll(fc.array(step, { maxLength: 15 }), (steps) => {
-      const random = new NotingNetwork()
+      const random = new RecordingNetwork()
       const cuts: { readonly link: string; readonly undo: () => void; isUndone: boolean }[] = []
       for (const { isUndo, which, from, to } of steps) {
         const old = isUndo ? cuts[which] : undefined
@@ -308,12 +316,12 @@ group("9c", "The network", () => {
 
   check("9c.18", [20], "invalid options are rejected when the network is created", () => {
     const random = project.createRandom(1)
-    const fine = { latency: always(5), loss: 0, duplicate: 0, reorder: 0 }
+    const fine = { latency: constant(5), loss: 0, duplicate: 0, reorder: 0 }
     const wrong: Partial<Link>[] = [
-      { latency: always(-1) },
+      { latency: constant(-1) },
       { latency: between(5, 4) },
       { latency: { kind: "quantiles", points: [] } },
-      { latency: always(Number.NaN) },
+      { latency: constant(Number.NaN) },
     ]
     for (const value of [-0.1, 1.01, Number.NaN]) wrong.push({ loss: value }, { duplicate: value }, { reorder: value })
 
@@ -334,7 +342,7 @@ group("9c", "The network", () => {
     }
 
     const ones = project.createNetwork(
-      { latency: always(5), loss: 1, duplicate: 1, reorder: 1, links: { "n1>n2": { loss: 0 } } },
+      { latency: constant(5), loss: 1, duplicate: 1, reorder: 1, links: { "n1>n2": { loss: 0 } } },
       random,
     )
     same(ones.send("n1", "n2", 0), [5, 5], "loss, duplicate and reorder 1 (loss 0 on n1>n2); sent at 0: arrivals")

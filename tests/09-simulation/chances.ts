@@ -11,23 +11,23 @@ const maxDeviation = 7
 const buckets = 8
 
 /** Fails unless `got` out of `n` is close to what `probability` predicts. */
-export function likely(got: number, n: number, probability: number, scenario: string): void {
+export function requireProportion(got: number, n: number, probability: number, scenario: string): void {
   const expected = n * probability
   const tolerance = maxDeviation * Math.sqrt(expected * (1 - probability)) + 1e-9
-  near(got, expected, tolerance, `${scenario}: how many of ${n}`)
+  requireNear(got, expected, tolerance, `${scenario}: how many of ${n}`)
 }
 
 /**
  * Fails unless `numbers` are spread evenly between `from` and `to`, with about the same count in each eighth of the
  * range.
  */
-export function uniform(numbers: readonly number[], from: number, to: number, scenario: string): void {
+export function requireUniform(numbers: readonly number[], from: number, to: number, scenario: string): void {
   const outlier = numbers.find((number) => !(number >= from - 1e-6 && number <= to + 1e-6))
   holds(outlier === undefined, scenario, `${from} to ${to}`, String(outlier))
 
   const eighths = numbers.map((number) => Math.floor((buckets * (number - from)) / (to - from)))
   const clamped = eighths.map((eighth) => Math.max(0, Math.min(buckets - 1, eighth)))
-  evenly(clamped, buckets, scenario, (i) => `eighth ${i + 1} of ${from} to ${to}`)
+  requireEvenCounts(clamped, buckets, scenario, (i) => `eighth ${i + 1} of ${from} to ${to}`)
 }
 
 /** Fails unless every value is a key of `parts`, and each occurs about as often as expected. */
@@ -41,16 +41,16 @@ export function requireFrequencies(
 
   for (const [value, probability] of Object.entries(parts)) {
     const got = count(values, (drawn) => drawn === Number(value))
-    likely(got, values.length, probability, `${scenario}: ${value}`)
+    requireProportion(got, values.length, probability, `${scenario}: ${value}`)
   }
 }
 
 /** Fails unless the number of events is close to `expected`. The events must be independent. */
-export function about(got: number, expected: number, scenario: string): void {
-  near(got, expected, maxDeviation * Math.sqrt(expected) + 1, scenario)
+export function requireCountNear(got: number, expected: number, scenario: string): void {
+  requireNear(got, expected, maxDeviation * Math.sqrt(expected) + 1, scenario)
 }
 
-function near(got: number, expected: number, tolerance: number, scenario: string): void {
+function requireNear(got: number, expected: number, tolerance: number, scenario: string): void {
   const least = Math.max(0, Math.ceil(expected - tolerance))
   const most = Math.floor(expected + tolerance)
   const range = least >= most ? String(least) : `${least} to ${most}`
@@ -59,7 +59,7 @@ function near(got: number, expected: number, tolerance: number, scenario: string
 }
 
 /** Fails unless `numbers` are all below `n` and evenly distributed. `describe` says what a number means. */
-export function evenly(
+export function requireEvenCounts(
   numbers: readonly number[],
   n: number,
   scenario: string,
@@ -76,12 +76,12 @@ export function evenly(
   }
 
   for (const [i, count] of counts.entries()) {
-    likely(count, numbers.length, 1 / n, `${scenario}: ${describe(i)}`)
+    requireProportion(count, numbers.length, 1 / n, `${scenario}: ${describe(i)}`)
   }
 }
 
 /** Fails unless `times` (in milliseconds) has many values, all between `from` and `to` and nearly all different. */
-export function varied(times: readonly number[], from: number, to: number, scenario: string): void {
+export function requireVaried(times: readonly number[], from: number, to: number, scenario: string): void {
   const outlier = times.find((time) => !(time > from - 0.001 && time < to + 0.001))
   holds(outlier === undefined, scenario, `${from} to ${to} ms`, String(outlier))
 
@@ -91,7 +91,7 @@ export function varied(times: readonly number[], from: number, to: number, scena
 }
 
 /** Calls `draw` `n` times and returns the results. */
-export function many<T>(n: number, draw: (i: number) => T): readonly T[] {
+export function generate<T>(n: number, draw: (i: number) => T): readonly T[] {
   return Array.from({ length: n }, (_, i) => draw(i))
 }
 

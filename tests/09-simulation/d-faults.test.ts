@@ -1,8 +1,8 @@
 import { check, group, holds, same, show } from "#suite"
 import type { Distribution, Fault, FaultPlan } from "../../projects/09-simulation/contract.ts"
-import { about, count, many, refusesNaming, uniform } from "./chances.ts"
+import { requireCountNear, count, generate, refusesNaming, requireUniform } from "./chances.ts"
 import { project } from "./project.ts"
-import { always, between } from "./runs.ts"
+import { constant, between } from "./runs.ts"
 
 type Kind = Fault["kind"]
 type FaultOf<K extends Kind> = Extract<Fault, { readonly kind: K }>
@@ -11,18 +11,18 @@ const kinds: readonly Kind[] = ["partition", "oneWay", "pause", "crash", "slowDi
 const five = ["n1", "n2", "n3", "n4", "n5"]
 
 /** The same rate for every kind of fault. */
-function each(rate: number): Readonly<Record<Kind, number>> {
+function allKindsAt(rate: number): Readonly<Record<Kind, number>> {
   return { partition: rate, oneWay: rate, pause: rate, crash: rate, slowDisk: rate, drift: rate }
 }
 
-const busy: FaultPlan = { from: 10_000, until: 70_000, perMinute: each(10), lasting: always(3_000) }
+const busy: FaultPlan = { from: 10_000, until: 70_000, perMinute: allKindsAt(10), lasting: constant(3_000) }
 
 /** The faults that a plan produces with `seeds` different seeds, on five servers by default. */
 function faultsOf(plan: FaultPlan, seeds: number, servers: readonly string[] = five): readonly Fault[] {
-  return many(seeds, (seed) => project.scheduleFaults(plan, servers, project.createRandom(seed))).flat()
+  return generate(seeds, (seed) => project.scheduleFaults(plan, servers, project.createRandom(seed))).flat()
 }
 
-function only<K extends Kind>(faults: readonly Fault[], kind: K): readonly FaultOf<K>[] {
+function ofKind<K extends Kind>(faults: readonly Fault[], kind: K): readonly FaultOf<K>[] {
   return faults.filter((fault): fault is FaultOf<K> => fault.kind === kind)
 }
 
@@ -45,7 +45,7 @@ function requireServerLists(
 
 group("9d", "Faults", () => {
   check("9d.1", [21], "every fault falls within the plan's time span, and faults are sorted by start time", () => {
-    for (const lasting of [always(3_000), between(0, 20_000), always(1e6)]) {
+    for (const lasting of [constant(3_000), between(0, 20_000), constant(1e6)]) {
       for (let seed = 0; seed < 8; seed++) {
         const faults = project.scheduleFaults({ ...busy, lasting }, five, project.createRandom(seed))
         const scenario = `faults from 10000 until 70000, lasting ${show(lasting)}, seed ${seed}`
@@ -77,9 +77,9 @@ group("9d", "Faults", () => {
 
     const random = faultsOf({ ...busy, lasting: between(2_000, 4_000) }, 40).filter(({ at }) => at < until - 4_000)
     const lengths = random.map(({ for: time }) => time)
-    uniform(lengths, 2_000, 4_000, "lasting 2000 to 4000 ms, well before the end of the plan")
+    requireUniform(lengths, 2_000, 4_000, "lasting 2000 to 4000 ms, well before the end of the plan")
 
-    const long = faultsOf({ ...busy, lasting: always(1e6) }, 3)
+    const long = faultsOf({ ...busy, lasting: constant(1e6) }, 3)
     const early = long.find(({ at, for: time }) => Math.abs(at + time - until) > 1e-6)
     holds(early === undefined, "faults that outlast `until` (70000)", "all to end at 70000", show(early))
   })
@@ -93,22 +93,22 @@ group("9d", "Faults", () => {
       slowDisk: 4,
       drift: 1,
     }
-    const plan = { from: 5_000, until: 35_000, perMinute, lasting: always(100) }
+    const plan = { from: 5_000, until: 35_000, perMinute, lasting: constant(100) }
     const seeds = 800
     const faults = faultsOf(plan, seeds)
 
     for (const kind of kinds) {
       const scenario = `${perMinute[kind]} a minute, from 5000 until 35000, 800 seeds: faults of kind ${kind}`
       const expected = (seeds * perMinute[kind]) / 2 // the plan lasts half a minute
-      about(only(faults, kind).length, expected, scenario)
+      requireCountNear(ofKind(faults, kind).length, expected, scenario)
     }
   })
 
   check("9d.4", [22], "faults can start at any time within the plan's time span", () => {
-    const faults = faultsOf({ ...busy, lasting: always(30_000) }, 60) // even faults that last 30 s
+    const faults = faultsOf({ ...busy, lasting: constant(30_000) }, 60) // even faults that last 30 s
     for (const kind of kinds) {
-      const begins = only(faults, kind).map(({ at }) => at)
-      uniform(begins, 10_000, 70_000, `from 10000 until 70000: when faults of kind ${kind} start`)
+      const begins = ofKind(faults, kind).map(({ at }) => at)
+      requireUniform(begins, 10_000, 70_000, `from 10000 until 70000: when faults of kind ${kind} start`)
     }
   })
 
@@ -118,7 +118,7 @@ group("9d", "Faults", () => {
       same([...new Set(faults.map((fault) => fault.kind))], [kind], `perMinute { ${kind}: 20 }: fault kinds`)
     }
     same(faultsOf({ ...busy, perMinute: {} }, 5), [], "perMinute {}: faults")
-    same(faultsOf({ ...busy, perMinute: each(0) }, 5), [], "perMinute 0 for every kind: faults")
+    same(faultsOf({ ...busy, perMinute: allKindsAt(0) }, 5), [], "perMinute 0 for every kind: faults")
     same(faultsOf({ ...busy, until: 10_000 }, 5), [], "from 10000 until 10000: faults")
   })
 
@@ -126,14 +126,14 @@ group("9d", "Faults", () => {
     const servers = ["alpha", "beta", "gamma"]
     const faults = faultsOf(busy, 20, servers)
     for (const kind of ["pause", "crash", "slowDisk", "drift"] as const) {
-      const targets = only(faults, kind).map(({ server }) => [server])
+      const targets = ofKind(faults, kind).map(({ server }) => [server])
       requireServerLists(targets, servers, 1, `servers with a fault of kind ${kind}`)
     }
   })
 
   check("9d.7", [23], "a partition has servers on both sides, and the groups vary in membership and size", () => {
     for (const servers of [["n1", "n2"], five]) {
-      const insides = only(faultsOf(busy, 20, servers), "partition").map(({ inside }) => inside)
+      const insides = ofKind(faultsOf(busy, 20, servers), "partition").map(({ inside }) => inside)
       const outsides = insides.map((inside) => servers.filter((server) => !inside.includes(server)))
       requireServerLists(insides, servers, servers.length - 1, "servers inside a partition")
       requireServerLists(outsides, servers, servers.length - 1, "servers outside a partition")
@@ -150,7 +150,7 @@ group("9d", "Faults", () => {
 
   check("9d.8", [23], "a one-way cut's `from` and `to` are non-empty and have no servers in common", () => {
     for (const servers of [["n1", "n2"], five]) {
-      const cuts = only(faultsOf(busy, 20, servers), "oneWay")
+      const cuts = ofKind(faultsOf(busy, 20, servers), "oneWay")
       for (const side of ["from", "to"] as const) {
         const lists = cuts.map((fault) => fault[side])
         requireServerLists(lists, servers, servers.length - 1, `\`${side}\` of a one-way cut`)
@@ -164,12 +164,12 @@ group("9d", "Faults", () => {
   check("9d.9", [23], "`extra` is a distribution; `rate` is above 0 and not 1", () => {
     const faults = faultsOf(busy, 20)
     const random = project.createRandom(1)
-    for (const { extra } of only(faults, "slowDisk")) {
+    for (const { extra } of ofKind(faults, "slowDisk")) {
       const ms = project.sample(extra, random)
       holds(Number.isFinite(ms) && ms >= 0, `a sample of extra, ${show(extra)}`, "a time", String(ms))
     }
 
-    const wrong = only(faults, "drift").find(({ rate }) => !(Number.isFinite(rate) && rate > 0 && rate !== 1))
+    const wrong = ofKind(faults, "drift").find(({ rate }) => !(Number.isFinite(rate) && rate > 0 && rate !== 1))
     holds(wrong === undefined, "`rate` of a drift fault", "above 0 and not 1", show(wrong))
   })
 
@@ -188,10 +188,12 @@ group("9d", "Faults", () => {
 
   check("9d.11", [25], "the same stream gives the same faults", () => {
     const plan = { ...busy, lasting: between(100, 5_000) }
-    const of = (seed: number) => project.scheduleFaults(plan, five, project.createRandom(seed))
-    for (const seed of [1, 2, 3]) same(of(seed), of(seed), `faults from a stream with seed ${seed}, twice`)
+    const faultsForSeed = (seed: number) => project.scheduleFaults(plan, five, project.createRandom(seed))
+    for (const seed of [1, 2, 3]) {
+      same(faultsForSeed(seed), faultsForSeed(seed), `faults from a stream with seed ${seed}, twice`)
+    }
 
-    const all = new Set(many(10, (seed) => show(of(seed))))
+    const all = new Set(generate(10, (seed) => show(faultsForSeed(seed))))
     same(all.size, 10, "faults from ten different seeds: the number of distinct lists")
 
     const fork = () => project.createRandom(1).fork("faults")
@@ -201,7 +203,7 @@ group("9d", "Faults", () => {
       'faults from a stream with seed 1, fork("faults"), twice',
     )
 
-    const crashes = count(of(1), ({ kind }) => kind === "crash")
+    const crashes = count(faultsForSeed(1), ({ kind }) => kind === "crash")
     holds(crashes > 0, "10 crashes a minute, for a minute", "crashes", "none")
   })
 
@@ -223,7 +225,7 @@ group("9d", "Faults", () => {
       for (const rate of [-1, Number.NaN]) expectRefused({ perMinute: { [kind]: rate } }, "perMinute")
     }
 
-    const invalid: readonly Distribution[] = [always(-1), between(5, 4), { kind: "quantiles", points: [] }]
+    const invalid: readonly Distribution[] = [constant(-1), between(5, 4), { kind: "quantiles", points: [] }]
     for (const lasting of invalid) expectRefused({ lasting }, "lasting")
   })
 })

@@ -5,11 +5,11 @@ import type { Raft } from "../../projects/08-testing/contract.ts"
 import { observer } from "../08-testing/laws.ts"
 import { logOf, server } from "../raft/build.ts"
 import { watched } from "../raft/toy.ts"
-import { varied } from "./chances.ts"
+import { requireVaried } from "./chances.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
-import { always, between, every, never, run, times } from "./runs.ts"
-import { counter, messagesIn, note, recording, saving, stepsOf, toy, type Seen } from "./toys.ts"
+import { constant, between, every, never, run, stepTimes } from "./runs.ts"
+import { counter, messagesIn, note, recording, saving, stepsOf, toy, type RecordedStep } from "./toys.ts"
 import { checkWithPart } from "./with-part.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
@@ -17,7 +17,7 @@ const heartbeatEvent = "heartbeatTimeout"
 group("9e", "The run", () => {
   check("9e.1", [26], "the servers are n1, n2, …, and start with the state from `initialNode`", () => {
     const votersById = new Map<string, readonly string[]>()
-    const seen: Seen[] = []
+    const seen: RecordedStep[] = []
     const first = { leader: "n3", nextIndex: { marker: 13 } }
     const initialNode: Raft["initialNode"] = (id, voters) => {
       votersById.set(id, voters)
@@ -122,11 +122,11 @@ group("9e", "The run", () => {
     () => {
       const timers = { election: between(100, 200), heartbeat: never }
       const result = run({ node: counter, duration: 60_000, timers })
-      const gaps = ["n1", "n2", "n3"].map((id) => differences([0, ...times(result, id)]))
+      const gaps = ["n1", "n2", "n3"].map((id) => differences([0, ...stepTimes(result, id)]))
       const scenario = "election timer uniform from 100 to 200 ms, for a minute"
 
       for (const ofServer of gaps) {
-        varied(ofServer, 100, 200, `${scenario}: time between timeouts`)
+        requireVaried(ofServer, 100, 200, `${scenario}: time between timeouts`)
         const mean = ofServer.reduce((sum, gap) => sum + gap, 0) / ofServer.length
         holds(mean > 140 && mean < 160, scenario, "150 ms on average", String(mean))
       }
@@ -144,14 +144,14 @@ group("9e", "The run", () => {
     () => {
       const { node } = protocols.resetting
       const timers = { heartbeat: 1_000, election: between(400, 1_200) }
-      const timeouts = times(run({ node, duration: 60_500, timers }), "n1", "electionTimeout")
+      const timeouts = stepTimes(run({ node, duration: 60_500, timers }), "n1", "electionTimeout")
 
       const delays: number[] = []
       for (const resetAt of every(1_000, { from: 1_000, to: 59_000 })) {
         const first = timeouts.find((time) => time > resetAt && time < resetAt + 1_000)
         if (first !== undefined) delays.push(first - resetAt)
       }
-      varied(
+      requireVaried(
         delays,
         400,
         1_000,
@@ -202,32 +202,32 @@ group("9e", "The run", () => {
       if (event.type !== heartbeatEvent) got[id]?.push(event)
     })
 
-    const network = { latency: always(5), links: { "n1>n3": { latency: always(40) } } }
+    const network = { latency: constant(5), links: { "n1>n3": { latency: constant(40) } } }
     const result = run({ node, duration: 199, timers: { heartbeat: 100 }, network })
 
     const scenario = "n1 sends note 1 to n2, note 2 to n3 and note 1 to n2 again at 100; latency 5 ms (40 ms to n3)"
     const [one, two] = notes
     matches(got, { n1: [], n2: [one, one], n3: [two] }, `${scenario}: who receives what`)
 
-    const arrived = ["n2", "n3"].map((id) => times(result, id, "RequestVoteResponse"))
+    const arrived = ["n2", "n3"].map((id) => stepTimes(result, id, "RequestVoteResponse"))
     same(arrived, [[105, 105], [140]], `${scenario}: when n2 and n3 receive messages`)
   })
 
   check("9e.11", [27, 32], "`step` receives the previous step's state, and events in arrival order", () => {
-    const seen: Seen[] = []
+    const seen: RecordedStep[] = []
     const node = toy((self, event) => {
       if (event.type === heartbeatEvent && self.id !== "n2") {
         return { send: [1, 2, 3].map((n) => note(self.id, "n2", n)) }
       }
       return { save: event.type !== heartbeatEvent }
     })
-    const network = { latency: always(5), links: { "n3>n2": { latency: always(8) } } }
+    const network = { latency: constant(5), links: { "n3>n2": { latency: constant(8) } } }
     const timers = { heartbeat: 100 }
-    const result = run({ node: recording(node, seen), duration: 195, timers, network, disk: always(10) })
+    const result = run({ node: recording(node, seen), duration: 195, timers, network, disk: constant(10) })
 
     const scenario = "three notes from n1 reach n2 at 105, three from n3 at 108; n2 takes 10 ms to save each"
     same(
-      times(result, "n2", "RequestVoteResponse"),
+      stepTimes(result, "n2", "RequestVoteResponse"),
       every(10, { from: 115, to: 165 }),
       `${scenario}: when each is saved`,
     )
@@ -269,9 +269,9 @@ group("9e", "The run", () => {
         return { set: changes[step]?.set(self) ?? {}, send: [note("n1", "n2", step)] }
       })
 
-      const result = run({ node, servers: 2, timers: { heartbeat: 100 }, disk: always(40), duration: 995 })
-      const leave = times(result, "n1", heartbeatEvent)
-      const arrive = times(result, "n2", "RequestVoteResponse")
+      const result = run({ node, servers: 2, timers: { heartbeat: 100 }, disk: constant(40), duration: 995 })
+      const leave = stepTimes(result, "n1", heartbeatEvent)
+      const arrive = stepTimes(result, "n2", "RequestVoteResponse")
 
       for (const [i, { what, saveMs }] of changes.entries()) {
         const begin = 100 * (i + 1)
@@ -295,7 +295,7 @@ group("9e", "The run", () => {
       })
       const properties = [recorder]
       const { node } = protocols.savingSender
-      run({ node, servers: 2, timers: { heartbeat: 100 }, disk: always(50), duration: 170, properties })
+      run({ node, servers: 2, timers: { heartbeat: 100 }, disk: constant(50), duration: 170, properties })
 
       const scenario =
         "at 100, n2 handles a heartbeat and n1 starts a step that increments its term and is saved at 150"
@@ -313,8 +313,13 @@ group("9e", "The run", () => {
         disk,
         duration: 20_050,
       })
-      const took = times(saves, "n1").map((time, i) => time - 100 * (i + 1))
-      varied(took, 10, 30, "heartbeats that have to be saved, on a disk that takes 10 to 30 ms: how long each takes")
+      const took = stepTimes(saves, "n1").map((time, i) => time - 100 * (i + 1))
+      requireVaried(
+        took,
+        10,
+        30,
+        "heartbeats that have to be saved, on a disk that takes 10 to 30 ms: how long each takes",
+      )
     },
   )
 

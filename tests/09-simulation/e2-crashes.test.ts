@@ -4,12 +4,12 @@ import type { Raft } from "../../projects/08-testing/contract.ts"
 import { server } from "../raft/build.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
-import { always, crash, every, linesOf, pause, run, times } from "./runs.ts"
-import { messagesIn, note, recording, stepsOf, toy, type Seen } from "./toys.ts"
+import { constant, crash, every, linesOf, pause, run, stepTimes } from "./runs.ts"
+import { messagesIn, note, recording, stepsOf, toy, type RecordedStep } from "./toys.ts"
 import { checkWithPart } from "./with-part.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
-const notes = "RequestVoteResponse"
+const noteEvent = "RequestVoteResponse"
 
 group("9e", "The run", () => {
   checkWithPart(
@@ -30,7 +30,7 @@ group("9e", "The run", () => {
   )
 
   check("9e.16", [33], "after a crash, a server has the state that `restart` returns", () => {
-    const seen: Seen[] = []
+    const seen: RecordedStep[] = []
     const initialNode: Raft["initialNode"] = (id, voters) => server(id, { voters, nextIndex: { marker: 13 } })
     const changing = toy(({ log, currentTerm }) => ({
       save: true,
@@ -63,10 +63,10 @@ group("9e", "The run", () => {
   })
 
   check("9e.17", [32, 33], "a crash loses the step being saved, its messages, and the queue", () => {
-    const seen: Seen[] = []
+    const seen: RecordedStep[] = []
     const node = toy((self, { type }) => {
       if (self.id === "n1") return { send: type === heartbeatEvent ? [note("n1", "n2", stepsOf(self))] : [] }
-      if (self.id === "n2" && type === notes) return { save: true, send: [note("n2", "n3", 7)] }
+      if (self.id === "n2" && type === noteEvent) return { save: true, send: [note("n2", "n3", 7)] }
       return undefined
     })
 
@@ -74,13 +74,13 @@ group("9e", "The run", () => {
     const timers = { heartbeat: 100 }
     const scenario =
       "notes from n1 reach n2 at 105, 205, …; n2 takes 250 ms to save each, then tells n3; n2 is down from 340 to 370"
-    const result = run({ node: recording(node, seen), timers, disk: always(250), faults, duration: 900 })
+    const result = run({ node: recording(node, seen), timers, disk: constant(250), faults, duration: 900 })
 
     // The first save would end at 355, but the server crashes. The next one lasts from 405 to 655.
-    same(times(result, "n2", notes), [655], `${scenario}: when n2 finishes saving a note`)
-    same(times(result, "n3", notes), [660], `${scenario}: when n3 hears from n2`)
+    same(stepTimes(result, "n2", noteEvent), [655], `${scenario}: when n2 finishes saving a note`)
+    same(stepTimes(result, "n3", noteEvent), [660], `${scenario}: when n3 hears from n2`)
 
-    const noteSteps = seen.filter(({ before, event }) => before.id === "n2" && event.type === notes)
+    const noteSteps = seen.filter(({ before, event }) => before.id === "n2" && event.type === noteEvent)
     const numbers = messagesIn(noteSteps).map(({ term }) => term)
     same(numbers, [0, 3, 4], `${scenario}: which notes n2 handles, counting from 0`)
     same(noteSteps[0]?.before.currentTerm, 0, `${scenario}: n2's term before the first step`)
@@ -119,11 +119,11 @@ group("9e", "The run", () => {
   })
 
   check("9e.19", [34], "events that arrive during a pause are queued and handled in order afterwards", () => {
-    const seen: Seen[] = []
+    const seen: RecordedStep[] = []
     const node = toy(({ id }, { type }) =>
       id === "n2" || type !== heartbeatEvent ? undefined : { send: [1, 2].map((n) => note(id, "n2", n)) },
     )
-    const network = { latency: always(5), links: { "n3>n2": { latency: always(12) } } }
+    const network = { latency: constant(5), links: { "n3>n2": { latency: constant(12) } } }
     const timers = { heartbeat: 100 }
     const faults = [pause("n2", { at: 102, for: 300 })]
     const result = run({ node: recording(node, seen), timers, network, faults, duration: 450 })
@@ -131,7 +131,7 @@ group("9e", "The run", () => {
     const scenario =
       "notes reach n2 from n1 at 105, 205 and 305, from n3 at 112, 212 and 312; n2 pauses from 102 to 402"
     same(
-      times(result, "n2", notes).slice(0, 12),
+      stepTimes(result, "n2", noteEvent).slice(0, 12),
       Array.from({ length: 12 }, () => 402),
       `${scenario}: when they are handled`,
     )
@@ -141,7 +141,7 @@ group("9e", "The run", () => {
     const round = ["n1: 1", "n1: 2", "n3: 1", "n3: 2"]
     same(order.slice(0, 12), [...round, ...round, ...round], `${scenario}: their order`)
     same(linesOf(result.events, "missed"), [], `${scenario}: which messages are missed`)
-    same(times(result, "n1", heartbeatEvent), [100, 200, 300, 400], `${scenario}: n1's heartbeats`)
+    same(stepTimes(result, "n1", heartbeatEvent), [100, 200, 300, 400], `${scenario}: n1's heartbeats`)
   })
 
   check("9e.59", [30, 34], "a pause leaves at most one event from each timer in the queue", () => {

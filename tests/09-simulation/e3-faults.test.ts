@@ -3,7 +3,7 @@ import { check, group, holds, matches, same, show } from "#suite"
 import type { FaultPlan } from "../../projects/09-simulation/contract.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
-import { always, between, crash, every, linesOf, pause, run, type Run } from "./runs.ts"
+import { constant, between, crash, every, linesOf, pause, run, type Run } from "./runs.ts"
 import { counter, gossip } from "./toys.ts"
 
 group("9e", "The run", () => {
@@ -14,7 +14,7 @@ group("9e", "The run", () => {
         heartbeat: 200,
         disk: 10,
         duration: 1150,
-        faults: [{ kind: "slowDisk", server: "n1", extra: always(100), at: 300, for: 305 }],
+        faults: [{ kind: "slowDisk", server: "n1", extra: constant(100), at: 300, for: 305 }],
       },
       { steps: { n1: [210, 510, 710, 810, 1010], n2: every(200, { from: 210, to: 1010 }) } },
     )
@@ -25,14 +25,14 @@ group("9e", "The run", () => {
         heartbeat: 200,
         duration: 1150,
         faults: [
-          { kind: "slowDisk", server: "n1", extra: always(30), at: 300, for: 500.5 },
-          { kind: "slowDisk", server: "n1", extra: always(60), at: 500, for: 250 },
+          { kind: "slowDisk", server: "n1", extra: constant(30), at: 300, for: 500.5 },
+          { kind: "slowDisk", server: "n1", extra: constant(60), at: 500, for: 250 },
         ],
       },
       { steps: { n1: [200, 430, 690, 830, 1000] } },
     )
 
-    const extra = always(50) // the faults in a plan share one object
+    const extra = constant(50) // the faults in a plan share one object
     expectRun(
       protocols.saving,
       {
@@ -51,7 +51,7 @@ group("9e", "The run", () => {
       {
         heartbeat: 200,
         duration: 1150,
-        faults: [{ kind: "slowDisk", server: "n1", extra: always(100), at: 300, for: 600 }],
+        faults: [{ kind: "slowDisk", server: "n1", extra: constant(100), at: 300, for: 600 }],
       },
       { steps: { n1: every(200, { from: 200, to: 1000 }) } },
     )

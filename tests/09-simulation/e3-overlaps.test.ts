@@ -5,7 +5,7 @@ import type { Property } from "../../projects/08-testing/contract.ts"
 import type { Fault, Millis } from "../../projects/09-simulation/contract.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
-import { always, crash, linesOf, pause, run, times } from "./runs.ts"
+import { constant, crash, linesOf, pause, run, stepTimes } from "./runs.ts"
 import { ServerModel, talkers, timing } from "./server-model.ts"
 import { stepsOf } from "./toys.ts"
 
@@ -14,7 +14,7 @@ type MakeFault = (from: Millis, to: Millis) => Fault
 const kinds = {
   pause: (at, to) => pause("n1", { at, for: to - at }),
   crash: (at, to) => crash("n1", { at, for: to - at }),
-  slowDisk: (at, to) => ({ kind: "slowDisk", server: "n1", extra: always(13.0007), at, for: to - at }),
+  slowDisk: (at, to) => ({ kind: "slowDisk", server: "n1", extra: constant(13.0007), at, for: to - at }),
   drift: (at, to) => ({ kind: "drift", server: "n1", rate: 1.6, at, for: to - at }),
   partition: (at, to) => ({ kind: "partition", inside: ["n1"], at, for: to - at }),
 } satisfies Readonly<Record<string, MakeFault>>
@@ -64,9 +64,9 @@ function simulateWith(faults: readonly Fault[]) {
     node: talkers.node,
     servers: 2,
     duration,
-    timers: { heartbeat, election: always(election) },
-    disk: always(disk),
-    network: { latency: always(latency) },
+    timers: { heartbeat, election: constant(election) },
+    disk: constant(disk),
+    network: { latency: constant(latency) },
     properties: [counting],
     faults,
   })
@@ -96,7 +96,7 @@ function compareWithModel(faults: readonly Fault[]): void {
   const saves = model.steps.map(({ term }) => term)
   same(terms, saves, `${scenario}\nn1's finished steps: ${got.join(", ")}\nits term after each`)
 
-  const arrivals = times(result, "n2", "RequestVoteResponse")
+  const arrivals = stepTimes(result, "n2", "RequestVoteResponse")
   same(arrivals.map(formatTime), model.arrivals.map(formatTime), `${scenario}\nwhen n1's notes reach n2`)
   same(crashes, model.crashes, `${scenario}\nhow often n1 goes down (calls of onCrash)`)
 }

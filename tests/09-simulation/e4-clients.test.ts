@@ -2,10 +2,10 @@
 import { check, group, holds, matches, same, show } from "#suite"
 import type { Effect } from "../../projects/03-planning/contract.ts"
 import { endOf } from "../raft/build.ts"
-import { expectRun, one } from "./expect-run.ts"
+import { expectRun, oneClient } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
-import { always, between, crash, every, linesOf, pause, run, times } from "./runs.ts"
-import { applied, instantApplier, recording, stepsOf, toy, type Seen } from "./toys.ts"
+import { constant, between, crash, every, linesOf, pause, run, stepTimes } from "./runs.ts"
+import { applyAtOnce, instantApplier, recording, stepsOf, toy, type RecordedStep } from "./toys.ts"
 
 const refused = (leader: string | null): Effect => ({ type: "refused", leader })
 
@@ -49,7 +49,7 @@ group("9e", "The run", () => {
       node: instantApplier,
       servers: 1,
       workload,
-      network: { latency: always(0) },
+      network: { latency: constant(0) },
       duration: 5_000,
     })
 
@@ -71,9 +71,9 @@ group("9e", "The run", () => {
   })
 
   check("9e.33", [41], "results come from the state machine; no request or reply is lost; no command is null", () => {
-    const seen: Seen[] = []
+    const seen: RecordedStep[] = []
     const workload = { clients: 3, keys: 2, mix: { read: 1, write: 1, cas: 1 }, think: between(5, 50), until: 4_500 }
-    const network = { latency: always(0), loss: 1, duplicate: 1, reorder: 1 }
+    const network = { latency: constant(0), loss: 1, duplicate: 1, reorder: 1 }
     const { history, statistics } = run({
       node: recording(instantApplier, seen),
       servers: 1,
@@ -119,9 +119,9 @@ group("9e", "The run", () => {
       const node = toy((self, event) => {
         if (event.type !== "propose") return undefined
         asked.push(self.id)
-        return self.id === "n3" ? applied(self, event) : { effects: [refused("n3")] }
+        return self.id === "n3" ? applyAtOnce(self, event) : { effects: [refused("n3")] }
       })
-      const { history, statistics } = run({ seed, node, workload: { ...one, until: 2_000 }, duration: 5_000 })
+      const { history, statistics } = run({ seed, node, workload: { ...oneClient, until: 2_000 }, duration: 5_000 })
 
       const scenario = `n1 and n2 refuse and redirect to n3, which applies everything; one client (seed ${seed})`
       holds(history.length > 10, scenario, "many requests", String(history.length))
@@ -137,7 +137,7 @@ group("9e", "The run", () => {
   check("9e.36", [42], "if a refusal does not name a leader, the client tries any server", () => {
     const refusing = toy((self, event) => {
       if (event.type !== "propose") return undefined
-      return self.id === "n3" ? applied(self, event) : { effects: [refused(null)] }
+      return self.id === "n3" ? applyAtOnce(self, event) : { effects: [refused(null)] }
     })
     const down = {
       node: instantApplier,
@@ -149,7 +149,7 @@ group("9e", "The run", () => {
     ]
 
     for (const { seed, what, options } of cases) {
-      const workload = { ...one, patience: 20_000, until: 20_000 }
+      const workload = { ...oneClient, patience: 20_000, until: 20_000 }
       const { history, statistics } = run({ seed, ...options, workload, duration: 50_000 })
       const scenario = `n1 and n2 ${what}, n3 applies everything; timeout 20,000 ms, seed ${seed}`
       holds(history.length > 5, scenario, "many requests", String(history.length))
@@ -163,7 +163,7 @@ group("9e", "The run", () => {
     const node = toy((self, event) => {
       if (event.type !== "propose") return undefined
       count++
-      if (count % 2 === 0) return applied(self, event)
+      if (count % 2 === 0) return applyAtOnce(self, event)
 
       const index = endOf(self.log) + 1
       const entry = { term: self.currentTerm + 1, command: null }
@@ -171,7 +171,7 @@ group("9e", "The run", () => {
       const set = { log: { ...self.log, entries: [...self.log.entries, entry] } }
       return { save: true, set, effects: [accepted, { type: "apply", index, entry }] }
     })
-    const { history, statistics } = run({ node, servers: 1, workload: { ...one, until: 3_000 }, duration: 5_000 })
+    const { history, statistics } = run({ node, servers: 1, workload: { ...oneClient, until: 3_000 }, duration: 5_000 })
 
     const scenario = "every other proposal is accepted and immediately overwritten; the rest are applied"
     matches(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
@@ -196,14 +196,14 @@ group("9e", "The run", () => {
 
     expectRun(
       protocols.refusing,
-      { servers: 1, latency: 40, workload: { think: always(150), patience: 60 } },
+      { servers: 1, latency: 40, workload: { think: constant(150), patience: 60 } },
       { propose: { n1: every(210, { from: 190, to: 820 }) } },
     )
 
     const { what, node } = protocols.refusing
-    const workload = { ...one, think: always(2_000), patience: 300 }
+    const workload = { ...oneClient, think: constant(2_000), patience: 300 }
     const result = run({ node, servers: 1, workload, duration: 30_000 })
-    const asked = times(result, "n1", "propose")
+    const asked = stepTimes(result, "n1", "propose")
     const lastArrivalMs = 306 // the client's patience, 5 ms of latency, and 1 ms to spare
     const isDuringRequest = (at: number) =>
       result.history.some(({ invoked }) => at >= invoked && at <= invoked + lastArrivalMs)
@@ -219,13 +219,13 @@ group("9e", "The run", () => {
         servers: 1,
         heartbeat: 200,
         duration: 690,
-        workload: { think: always(100), patience: 600 },
+        workload: { think: constant(100), patience: 600 },
         faults: [crash("n1", { at: 150, for: 20 })],
       },
       { invoked: [100], returned: [null] },
     )
 
-    const workload = { ...one, mix: { read: 3, write: 1, cas: 0 }, until: 9_000 }
+    const workload = { ...oneClient, mix: { read: 3, write: 1, cas: 0 }, until: 9_000 }
     const crashes = [2_960, 5_000, 7_000]
     const faults = crashes.map((at) => crash("n1", { at, for: 10 }))
     const { history } = run({ node: instantApplier, servers: 1, workload, duration: 10_000, faults })
@@ -270,7 +270,7 @@ group("9e", "The run", () => {
   const ordered = "the history lists every request once, in the order sent, with the times seen by the client"
   check("9e.41", [44], ordered, () => {
     const workload = { clients: 5, keys: 2, think: between(5, 60), patience: 40, until: 2_000 }
-    const node = toy((self, event) => (stepsOf(self) % 4 === 3 ? undefined : applied(self, event)))
+    const node = toy((self, event) => (stepsOf(self) % 4 === 3 ? undefined : applyAtOnce(self, event)))
     const network = { latency: between(1, 30) }
     const { history, events } = run({ node, servers: 1, workload, network, duration: 2_010 })
 

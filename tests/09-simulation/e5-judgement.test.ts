@@ -7,7 +7,7 @@ import { observer, stateProperty } from "../08-testing/laws.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { project } from "./project.ts"
-import { always, between, crash, never, pause, run } from "./runs.ts"
+import { constant, between, crash, never, pause, run } from "./runs.ts"
 import { counter, reset, note, stepsOf, toy } from "./toys.ts"
 
 const leads = (node: RaftNode): Partial<RaftNode> => ({ role: "leader", leader: node.id })
@@ -88,7 +88,7 @@ group("9e", "The run", () => {
       servers: 3,
       duration: 1_000,
       node: both,
-      timers: { election: always(never), heartbeat: 100 },
+      timers: { election: constant(never), heartbeat: 100 },
       workload: null,
     })
     const label = "three servers become leaders of term 1 at 100, and no `properties` are given: violation"
@@ -198,7 +198,13 @@ group("9e", "The run", () => {
   check("9e.48", [48], "a client that gives up too many times in a row ends the run (Every client is answered)", () => {
     expectRun(
       protocols.silent,
-      { servers: 1, heartbeat: 500, recovery: 5000, duration: 40000, workload: { think: always(100), patience: 1000 } },
+      {
+        servers: 1,
+        heartbeat: 500,
+        recovery: 5000,
+        duration: 40000,
+        workload: { think: constant(100), patience: 1000 },
+      },
       { violation: { at: 11000, property: "Every client is answered" } },
     )
 
@@ -209,7 +215,7 @@ group("9e", "The run", () => {
         heartbeat: 500,
         recovery: 5000,
         duration: 40000,
-        workload: { think: always(100), patience: 1000 },
+        workload: { think: constant(100), patience: 1000 },
         faults: [pause("n1", { at: 100, for: 1400 })],
       },
       { violation: { at: 12100, property: "Every client is answered" } },
@@ -217,13 +223,25 @@ group("9e", "The run", () => {
 
     expectRun(
       protocols.silent,
-      { servers: 1, heartbeat: 500, recovery: 5000, duration: 40000, workload: { think: always(100), patience: 2600 } },
+      {
+        servers: 1,
+        heartbeat: 500,
+        recovery: 5000,
+        duration: 40000,
+        workload: { think: constant(100), patience: 2600 },
+      },
       { violation: { at: 10800, property: "Every client is answered" } },
     )
 
     expectRun(
       protocols.silent,
-      { servers: 1, heartbeat: 500, recovery: 5000, duration: 10900, workload: { think: always(100), patience: 1000 } },
+      {
+        servers: 1,
+        heartbeat: 500,
+        recovery: 5000,
+        duration: 10900,
+        workload: { think: constant(100), patience: 1000 },
+      },
       { violation: null },
     )
   })
@@ -231,7 +249,13 @@ group("9e", "The run", () => {
   check("9e.49", [48], "a reply resets the count of abandoned requests, and each client has its own count", () => {
     expectRun(
       protocols.answering5th,
-      { servers: 1, heartbeat: 500, recovery: 5000, duration: 60000, workload: { think: always(100), patience: 1000 } },
+      {
+        servers: 1,
+        heartbeat: 500,
+        recovery: 5000,
+        duration: 60000,
+        workload: { think: constant(100), patience: 1000 },
+      },
       { violation: null, answered: 13 },
     )
 
@@ -242,7 +266,7 @@ group("9e", "The run", () => {
         heartbeat: 500,
         recovery: 5000,
         duration: 10000,
-        workload: { clients: 4, think: always(100), patience: 1000 },
+        workload: { clients: 4, think: constant(100), patience: 1000 },
       },
       { violation: null },
     )
@@ -254,7 +278,7 @@ group("9e", "The run", () => {
         heartbeat: 500,
         recovery: 5000,
         duration: 40000,
-        workload: { clients: 3, mix: { read: 0, write: 1, cas: 0 }, think: always(100), patience: 1000 },
+        workload: { clients: 3, mix: { read: 0, write: 1, cas: 0 }, think: constant(100), patience: 1000 },
       },
       { violation: { at: 11000, property: "Every client is answered" } },
     )
@@ -266,7 +290,7 @@ group("9e", "The run", () => {
         heartbeat: 500,
         recovery: 5000,
         duration: 40000,
-        workload: { clients: 3, mix: { read: 0, write: 1, cas: 0 }, think: always(100), patience: 1000 },
+        workload: { clients: 3, mix: { read: 0, write: 1, cas: 0 }, think: constant(100), patience: 1000 },
       },
       { violation: { at: 11000, property: "Every client is answered" } },
     )
@@ -315,8 +339,8 @@ group("9e", "The run", () => {
 
   check("9e.52", [50], "invalid options are rejected before the run starts", () => {
     const backwards = between(5, 1)
-    const zero = always(0)
-    const plan = { from: 0, until: 100, perMinute: { crash: 1 }, lasting: always(5) }
+    const zero = constant(0)
+    const plan = { from: 0, until: 100, perMinute: { crash: 1 }, lasting: constant(5) }
     const wrong: readonly (readonly [string, Partial<SimulateOptions>])[] = [
       ["seed", { seed: 0.5 }],
       ["seed", { seed: -1 }],

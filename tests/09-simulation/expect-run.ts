@@ -14,7 +14,7 @@
 import { matches, same, show } from "#suite"
 import type { Fault, Link, Millis, Operation, Workload } from "../../projects/09-simulation/contract.ts"
 import type { Protocol } from "./protocols.ts"
-import { always, linesOf, never, run, times, type Run } from "./runs.ts"
+import { constant, linesOf, never, run, stepTimes, type Run } from "./runs.ts"
 
 /** A simulation in which nothing is random. By default, three servers run for a second, and messages take 5 ms. */
 export interface Setup {
@@ -33,7 +33,13 @@ export interface Setup {
 }
 
 /** One client, which thinks for 50 ms. */
-export const one: Partial<Workload> = { clients: 1, keys: 1, think: always(50), patience: 500, until: 1_000_000 }
+export const oneClient: Partial<Workload> = {
+  clients: 1,
+  keys: 1,
+  think: constant(50),
+  patience: 500,
+  until: 1_000_000,
+}
 
 const events = ["heartbeatTimeout", "electionTimeout", "propose", "RequestVoteResponse"] as const
 
@@ -76,18 +82,18 @@ function casResultsIn(history: readonly Operation[]): readonly boolean[] {
 function runSetup(node: Protocol["node"], setup: Setup): Run {
   const { heartbeat = never, election = never, disk, latency = 5, loss, duplicate, workload, ...rest } = setup
 
-  let network: Partial<Link> = { latency: always(latency) }
+  let network: Partial<Link> = { latency: constant(latency) }
   if (loss !== undefined) network = { ...network, loss }
   if (duplicate !== undefined) network = { ...network, duplicate }
 
   const options = {
     ...rest,
     node,
-    timers: { heartbeat, election: always(election) },
+    timers: { heartbeat, election: constant(election) },
     network,
-    workload: workload ? { ...one, ...workload } : null,
+    workload: workload ? { ...oneClient, ...workload } : null,
   }
-  return run(disk === undefined ? options : { ...options, disk: always(disk) })
+  return run(disk === undefined ? options : { ...options, disk: constant(disk) })
 }
 
 export function expectRun({ what, node }: Protocol, setup: Setup, expected: Expected): void {
@@ -96,7 +102,7 @@ export function expectRun({ what, node }: Protocol, setup: Setup, expected: Expe
 
   for (const event of [...events, "steps"] as const) {
     for (const [server, at] of Object.entries(expected[event] ?? {})) {
-      const got = times(result, server, event === "steps" ? undefined : event).map(rounded)
+      const got = stepTimes(result, server, event === "steps" ? undefined : event).map(rounded)
       same(got, at, `${scenario}\n${server}: when it handled ${event}`)
     }
   }

@@ -8,8 +8,8 @@ import { endOf, logOf, termIn } from "../raft/build.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { project } from "./project.ts"
-import { always, between, crash, linesOf, pause, run } from "./runs.ts"
-import { counter, gossip, note, recording, instantApplier, stepsOf, toy, type Seen } from "./toys.ts"
+import { constant, between, crash, linesOf, pause, run } from "./runs.ts"
+import { counter, gossip, note, recording, instantApplier, stepsOf, toy, type RecordedStep } from "./toys.ts"
 
 const partition: Fault = { kind: "partition", inside: ["n1"], at: 1_200, for: 500 }
 
@@ -52,7 +52,7 @@ group("9f", "The trace", () => {
 
     const { hash: silent } = project.simulate({
       ...eventful,
-      timers: { election: always(1e9), heartbeat: 60 },
+      timers: { election: constant(1e9), heartbeat: 60 },
       properties: [],
       recovery: 1e9,
     })
@@ -60,7 +60,7 @@ group("9f", "The trace", () => {
   })
 
   check("9f.3", [53], "every step that changes or sends anything has a trace line", () => {
-    const seen: Seen[] = []
+    const seen: RecordedStep[] = []
     const node = toy((self, event) => {
       if (event.type !== "heartbeatTimeout") return undefined
       return {
@@ -70,7 +70,7 @@ group("9f", "The trace", () => {
       }
     })
 
-    const result = run({ ...eventful, node: recording(node, seen), disk: always(0), faults: [] })
+    const result = run({ ...eventful, node: recording(node, seen), disk: constant(0), faults: [] })
     const lines = linesOf(result.events, "step")
     same(lines.length, seen.length, "the number of `step` lines (every step changed something)")
 
@@ -94,7 +94,7 @@ group("9f", "The trace", () => {
     // A step that sends a message but changes nothing also gets a trace line.
     const stateless = {
       ...counter,
-      step: (self: Seen["before"]) => ({
+      step: (self: RecordedStep["before"]) => ({
         state: self,
         effects: [{ type: "send", message: note(self.id, "n3", 1) }] as const,
         because: [],
@@ -141,7 +141,7 @@ group("9f", "The trace", () => {
   })
 
   check("9f.5", [55], "the trace has faults, requests and results; a violation is on the second-to-last line", () => {
-    const workload = { clients: 1, think: always(50), patience: 500, until: 400 }
+    const workload = { clients: 1, think: constant(50), patience: 500, until: 400 }
     const { events } = run({
       node: instantApplier,
       servers: 1,

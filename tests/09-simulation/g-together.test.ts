@@ -42,7 +42,7 @@ function describeOptions({ seed, servers }: SimulateOptions): string {
   return `seed ${seed}, ${servers} servers, many faults in the first half`
 }
 
-function passes(what: string, options: SimulateOptions): Simulated {
+function expectPasses(what: string, options: SimulateOptions): Simulated {
   const simulated = project.simulate(options)
   same(simulated.violation, null, `${what}; ${describeOptions(options)}: violation`)
 
@@ -123,7 +123,7 @@ group("9g", "The whole simulation", () => {
     const name = i === 0 ? what : `variant ${i}`
     check(`9g.${4 + i}`, [58], `a correct Raft passes despite all kinds of faults (${name})`, { timeFactor: 5 }, () => {
       forSeeds(1, 3, (seed) => {
-        const { statistics } = passes(what, withFaults(seed, right, 12_000))
+        const { statistics } = expectPasses(what, withFaults(seed, right, 12_000))
         holds(statistics.operations.answered > 10, `${what}, seed ${seed}`, "many replies", show(statistics.operations))
       })
     })
@@ -136,7 +136,9 @@ group("9g", "The whole simulation", () => {
       return variant?.raft ?? raft
     }
 
-    forSeeds(1, 2, (seed) => passes("n1 runs our Raft; n2 and n3 run two variants", withFaults(seed, mixed, 12_000)))
+    forSeeds(1, 2, (seed) =>
+      expectPasses("n1 runs our Raft; n2 and n3 run two variants", withFaults(seed, mixed, 12_000)),
+    )
   })
 
   for (const [i, { id, what, raft: wrong }] of bugs.entries()) {

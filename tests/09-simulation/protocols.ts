@@ -1,7 +1,19 @@
 import type { RaftEvent } from "../../projects/03-planning/contract.ts"
 import type { SimulateOptions } from "../../projects/09-simulation/contract.ts"
 import { endOf, logOf } from "../raft/build.ts"
-import { applied, counter, gossip, note, instantApplier, reset, saving, sender, silent, stepsOf, toy } from "./toys.ts"
+import {
+  applyAtOnce,
+  counter,
+  gossip,
+  note,
+  instantApplier,
+  reset,
+  saving,
+  sender,
+  silent,
+  stepsOf,
+  toy,
+} from "./toys.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
 const noteEvent = "RequestVoteResponse"
@@ -68,7 +80,7 @@ export const protocols = {
     toy((node, event) => {
       // The number of proposals so far is kept in `matchIndex`.
       const asked = (node.matchIndex.asked ?? 0) + (event.type === "propose" ? 1 : 0)
-      const reaction = asked % 5 === 0 ? applied(node, event) : undefined
+      const reaction = asked % 5 === 0 ? applyAtOnce(node, event) : undefined
       return { ...reaction, set: { ...reaction?.set, ...leading, matchIndex: { asked } } }
     }),
   ),
@@ -78,7 +90,7 @@ export const protocols = {
     "servers that apply entries only at their heartbeats",
     toy((node, event) => {
       if (event.type === "propose") {
-        const { effects = [], set = {} } = applied(node, event) ?? {}
+        const { effects = [], set = {} } = applyAtOnce(node, event) ?? {}
         return { set, effects: effects.filter(({ type }) => type === "accepted") }
       }
 
@@ -142,7 +154,7 @@ function resetting(at: RaftEvent["type"]) {
 function ignoring(client: string) {
   return toy((node, event) => {
     const isIgnored = event.type === "propose" && JSON.stringify(event.command).includes(`"${client}-`)
-    const reaction = isIgnored ? undefined : applied(node, event)
+    const reaction = isIgnored ? undefined : applyAtOnce(node, event)
     return { ...reaction, set: { ...reaction?.set, ...leading } }
   })
 }

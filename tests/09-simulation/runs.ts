@@ -18,9 +18,9 @@ export interface Run extends Simulated {
   readonly events: readonly TraceEvent[]
 }
 
-export type Of<T extends TraceEvent["type"]> = Extract<TraceEvent, { readonly type: T }>
+export type TraceEventOf<T extends TraceEvent["type"]> = Extract<TraceEvent, { readonly type: T }>
 
-export const always = (ms: number): Distribution => ({ kind: "constant", ms })
+export const constant = (ms: number): Distribution => ({ kind: "constant", ms })
 export const between = (from: number, to: number): Distribution => ({ kind: "uniform", from, to })
 
 export const quantiles = (...points: readonly (readonly [fraction: number, ms: number])[]): Distribution => ({
@@ -40,12 +40,12 @@ export function run(options: Partial<SimulateOptions> & Pick<SimulateOptions, "n
     seed: 1,
     servers: 3,
     duration: 1_000,
-    network: { latency: always(5) },
+    network: { latency: constant(5) },
     workload: null,
     properties: [],
     recovery: never,
     ...options,
-    timers: { election: always(never), heartbeat: never, ...options.timers },
+    timers: { election: constant(never), heartbeat: never, ...options.timers },
     onTrace: (line) => lines.push(line),
   })
 
@@ -55,21 +55,24 @@ export function run(options: Partial<SimulateOptions> & Pick<SimulateOptions, "n
     ...simulated,
     lines,
     get events() {
-      events ??= lines.map(read)
+      events ??= lines.map(parseTraceLine)
       return events
     },
   }
 }
 
 /** The times of one server's steps, optionally filtered by event type. */
-export function times({ events }: Run, server: string, event?: RaftEvent["type"]): readonly number[] {
+export function stepTimes({ events }: Run, server: string, event?: RaftEvent["type"]): readonly number[] {
   return linesOf(events, "step")
     .filter((step) => step.server === server && (event === undefined || step.event === event))
     .map(({ at }) => at)
 }
 
-export function linesOf<T extends TraceEvent["type"]>(events: readonly TraceEvent[], type: T): readonly Of<T>[] {
-  return events.filter((event): event is Of<T> => event.type === type)
+export function linesOf<T extends TraceEvent["type"]>(
+  events: readonly TraceEvent[],
+  type: T,
+): readonly TraceEventOf<T>[] {
+  return events.filter((event): event is TraceEventOf<T> => event.type === type)
 }
 
 /** The times in a range, both ends included, `step` apart. */
@@ -141,8 +144,8 @@ function isTraceEvent(json: unknown): json is TraceEvent {
 }
 
 /** Parses a trace line. */
-export function read(line: string): TraceEvent {
-  const json = parsed(line)
+export function parseTraceLine(line: string): TraceEvent {
+  const json = tryParseJson(line)
   if (isTraceEvent(json)) return json
 
   const issue = shape.safeParse(json).error?.issues[0]
@@ -153,7 +156,7 @@ export function read(line: string): TraceEvent {
   })
 }
 
-function parsed(line: string): unknown {
+function tryParseJson(line: string): unknown {
   try {
     return JSON.parse(line)
   } catch {

@@ -20,7 +20,8 @@ function firstStep(predicate: (seen: Seen) => boolean): Lead["find"] {
   return (run) => findStep(run, predicate)
 }
 
-const stands = ({ event, after }: Seen): boolean => event.type === "electionTimeout" && after.role === "candidate"
+const startsElection = ({ event, after }: Seen): boolean =>
+  event.type === "electionTimeout" && after.role === "candidate"
 const isElected = ({ before, after }: Seen): boolean => before.role !== "leader" && after.role === "leader"
 const lastTerm = ({ log }: RaftNode): number => log.entries.at(-1)?.term ?? 0
 
@@ -52,7 +53,7 @@ function askedAgain(run: readonly Happening[]): readonly Step[] {
   return found
 }
 
-const a: Ticket = {
+const ticketA: Ticket = {
   bug: "ticket-a",
   leads: [
     {
@@ -61,7 +62,7 @@ const a: Ticket = {
       find: firstStep((seen) => {
         const isOtherCandidate = (other: RaftNode) =>
           other.currentTerm === seen.after.currentTerm && other.votedFor === other.id
-        return stands(seen) && seen.others.some(isOtherCandidate)
+        return startsElection(seen) && seen.others.some(isOtherCandidate)
       }),
     },
     {
@@ -113,7 +114,7 @@ function afterLeadersDeath(run: readonly Happening[]): readonly Happening[] {
   return wasLeader ? run.slice(crashAt) : []
 }
 
-const b: Ticket = {
+const ticketB: Ticket = {
   bug: "timer-reset-on-refusal",
   leads: [
     {
@@ -172,7 +173,7 @@ function isRival(server: RaftNode, holder: RaftNode, index: number): boolean {
   return lastTerm(server) > term && server.log.entries[index - 1]?.term !== term
 }
 
-const c: Ticket = {
+const ticketC: Ticket = {
   bug: "commit-old-term",
   leads: [
     {
@@ -220,4 +221,4 @@ const c: Ticket = {
     "This Raft commits an entry from an earlier term as soon as a majority has it. But a server with a later entry at that index can still win, and overwrites it. This is the paper's Figure 8 (section 5.4.2).",
 }
 
-export const tickets: Readonly<Record<TicketName, Ticket>> = { A: a, B: b, C: c }
+export const tickets: Readonly<Record<TicketName, Ticket>> = { A: ticketA, B: ticketB, C: ticketC }

@@ -56,7 +56,7 @@ export const gossip = toy((node, { type }) => {
 })
 
 /** Handles a command as a one-server cluster would, by appending and applying it immediately. */
-export function applied(node: RaftNode, event: RaftEvent): Reaction | undefined {
+export function applyAtOnce(node: RaftNode, event: RaftEvent): Reaction | undefined {
   if (event.type !== "propose") return undefined
 
   const index = endOf(node.log) + 1
@@ -71,7 +71,7 @@ export function applied(node: RaftNode, event: RaftEvent): Reaction | undefined 
 }
 
 /** Applies every proposal immediately. */
-export const instantApplier = toy(applied)
+export const instantApplier = toy(applyAtOnce)
 
 /** Becomes leader on its first event and accepts every proposal, but never applies any. */
 export const silent = toy((node, event) => {
@@ -81,18 +81,18 @@ export const silent = toy((node, event) => {
 })
 
 /** An event that a server handled, with the server's state before and after. */
-export interface Seen {
+export interface RecordedStep {
   readonly before: RaftNode
   readonly event: RaftEvent
   readonly after: RaftNode
 }
 
 /** The messages that were handled in these steps. */
-export function messagesIn(steps: readonly Seen[]): readonly Message[] {
+export function messagesIn(steps: readonly RecordedStep[]): readonly Message[] {
   return steps.map(({ event }) => event).filter((event) => "from" in event)
 }
 
 /** Wraps `raft` to record each of its steps in `seen`. */
-export function recording(raft: Raft, seen: Seen[]): Raft {
+export function recording(raft: Raft, seen: RecordedStep[]): Raft {
   return base.watched(raft, (event, before, after) => seen.push({ before, event, after }))
 }

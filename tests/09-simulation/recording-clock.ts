@@ -13,7 +13,7 @@ type Call = readonly [name: string, at: Millis]
  *
  * schedules three callbacks, and runs the clock until time 10. It must call b at time 1, then a at 5, and nothing else.
  */
-export class NotingClock {
+export class RecordingClock {
   readonly #clock: VirtualClock
   readonly #cancels = new Map<string, () => void>()
   readonly #story: string[] = []

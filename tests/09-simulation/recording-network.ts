@@ -1,12 +1,12 @@
 import { same, show } from "#suite"
 import type { Millis, Network, NetworkOptions } from "../../projects/09-simulation/contract.ts"
 import { project } from "./project.ts"
-import { always } from "./runs.ts"
+import { constant } from "./runs.ts"
 
 /** A network without faults, except for the given options. Messages take 5 ms. */
 export function network(options: Partial<NetworkOptions> = {}, seed = 1): Network {
   return project.createNetwork(
-    { latency: always(5), loss: 0, duplicate: 0, reorder: 0, ...options },
+    { latency: constant(5), loss: 0, duplicate: 0, reorder: 0, ...options },
     project.createRandom(seed),
   )
 }
@@ -15,7 +15,7 @@ export function network(options: Partial<NetworkOptions> = {}, seed = 1): Networ
  * A network that records its cuts, for failure messages. For example, `expectSend("n1", "n2", [5, 5])` sends a message
  * at time 0, which must arrive twice at time 5.
  */
-export class NotingNetwork {
+export class RecordingNetwork {
   readonly #network: Network
   readonly #story: string[]
   #cuts = 0
