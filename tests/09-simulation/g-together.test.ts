@@ -66,11 +66,16 @@ group("9g", "The whole simulation", () => {
     const { hash } = project.simulate({ ...withFaults(1, raft, 4_000), seed: 3 })
     holds(hash !== first.hash, "seeds 1 and 3: hash", "a different hash", "the same")
 
-    const stepTimes = (seed: number): string => {
+    const formatStepTimes = (seed: number): string => {
       const { events } = run({ seed, node: raft, timers: { election: between(150, 300) } })
       return show(linesOf(events, "step").map(({ at }) => at))
     }
-    holds(stepTimes(1) !== stepTimes(2), "seeds 1 and 2, timers only: step times", "different times", "the same")
+    holds(
+      formatStepTimes(1) !== formatStepTimes(2),
+      "seeds 1 and 2, timers only: step times",
+      "different times",
+      "the same",
+    )
   })
 
   check("9g.2", [57], "a simulation uses only its own clock and its seeded random numbers", ({ after }) => {

@@ -214,7 +214,7 @@ class Survey<T extends Observation> {
   #tryRun(run: Run<T>, choose: Choices): Finding<T> | undefined {
     const story: Story = []
     const steps: T[] = []
-    const dangers: Map<SafetyId, string> = new Map()
+    const dangers = new Map<SafetyId, string>()
 
     try {
       for (const seen of run(choose, story)) {
