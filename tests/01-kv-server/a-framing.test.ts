@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { check, forAll, group, holds, matches, refuses, same, show } from "#suite"
 import type { RespValue } from "../../projects/01-kv-server/contract.ts"
-import { array, bulk, bytes, decode, integer, latin1, nothing, project, simple, format } from "./project.ts"
+import { array, bulk, bytes, decode, integer, latin1, nothing, project, simple, formatChunk } from "./project.ts"
 
 const encodings: readonly (readonly [value: RespValue, wire: string])[] = [
   [simple("OK"), "+OK\r\n"],
@@ -55,20 +55,25 @@ function wireOf(value: RespValue): string {
 }
 
 /** Splits `data` at the given fractions of its length. */
-function cut(data: Uint8Array, at: readonly number[]): readonly Uint8Array[] {
-  const places = [0, ...at.map((part) => Math.floor(part * (data.length + 1))), data.length].toSorted((a, b) => a - b)
-  return places.slice(1).map((end, i) => data.slice(places[i], end))
+function splitAt(data: Uint8Array, fractions: readonly number[]): readonly Uint8Array[] {
+  const offsets = fractions.map((fraction) => Math.floor(fraction * (data.length + 1)))
+  const bounds = [0, ...offsets, data.length].toSorted((a, b) => a - b)
+  return bounds.slice(1).map((end, i) => data.slice(bounds[i], end))
 }
 
-/** The stream as one chunk and, unless it is long, byte by byte. */
-function arrivals(wire: string): readonly (readonly [chunks: readonly Uint8Array[], how: string])[] {
-  const whole = [[bytes(wire)], ""] as const
-  return wire.length > 100 ? [whole] : [whole, [wire.split("").map(bytes), "; one byte at a time"]]
+const maxBytesOneByOne = 100
+
+/** The stream as one chunk and, unless it is long, byte by byte. `how` is added to a failure's scenario. */
+function chunkings(wire: string): readonly { chunks: readonly Uint8Array[]; how: string }[] {
+  const whole = { chunks: [bytes(wire)], how: "" }
+  if (wire.length > maxBytesOneByOne) return [whole]
+
+  return [whole, { chunks: wire.split("").map(bytes), how: "; one byte at a time" }]
 }
 
 /** Checks that the decoder returns a protocol error and no messages. */
 function requireProtocolError(wire: string, what: string, limits?: Parameters<typeof decode>[1]): void {
-  for (const [chunks, how] of arrivals(wire)) {
+  for (const { chunks, how } of chunkings(wire)) {
     const { values, error } = decode(chunks, limits)
     const isRefused = values.length === 0 && error?.startsWith("Protocol error") === true
     if (isRefused) continue // describing a result takes longer than decoding it
@@ -89,6 +94,7 @@ group("1a", "Framing", () => {
     const text = Buffer.from("naïve €", "utf8").toString("latin1")
     const wire = Buffer.concat([Buffer.from("$10\r\n"), Buffer.from("naïve €", "utf8"), Buffer.from("\r\n")])
     same(latin1(project.encode(bulk(text))), latin1(wire), "encode a bulk string with the UTF-8 bytes of “naïve €”")
+
     const all = String.fromCharCode(...Array.from({ length: 256 }, (_, i) => i))
     same(latin1(project.encode(bulk(all))), `$256\r\n${all}\r\n`, "encode a bulk string of all 256 byte values")
   })
@@ -110,6 +116,7 @@ group("1a", "Framing", () => {
   check("1a.6", [5], "the decoder reads every kind of message", () => {
     for (const [value, wire] of encodings) matches(decode([bytes(wire)]), { values: [value], error: null }, show(wire))
     matches(decode([bytes("*-1\r\n")]).values, [nothing], "“*-1\\r\\n”, the null array")
+
     const integers = bytes(":+5\r\n:-0\r\n:00000000000000000000007\r\n")
     matches(decode([integers]).values, [integer(5), integer(0), integer(7)], ":+5 :-0 :007")
     matches(
@@ -122,19 +129,19 @@ group("1a", "Framing", () => {
   check("1a.7", [6], "half a message produces no value until the other half arrives", () => {
     const first = bytes("*2\r\n$4\r\nEC")
     const second = bytes("HO\r\n$2\r\nhi\r\n")
-    matches(decode([first]), { values: [], error: null }, `only the chunk ${format(first)}`)
+    matches(decode([first]), { values: [], error: null }, `only the chunk ${formatChunk(first)}`)
     matches(
       decode([first, second]).values,
       [array(bulk("ECHO"), bulk("hi"))],
-      `${format(first)}, then ${format(second)}`,
+      `${formatChunk(first)}, then ${formatChunk(second)}`,
     )
   })
 
   check("1a.8", [6], "a chunk may contain several messages and end in the middle of another", () => {
     const wire = bytes("+a\r\n+b\r\n$1\r\nc\r\n:4\r\n+e")
     const values = [simple("a"), simple("b"), bulk("c"), integer(4)]
-    matches(decode([wire]).values, values, format(wire))
-    matches(decode([wire, bytes("\r\n")]).values, [...values, simple("e")], `${format(wire)}, then "\\r\\n"`)
+    matches(decode([wire]).values, values, formatChunk(wire))
+    matches(decode([wire, bytes("\r\n")]).values, [...values, simple("e")], `${formatChunk(wire)}, then "\\r\\n"`)
   })
 
   check("1a.9", [6], "a stream that arrives byte by byte produces the same messages", () => {
@@ -149,9 +156,11 @@ group("1a", "Framing", () => {
       values: fc.array(anyValue, { minLength: 1, maxLength: 5 }),
       at: fc.array(fc.double({ min: 0, max: 0.999, noNaN: true }), { maxLength: 6 }),
     })
+
     const roundTrip = ({ values, at }: { values: readonly RespValue[]; at: readonly number[] }) => {
-      const chunks = cut(bytes(values.map(wireOf).join("")), at)
-      // `format` is too slow for so many.
+      const stream = bytes(values.map(wireOf).join(""))
+      const chunks = splitAt(stream, at)
+      // `formatChunk` is too slow for so many chunks.
       const scenario = chunks.map((chunk) => JSON.stringify(latin1(chunk))).join(", then ")
       matches(decode(chunks), { values, error: null }, scenario)
     }
@@ -162,6 +171,7 @@ group("1a", "Framing", () => {
     const inner = "a\r\nb\r\n$3\r\nfoo\r\n"
     const wire = `$${inner.length}\r\n${inner}\r\n+next\r\n`
     matches(decode([bytes(wire)]).values, [bulk(inner), simple("next")], show(wire))
+
     const halves = [bytes("$2\r\n\r"), bytes("\n\r\n")]
     matches(
       decode(halves).values,
@@ -183,11 +193,14 @@ group("1a", "Framing", () => {
   check("1a.13", [8], "an inline command is split into words at spaces and tabs", () => {
     const set = array(bulk("SET"), bulk("k"), bulk("v"))
     matches(decode([bytes("SET k v\r\n")]).values, [set], "“SET k v\\r\\n”")
+
     const grave = array(bulk("SET"), bulk("k"), bulk("\u00c3\u00a0"))
     matches(decode([bytes("SET k \u00c3\u00a0\r\n")]).values, [grave], "“SET k à” in UTF-8, whose second byte is A0")
+
     const quoted = array(bulk("ECHO"), bulk('"a'), bulk('b"'))
     matches(decode([bytes('ECHO "a b"\r\n')]).values, [quoted], 'ECHO "a b": quotes have no special meaning')
     matches(decode([bytes("  SET  k\tv \r\nPING\r\n")]).values, [set, array(bulk("PING"))], "several spaces and a tab")
+
     const pieces = [bytes("PI"), bytes("NG\r"), bytes("\n")]
     matches(decode(pieces).values, [array(bulk("PING"))], "“PING\\r\\n” in three chunks")
   })
@@ -195,6 +208,7 @@ group("1a", "Framing", () => {
   check("1a.14", [8], "an inline command may end with LF alone; an empty line produces no message", () => {
     matches(decode([bytes("PING\nPING\n")]).values, [array(bulk("PING")), array(bulk("PING"))], "“PING\\nPING\\n”")
     matches(decode([bytes("\r\n\n  \r\nPING\r\n")]).values, [array(bulk("PING"))], "empty lines, then “PING”")
+
     const signs = array(bulk("INCRBY"), bulk("*"), bulk("-1"))
     matches(decode([bytes(" \t\nINCRBY * -1\n")]).values, [signs], "a space and a tab, then “INCRBY * -1\\n”")
     matches(decode([bytes("\u00a0\n")]).values, [array(bulk("\u00a0"))], "a line with only the byte A0, a word")
@@ -235,9 +249,10 @@ group("1a", "Framing", () => {
 
   check("1a.15", [9], "`push` reports garbage as a protocol error instead of throwing", () => {
     for (const [wire, what] of malformed) requireProtocolError(wire, `${show(wire)}: ${what}`)
-    for (const byte of Array.from({ length: 32 }, (_, i) => String.fromCharCode(i)).filter(
-      (it) => !/[\t\n]/.test(it),
-    )) {
+
+    const controlBytes = Array.from({ length: 32 }, (_, code) => String.fromCharCode(code))
+    const forbidden = controlBytes.filter((byte) => byte !== "\t" && byte !== "\n")
+    for (const byte of forbidden) {
       for (const wire of [`${byte}\r\n`, `${byte}PING\r\n`, `PI${byte}NG\r\n`, `PING${byte}\r\n`]) {
         requireProtocolError(wire, `${JSON.stringify(wire)}: a control byte in an inline command`)
       }
@@ -272,6 +287,7 @@ group("1a", "Framing", () => {
     ] as const
     for (const [wire, what] of tooBig) requireProtocolError(wire, `limits ${show(limits)}; ${what}`, limits)
     requireProtocolError("$999999999999\r\n", "only maxDepth set; “$999999999999”", { maxDepth: 2 })
+
     const beyond = ["$16777217\r\n", "*65537\r\n", "*1\r\n".repeat(9), `+${"x".repeat(65_536)}\r\n`]
     for (const wire of [...beyond, "*1000000000\r\n", "$999999999999\r\n"]) {
       requireProtocolError(wire, `default limits; ${show(wire.slice(0, 40))}`)
@@ -281,14 +297,15 @@ group("1a", "Framing", () => {
   check("1a.19", [10], "a message exactly at the limits is accepted", () => {
     const limits = { maxLineBytes: 20, maxBulkBytes: 10, maxItems: 3, maxDepth: 2 }
     const wire = "$10\r\n0123456789\r\n*3\r\n:1\r\n:2\r\n*1\r\n:3\r\n+1234567890123456789\r\n"
-    for (const [chunks, how] of arrivals(wire)) {
+    for (const { chunks, how } of chunkings(wire)) {
       const { values, error } = decode([...chunks, ...chunks], limits)
       const scenario = `limits ${show(limits)}; ${show(wire)}, twice${how}`
       same(error, null, scenario)
       same(values.length, 6, `${scenario}: the number of messages`)
     }
-    for (const just of ["$16777216\r\n", "*65536\r\n", "*1\r\n".repeat(8), `+${"x".repeat(65_535)}\r\n`]) {
-      same(decode([bytes(just)]).error, null, `default limits; ${show(just.slice(0, 40))}`)
+
+    for (const atLimit of ["$16777216\r\n", "*65536\r\n", "*1\r\n".repeat(8), `+${"x".repeat(65_535)}\r\n`]) {
+      same(decode([bytes(atLimit)]).error, null, `default limits; ${show(atLimit.slice(0, 40))}`)
     }
   })
 
@@ -296,11 +313,13 @@ group("1a", "Framing", () => {
     const wire = "*2\r\n$3\r\nabc\r\n+de\r\n"
     for (let at = 1; at < wire.length; at++) {
       const decoder = new project.RespDecoder()
-      for (const text of [wire.slice(0, at >> 1), wire.slice(at >> 1, at)]) {
+      const middle = Math.floor(at / 2)
+      for (const text of [wire.slice(0, middle), wire.slice(middle, at)]) {
         const chunk = bytes(text)
         decoder.push(chunk)
         chunk.fill(0)
       }
+
       const scenario = `${show(wire.slice(0, at))} in two chunks, each overwritten after its push; then ${show(wire.slice(at))}`
       matches(decoder.push(bytes(wire.slice(at))).values, [array(bulk("abc"), simple("de"))], scenario)
     }

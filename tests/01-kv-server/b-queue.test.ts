@@ -2,7 +2,7 @@ import { awaiting, check, group, holds, refuses, rejects, same, show, turn } fro
 import { project } from "./project.ts"
 
 /** Whether the promise has resolved by the time all pending callbacks have run. A rejection fails the check. */
-const settled = (promise: Promise<unknown>): Promise<boolean> =>
+const isSettled = (promise: Promise<unknown>): Promise<boolean> =>
   Promise.race([promise.then(() => true), turn().then(() => false)])
 
 /** Takes `count` items, one after another. */
@@ -17,7 +17,11 @@ async function drain<T>(queue: AsyncIterable<T>, got: T[]): Promise<void> {
   for await (const item of queue) got.push(item)
 }
 
+const formatItems = (items: readonly unknown[]): string => items.map((item) => show(item)).join(", ")
+
 const upTo = (n: number): readonly number[] => Array.from({ length: n }, (_, i) => i)
+
+/** Sorts numbers. A faulty queue may return other values, which must not make the comparison throw. */
 const sorted = (items: readonly number[]): readonly number[] =>
   items.toSorted((a, b) => (typeof a === "number" && typeof b === "number" ? a - b : 0))
 
@@ -28,13 +32,15 @@ function play(calls: readonly string[]) {
   const done: string[] = []
   let pushed = 0
   let isClosed = false
+
   for (const call of calls) {
     done.push(call === "push" ? `push ${pushed}` : call)
     if (call === "close") {
       queue.close()
       isClosed = true
     } else if (call === "shift") {
-      const at = got.push("nothing yet") - 1
+      const at = got.length
+      got.push("nothing yet")
       queue.shift().then(
         (item) => (got[at] = item),
         () => (got[at] = "a rejection"),
@@ -42,12 +48,16 @@ function play(calls: readonly string[]) {
     } else if (isClosed) {
       refuses(() => queue.push(pushed), "QueueClosed", [], done.join(", "))
     } else {
-      queue.push(pushed++)
+      queue.push(pushed)
+      pushed++
     }
+
     // A waiting call may take its item a little later, so `size` is certain only if no call has had to wait.
     if (got.length === 0) same(queue.size, pushed, `${done.join(", ")}: size`)
   }
-  const expected = got.map((_, i) => (i < pushed ? i : isClosed ? "a rejection" : "nothing yet"))
+
+  const withoutItem = isClosed ? "a rejection" : "nothing yet"
+  const expected = got.map((_, i) => (i < pushed ? i : withoutItem))
   return { got, expected, scenario: done.join(", ") }
 }
 
@@ -63,8 +73,9 @@ group("1b", "An asynchronous queue", () => {
   check("1b.2", [12, 13], "`shift` waits for an item", async () => {
     const queue = new project.AsyncQueue<number>()
     const item = queue.shift()
-    same(await settled(item), false, "shift on an empty queue, nothing pushed yet: whether the promise is settled")
+    same(await isSettled(item), false, "shift on an empty queue, nothing pushed yet: whether the promise is settled")
     same(queue.size, 0, "size while a call to shift is waiting")
+
     queue.push(7)
     same(await item, 7, "shift on an empty queue, then push 7")
     same(queue.size, 0, "size afterwards: the item went to the waiting call")
@@ -82,10 +93,11 @@ group("1b", "An asynchronous queue", () => {
     const items = [undefined, null, 0, false, ""]
     for (const item of items) queue.push(item)
     same(queue.size, 5, "size after pushing undefined, null, 0, false and the empty string")
+
     for (const item of items) {
       const shifted = queue.shift()
-      const scenario = `push ${items.map((each) => show(each)).join(", ")}; shift until ${show(item)} is next`
-      holds(await settled(shifted), scenario, show(item), "nothing: shift is still waiting")
+      const scenario = `push ${formatItems(items)}; shift until ${show(item)} is next`
+      holds(await isSettled(shifted), scenario, show(item), "nothing: shift is still waiting")
       same(await shifted, item, scenario)
     }
   })
@@ -97,6 +109,7 @@ group("1b", "An asynchronous queue", () => {
       queue.push(i)
       if (i % 7 === 0) await Promise.resolve()
     }
+
     const got = await Promise.all(takers)
     for (const items of got) same(items, sorted(items), "ten consumers take a hundred items each: one consumer's items")
     same(sorted(got.flat()), upTo(1000), "ten consumers take a hundred items each: all items taken")
@@ -114,7 +127,9 @@ group("1b", "An asynchronous queue", () => {
   check("1b.7", [16], "`close` rejects pending `shift` calls", async () => {
     const queue = new project.AsyncQueue<string>()
     const waiting = [queue.shift(), queue.shift()]
-    const refused = waiting.map((each) => rejects(each, "QueueClosed", [], "two shifts on an empty queue, then close"))
+    const refused = waiting.map((shift) =>
+      rejects(shift, "QueueClosed", [], "two shifts on an empty queue, then close"),
+    )
     queue.close()
     await Promise.all(refused)
   })
@@ -132,6 +147,7 @@ group("1b", "An asynchronous queue", () => {
   check("1b.9", [17], "`for await` takes every item and ends when the queue is closed and empty", async () => {
     const queue = new project.AsyncQueue<number>()
     const got: number[] = []
+
     queue.push(1)
     const loop = drain(queue, got)
     queue.push(2)
@@ -160,6 +176,7 @@ group("1b", "An asynchronous queue", () => {
       break
     }
     same(queue.size, 2, "size after `break` in the first iteration")
+
     queue.push(4)
     same(await take(queue, 3), [2, 3, 4], "`break`, push 4, then three shifts")
   })
@@ -182,7 +199,7 @@ group("1b", "An asynchronous queue", () => {
     for (const item of items) queue.push(item)
     queue.close()
     await loop
-    same(got, items, `start a loop; push ${items.map((each) => show(each)).join(", ")}; close`)
+    same(got, items, `start a loop; push ${formatItems(items)}; close`)
   })
 
   check("1b.14", [12, 13, 14, 15, 16], "every order of four calls of `push`, `shift` and `close` works", async () => {
@@ -190,6 +207,7 @@ group("1b", "An asynchronous queue", () => {
     for (let i = 0; i < 4; i++) {
       orders = orders.flatMap((order) => ["push", "shift", "close"].map((call) => [...order, call]))
     }
+
     const runs = orders.map(play)
     await turn()
     for (const { got, expected, scenario } of runs) same(got, expected, `${scenario}: what each shift has returned`)

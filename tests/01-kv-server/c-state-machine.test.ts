@@ -1,8 +1,9 @@
+// The notation of the rows is explained in `machine-rows.ts`.
 import { check, forSeeds, group, holds, matches, same, show } from "#suite"
 import type { Command, RespValue } from "../../projects/01-kv-server/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { machineRow, machineRows } from "./machine-rows.ts"
-import { array, bulk, command, integer, nothing, project, run } from "./project.ts"
+import { array, bulk, command, integer, nothing, project, lastResultOf } from "./project.ts"
 import { error, isBytes, requireReply, StoreModel } from "./store-model.ts"
 
 /** Starts a state machine and returns a function that runs commands on it. */
@@ -14,6 +15,7 @@ const start = () => {
     return applied.result
   }
 }
+
 const row = machineRow(start)
 const rows = machineRows(start)
 
@@ -39,15 +41,31 @@ function anyCommand(random: Random): Command {
     ["ECHO", value()],
     ["NONE", key()],
   ]
+
   const [name = "", ...args] = random.pick(choices)
   return { name: random.chance(0.2) ? name.toLowerCase() : name, args }
 }
 
 /** All strings of up to `length` of the given characters. */
-const stringsOf = (characters: readonly string[], length: number): readonly string[] =>
-  length === 0
-    ? [""]
-    : ["", ...characters.flatMap((first) => stringsOf(characters, length - 1).map((rest) => first + rest))]
+function stringsOf(characters: readonly string[], length: number): readonly string[] {
+  if (length === 0) return [""]
+
+  const shorter = stringsOf(characters, length - 1)
+  const nonEmpty = characters.flatMap((first) => shorter.map((rest) => first + rest))
+  return ["", ...nonEmpty]
+}
+
+/** Applies commands to the empty state, and returns all results and the last state. */
+function applyAll(commands: readonly Command[]) {
+  let state = project.emptyState
+  const results: RespValue[] = []
+  for (const next of commands) {
+    const applied = project.apply(state, next)
+    state = applied.state
+    results.push(applied.result)
+  }
+  return { results, state }
+}
 
 group("1c", "The state machine", () => {
   rows(`
@@ -74,8 +92,8 @@ group("1c", "The state machine", () => {
   check("1c.20", [19], "INCR and INCRBY refuse a value that is not a whole number", () => {
     for (const text of ["abc", "12abc", "abc12", "1.5", "1 2", "1-2", "-", "", " ", "NaN", "Infinity"]) {
       const { state } = project.apply(project.emptyState, { name: "SET", args: ["n", text] })
-      for (const each of [command("INCR n"), command("INCRBY n 2"), { name: "INCRBY", args: ["m", text] }]) {
-        matches(project.apply(state, each).result, error(notInteger), `SET n ${show(text)}; ${show(each)}`)
+      for (const increment of [command("INCR n"), command("INCRBY n 2"), { name: "INCRBY", args: ["m", text] }]) {
+        matches(project.apply(state, increment).result, error(notInteger), `SET n ${show(text)}; ${show(increment)}`)
       }
     }
   })
@@ -85,6 +103,7 @@ group("1c", "The state machine", () => {
       row(`SET n ${text} | INCR n = ${notInteger}`)
       row(`INCRBY n ${text} = ${notInteger}`)
     }
+
     for (const text of ["", " 1", "1 ", "1\n"]) {
       const { state } = project.apply(project.emptyState, { name: "SET", args: ["n", text] })
       const { result } = project.apply(state, command("INCR n"))
@@ -98,7 +117,7 @@ group("1c", "The state machine", () => {
     row(`SET n ${min} | INCR n = -9223372036854775807 | INCRBY n -1 = ${min} | INCRBY n -1 = ${overflow}`)
     row(`SET n -1 | INCRBY n 9223372036854775808 = ${notInteger}`)
     row(`SET n 9223372036854775808 | INCR n = ${notInteger}`)
-    matches(run(`SET n ${max}`, "INCR n"), error(overflow), `SET n ${max}; INCR n`)
+    matches(lastResultOf(`SET n ${max}`, "INCR n"), error(overflow), `SET n ${max}; INCR n`)
   })
 
   check("1c.17", [18, 21], "the empty string is a valid value", () => {
@@ -124,10 +143,11 @@ group("1c", "The state machine", () => {
 
   check("1c.22", [22], "every short pattern matches the right keys", () => {
     const keys = [...stringsOf(["a", "b"], 3), "*", "*a", "A"].toSorted()
-    let state = project.emptyState
-    for (const key of keys) state = project.apply(state, { name: "SET", args: [key, "x"] }).state
+    const { state } = applyAll(keys.map((key) => ({ name: "SET", args: [key, "x"] })))
+
     for (const pattern of stringsOf(["a", "*", "?"], 3)) {
-      const wanted = new RegExp(`^${pattern.replaceAll("?", ".").replaceAll("*", ".*")}$`)
+      const source = pattern.replaceAll("?", ".").replaceAll("*", ".*")
+      const wanted = new RegExp(`^${source}$`)
       const { result } = project.apply(state, { name: "KEYS", args: [pattern] })
       const expected = array(...keys.filter((key) => wanted.test(key)).map(bulk))
       matches(result, expected, `the keys are ${show(keys)}; KEYS ${show(pattern)}`)
@@ -140,11 +160,12 @@ group("1c", "The state machine", () => {
     row("SET a+ x | SET aa x | KEYS a+ = [a+]")
     row("SET a x | SET a? x | KEYS a? = [a?]")
     for (const key of ["a(b", "^a", "a$", "{a}", "a)"]) row(`SET ${key} x | SET a x | KEYS ${key} = [${key}]`)
-    matches(run("SET a|b x", "SET a x", "KEYS a|b"), array(bulk("a|b")), "SET a|b x; SET a x; KEYS a|b")
+    matches(lastResultOf("SET a|b x", "SET a x", "KEYS a|b"), array(bulk("a|b")), "SET a|b x; SET a x; KEYS a|b")
     row(`SET ${"a".repeat(60)} x | KEYS *a*a*a*a*a*a*a*a*a*ab = []`)
     row("SET mississippi x | KEYS *iss*ip* = [mississippi] | KEYS m*ss?p = []")
     row("SET a\\b x | KEYS a\\* = [a\\b]")
     row("SET abc x | KEYS b = [] | KEYS c = [] | KEYS a = [] | KEYS bc = [] | KEYS ab = []")
+
     const { state } = project.apply(project.emptyState, { name: "SET", args: ["two\nlines", "x"] })
     const { result } = project.apply(state, command("KEYS two*"))
     same(project.apply(state, command("KEYS two?lines")).result, result, "a key with a line break; KEYS two?lines")
@@ -153,8 +174,13 @@ group("1c", "The state machine", () => {
 
   check("1c.10", [23], "an unknown command or the wrong argument count returns an error instead of throwing", () => {
     row("NOPE = ERR unknown command | constructor = ERR unknown command")
-    const exact = { GET: 1, SET: 2, INCR: 1, INCRBY: 2, CAS: 3, KEYS: 1, ECHO: 1 }
-    const wrong = Object.entries(exact).flatMap(([name, n]) => [n - 1, n + 1].map((count) => name + " x".repeat(count)))
+
+    const arities = { GET: 1, SET: 2, INCR: 1, INCRBY: 2, CAS: 3, KEYS: 1, ECHO: 1 }
+    const withArguments = (name: string, count: number) => name + " x".repeat(count)
+    const wrong = Object.entries(arities).flatMap(([name, n]) => [
+      withArguments(name, n - 1),
+      withArguments(name, n + 1),
+    ])
     for (const line of [...wrong, "DEL", "EXISTS", "PING x x"]) row(`${line} = ERR wrong number of arguments`)
   })
 
@@ -179,6 +205,7 @@ group("1c", "The state machine", () => {
     const first = project.apply(project.emptyState, command("SET k old")).state
     const second = project.apply(first, command("SET k new")).state
     project.apply(second, command("DEL k"))
+
     matches(project.apply(first, command("GET k")).result, bulk("old"), "GET on the state before the second SET")
     matches(project.apply(second, command("GET k")).result, bulk("new"), "GET on the state before the DEL")
     matches(project.apply(project.emptyState, command("GET k")).result, nothing, "GET on the empty state")
@@ -188,16 +215,7 @@ group("1c", "The state machine", () => {
     forSeeds(1, 2, (seed) => {
       const random = new Random(seed)
       const commands = Array.from({ length: 60 }, () => anyCommand(random))
-      const play = () => {
-        let state = project.emptyState
-        const results = commands.map((each) => {
-          const applied = project.apply(state, each)
-          state = applied.state
-          return applied.result
-        })
-        return { results, state }
-      }
-      same(play(), play(), "the same 60 commands applied twice")
+      same(applyAll(commands), applyAll(commands), "the same 60 commands applied twice")
     })
   })
 
@@ -207,11 +225,14 @@ group("1c", "The state machine", () => {
       const model = new StoreModel()
       let state = project.emptyState
       let scenario = "starting from the empty state:"
+
       for (let i = 0; i < 25; i++) {
-        const each = anyCommand(random)
-        scenario += `\n${each.name} ${each.args.map((arg) => JSON.stringify(arg)).join(" ")}`
-        const applied = project.apply(state, each)
-        requireReply(applied.result, model.do(each), scenario)
+        const next = anyCommand(random)
+        const quotedArgs = next.args.map((arg) => JSON.stringify(arg))
+        scenario += `\n${next.name} ${quotedArgs.join(" ")}`
+
+        const applied = project.apply(state, next)
+        requireReply(applied.result, model.do(next), scenario)
         state = applied.state
       }
     })
@@ -221,8 +242,11 @@ group("1c", "The state machine", () => {
     const answer = start()
     const model = new StoreModel()
     const keys = Array.from({ length: 300 }, (_, i) => `key${i * 7919}`)
-    const lines = [...keys.map((key, i) => `SET ${key} ${i}`), `DEL ${keys.slice(100, 200).join(" ")}`]
-    for (const line of [...lines, ...keys.map((key) => `GET ${key}`), "KEYS *"]) {
+    const sets = keys.map((key, i) => `SET ${key} ${i}`)
+    const deletion = `DEL ${keys.slice(100, 200).join(" ")}`
+    const gets = keys.map((key) => `GET ${key}`)
+
+    for (const line of [...sets, deletion, ...gets, "KEYS *"]) {
       requireReply(
         answer(line),
         model.do(command(line)),
@@ -232,12 +256,12 @@ group("1c", "The state machine", () => {
   })
 
   check("1c.15", [26], "a state is plain JSON: it can be stored and loaded", () => {
-    let state = project.emptyState
-    for (const line of ["SET a 1", "INCR n", "SET b x", "DEL a"]) state = project.apply(state, command(line)).state
-    const loaded: unknown = JSON.parse(
-      JSON.stringify(state, (_, part: unknown) => (typeof part === "bigint" ? "a bigint" : part)),
-    )
+    const { state } = applyAll(["SET a 1", "INCR n", "SET b x", "DEL a"].map(command))
+    // A bigint would make `JSON.stringify` throw. Replacing it makes the comparison fail instead.
+    const stored = JSON.stringify(state, (_, part: unknown) => (typeof part === "bigint" ? "a bigint" : part))
+    const loaded: unknown = JSON.parse(stored)
     same(loaded, state, "the state after a JSON round trip")
+
     for (const line of ["GET a", "GET b", "GET n", "KEYS *"]) {
       same(
         project.apply(loaded, command(line)).result,
@@ -251,9 +275,11 @@ group("1c", "The state machine", () => {
     for (const key of ["__proto__", "constructor", "toString", "", "\u0000\u00ff", "\r\n", " k "]) {
       const get = { name: "GET", args: [key] }
       matches(project.apply(project.emptyState, get).result, nothing, `GET ${show(key)} on the empty state`)
+
       const { state } = project.apply(project.emptyState, { name: "SET", args: [key, "v"] })
       matches(project.apply(state, get).result, bulk("v"), `SET ${show(key)} v; GET ${show(key)}`)
       matches(project.apply(state, command("KEYS *")).result, array(bulk(key)), `SET ${show(key)} v; KEYS *`)
+
       const gone = project.apply(state, { name: "DEL", args: [key] })
       matches(gone.result, integer(1), `SET ${show(key)} v; DEL ${show(key)}`)
       matches(project.apply(gone.state, get).result, nothing, `SET, DEL, GET ${show(key)}`)
@@ -261,14 +287,9 @@ group("1c", "The state machine", () => {
   })
 
   check("1c.18", [26, 27], "unusual keys survive a JSON round trip and the deletion of other keys", () => {
-    let state = project.emptyState
-    for (const args of [
-      ["__proto__", "v"],
-      ["x", "1"],
-    ]) {
-      state = project.apply(state, { name: "SET", args }).state
-    }
-    state = JSON.parse(JSON.stringify(project.apply(state, command("DEL x")).state))
+    const original = applyAll(["SET __proto__ v", "SET x 1", "DEL x"].map(command)).state
+    const state: unknown = JSON.parse(JSON.stringify(original))
+
     matches(
       project.apply(state, command("GET __proto__")).result,
       bulk("v"),

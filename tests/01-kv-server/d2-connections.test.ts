@@ -2,7 +2,7 @@ import { once } from "node:events"
 import { createConnection } from "node:net"
 import { awaiting, check, group, same } from "#suite"
 import { project } from "./project.ts"
-import { endOf, openHalves, secondHost } from "./sockets.ts"
+import { waitForEnd, openHalfClosable, secondHost } from "./sockets.ts"
 import { request, startServer, Wire } from "./wire.ts"
 
 group("1d", "The server", () => {
@@ -15,13 +15,18 @@ group("1d", "The server", () => {
       const other = await Wire.open(port, after)
       const value = "x".repeat(32_768)
       await other.ask("SET", "big", value)
-      const slow = openHalves(after, port).end(request("GET", "big").repeat(200))
-      for (let i = 0; i < 10; i++) await other.ask("PING")
+
+      const slow = openHalfClosable(after, port).end(request("GET", "big").repeat(200))
+      await other.roundTrips(10)
+
       let received = 0
-      await endOf(slow.on("data", (data: Buffer) => (received += data.length)))
+      slow.on("data", (data: Buffer) => (received += data.length))
+      await waitForEnd(slow)
+
       const scenario =
         "a client requests a 32 KiB value 200 times, closes its half of the connection, and only then reads"
-      same(received / `$32768\r\n${value}\r\n`.length, 200, `${scenario}: the number of replies`)
+      const replyBytes = `$32768\r\n${value}\r\n`.length
+      same(received / replyBytes, 200, `${scenario}: the number of replies`)
     },
   )
 
@@ -32,18 +37,21 @@ group("1d", "The server", () => {
     async ({ after }) => {
       const { port } = await startServer(after)
       const other = await Wire.open(port, after)
+
       for (const last of ["QUIT", "POST / HTTP/1.1", "$oops"]) {
-        const socket = openHalves(after, port)
+        const socket = openHalfClosable(after, port)
         socket.resume().write(`${last}\r\nINCR n\r\n`)
-        await endOf(socket)
+        await waitForEnd(socket)
+
         socket.write("INCR n\r\n")
-        for (let i = 0; i < 3; i++) await other.ask("PING")
+        await other.roundTrips(3)
         same(
           await other.ask("GET", "n"),
           "$-1\r\n",
           `one client sends ${last}, INCR n, and later INCR n again; another sends GET n`,
         )
       }
+
       other.send("INCR n\r\nQUIT\r\n")
       same(await other.untilEnd(), ":1\r\n+OK\r\n", "INCR n and QUIT, sent at once: the replies")
     },
@@ -51,25 +59,30 @@ group("1d", "The server", () => {
 
   check("1d.23", [29, 34], "each connection has its own protocol version", async ({ after }) => {
     const { port } = await startServer(after)
-    const newer = openHalves(after, port)
+    const newer = openHalfClosable(after, port)
     let received = ""
-    newer.on("data", (data: Buffer) => (received += data.toString())).write("HELLO 3\r\nGET none\r\nPING\r\n")
+    newer.on("data", (data: Buffer) => (received += data.toString()))
+
+    newer.write("HELLO 3\r\nGET none\r\nPING\r\n")
     while (!received.endsWith("+PONG\r\n")) await awaiting("the replies to HELLO 3, GET and PING", once(newer, "data"))
     same(received.slice(-10), "_\r\n+PONG\r\n", "HELLO 3, GET none, PING: the last two replies")
+
     const older = await Wire.open(port, after)
     same(await older.ask("GET", "none"), "$-1\r\n", "one client has sent HELLO 3; another sends GET none")
   })
 
   check("1d.18", [33], "the server listens only on 127.0.0.1, so other machines cannot connect", async ({ after }) => {
     const { port } = await startServer(after)
+
     // macOS has no 127.0.0.2 and lets such a connection wait forever, so this waits for replies instead of a refusal.
     const accepted: string[] = []
     for (const host of ["127.0.0.2", "::1"]) {
       const socket = createConnection({ port, host }, () => accepted.push(host)).on("error", () => undefined)
       after(() => socket.destroy())
     }
+
     const wire = await Wire.open(port, after)
-    for (let i = 0; i < 20; i++) await wire.ask("PING")
+    await wire.roundTrips(20)
     same(accepted.toSorted(), [], "which of this machine's other addresses, 127.0.0.2 and ::1, accept a connection")
   })
 
@@ -77,7 +90,9 @@ group("1d", "The server", () => {
     const host = await secondHost()
     const server = await project.startServer({ port: 0, host })
     after(() => server.close())
-    const connected = once(openHalves(after, server.port, host), "connect").then(() => "connected", String)
+
+    const socket = openHalfClosable(after, server.port, host)
+    const connected = once(socket, "connect").then(() => "connected", String)
     same(
       await awaiting("a connection", connected),
       "connected",

@@ -1,3 +1,4 @@
+import type { Socket } from "node:net"
 import { awaiting, check, group, matches, rejects, same, turns, until } from "#suite"
 import { bulk, integer, nothing, project, simple } from "./project.ts"
 import { listen, secondHost, type Listener } from "./sockets.ts"
@@ -28,18 +29,20 @@ group("1e", "The client", () => {
     matches(await client.command("GET", "k"), bulk("a\r\nb\u00ff"), "GET k")
     matches(await client.command("GET", "none"), nothing, "GET none")
     matches(await client.command("INCR", "n"), integer(1), "INCR n")
+
     const error = await client.command("NOPE")
     same(error.type, "error", "the type of the reply to NOPE")
   })
 
   check("1e.3", [36], "commands are pipelined, and each gets its own reply", async ({ after }) => {
-    const expected = Array.from({ length: 50 }, (_, i) => request("GET", String(i))).join("")
+    const numbers = Array.from({ length: 50 }, (_, i) => String(i))
+    const expected = numbers.map((number) => request("GET", number)).join("")
     const server = await fakeServer(after, (socket) => {
       if (server.received() !== expected) return
-      for (let i = 0; i < 50; i++) socket.write(`$${String(i).length}\r\n${i}\r\n`)
+      for (const number of numbers) socket.write(`$${number.length}\r\n${number}\r\n`)
     })
     const client = await connect(server.port, after)
-    const numbers = Array.from({ length: 50 }, (_, i) => String(i))
+
     const all = Promise.all(numbers.map((number) => client.command("GET", number)))
     const replies = await awaiting(
       "50 replies from a server that replies only after it has received all 50 commands",
@@ -55,6 +58,7 @@ group("1e", "The client", () => {
       setImmediate(() => socket.write("r\r\n$3\r\nsec\r\n"))
     })
     const client = await connect(server.port, after)
+
     const replies = await Promise.all([client.command("A"), client.command("B")])
     matches(replies, [bulk("fir"), bulk("sec")], "A and B; the replies arrive in two pieces")
   })
@@ -64,6 +68,7 @@ group("1e", "The client", () => {
       if (server.received().endsWith(request("C"))) socket.destroy()
     })
     const client = await connect(server.port, after)
+
     const scenario = "A, B and C sent; the server disconnects without replying"
     const waiting = ["A", "B", "C"].map((name) => rejects(client.command(name), "ConnectionLost", [], scenario))
     await Promise.all(waiting)
@@ -76,8 +81,10 @@ group("1e", "The client", () => {
       else socket.destroy()
     })
     const client = await connect(server.port, after)
+
     const scenario = "INCR n; the server disconnects without replying"
     await rejects(client.command("INCR", "n"), "ConnectionLost", [], scenario)
+
     answers = true
     matches(await client.command("PING"), ok, `${scenario}; then PING`)
     same(server.received(), request("INCR", "n") + request("PING"), `${scenario}; then PING: what the server received`)
@@ -87,6 +94,7 @@ group("1e", "The client", () => {
     const first = await fakeServer(after, (socket) => socket.write("+one\r\n"))
     const client = await connect(first.port, after)
     matches(await client.command("A"), simple("one"), "A, to the first server")
+
     await first.close()
     const second = await fakeServer(
       after,
@@ -95,6 +103,7 @@ group("1e", "The client", () => {
       },
       first.port,
     )
+
     await turns() // wait until the client detects that the connection is lost
     const replies = await Promise.all([client.command("B"), client.command("C"), client.command("D")])
     matches(replies, [integer(1), integer(2), integer(3)], "B, C, D concurrently, after the server was restarted")
@@ -105,15 +114,19 @@ group("1e", "The client", () => {
     const server = await fakeServer(after, (socket) => socket.write("+OK\r\n"))
     const client = await connect(server.port, after)
     await client.command("A")
+
     await server.close()
     await turns() // wait until the client detects that the connection is lost
     await rejects(client.command("B"), "NotConnected", [], "A; the server stops; B")
     await rejects(client.command("C"), "NotConnected", [], "A; the server stops; B; C")
+
     const back = await fakeServer(after, (socket) => socket.write("+back\r\n"), server.port)
     matches(await client.command("D"), simple("back"), "A; the server stops; B; C; the server is restarted; D")
+
     await back.close()
     await turns()
     await rejects(client.command("E"), "NotConnected", [], "the server stops for the second time; E")
+
     const closed = await client.close().then(() => "it resolves", String)
     same(closed, "it resolves", "a command has failed to reconnect; close")
   })
@@ -129,6 +142,7 @@ group("1e", "The client", () => {
     const client = await connect(server.port, after)
     const waiting = rejects(client.command("A"), "ConnectionLost", [], "A, to a server that is stuck; close")
     await until("the command A to arrive", () => server.sockets.some(({ bytesRead }) => bytesRead > 0))
+
     const ended = waiting.then(() => readToEnd(server, "the connection to end after close"))
     await Promise.all([client.close(), ended])
     await rejects(client.command("B"), "NotConnected", [], "close; B")
@@ -146,6 +160,7 @@ group("1e", "The client", () => {
     const client = await connect((await startServer(after)).port, after)
     await rejects(client.command(), undefined, [], "command() with no arguments")
     matches(await client.command("PING"), simple("PONG"), "command() with no arguments; then PING")
+
     await rejects(client.command("ECHO", "€"), undefined, [], "an argument that contains “€”")
     matches(await client.command("PING"), simple("PONG"), "an argument that contains “€”; then PING")
   })
@@ -156,6 +171,7 @@ group("1e", "The client", () => {
       else socket.end("$10\r\nhalf")
     })
     const client = await connect(server.port, after)
+
     await rejects(client.command("A"), "ConnectionLost", [], "A; half a reply, then the connection ends")
     await turns() // wait until the client detects that the connection is lost
     matches(
@@ -170,6 +186,7 @@ group("1e", "The client", () => {
       if (server.received().endsWith(request("B"))) socket.write("+one\r\n$oops\r\n")
     })
     const client = await connect(server.port, after)
+
     const replies = await Promise.allSettled([client.command("A"), client.command("B")])
     const expected = [{ status: "fulfilled", value: simple("one") }, { status: "rejected" }]
     matches(replies, expected, "A, B; the server sends +one and garbage: the results")
@@ -180,6 +197,7 @@ group("1e", "The client", () => {
       data.includes("A") ? socket.resetAndDestroy() : socket.write("+OK\r\n"),
     )
     const client = await connect(server.port, after)
+
     for (const round of [1, 2, 3]) {
       const scenario = `round ${round}: A; the server resets the connection`
       await rejects(client.command("A"), "ConnectionLost", [], scenario)
@@ -196,12 +214,17 @@ group("1e", "The client", () => {
         const server = await fakeServer(after, (socket) => socket.destroy())
         const client = await connect(server.port, after)
         await rejects(client.command("A"), "ConnectionLost", [], "A; the server disconnects")
+
         const scenario = "A; the server disconnects; B, which has to reconnect; close, before the connection is made"
         const waiting = rejects(client.command("B"), "NotConnected", [], scenario)
-        if (isConnecting) for (let i = 0; i < 10; i++) await Promise.resolve()
+        if (isConnecting) {
+          // Microtasks let the client begin to connect, but give the connection no time to be made.
+          for (let i = 0; i < 10; i++) await Promise.resolve()
+        }
         await Promise.all([client.close(), waiting])
+
         await turns()
-        await until("every connection to end after close", server.isAlone)
+        await until("every connection to end after close", server.areAllClosed)
         same(server.received(), request("A"), `${scenario}: what the server received`)
       }
     },
@@ -209,14 +232,16 @@ group("1e", "The client", () => {
 
   check("1e.17", [35, 38, 39], "the client connects and reconnects to the given host", async ({ after }) => {
     const host = await secondHost()
-    const { port } = await listen(
-      after,
-      0,
-      (socket) => socket.on("data", (data) => (data.includes("B") ? socket.destroy() : socket.write("+OK\r\n"))),
-      host,
-    )
+    const onConnection = (socket: Socket) => {
+      socket.on("data", (data) => {
+        if (data.includes("B")) socket.destroy()
+        else socket.write("+OK\r\n")
+      })
+    }
+    const { port } = await listen(after, 0, onConnection, host)
     const client = await project.connect({ port, host })
     after(() => client.close())
+
     matches(await client.command("A"), ok, `A, to a server at ${host}`)
     await rejects(client.command("B"), "ConnectionLost", [], "A; B; the server disconnects")
     matches(await client.command("C").catch(String), ok, `A, to a server at ${host}; B; the server disconnects; C`)
@@ -229,9 +254,11 @@ group("1f", "Concurrent increments", () => {
     const one = await connect(port, after)
     const two = await connect(port, after)
     await one.command("SET", "n", "0")
+
     const a = await one.command("GET", "n")
     const b = await two.command("GET", "n")
     matches([a, b], [bulk("0"), bulk("0")], "both clients GET n")
+
     await one.command("SET", "n", "1")
     await two.command("SET", "n", "1")
     matches(await one.command("GET", "n"), bulk("1"), "both clients add 1 to what they read and SET the result: GET n")

@@ -1,27 +1,40 @@
+/**
+ * The notation for checks of a state machine. Headings are as in `tests/raft/rows.ts`. A row is a series of requests to
+ * a new machine, each with its expected reply:
+ *
+ *     SET k v = OK | INCR k = ERR value is not an integer | GET k = "v" | GET x = null | KEYS * = [k]
+ *
+ * A bulk string is in quotes, an array is in brackets, and simple strings and integers are bare. Of an error, only the
+ * start needs to be given. A request without ` = ` may get any reply.
+ */
 import { same } from "#suite"
 import type { RespValue } from "../../projects/01-kv-server/contract.ts"
 import { checksOf, reader } from "../raft/rows.ts"
 
-/**
- * A row of requests to a state machine, each with its expected reply. For an error reply, only a prefix needs to be
- * given.
- *
- *     SET k v = OK | INCR k = ERR value is not an integer | GET k = "v" | GET x = null | KEYS * = [k]
- */
-export const machineRow = (start: () => (request: string) => RespValue) =>
-  reader((cells) => {
-    const answer = start()
-    const steps = cells.map((cell) => cell.split(" = "))
-    for (const [i, [request = "", expected]] of steps.entries()) {
-      const reply = answer(request)
+/** Starts a state machine, and returns a function that runs one request on it. */
+type StartMachine = () => (request: string) => RespValue
+
+/** Returns a function that checks a single row. */
+export function machineRow(start: StartMachine) {
+  return reader((cells) => {
+    const execute = start()
+    const requests: string[] = []
+
+    for (const cell of cells) {
+      const [request = "", expected] = cell.split(" = ")
+      requests.push(request)
+      const reply = execute(request)
+      if (expected === undefined) continue
+
       const got = formatValue(reply)
-      const isRight = reply.type === "error" && expected !== undefined && got.startsWith(expected)
-      const scenario = steps.slice(0, i + 1).map(([each]) => each)
-      if (expected !== undefined && !isRight) same(got, expected, scenario.join("; "))
+      const isExpectedError = reply.type === "error" && got.startsWith(expected)
+      if (!isExpectedError) same(got, expected, requests.join("; "))
     }
   })
+}
 
-export const machineRows = (start: Parameters<typeof machineRow>[0]) => checksOf(machineRow(start))
+/** Returns a function that defines checks from headings and rows. */
+export const machineRows = (start: StartMachine) => checksOf(machineRow(start))
 
 export function formatValue(reply: RespValue): string {
   switch (reply.type) {
@@ -29,8 +42,10 @@ export function formatValue(reply: RespValue): string {
       return "null"
     case "bulk":
       return `"${reply.value}"`
-    case "array":
-      return `[${reply.items.map((item) => ("value" in item ? item.value : item.type)).join(" ")}]`
+    case "array": {
+      const items = reply.items.map((item) => ("value" in item ? item.value : item.type))
+      return `[${items.join(" ")}]`
+    }
     default:
       return reply.value
   }

@@ -65,13 +65,17 @@ export function command(line: string): Command {
  * Applies commands in order, starting from the empty state.
  * @returns the last result
  */
-export function run(...lines: readonly string[]): RespValue {
+export function lastResultOf(...lines: readonly string[]): RespValue {
   let state = project.emptyState
   let result: RespValue = nothing
-  for (const line of lines) ({ state, result } = project.apply(state, command(line)))
+  for (const line of lines) {
+    const applied = project.apply(state, command(line))
+    state = applied.state
+    result = applied.result
+  }
   return result
 }
 
-export function format(chunk: Uint8Array): string {
+export function formatChunk(chunk: Uint8Array): string {
   return show(latin1(chunk))
 }

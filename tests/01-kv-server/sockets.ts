@@ -1,15 +1,15 @@
-import { once } from "node:events"
-import { createConnection, createServer, type AddressInfo, type Socket } from "node:net"
-import { awaiting, fail, type After } from "#suite"
-
 /**
  * Socket helpers shared with later suites. They do not use the code under test, and each socket is closed when the
  * check ends.
  */
+import { once } from "node:events"
+import { createConnection, createServer, type AddressInfo, type Socket } from "node:net"
+import { awaiting, fail, type After } from "#suite"
 
 export async function openSocket(after: After, port: number): Promise<Socket> {
   const socket = createConnection({ port, host: "127.0.0.1", noDelay: true })
   after(() => socket.destroy())
+
   const refused = (error: unknown) =>
     fail(
       "broken",
@@ -20,15 +20,17 @@ export async function openSocket(after: After, port: number): Promise<Socket> {
 }
 
 /** Opens a connection whose two directions end separately. */
-export function openHalves(after: After, port: number, host = "127.0.0.1"): Socket {
+export function openHalfClosable(after: After, port: number, host = "127.0.0.1"): Socket {
   const socket = createConnection({ port, host, allowHalfOpen: true }).on("error", () => undefined)
   after(() => socket.destroy())
   return socket
 }
 
 /** Resolves when the server has ended its side of the connection, or has reset it. */
-export const endOf = (socket: Socket): Promise<unknown> =>
-  awaiting("the server to end the connection", new Promise((resolve) => socket.on("end", resolve).on("close", resolve)))
+export function waitForEnd(socket: Socket): Promise<unknown> {
+  const ended = new Promise((resolve) => socket.on("end", resolve).on("close", resolve))
+  return awaiting("the server to end the connection", ended)
+}
 
 export interface Listener {
   readonly port: number
@@ -52,6 +54,7 @@ export async function listen(
   })
   server.listen(port, host)
   await once(server, "listening")
+
   const close = async () => {
     if (!server.listening) return
     const closed = once(server, "close")
@@ -60,13 +63,17 @@ export async function listen(
     await closed
   }
   after(close)
+
   return { port: (server.address() as AddressInfo).port, sockets, close }
 }
 
-/** Another address of this machine that no other can reach. macOS has none, so there it is 127.0.0.1 again. */
+/** A second loopback address. macOS has none, so there this returns 127.0.0.1. */
 export async function secondHost(): Promise<string> {
   const server = createServer().listen(0, "127.0.0.2")
-  const exists = await once(server, "listening").then(Boolean, () => false)
+  const exists = await once(server, "listening").then(
+    () => true,
+    () => false,
+  )
   server.close()
   return exists ? "127.0.0.2" : "127.0.0.1"
 }

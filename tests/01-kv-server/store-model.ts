@@ -12,7 +12,7 @@ export function requireReply(got: RespValue, expected: RespValue, scenario: stri
   holds(false, scenario, `an error reply starting with ${show(expected.value)}`, show(got))
 }
 
-/** It expects the right number of arguments, small integers, and no pattern but `*`. */
+/** A simple store. It assumes the right number of arguments, small integers, and no pattern but `*`. */
 export class StoreModel {
   readonly #values = new Map<string, string>()
 
@@ -20,6 +20,7 @@ export class StoreModel {
     const [key = "", first = "", second = ""] = args
     const values = this.#values
     const value = values.get(key)
+
     switch (name.toUpperCase()) {
       case "PING":
         return args.length === 0 ? simple("PONG") : bulk(key)
@@ -30,10 +31,13 @@ export class StoreModel {
       case "SET":
         values.set(key, first)
         return simple("OK")
-      case "DEL":
-        return integer(args.filter((each) => values.delete(each)).length)
+      case "DEL": {
+        const sizeBefore = values.size
+        for (const arg of args) values.delete(arg)
+        return integer(sizeBefore - values.size)
+      }
       case "EXISTS":
-        return integer(args.filter((each) => values.has(each)).length)
+        return integer(args.filter((arg) => values.has(arg)).length)
       case "INCR":
         return this.#add(key, "1")
       case "INCRBY":
@@ -41,17 +45,21 @@ export class StoreModel {
       case "CAS":
         if (value === first) values.set(key, second)
         return integer(value === first ? 1 : 0)
-      case "KEYS":
-        return array(...[...values.keys()].toSorted().map(bulk))
+      case "KEYS": {
+        const keys = [...values.keys()].toSorted()
+        return array(...keys.map(bulk))
+      }
       default:
         return error("ERR unknown command")
     }
   }
 
   #add(key: string, by: string): RespValue {
-    const terms = [this.#values.get(key) ?? "0", by]
-    if (!terms.every((term) => /^-?\d+$/.test(term))) return error("ERR value is not an integer or out of range")
-    const sum = Number(terms[0]) + Number(terms[1])
+    const current = this.#values.get(key) ?? "0"
+    const isInteger = (text: string) => /^-?\d+$/.test(text)
+    if (!isInteger(current) || !isInteger(by)) return error("ERR value is not an integer or out of range")
+
+    const sum = Number(current) + Number(by)
     this.#values.set(key, String(sum))
     return integer(sum)
   }

@@ -1,3 +1,4 @@
+/** Starts the server and the client under test, and provides the suite's own counterparts to both. */
 import type { Socket } from "node:net"
 import { awaiting, show, type After } from "#suite"
 import type { Client, Server } from "../../projects/01-kv-server/contract.ts"
@@ -22,7 +23,8 @@ export async function connect(port: number, after: After): Promise<Client> {
 /** The suite's own connection to a server, also used in project 10. It uses none of the code under test. */
 export class Wire {
   readonly socket: Socket
-  #asked = ""
+  /** What a timeout's message says that the suite was waiting for. */
+  #awaited = "a reply"
   #received = ""
   #wake: () => void = () => undefined
   #ended = false
@@ -52,9 +54,14 @@ export class Wire {
    * @returns the next reply
    */
   async ask(...words: readonly string[]): Promise<string> {
-    this.#asked = ` to ${words.join(" ").slice(0, 40)}`
+    this.#awaited = `a reply to ${words.join(" ").slice(0, 40)}`
     this.send(request(...words))
     return await this.reply()
+  }
+
+  /** Exchanges PINGs, which gives the server time to handle what has arrived on its other connections. */
+  async roundTrips(count: number): Promise<void> {
+    for (let i = 0; i < count; i++) await this.ask("PING")
   }
 
   /** Returns the next complete reply, unparsed. If the connection ends first, returns whatever has arrived. */
@@ -66,7 +73,8 @@ export class Wire {
         this.#received = this.#received.slice(reply.length)
         return reply
       }
-      await awaiting(`a reply${this.#asked}; received so far: ${show(this.#received)}`, this.#more())
+
+      await awaiting(`${this.#awaited}; received so far: ${show(this.#received)}`, this.#nextActivity())
     }
   }
 
@@ -78,17 +86,19 @@ export class Wire {
 
   /** Waits for the server to end the connection, then returns any unread data. */
   async untilEnd(): Promise<string> {
-    while (!this.#ended) await awaiting("the server to end the connection", this.#more())
+    while (!this.#ended) await awaiting("the server to end the connection", this.#nextActivity())
     return this.#received
   }
 
-  #more(): Promise<void> {
+  #nextActivity(): Promise<void> {
     return new Promise((resolve) => (this.#wake = resolve))
   }
 }
 
+/** Encodes a command as an array of bulk strings. */
 export function request(...words: readonly string[]): string {
-  return `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join("")}`
+  const bulkStrings = words.map((word) => `$${word.length}\r\n${word}\r\n`)
+  return `*${words.length}\r\n${bulkStrings.join("")}`
 }
 
 /** A fake server for testing the client. It records what it receives and passes it to `onData`. */
@@ -98,8 +108,8 @@ export interface FakeServer {
   readonly received: () => string
   /** The number of connections so far. */
   readonly connections: () => number
-  /** Whether all of them have ended. */
-  readonly isAlone: () => boolean
+  /** Whether all connections have ended. */
+  readonly areAllClosed: () => boolean
   close(): Promise<void>
 }
 
@@ -115,11 +125,12 @@ export async function fakeServer(
       onData(socket, data.toString("latin1"))
     })
   })
+
   return {
     port: listener.port,
     received: () => received,
     connections: () => listener.sockets.length,
-    isAlone: () => listener.sockets.every(({ closed }) => closed),
+    areAllClosed: () => listener.sockets.every(({ closed }) => closed),
     close: listener.close,
   }
 }

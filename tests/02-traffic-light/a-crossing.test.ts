@@ -1,9 +1,9 @@
 import { check, fail, group, holds, matches, same } from "#suite"
-import { countStates, modelLights, shows, tooMany, walk } from "./model.ts"
+import { countStates, modelLights, expectLights, tooMany, walk } from "./model.ts"
 import {
-  agree,
+  requireShownMatches,
   allEvents,
-  carryOut,
+  applyEffect,
   ewGreen,
   ewYellow,
   nsGreen,
@@ -11,10 +11,10 @@ import {
   play,
   press,
   project,
-  safe,
+  requireSafe,
   tick,
   ticks,
-  describe,
+  formatEvents,
   formatLights,
 } from "./project.ts"
 
@@ -22,50 +22,51 @@ const stepState = (state: unknown, event: (typeof allEvents)[number]) => project
 
 group("2a", "The basic cycle", () => {
   check("2a.1", [1], "the crossing starts with east-west green and north-south red", () => {
-    shows([], ewGreen)
+    expectLights([], ewGreen)
   })
 
   check("2a.2", [2], "east-west stays green for 30 seconds", () => {
-    shows(ticks(1), ewGreen)
-    shows(ticks(29), ewGreen)
-    shows(ticks(30), ewYellow)
+    expectLights(ticks(1), ewGreen)
+    expectLights(ticks(29), ewGreen)
+    expectLights(ticks(30), ewYellow)
   })
 
   check("2a.3", [2], "yellow lasts 5 seconds; then the other direction is green", () => {
-    shows(ticks(34), ewYellow)
-    shows(ticks(35), nsGreen)
+    expectLights(ticks(34), ewYellow)
+    expectLights(ticks(35), nsGreen)
   })
 
   check("2a.4", [2], "north-south stays green for 60 seconds", () => {
-    shows(ticks(94), nsGreen)
-    shows(ticks(95), nsYellow)
-    shows(ticks(99), nsYellow)
+    expectLights(ticks(94), nsGreen)
+    expectLights(ticks(95), nsYellow)
+    expectLights(ticks(99), nsYellow)
   })
 
   check("2a.5", [2], "after 100 seconds, the cycle repeats with the same timing", () => {
-    shows(ticks(100), ewGreen)
-    shows(ticks(129), ewGreen)
-    shows(ticks(130), ewYellow)
-    shows(ticks(194), nsGreen)
-    shows(ticks(200), ewGreen)
+    expectLights(ticks(100), ewGreen)
+    expectLights(ticks(129), ewGreen)
+    expectLights(ticks(130), ewYellow)
+    expectLights(ticks(194), nsGreen)
+    expectLights(ticks(200), ewGreen)
   })
 
   check("2a.6", [4], "once the effects are executed, the hardware shows what `lights` returns", () => {
     for (let n = 0; n <= 200; n++) {
       const { state, shown } = play(ticks(n))
-      agree(shown, state, ticks(n))
+      requireShownMatches(shown, state, ticks(n))
     }
   })
 
   check("2a.7", [5], "red is set before green: the lights are safe even between two effects", () => {
     let state = project.initial
     let shown = project.lights(state)
+
     for (let n = 1; n <= 100; n++) {
       const stepped = project.step(state, tick)
       state = stepped.state
       for (const effect of stepped.effects) {
-        shown = carryOut(shown, effect)
-        safe(shown, `tick ${n}, after the effect "${effect.direction} ${effect.colour}"`)
+        shown = applyEffect(shown, effect)
+        requireSafe(shown, `tick ${n}, after the effect "${effect.direction} ${effect.colour}"`)
       }
     }
   })
@@ -80,90 +81,91 @@ group("2a", "The basic cycle", () => {
 
 group("2b", "Buttons", () => {
   check("2b.1", [6, 7], "a press immediately ends the other direction's green if it has lasted 15 seconds", () => {
-    shows([...ticks(15), press("NS")], ewYellow)
-    shows([...ticks(22), press("NS")], ewYellow)
-    shows([...ticks(29), press("NS")], ewYellow)
-    shows([...ticks(35 + 15), press("EW")], nsYellow)
-    shows([...ticks(35 + 40), press("EW")], nsYellow)
+    expectLights([...ticks(15), press("NS")], ewYellow)
+    expectLights([...ticks(22), press("NS")], ewYellow)
+    expectLights([...ticks(29), press("NS")], ewYellow)
+    expectLights([...ticks(35 + 15), press("EW")], nsYellow)
+    expectLights([...ticks(35 + 40), press("EW")], nsYellow)
   })
 
   check("2b.2", [8], "a press in the first 15 seconds ends the green phase at 15 seconds", () => {
     for (const n of [0, 1, 7, 13, 14]) {
-      shows([...ticks(n), press("NS")], ewGreen)
-      shows([...ticks(n), press("NS"), ...ticks(14 - n)], ewGreen)
-      shows([...ticks(n), press("NS"), ...ticks(15 - n)], ewYellow)
+      expectLights([...ticks(n), press("NS")], ewGreen)
+      expectLights([...ticks(n), press("NS"), ...ticks(14 - n)], ewGreen)
+      expectLights([...ticks(n), press("NS"), ...ticks(15 - n)], ewYellow)
     }
-    shows([...ticks(40), press("EW"), ...ticks(9)], nsGreen)
-    shows([...ticks(40), press("EW"), ...ticks(10)], nsYellow)
+    expectLights([...ticks(40), press("EW"), ...ticks(9)], nsGreen)
+    expectLights([...ticks(40), press("EW"), ...ticks(10)], nsYellow)
   })
 
   check("2b.3", [8], "in every cycle, the 15 seconds start when the light turns green", () => {
-    shows([...ticks(100 + 14), press("NS")], ewGreen)
-    shows([...ticks(100 + 15), press("NS")], ewYellow)
-    shows([...ticks(15), press("NS"), ...ticks(5 + 14), press("EW")], nsGreen)
-    shows([...ticks(15), press("NS"), ...ticks(5 + 15), press("EW")], nsYellow)
+    expectLights([...ticks(100 + 14), press("NS")], ewGreen)
+    expectLights([...ticks(100 + 15), press("NS")], ewYellow)
+    expectLights([...ticks(15), press("NS"), ...ticks(5 + 14), press("EW")], nsGreen)
+    expectLights([...ticks(15), press("NS"), ...ticks(5 + 15), press("EW")], nsYellow)
   })
 
   check("2b.4", [10], "a shortened green phase is followed by a full yellow phase", () => {
-    shows([...ticks(20), press("NS"), ...ticks(4)], ewYellow)
-    shows([...ticks(20), press("NS"), ...ticks(5)], nsGreen)
+    expectLights([...ticks(20), press("NS"), ...ticks(4)], ewYellow)
+    expectLights([...ticks(20), press("NS"), ...ticks(5)], nsGreen)
   })
 
   check("2b.5", [9], "a press for a direction showing yellow applies to the next cycle", () => {
     const pressed = [...ticks(97), press("NS")]
-    shows([...pressed, ...ticks(3 + 14)], ewGreen)
-    shows([...pressed, ...ticks(3 + 15)], ewYellow)
+    expectLights([...pressed, ...ticks(3 + 14)], ewGreen)
+    expectLights([...pressed, ...ticks(3 + 15)], ewYellow)
   })
 
   check("2b.6", [9], "a press for a direction showing green has no effect", () => {
-    shows([...ticks(10), press("EW"), ...ticks(20)], ewYellow)
-    shows([...ticks(10), press("EW"), ...ticks(35 - 10 + 59)], nsGreen)
-    shows([...ticks(50), press("NS"), ...ticks(50 + 29)], ewGreen)
+    expectLights([...ticks(10), press("EW"), ...ticks(20)], ewYellow)
+    expectLights([...ticks(10), press("EW"), ...ticks(35 - 10 + 59)], nsGreen)
+    expectLights([...ticks(50), press("NS"), ...ticks(50 + 29)], ewGreen)
   })
 
   check("2b.7", [9], "a press takes effect only once: it is cleared when its direction turns green", () => {
     const served = [...ticks(15), press("NS"), ...ticks(5 + 60 + 5)]
-    shows([...served, ...ticks(29)], ewGreen)
-    shows([...served, ...ticks(30)], ewYellow)
+    expectLights([...served, ...ticks(29)], ewGreen)
+    expectLights([...served, ...ticks(30)], ewYellow)
+
     const inYellow = [...ticks(32), press("NS"), ...ticks(3 + 60 + 5)]
-    shows([...inYellow, ...ticks(29)], ewGreen)
+    expectLights([...inYellow, ...ticks(29)], ewGreen)
   })
 
   check("2b.8", [10], "a press never shortens the yellow phase, whichever button is pressed", () => {
     for (const direction of ["NS", "EW"] as const) {
-      shows([...ticks(31), press(direction), ...ticks(3)], ewYellow)
-      shows([...ticks(31), press(direction), ...ticks(4)], nsGreen)
-      shows([...ticks(96), press(direction), ...ticks(3)], nsYellow)
-      shows([...ticks(96), press(direction), ...ticks(4)], ewGreen)
+      expectLights([...ticks(31), press(direction), ...ticks(3)], ewYellow)
+      expectLights([...ticks(31), press(direction), ...ticks(4)], nsGreen)
+      expectLights([...ticks(96), press(direction), ...ticks(3)], nsYellow)
+      expectLights([...ticks(96), press(direction), ...ticks(4)], ewGreen)
     }
   })
 
   check("2b.9", [10], "a press never extends a phase; several presses count as one", () => {
-    shows([...ticks(5), press("NS"), press("NS"), press("NS"), ...ticks(10)], ewYellow)
-    shows([...ticks(29), press("EW"), tick], ewYellow)
-    shows([...ticks(15), press("NS"), press("NS"), press("EW"), ...ticks(5)], nsGreen)
+    expectLights([...ticks(5), press("NS"), press("NS"), press("NS"), ...ticks(10)], ewYellow)
+    expectLights([...ticks(29), press("EW"), tick], ewYellow)
+    expectLights([...ticks(15), press("NS"), press("NS"), press("EW"), ...ticks(5)], nsGreen)
   })
 
   check("2b.10", [6, 9], "each button's press is remembered separately", () => {
     const both = [...ticks(32), press("EW"), press("NS")]
-    shows([...both, ...ticks(3 + 14)], nsGreen)
-    shows([...both, ...ticks(3 + 15)], nsYellow)
-    shows([...both, ...ticks(3 + 15 + 5 + 29)], ewGreen)
+    expectLights([...both, ...ticks(3 + 14)], nsGreen)
+    expectLights([...both, ...ticks(3 + 15)], nsYellow)
+    expectLights([...both, ...ticks(3 + 15 + 5 + 29)], ewGreen)
   })
 
   check("2b.11", [4, 7], "when a press changes a light, the effects are returned in the same step", () => {
     const events = [...ticks(20), press("NS")]
     const { state, shown } = play(events)
-    agree(shown, state, events)
+    requireShownMatches(shown, state, events)
   })
 
   check("2b.12", [2, 7, 8, 9, 10], "whichever buttons are pressed, the lights are correct in every state", () => {
-    walk(project.initial, stepState, ({ theirs, model, events }) => {
-      const got = project.lights(theirs)
+    walk(project.initial, stepState, ({ crossing, model, events }) => {
+      const got = project.lights(crossing)
       const expected = modelLights(model)
       if (got.NS === expected.NS && got.EW === expected.EW) return
       fail("broken", `expected ${formatLights(expected)}, got ${formatLights(got)}`, {
-        scenario: `${describe(events)} (found by searching all states; no shorter sequence shows a difference)`,
+        scenario: `${formatEvents(events)} (found by searching all states; no shorter sequence shows a difference)`,
         expected: formatLights(expected),
         got: formatLights(got),
       })
@@ -172,30 +174,31 @@ group("2b", "Buttons", () => {
 
   check("2b.13", [3], "at least one direction is always red, and lights change in the right order", () => {
     const next = { green: "yellow", yellow: "red", red: "green" } as const
-    walk(project.initial, stepState, ({ theirs, events }) => {
-      const before = project.lights(theirs)
-      safe(before, describe(events))
+    walk(project.initial, stepState, ({ crossing, events }) => {
+      const before = project.lights(crossing)
+      requireSafe(before, formatEvents(events))
+
       for (const event of allEvents) {
-        const after = project.lights(project.step(theirs, event).state)
+        const after = project.lights(project.step(crossing, event).state)
         for (const direction of ["NS", "EW"] as const) {
           const from = before[direction]
           const to = after[direction]
-          if (from !== to) same(to, next[from], `${describe([...events, event])}: the colour after ${from}`)
+          if (from !== to) same(to, next[from], `${formatEvents([...events, event])}: the colour after ${from}`)
         }
       }
     })
   })
 
   check("2b.14", [4, 5], "in every state, the effects are safe and consistent with `lights`", () => {
-    walk(project.initial, stepState, ({ theirs, events }) => {
+    walk(project.initial, stepState, ({ crossing, events }) => {
       for (const event of allEvents) {
-        const { state, effects } = project.step(theirs, event)
-        let shown = project.lights(theirs)
+        const { state, effects } = project.step(crossing, event)
+        let shown = project.lights(crossing)
         for (const effect of effects) {
-          shown = carryOut(shown, effect)
-          safe(shown, `${describe([...events, event])}: while the effects are executed`)
+          shown = applyEffect(shown, effect)
+          requireSafe(shown, `${formatEvents([...events, event])}: while the effects are executed`)
         }
-        agree(shown, state, [...events, event])
+        requireShownMatches(shown, state, [...events, event])
       }
     })
   })
@@ -208,36 +211,45 @@ group("2b", "Buttons", () => {
       `fewer than ${tooMany}`,
       `at least ${tooMany}: does a counter grow without bound?`,
     )
-    walk(project.initial, stepState, ({ theirs, events }) => {
-      same(JSON.parse(JSON.stringify(theirs)), theirs, `${describe(events)}: the state after a JSON round trip`)
+
+    walk(project.initial, stepState, ({ crossing, events }) => {
+      same(JSON.parse(JSON.stringify(crossing)), crossing, `${formatEvents(events)}: the state after a JSON round trip`)
     })
   })
 
   check("2b.16", [11], "from every state, a press turns its direction green within 25 seconds", () => {
-    walk(project.initial, stepState, ({ theirs, events }) => {
+    walk(project.initial, stepState, ({ crossing, events }) => {
       for (const direction of ["NS", "EW"] as const) {
-        let state = project.step(theirs, press(direction)).state
+        let state = project.step(crossing, press(direction)).state
         let seconds = 0
         while (project.lights(state)[direction] !== "green" && seconds <= 25) {
           state = project.step(state, tick).state
           seconds++
         }
-        const scenario = `${describe([...events, press(direction)])}, then only ticks`
+
+        const scenario = `${formatEvents([...events, press(direction)])}, then only ticks`
         holds(seconds <= 25, scenario, `${direction} green within 25 s`, "still not green")
       }
     })
   })
 
   check("2b.17", [11], "from every state, each direction is green again within 100 seconds", () => {
-    walk(project.initial, stepState, ({ theirs, events }) => {
+    walk(project.initial, stepState, ({ crossing, events }) => {
       const green = new Set<string>()
-      let state = theirs
+      let state = crossing
       for (let second = 0; second <= 100 && green.size < 2; second++) {
         const shown = project.lights(state)
-        for (const direction of ["NS", "EW"] as const) if (shown[direction] === "green") green.add(direction)
+        for (const direction of ["NS", "EW"] as const) {
+          if (shown[direction] === "green") green.add(direction)
+        }
         state = project.step(state, tick).state
       }
-      same([...green].toSorted(), ["EW", "NS"], `${describe(events)}, then 100 ticks: the directions that were green`)
+
+      same(
+        [...green].toSorted(),
+        ["EW", "NS"],
+        `${formatEvents(events)}, then 100 ticks: the directions that were green`,
+      )
     })
   })
 })

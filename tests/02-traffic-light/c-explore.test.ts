@@ -12,17 +12,22 @@ function follow<S, E>(machine: Exploration<S, E>, events: readonly E[]): S {
   return state
 }
 
-const anyGraph = fc
-  .integer({ min: 1, max: 12 })
-  .chain((n) => fc.array(fc.array(fc.nat({ max: n - 1 }), { maxLength: 3 }), { minLength: n, maxLength: n }))
-const formatGraph = (edges: readonly (readonly number[])[]) =>
-  `the graph ${edges.map((next, n) => `${n}→{${next.join(",")}}`).join(" ")}`
+/** Graphs of up to 12 states, each with up to 3 successors. */
+const anyGraph = fc.integer({ min: 1, max: 12 }).chain((states) => {
+  const successors = fc.array(fc.nat({ max: states - 1 }), { maxLength: 3 })
+  return fc.array(successors, { minLength: states, maxLength: states })
+})
+
+function formatGraph(edges: readonly (readonly number[])[]): string {
+  const arrows = edges.map((next, n) => `${n}→{${next.join(",")}}`)
+  return `the graph ${arrows.join(" ")}`
+}
 
 /** Returns the number of states that the explorer finds in a machine that cycles through `states`. */
-function distinct(...states: readonly unknown[]): number {
+function countDistinct(...states: readonly unknown[]): number {
   const key = (state: unknown) => JSON.stringify(state)
   const step = (state: unknown) => {
-    const at = states.findIndex((each) => key(each) === key(state))
+    const at = states.findIndex((other) => key(other) === key(state))
     return { state: states[(at + 1) % states.length], effects: [] }
   }
   return project.explore<unknown, "turn">({ initial: states[0], events: () => ["turn"], step }).states
@@ -32,11 +37,13 @@ function distinct(...states: readonly unknown[]): number {
 const jugsWithInvariant = { ...jugs, invariants: { "never 4 litres": ({ large }: { large: number }) => large !== 4 } }
 
 /** Tells an explorer that is slow from one that hangs, without making the student wait for either. */
-function inTime<Event>(exploration: Exploration<number, Event>): Exploration<number, Event> {
+function withDeadline<Event>(exploration: Exploration<number, Event>): Exploration<number, Event> {
   const start = cpuTime()
   const limit = 1.5 * settings().timeLimits.computing
+
   const step = (state: number, event: Event) => {
-    if (state % 100 === 0 && cpuTime() - start > limit && !settings().inspect) {
+    const shouldMeasure = state % 100 === 0 && !settings().inspect // `cpuTime` is too slow for every step
+    if (shouldMeasure && cpuTime() - start > limit) {
       fail(
         "broken",
         `\`explore\` is too slow: it reached only ${state} of 20,000 states in ${limit / 1000} s. Does it do more work for each state the more states it has seen, such as searching a list or copying a path?`,
@@ -64,29 +71,31 @@ group("2c", "The explorer", () => {
   check("2c.3", [13], "states are compared by value: the order of properties does not matter", () => {
     const one = { a: 1, b: { c: 2, d: [3] } }
     const two = { b: { d: [3], c: 2 }, a: 1 }
-    same(distinct(one, two), 1, "{ a: 1, b: { c: 2, d: [3] } } and { b: { d: [3], c: 2 }, a: 1 }")
-    same(distinct([1, 2], [2, 1]), 2, "[1, 2] and [2, 1] are different states")
-    same(distinct(1, "1", null, "null"), 4, '1, "1", null and "null" are four states')
+    same(countDistinct(one, two), 1, "{ a: 1, b: { c: 2, d: [3] } } and { b: { d: [3], c: 2 }, a: 1 }")
+    same(countDistinct([1, 2], [2, 1]), 2, "[1, 2] and [2, 1] are different states")
+    same(countDistinct(1, "1", null, "null"), 4, '1, "1", null and "null" are four states')
   })
 
   check("2c.19", [13], "nested data: the order of list items matters, but the order of properties does not", () => {
-    same(distinct([{ a: 1, b: 2 }], [{ b: 2, a: 1 }]), 1, "[{ a: 1, b: 2 }] and [{ b: 2, a: 1 }]")
-    same(distinct({ a: { b: 1 } }, { a: { b: 2 } }), 2, "{ a: { b: 1 } } and { a: { b: 2 } }")
-    same(distinct([{ a: 1 }], [{ a: 2 }]), 2, "[{ a: 1 }] and [{ a: 2 }]")
-    same(distinct({}, []), 2, "{} and []")
-    same(distinct([1, [2]], [[1], 2]), 2, "[1, [2]] and [[1], 2]")
-    same(distinct(["a,b"], ["a", "b"]), 2, '["a,b"] and ["a", "b"]')
-    same(distinct(1, [1]), 2, "1 and [1]")
+    same(countDistinct([{ a: 1, b: 2 }], [{ b: 2, a: 1 }]), 1, "[{ a: 1, b: 2 }] and [{ b: 2, a: 1 }]")
+    same(countDistinct({ a: { b: 1 } }, { a: { b: 2 } }), 2, "{ a: { b: 1 } } and { a: { b: 2 } }")
+    same(countDistinct([{ a: 1 }], [{ a: 2 }]), 2, "[{ a: 1 }] and [{ a: 2 }]")
+    same(countDistinct({}, []), 2, "{} and []")
+    same(countDistinct([1, [2]], [[1], 2]), 2, "[1, [2]] and [[1], 2]")
+    same(countDistinct(["a,b"], ["a", "b"]), 2, '["a,b"] and ["a", "b"]')
+    same(countDistinct(1, [1]), 2, "1 and [1]")
   })
 
   check("2c.4", [15], "a violation includes the invariant's name, a state, and the events leading to it", () => {
     const { violation, complete } = project.explore(jugsWithInvariant)
     holds(violation !== null, "two jugs; invariant: the large one never holds 4 litres", "a violation", "null")
     if (violation === null) return
+
     same(violation.invariant, "never 4 litres", "two jugs: the violated invariant's name")
     same(violation.state.large, 4, "two jugs: litres in the large jug in the reported state")
     same(follow(jugs, violation.events), violation.state, "two jugs: the state that the violation's events lead to")
     same(complete, false, "two jugs: `complete`, after the search has stopped at a violation")
+
     const { states } = project.explore({ ...counter(8), invariants: { "not 7": (n) => n !== 7 } })
     same(states, 8, "a counter from 0 to 7; invariant: not 7: the number of states found")
   })
@@ -94,6 +103,7 @@ group("2c", "The explorer", () => {
   check("2c.5", [15], "a violation is reported with a shortest path", () => {
     const events = project.explore(jugsWithInvariant).violation?.events ?? []
     same(events.length, 6, `two jugs, never 4 litres: events leading to a violation (found: ${events.join(", ")})`)
+
     const detour = graph([[1, 5], [2], [3], [4], [6], [6], []])
     const short = project.explore({ ...detour, invariants: { "not 6": (state) => state !== 6 } }).violation
     sameData(short?.events, [5, 6], "a graph with a long path 0-1-2-3-4-6 and a short one 0-5-6; invariant: not 6")
@@ -119,6 +129,7 @@ group("2c", "The explorer", () => {
     sameData(deadlocks[0]?.state, { x: "a", y: "b", a: 1, b: 1 }, "the deadlock: each holds the lock the other needs")
     same(deadlocks[0]?.events.length, 2, "the deadlock: events that lead to it")
     same(follow(locks, deadlocks[0]?.events ?? []), deadlocks[0]?.state, "the state that the deadlock's events lead to")
+
     const chain = project.explore(graph([[1], [2], [3], []]))
     sameData(chain.deadlocks[0]?.events, [1, 2, 3], "a chain 0→1→2→3: the events that lead to its deadlock")
   })
@@ -126,6 +137,7 @@ group("2c", "The explorer", () => {
   check("2c.9", [17], "a state is also a deadlock if every event leads back to it", () => {
     const deadlocks = <S, E>(machine: Exploration<S, E>) => project.explore(machine).deadlocks.map(({ state }) => state)
     sameData(deadlocks(graph([[1, 2], [1], [0]])), [1], "a graph 0→1, 0→2, 1→1, 2→0: the deadlocks")
+
     const copy = ({ n }: { readonly n: number }) => ({ state: { n }, effects: [] })
     const copies = { initial: { n: 1 }, events: () => ["turn"], step: copy }
     sameData(deadlocks(copies), [{ n: 1 }], "a machine that always returns a copy of the same state: deadlocks")
@@ -138,8 +150,10 @@ group("2c", "The explorer", () => {
     const cut = { states: 10, complete: false, violation: null }
     matches(project.explore({ ...counter(1000), maxStates: 10 }), cut, "a 1000-state counter, maxStates 10")
     same(project.explore({ ...counter(1000), maxStates: 1 }).states, 1, "a 1000-state counter, maxStates 1")
+
     const last = project.explore({ ...counter(1000), maxStates: 10, invariants: { "not 9": (n) => n !== 9 } })
     same(last.violation?.state, 9, "a 1000-state counter, maxStates 10, invariant: not 9 (the tenth state)")
+
     const exact = { states: 10, complete: true }
     matches(project.explore({ ...counter(10), maxStates: 10 }), exact, "a 10-state counter, maxStates 10")
   })
@@ -166,8 +180,11 @@ group("2c", "The explorer", () => {
   })
 
   check("2c.14", [13], "`explore` can handle a chain of 20,000 states", { timeFactor: 5 }, () => {
-    same(project.explore(inTime(counter(20_000))).states, 20_000, "a 20,000-state counter")
-    const { violation } = project.explore({ ...inTime(counter(20_000)), invariants: { early: (n) => n < 19_999 } })
+    same(project.explore(withDeadline(counter(20_000))).states, 20_000, "a 20,000-state counter")
+    const { violation } = project.explore({
+      ...withDeadline(counter(20_000)),
+      invariants: { early: (n) => n < 19_999 },
+    })
     same(violation?.events.length, 19_999, "a 20,000-state counter: the number of events leading to its last state")
   })
 
@@ -179,12 +196,15 @@ group("2c", "The explorer", () => {
         const explored = project.explore(graph(edges))
         const { deadlocks } = explored
         matches(explored, { states: reachable.size, complete: true }, "the reachable states")
+
         const stuck = [...reachable.keys()].filter((n) => (edges[n] ?? []).every((next) => next === n))
         const found = deadlocks.map(({ state }) => state)
         same(found.toSorted(), stuck.toSorted(), "the deadlocks")
+
         for (const { state, events } of deadlocks) {
           same(events.length, reachable.get(state), `events leading to deadlock ${state}`)
         }
+
         for (const [goal, distance] of reachable) {
           const { violation } = project.explore({ ...graph(edges), invariants: { never: (state) => state !== goal } })
           same(violation?.events.length, distance, `events leading to a violation in state ${goal}`)
@@ -216,6 +236,7 @@ group("2c", "The explorer", () => {
       },
     })
     matches(explored, { violation: null, deadlocks: [], complete: true }, "all states of your crossing")
+
     const states = countStates(project.initial, (state, event) => project.step(state, event).state)
     same(explored.states, states, "the number of states of your crossing")
   })

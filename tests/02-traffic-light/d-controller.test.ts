@@ -4,7 +4,7 @@ import { awaiting, check, group, holds, rejects, same, turns, until, type After 
 import type { Clock, Controller } from "../../projects/02-traffic-light/contract.ts"
 import { project } from "./project.ts"
 
-/** A clock that advances only when `seconds` is called. */
+/** A clock that advances only when `advanceSeconds` is called. */
 class FakeClock implements Clock {
   readonly #timers = new Set<{ readonly every: number; next: number; readonly callback: () => void }>()
   #now = 0
@@ -19,11 +19,12 @@ class FakeClock implements Clock {
     return this.#timers.size
   }
 
-  seconds(n: number): void {
+  advanceSeconds(n: number): void {
     const end = this.#now + n * 1000
     for (;;) {
       const due = [...this.#timers].toSorted((a, b) => a.next - b.next)[0]
       if (!due || due.next > end) break
+
       this.#now = due.next
       due.next += due.every
       due.callback()
@@ -56,11 +57,12 @@ class Hardware {
 
   /** What the lights show now: the last datagram for each direction. */
   get shown(): string {
-    const last = (direction: string) => this.datagrams.findLast((each) => each.startsWith(direction)) ?? "nothing"
+    const last = (direction: string) =>
+      this.datagrams.findLast((datagram) => datagram.startsWith(direction)) ?? "nothing"
     return `${last("NS")} ${last("EW")}`
   }
 
-  async until(shown: string): Promise<void> {
+  async waitForLights(shown: string): Promise<void> {
     while (this.shown !== shown) {
       const what = `the datagrams that make the lights show ${shown}; they currently show ${this.shown}`
       await awaiting(what, new Promise<void>((resolve) => (this.#wake = resolve)))
@@ -84,12 +86,13 @@ async function startFixture(after: After): Promise<Fixture> {
   const target = { host: "127.0.0.1", port: hardware.socket.address().port }
   const controller = await project.startController({ clock, port: 0, hardware: target })
   after(() => controller.close())
-  await hardware.until("NS-R EW-G")
+
+  await hardware.waitForLights("NS-R EW-G")
   return { clock, hardware, controller }
 }
 
 /** The datagrams with repeats removed, since sending the same colour again is allowed. */
-function changes(datagrams: readonly string[]): readonly string[] {
+function withoutRepeats(datagrams: readonly string[]): readonly string[] {
   const last = new Map<string, string>()
   return datagrams.filter((datagram) => {
     const direction = datagram.slice(0, 2)
@@ -113,33 +116,36 @@ async function requireFree(after: After, port: number, scenario: string): Promis
 group("2d", "The controller", () => {
   check("2d.1", [21], "on startup, the controller sets both lights, the red one first", async ({ after }) => {
     const { hardware } = await startFixture(after)
-    same(changes(hardware.datagrams), ["NS-R", "EW-G"], "the datagrams on startup")
+    same(withoutRepeats(hardware.datagrams), ["NS-R", "EW-G"], "the datagrams on startup")
   })
 
   check("2d.2", [22], "the clock ticks every second: after 30 ticks, east-west turns yellow", async ({ after }) => {
     const { clock, hardware } = await startFixture(after)
-    clock.seconds(30)
-    await hardware.until("NS-R EW-Y")
-    clock.seconds(5)
-    await hardware.until("NS-G EW-R")
-    same(changes(hardware.datagrams), ["NS-R", "EW-G", "EW-Y", "EW-R", "NS-G"], "35 seconds: the datagrams")
+    clock.advanceSeconds(30)
+    await hardware.waitForLights("NS-R EW-Y")
+    clock.advanceSeconds(5)
+    await hardware.waitForLights("NS-G EW-R")
+    same(withoutRepeats(hardware.datagrams), ["NS-R", "EW-G", "EW-Y", "EW-R", "NS-G"], "35 seconds: the datagrams")
   })
 
   check("2d.3", [22], "only the expected datagrams are sent in a 100-second cycle", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
-    for (const [seconds, shown] of [
-      [30, "NS-R EW-Y"],
-      [5, "NS-G EW-R"],
-      [60, "NS-Y EW-R"],
-      [5, "NS-R EW-G"],
-    ] as const) {
-      clock.seconds(seconds)
-      await hardware.until(shown)
+    const phases = [
+      { seconds: 30, shown: "NS-R EW-Y" },
+      { seconds: 5, shown: "NS-G EW-R" },
+      { seconds: 60, shown: "NS-Y EW-R" },
+      { seconds: 5, shown: "NS-R EW-G" },
+    ]
+
+    for (const { seconds, shown } of phases) {
+      clock.advanceSeconds(seconds)
+      await hardware.waitForLights(shown)
     }
+
     await controller.close()
     await turns()
     same(
-      changes(hardware.datagrams),
+      withoutRepeats(hardware.datagrams),
       ["NS-R", "EW-G", "EW-Y", "EW-R", "NS-G", "NS-Y", "NS-R", "EW-G"],
       "100 seconds: the datagrams",
     )
@@ -147,30 +153,33 @@ group("2d", "The controller", () => {
 
   check("2d.4", [22], "a press does not count as a tick: a press at 14 s takes effect at 15 s", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
-    clock.seconds(14)
+    clock.advanceSeconds(14)
     hardware.send("NS-B", controller.port)
-    // This is not a race, because the light changes even if the press arrives after the next tick.
+    // This is not a race, because the light withoutRepeats even if the press arrives after the next tick.
     await turns()
     same(hardware.shown, "NS-R EW-G", "14 seconds, then NS-B: the lights, before the 15th second")
-    clock.seconds(1)
-    await hardware.until("NS-R EW-Y")
+
+    clock.advanceSeconds(1)
+    await hardware.waitForLights("NS-R EW-Y")
   })
 
   check("2d.5", [23], "the datagrams NS-B and EW-B count as button presses", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
-    clock.seconds(20)
+    clock.advanceSeconds(20)
     hardware.send("NS-B", controller.port)
-    await hardware.until("NS-R EW-Y")
-    clock.seconds(5 + 15)
-    await hardware.until("NS-G EW-R")
+    await hardware.waitForLights("NS-R EW-Y")
+
+    clock.advanceSeconds(5 + 15)
+    await hardware.waitForLights("NS-G EW-R")
     hardware.send("EW-B", controller.port)
-    await hardware.until("NS-Y EW-R")
+    await hardware.waitForLights("NS-Y EW-R")
   })
 
   check("2d.6", [24], "any other datagram is ignored", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
-    clock.seconds(20)
-    for (const invalid of [
+    clock.advanceSeconds(20)
+
+    const invalid = [
       "",
       "NS",
       "ns-b",
@@ -183,35 +192,43 @@ group("2d", "The controller", () => {
       "\u0000\u00ff",
       "{}",
       "__proto__-B",
-    ]) {
-      hardware.send(invalid, controller.port)
-    }
-    clock.seconds(9)
+    ]
+    for (const datagram of invalid) hardware.send(datagram, controller.port)
+
+    clock.advanceSeconds(9)
     await turns()
     same(hardware.shown, "NS-R EW-G", "20 seconds, twelve invalid datagrams, 9 seconds: the lights")
-    clock.seconds(1)
-    await hardware.until("NS-R EW-Y")
+
+    clock.advanceSeconds(1)
+    await hardware.waitForLights("NS-R EW-Y")
   })
 
   check("2d.7", [22, 25], "events are handled one at a time, in order of arrival", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
-    const round = ["EW-Y", "EW-R", "NS-G", "NS-Y", "NS-R", "EW-G"]
+    const startup = ["NS-R", "EW-G"]
+    const cycle = ["EW-Y", "EW-R", "NS-G", "NS-Y", "NS-R", "EW-G"]
+
+    const expected = [...startup]
     for (let n = 1; n <= 5; n++) {
-      clock.seconds(100)
-      const count = 2 + n * round.length
-      await until(`the datagrams for ${n} full cycles`, () => changes(hardware.datagrams).length >= count)
+      clock.advanceSeconds(100)
+      expected.push(...cycle)
+      await until(
+        `the datagrams for ${n} full cycles`,
+        () => withoutRepeats(hardware.datagrams).length >= expected.length,
+      )
     }
+
     await controller.close()
-    const expected = ["NS-R", "EW-G", ...Array.from({ length: 5 }, () => round).flat()]
-    same(changes(hardware.datagrams), expected, "the clock advances by 100 seconds, five times: the datagrams")
+    same(withoutRepeats(hardware.datagrams), expected, "the clock advances by 100 seconds, five times: the datagrams")
   })
 
   check("2d.8", [25], "`close` stops the clock and frees the port; nothing is sent after that", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     await awaiting("`controller.close` to resolve", controller.close())
     same(clock.running, 0, "clock timers still running after close")
+
     const before = hardware.datagrams.length
-    clock.seconds(100)
+    clock.advanceSeconds(100)
     hardware.send("NS-B", controller.port)
     await turns()
     same(hardware.datagrams.length, before, "close, then 100 seconds and a press: number of datagrams")
@@ -221,12 +238,14 @@ group("2d", "The controller", () => {
   check("2d.11", [25], "presses that arrive while the controller is closing are harmless", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     const { port } = controller
-    clock.seconds(500)
+    clock.advanceSeconds(500)
     for (let i = 0; i < 20; i++) hardware.send("NS-B", controller.port)
     const closing = controller.close()
     for (let i = 0; i < 20; i++) hardware.send("EW-B", controller.port)
+
     await awaiting("`controller.close` to resolve, with 500 ticks still in the queue", closing)
     await requireFree(after, port, "500 ticks, then close: the controller's port, as soon as `close` has resolved")
+
     await turns()
     const before = hardware.datagrams.length
     await turns()
@@ -244,12 +263,14 @@ group("2d", "The controller", () => {
   check("2d.9", [25], "two controllers in one process do not affect each other", async ({ after }) => {
     const one = await startFixture(after)
     const two = await startFixture(after)
-    one.clock.seconds(30)
-    await one.hardware.until("NS-R EW-Y")
+
+    one.clock.advanceSeconds(30)
+    await one.hardware.waitForLights("NS-R EW-Y")
     same(two.hardware.shown, "NS-R EW-G", "30 seconds on the first controller's clock: the second one's lights")
-    two.clock.seconds(30)
-    await two.hardware.until("NS-R EW-Y")
-    const sent = changes(two.hardware.datagrams)
+
+    two.clock.advanceSeconds(30)
+    await two.hardware.waitForLights("NS-R EW-Y")
+    const sent = withoutRepeats(two.hardware.datagrams)
     same(sent, ["NS-R", "EW-G", "EW-Y"], "then 30 seconds on the second one's clock: its datagrams")
     holds(
       one.controller.port !== two.controller.port,

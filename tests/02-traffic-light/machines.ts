@@ -1,12 +1,11 @@
+/** Small state machines for testing the explorer. */
 import type { Exploration, Stepped } from "../../projects/02-traffic-light/contract.ts"
 
-/** Small state machines for testing the explorer. */
-
-const to = <S>(state: S): Stepped<S, never> => ({ state, effects: [] })
+const moveTo = <S,>(state: S): Stepped<S, never> => ({ state, effects: [] })
 
 /** Counts from 0 to `n - 1`, then wraps around. */
 export function counter(n: number): Exploration<number, "next"> {
-  return { initial: 0, events: () => ["next"], step: (state) => to((state + 1) % n) }
+  return { initial: 0, events: () => ["next"], step: (state) => moveTo((state + 1) % n) }
 }
 
 interface Jugs {
@@ -24,20 +23,20 @@ export const jugs: Exploration<
   step: ({ small, large }, event) => {
     switch (event) {
       case "fill small":
-        return to({ small: 3, large })
+        return moveTo({ small: 3, large })
       case "fill large":
-        return to({ small, large: 5 })
+        return moveTo({ small, large: 5 })
       case "empty small":
-        return to({ small: 0, large })
+        return moveTo({ small: 0, large })
       case "empty large":
-        return to({ small, large: 0 })
+        return moveTo({ small, large: 0 })
       case "to small": {
         const poured = Math.min(large, 3 - small)
-        return to({ small: small + poured, large: large - poured })
+        return moveTo({ small: small + poured, large: large - poured })
       }
       case "to large": {
         const poured = Math.min(small, 5 - large)
-        return to({ small: small - poured, large: large + poured })
+        return moveTo({ small: small - poured, large: large + poured })
       }
     }
   },
@@ -56,32 +55,38 @@ interface Locks {
 export const locks: Exploration<Locks, "a" | "b"> = {
   initial: { x: null, y: null, a: 0, b: 0 },
   events: ({ x, y, a, b }) => {
-    const aCan = a === 2 || (a === 0 ? x === null : y === null)
-    const bCan = b === 2 || (b === 0 ? y === null : x === null)
-    return [...(aCan ? (["a"] as const) : []), ...(bCan ? (["b"] as const) : [])]
+    const runnable: ("a" | "b")[] = []
+    const nextLockOfA = a === 0 ? x : y
+    const nextLockOfB = b === 0 ? y : x
+    if (a === 2 || nextLockOfA === null) runnable.push("a")
+    if (b === 2 || nextLockOfB === null) runnable.push("b")
+    return runnable
   },
   step: (state, who) => {
     if (who === "a") {
-      if (state.a === 0) return to({ ...state, x: "a", a: 1 })
-      if (state.a === 1) return to({ ...state, y: "a", a: 2 })
-      return to({ ...state, x: null, y: null, a: 0 })
+      if (state.a === 0) return moveTo({ ...state, x: "a", a: 1 })
+      if (state.a === 1) return moveTo({ ...state, y: "a", a: 2 })
+      return moveTo({ ...state, x: null, y: null, a: 0 })
     }
-    if (state.b === 0) return to({ ...state, y: "b", b: 1 })
-    if (state.b === 1) return to({ ...state, x: "b", b: 2 })
-    return to({ ...state, x: null, y: null, b: 0 })
+
+    if (state.b === 0) return moveTo({ ...state, y: "b", b: 1 })
+    if (state.b === 1) return moveTo({ ...state, x: "b", b: 2 })
+    return moveTo({ ...state, x: null, y: null, b: 0 })
   },
 }
 
 /** A graph of numbered states: `edges[n]` lists the successors of state `n`. */
 export function graph(edges: readonly (readonly number[])[]): Exploration<number, number> {
-  return { initial: 0, events: (state) => edges[state] ?? [], step: (_, event) => to(event) }
+  return { initial: 0, events: (state) => edges[state] ?? [], step: (_, event) => moveTo(event) }
 }
 
 /** The distance of each state from state 0, found by the suite's own breadth-first search. */
 export function distances(edges: readonly (readonly number[])[]): ReadonlyMap<number, number> {
   const found = new Map([[0, 0]])
   for (const [state, distance] of found) {
-    for (const next of edges[state] ?? []) if (!found.has(next)) found.set(next, distance + 1)
+    for (const next of edges[state] ?? []) {
+      if (!found.has(next)) found.set(next, distance + 1)
+    }
   }
   return found
 }
@@ -96,9 +101,9 @@ export const brokenLight: Exploration<Lights, "tick"> = {
   initial: { NS: "green", EW: "red" },
   events: () => ["tick"],
   step: ({ NS, EW }) => {
-    if (NS === "green") return to({ NS: "yellow", EW })
-    if (NS === "yellow" && EW === "red") return to({ NS, EW: "green" })
-    if (NS === "yellow") return to({ NS: "red", EW })
-    return to({ NS: "green", EW: "red" })
+    if (NS === "green") return moveTo({ NS: "yellow", EW })
+    if (NS === "yellow" && EW === "red") return moveTo({ NS, EW: "green" })
+    if (NS === "yellow") return moveTo({ NS: "red", EW })
+    return moveTo({ NS: "green", EW: "red" })
   },
 }

@@ -1,6 +1,6 @@
 import { fail } from "#suite"
-import type { CrossingEvent, Direction } from "../../projects/02-traffic-light/contract.ts"
-import { allEvents, play, project, describe, formatLights, type Lights } from "./project.ts"
+import type { CrossingEvent } from "../../projects/02-traffic-light/contract.ts"
+import { allEvents, play, project, formatEvents, formatLights, type Lights } from "./project.ts"
 
 /**
  * A reference model of the crossing. Its state is the current second of the cycle and the directions whose buttons were
@@ -8,46 +8,55 @@ import { allEvents, play, project, describe, formatLights, type Lights } from ".
  * state.
  */
 export interface Model {
-  /** 0 to 99: EW green 0-29, EW yellow 30-34, NS green 35-94, NS yellow 95-99. */
+  /** The second of the cycle, from 0 to 99. */
   readonly second: number
-  readonly askedNS: boolean
-  readonly askedEW: boolean
+  readonly pressedNS: boolean
+  readonly pressedEW: boolean
 }
 
-export const modelStart: Model = { second: 0, askedNS: false, askedEW: false }
+/** The second of the cycle at which each phase begins. */
+const phaseStart = { ewGreen: 0, ewYellow: 30, nsGreen: 35, nsYellow: 95 }
+const cycleSeconds = 100
+const minGreenSeconds = 15
+
+export const modelStart: Model = { second: 0, pressedNS: false, pressedEW: false }
 
 export function modelLights({ second }: Model): Lights {
-  if (second < 30) return { EW: "green", NS: "red" }
-  if (second < 35) return { EW: "yellow", NS: "red" }
-  if (second < 95) return { NS: "green", EW: "red" }
+  if (second < phaseStart.ewYellow) return { EW: "green", NS: "red" }
+  if (second < phaseStart.nsGreen) return { EW: "yellow", NS: "red" }
+  if (second < phaseStart.nsYellow) return { NS: "green", EW: "red" }
   return { NS: "yellow", EW: "red" }
 }
 
 export function modelStep(model: Model, event: CrossingEvent): Model {
   if (event.type === "tick") {
-    const second = (model.second + 1) % 100
-    const served: Direction | null = second === 35 ? "NS" : second === 0 ? "EW" : null
-    return settle({
+    const second = (model.second + 1) % cycleSeconds
+    // A press is forgotten when its direction turns green.
+    return cutGreenShort({
       second,
-      askedNS: model.askedNS && served !== "NS",
-      askedEW: model.askedEW && served !== "EW",
+      pressedNS: model.pressedNS && second !== phaseStart.nsGreen,
+      pressedEW: model.pressedEW && second !== phaseStart.ewGreen,
     })
   }
+
   const pressed = event.direction
   if (modelLights(model)[pressed] === "green") return model
-  return settle(pressed === "NS" ? { ...model, askedNS: true } : { ...model, askedEW: true })
+  return cutGreenShort(pressed === "NS" ? { ...model, pressedNS: true } : { ...model, pressedEW: true })
 }
 
 /** Ends a green phase immediately if it has lasted 15 s and the other direction's button was pressed. */
-function settle(model: Model): Model {
-  if (model.askedNS && model.second >= 15 && model.second < 30) return { ...model, second: 30 }
-  if (model.askedEW && model.second >= 50 && model.second < 95) return { ...model, second: 95 }
+function cutGreenShort(model: Model): Model {
+  const { ewGreen, ewYellow, nsGreen, nsYellow } = phaseStart
+  const mayEnd = (green: number, yellow: number) => model.second >= green + minGreenSeconds && model.second < yellow
+
+  if (model.pressedNS && mayEnd(ewGreen, ewYellow)) return { ...model, second: ewYellow }
+  if (model.pressedEW && mayEnd(nsGreen, nsYellow)) return { ...model, second: nsYellow }
   return model
 }
 
 /** A state of the crossing under test, and the model's state after the same events. */
 export interface Pair {
-  readonly theirs: unknown
+  readonly crossing: unknown
   readonly model: Model
   /** A shortest sequence of events that leads here. */
   readonly events: readonly CrossingEvent[]
@@ -61,16 +70,18 @@ export const tooMany = 1000
 /** Visits all reachable pairs of states, breadth first, stopping after `tooMany`. */
 export function walk(start: unknown, step: Step, visit: (pair: Pair) => void): void {
   const seen = new Set<string>()
-  const queue: Pair[] = [{ theirs: start, model: modelStart, events: [] }]
+  const queue: Pair[] = [{ crossing: start, model: modelStart, events: [] }]
+
   for (const pair of queue) {
-    const id = JSON.stringify([pair.theirs, pair.model])
+    const id = JSON.stringify([pair.crossing, pair.model])
     if (seen.has(id)) continue
     if (seen.size >= tooMany) return
+
     seen.add(id)
     visit(pair)
     for (const event of allEvents) {
       const model = modelStep(pair.model, event)
-      queue.push({ theirs: step(pair.theirs, event), model, events: [...pair.events, event] })
+      queue.push({ crossing: step(pair.crossing, event), model, events: [...pair.events, event] })
     }
   }
 }
@@ -86,12 +97,14 @@ const keyOf = (state: unknown): string =>
 export function countStates(start: unknown, step: Step): number {
   const seen = new Set([keyOf(start)])
   const queue = [start]
+
   for (const state of queue) {
     for (const event of allEvents) {
       const next = step(state, event)
       const id = keyOf(next)
       if (seen.has(id)) continue
       if (seen.size >= tooMany) return tooMany
+
       seen.add(id)
       queue.push(next)
     }
@@ -100,12 +113,13 @@ export function countStates(start: unknown, step: Step): number {
 }
 
 /** Checks the lights after `events`. A failure reports the first point at which they are wrong. */
-export function shows(events: readonly CrossingEvent[], expected: Lights): void {
+export function expectLights(events: readonly CrossingEvent[], expected: Lights): void {
   const got = project.lights(play(events).state)
   if (got.NS === expected.NS && got.EW === expected.EW) return
+
   const first = firstWrong(events) ?? { events, expected, got }
   fail("broken", `expected ${formatLights(first.expected)}, got ${formatLights(first.got)}`, {
-    scenario: `from the start: ${describe(first.events)}`,
+    scenario: `from the start: ${formatEvents(first.events)}`,
     expected: formatLights(first.expected),
     got: formatLights(first.got),
   })
@@ -119,6 +133,7 @@ function firstWrong(events: readonly CrossingEvent[]) {
     const got = project.lights(state)
     const expected = modelLights(model)
     if (got.NS !== expected.NS || got.EW !== expected.EW) return { events: events.slice(0, n), expected, got }
+
     const event = events[n]
     if (!event) return undefined
     state = project.step(state, event).state

@@ -32,17 +32,24 @@ export const ticks = (n: number): readonly CrossingEvent[] => Array.from({ lengt
 
 export type Lights = Readonly<Record<Direction, Colour>>
 
-/** `12 ticks, press NS, 1 tick` */
-export function describe(events: readonly CrossingEvent[]): string {
+/** Formats events, as in `12 ticks, press NS, 1 tick`. */
+export function formatEvents(events: readonly CrossingEvent[]): string {
   const parts: string[] = []
-  for (let i = 0; i < events.length;) {
-    let n = 0
-    while (events[i + n]?.type === "tick") n++
-    const event = events[i]
-    if (n > 0) parts.push(`${n} tick${n === 1 ? "" : "s"}`)
-    else if (event?.type === "button") parts.push(`press ${event.direction}`)
-    i += Math.max(1, n)
+  let tickCount = 0
+
+  for (const [i, event] of events.entries()) {
+    if (event.type === "button") {
+      parts.push(`press ${event.direction}`)
+      continue
+    }
+
+    tickCount++
+    if (events[i + 1]?.type === "tick") continue
+
+    parts.push(tickCount === 1 ? "1 tick" : `${tickCount} ticks`)
+    tickCount = 0
   }
+
   return parts.length === 0 ? "no events yet" : parts.join(", ")
 }
 
@@ -53,12 +60,12 @@ export function play(events: readonly CrossingEvent[]): { readonly state: unknow
   for (const event of events) {
     const stepped = project.step(state, event)
     state = stepped.state
-    for (const effect of stepped.effects) shown = carryOut(shown, effect)
+    for (const effect of stepped.effects) shown = applyEffect(shown, effect)
   }
   return { state, shown }
 }
 
-export function carryOut(shown: Lights, { direction, colour }: SetLight): Lights {
+export function applyEffect(shown: Lights, { direction, colour }: SetLight): Lights {
   return { ...shown, [direction]: colour }
 }
 
@@ -67,13 +74,13 @@ export function formatLights({ NS, EW }: Lights): string {
 }
 
 /** Checks that the hardware shows what `lights` returns for `state`. */
-export function agree(shown: Lights, state: unknown, events: readonly CrossingEvent[]): void {
-  const scenario = `${describe(events)}: lights after the effects, compared with \`lights\``
+export function requireShownMatches(shown: Lights, state: unknown, events: readonly CrossingEvent[]): void {
+  const scenario = `${formatEvents(events)}: lights after the effects, compared with \`lights\``
   same(formatLights(shown), formatLights(project.lights(state)), scenario)
 }
 
 /** Checks that at least one direction is red. */
-export function safe(shown: Lights, scenario: string): void {
+export function requireSafe(shown: Lights, scenario: string): void {
   holds(shown.NS === "red" || shown.EW === "red", scenario, "at least one direction red", formatLights(shown))
 }
 

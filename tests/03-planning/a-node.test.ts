@@ -2,7 +2,7 @@ import fc from "fast-check"
 import { check, forAll, group, holds, matches, same, show } from "#suite"
 import type { RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { servers } from "../raft/build.ts"
-import { fresh, project, refuses } from "./project.ts"
+import { newNode, project, refuses } from "./project.ts"
 
 /** A node with the given voter lists. */
 function withVoters(voters: readonly ServerId[], oldVoters: readonly ServerId[], id = "n1"): RaftNode {
@@ -44,15 +44,17 @@ group("3a", "One server", () => {
   })
 
   check("3a.3", [1], "the state is plain JSON: it can be stored and loaded", () => {
-    const node = fresh()
+    const node = newNode()
     same(JSON.parse(JSON.stringify(node)), node, "a new node after a JSON round trip")
   })
 
   check("3a.4", [2], "initialNode rejects duplicate voters and an id that is not among the voters", () => {
     const outside = 'initialNode("n9", ["n1", "n2", "n3"])'
     refuses(() => project.initialNode("n9", servers(3)), ["n9"], outside)
+
     const nobody = 'initialNode("n1", [])'
     refuses(() => project.initialNode("n1", []), ["n1"], nobody)
+
     const twice = 'initialNode("n1", ["n1", "n2", "n3", "n2"])'
     refuses(() => project.initialNode("n1", ["n1", "n2", "n3", "n2"]), ["n2"], twice)
   })
@@ -78,16 +80,17 @@ group("3a", "One server", () => {
   check("3a.7", [4], "during a membership change, a majority of either list alone is not enough", () => {
     const node = withVoters(["n1", "n2", "n3"], ["n3", "n4", "n5"])
     const scenario = (yes: readonly ServerId[]) => `voters n1 n2 n3, oldVoters n3 n4 n5; ${yes.join(" and ")} agree`
-    const cases: readonly (readonly [readonly ServerId[], boolean])[] = [
-      [["n1", "n2"], false],
-      [["n4", "n5"], false],
-      [["n1", "n2", "n4"], false],
-      [["n1", "n4", "n5"], false],
-      [["n1", "n3", "n4"], true],
-      [["n1", "n2", "n4", "n5"], true],
-      [["n3"], false],
+    const cases = [
+      { yes: ["n1", "n2"], expected: false },
+      { yes: ["n4", "n5"], expected: false },
+      { yes: ["n1", "n2", "n4"], expected: false },
+      { yes: ["n1", "n4", "n5"], expected: false },
+      { yes: ["n1", "n3", "n4"], expected: true },
+      { yes: ["n1", "n2", "n4", "n5"], expected: true },
+      { yes: ["n3"], expected: false },
     ]
-    for (const [yes, expected] of cases) same(isQuorum(node, ...yes), expected, scenario(yes))
+
+    for (const { yes, expected } of cases) same(isQuorum(node, ...yes), expected, scenario(yes))
   })
 
   check("3a.8", [3, 4], "for any two voter lists, a quorum requires a majority of each", () => {
@@ -97,10 +100,11 @@ group("3a", "One server", () => {
       oldVoters: fc.oneof(fc.constant([]), list),
       yes: fc.subarray([...servers(7)]),
     })
+
     forAll(example, ({ voters, oldVoters, yes }) => {
-      const most = (voting: readonly ServerId[]) =>
-        voting.filter((each) => yes.includes(each)).length > voting.length / 2
-      const expected = most(voters) && (oldVoters.length === 0 || most(oldVoters))
+      const hasMajority = (voting: readonly ServerId[]) =>
+        voting.filter((id) => yes.includes(id)).length > voting.length / 2
+      const expected = hasMajority(voters) && (oldVoters.length === 0 || hasMajority(oldVoters))
       same(isQuorum(withVoters(voters, oldVoters), ...yes), expected, "isQuorum")
     })
   })
@@ -117,6 +121,7 @@ group("3a", "One server", () => {
   check("3a.10", [5], "during a membership change, `others` includes the servers from both voter lists", () => {
     const node = withVoters(["n1", "n2", "n3"], ["n2", "n4", "n1"])
     same(project.others(node).toSorted(), ["n2", "n3", "n4"], "n1 with voters n1 n2 n3 and oldVoters n2 n4 n1")
+
     const leaving = withVoters(["n2", "n3"], ["n1", "n2"])
     same(
       project.others(leaving).toSorted(),
@@ -131,18 +136,26 @@ group("3a", "One server", () => {
       entries: [1, 1, 3, 3, 3, 3, 3].map((term) => ({ term, command: null })),
     }
     const compacted = { base: { index: 40, term: 2 }, entries: [{ term: 3, command: null }] }
-    const nodes: readonly (readonly [RaftNode, number])[] = [
-      [{ ...fresh(), role: "leader", leader: "n1", currentTerm: 3, log, commitIndex: 5, lastApplied: 4 }, 7],
-      [{ ...fresh(), role: "candidate", currentTerm: 12, votedFor: "n1", votesGranted: ["n1"], log }, 7],
-      [{ ...fresh(), currentTerm: 3, log: compacted, commitIndex: 40, lastApplied: 40 }, 41],
+    const cases: readonly { node: RaftNode; last: number }[] = [
+      {
+        node: { ...newNode(), role: "leader", leader: "n1", currentTerm: 3, log, commitIndex: 5, lastApplied: 4 },
+        last: 7,
+      },
+      {
+        node: { ...newNode(), role: "candidate", currentTerm: 12, votedFor: "n1", votesGranted: ["n1"], log },
+        last: 7,
+      },
+      { node: { ...newNode(), currentTerm: 3, log: compacted, commitIndex: 40, lastApplied: 40 }, last: 41 },
     ]
-    for (const [node, last] of nodes) {
+
+    for (const { node, last } of cases) {
       const line = project.describe(node)
       const { id, role, currentTerm, commitIndex } = node
       const scenario = `describe(${show(node)})`
       const words = [id, role, `term ${currentTerm}`]
       const isLine = !line.includes("\n") && words.every((word) => line.includes(word))
       holds(isLine, scenario, `one line with ${words.join(", ")}`, show(line))
+
       const areShown = [last, commitIndex].every((index) => numbersIn(line).includes(index))
       const expected = `the last index ${last} and the commit index ${commitIndex}`
       holds(areShown, scenario, expected, show(line))

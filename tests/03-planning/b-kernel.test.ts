@@ -1,6 +1,6 @@
 import { check, group, holds, matches, same, show } from "#suite"
 import type { Feature, RaftNode } from "../../projects/03-planning/contract.ts"
-import { fresh, project, refuses } from "./project.ts"
+import { newNode, project, refuses } from "./project.ts"
 
 // The kernel is provided, and later projects rely on its behaviour. The features here operate on a node from the
 // project under test and handle two events: `go` and `stay`.
@@ -19,6 +19,7 @@ function reporting(name: string): Part {
     set: { currentTerm: state.currentTerm + 1 },
     effects: [atTerm(`${name} ${where}`, state)],
   })
+
   return {
     name,
     guards: { first: report("guard 1"), second: report("guard 2") },
@@ -31,13 +32,12 @@ const climb = (name: string, target: number): Part => ({
   name,
   handlers: idle,
   rules: {
-    climb: (state) =>
-      state.commitIndex < target
-        ? {
-            set: { commitIndex: state.commitIndex + 1 },
-            effects: [`${name} ${state.commitIndex + 1}`],
-          }
-        : undefined,
+    climb: (state) => {
+      if (state.commitIndex >= target) return undefined
+
+      const commitIndex = state.commitIndex + 1
+      return { set: { commitIndex }, effects: [`${name} ${commitIndex}`] }
+    },
   },
 })
 
@@ -56,7 +56,7 @@ const apply: Part = {
 // Given code earns no points.
 group("3b", "Composing features (given)", { points: 0 }, () => {
   check("3b.1", [7, 9], "all guards run before any handler, and each part sees what earlier parts changed", () => {
-    const node = fresh()
+    const node = newNode()
     const step = project.compose<RaftNode, string, [Go, Go]>(reporting("a"), reporting("b"))
     const order = ["a guard 1", "a guard 2", "b guard 1", "b guard 2", "a handler", "b handler"]
     const expected = order.map((where, i) => `${where} in term ${i}`)
@@ -64,7 +64,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
   })
 
   check("3b.2", [7], "guards see every event, even one that their feature does not handle", () => {
-    const node = fresh()
+    const node = newNode()
     const watcher: Part = {
       name: "watchman",
       guards: { watch: (_, event) => ({ effects: [`saw ${event.type}`] }) },
@@ -74,12 +74,13 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
       name: "other",
       handlers: { elsewhere: () => ({ effects: ["handled"] }) },
     }
+
     const step = project.compose<RaftNode, string, [{ readonly type: "elsewhere" }, Go]>(other, watcher)
     same(step(node, { type: "elsewhere" }).effects, ["saw elsewhere", "handled"], "another feature's event")
   })
 
   check("3b.3", [8], "when a guard stops an event, no later guard or handler sees it; the rules still run", () => {
-    const node = fresh()
+    const node = newNode()
     const strict: Part = {
       name: "strict",
       guards: {
@@ -88,19 +89,22 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
       },
       handlers: idle,
     }
+
     const step = project.compose<RaftNode, string, [Go, Go, Go]>(strict, reporting("a"), climb("climb", 1))
     const reported = { effects: ["refused", "climb 1"], because: ["strict.stop", "climb.climb"] }
     const stopped = { state: { commitIndex: 1, lastApplied: 0, currentTerm: 9 }, ...reported }
     matches(step(node, go), stopped, "the first feature's guard stops the event")
+
     const late = project.compose<RaftNode, string, [Go, Go]>(reporting("a"), strict)
     const seen = ["a guard 1 in term 0", "a guard 2 in term 1", "refused"]
     same(late(node, go).effects, seen, "the second feature's guard stops the event: no handler sees it")
+
     const passed = late(node, stay).because.includes("a.first")
     holds(passed, "another event, which the guard lets through", "the other parts to act", "they do not")
   })
 
   check("3b.4", [9], "each handler sees only its own event type, and handlers run in feature order", () => {
-    const node = fresh()
+    const node = newNode()
     const adder = (name: string): Part => ({
       name,
       handlers: {
@@ -111,15 +115,17 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
         stay: () => ({ effects: [`${name} stays`] }),
       },
     })
+
     const step = project.compose<RaftNode, string, [Go, Go]>(adder("b"), adder("a"))
     same(step(node, stay).effects, ["b stays", "a stays"], "a `stay` event")
+
     const went = step(node, { type: "go", by: 3 })
     same(went.effects, ["b goes", "a goes"], "a `go` event")
     same(went.state.currentTerm, 33, "the term after two handlers have each appended a digit to it")
   })
 
   check("3b.5", [10], "rules run in rounds until none of them fires", () => {
-    const node = fresh()
+    const node = newNode()
     // `apply` comes first in each round, so it does not fire until the round after `climb` has fired.
     const step = project.compose<RaftNode, string, [Go, Go]>(apply, climb("climb", 2))
     const expected = {
@@ -131,7 +137,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
   })
 
   check("3b.6", [10], "after a step, the rules have settled, so an ignored event changes nothing", () => {
-    const node = fresh()
+    const node = newNode()
     const step = project.compose<RaftNode, string, [Go, Go]>(climb("climb", 3), apply)
     const { state } = step(node, stay)
     const again = step(state, stay)
@@ -140,24 +146,26 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
   })
 
   check("3b.7", [11], "rules that never stop firing cause an error that lists them", () => {
-    const node = fresh()
+    const node = newNode()
     const flip: Part = {
       name: "flip",
       handlers: idle,
       rules: { flop: ({ currentTerm }) => ({ set: { currentTerm: 1 - currentTerm } }) },
     }
+
     const step = project.compose<RaftNode, string, [Go, Go]>(climb("climb", 1), flip)
     refuses(() => step(node, stay), ["flip.flop"], "a rule that always fires")
   })
 
   check("3b.8", [12], "`because` lists the parts that acted, and no others", () => {
-    const node = fresh()
+    const node = newNode()
     const half: Part = {
       name: "half",
       guards: { never: () => undefined, always: () => ({}) },
       handlers: { go: () => ({ effects: ["x"] }), stay: () => undefined },
       rules: { rest: () => undefined },
     }
+
     const step = project.compose<RaftNode, string, [Go, Go, Go]>(half, climb("climb", 1), apply)
     const { state, because } = step(node, go)
     const acted = ["half.always", "half.go", "climb.climb", "apply.next"]
@@ -166,18 +174,19 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
   })
 
   check("3b.9", [13], "a step does not modify its arguments; the same input gives the same result", () => {
-    const node = fresh()
+    const node = newNode()
     const before = show(node)
     const step = project.compose<RaftNode, string, [Go, Go, Go]>(reporting("a"), climb("climb", 2), apply)
     const first = step(node, go)
     same(show(node), before, "the original state, after the step")
     same(show(step(node, go)), show(first), "the same step again")
+
     const other = project.compose<RaftNode, string, [Go, Go, Go]>(reporting("a"), climb("climb", 2), apply)
     same(show(other(node, go)), show(first), "the same features, composed again")
   })
 
   check("3b.10", [13], "a field that no part sets still refers to the same object", () => {
-    const node = fresh()
+    const node = newNode()
     const step = project.compose<RaftNode, string, [Go]>(reporting("a"))
     const { state } = step(node, go)
     const isKept = state.log === node.log && state.voters === node.voters
@@ -185,7 +194,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
   })
 
   check("3b.11", [7], "isMessage distinguishes messages from other events", () => {
-    const { id } = fresh()
+    const { id } = newNode()
     const message = { type: "RequestVote", from: "n2", to: id, term: 1, lastLogIndex: 0, lastLogTerm: 0 }
     same(project.isMessage(message), true, "isMessage with a RequestVote message")
     same(project.isMessage({ type: "electionTimeout" }), false, "isMessage with an electionTimeout event")

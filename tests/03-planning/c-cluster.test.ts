@@ -17,11 +17,14 @@ const without = (n: number, key: string): object =>
  * Checks that the file is rejected. The error must have a separate line for each problem, containing all the words
  * listed for it.
  */
-function refusesAll(json: unknown, faults: readonly (readonly string[])[], scenario: string): void {
-  const lines = refuses(() => project.parseCluster(json), [], scenario).message.split("\n")
-  const all = faults.map((words) => words.map((word) => show(word)).join(" and ")).join("; ")
+function refusesAll(json: unknown, problems: readonly (readonly string[])[], scenario: string): void {
+  const error = refuses(() => project.parseCluster(json), [], scenario)
+  const lines = error.message.split("\n")
+
+  const formatWords = (words: readonly string[]) => words.map((word) => show(word)).join(" and ")
+  const all = problems.map(formatWords).join("; ")
   holds(
-    hasLineForEach(faults, lines),
+    hasLineForEach(problems, lines),
     scenario,
     `an error with a separate line for each problem, mentioning ${all}`,
     show(lines),
@@ -32,12 +35,14 @@ function refusesAll(json: unknown, faults: readonly (readonly string[])[], scena
  * Whether each problem can be matched to its own line. A line may contain the words for several problems, but counts
  * for only one.
  */
-function hasLineForEach(faults: readonly (readonly string[])[], lines: readonly string[]): boolean {
-  const [words, ...others] = faults
+function hasLineForEach(problems: readonly (readonly string[])[], lines: readonly string[]): boolean {
+  const [words, ...others] = problems
   if (words === undefined) return true
-  return lines.some(
-    (line, i) => words.every((word) => line.includes(word)) && hasLineForEach(others, lines.toSpliced(i, 1)),
-  )
+
+  return lines.some((line, i) => {
+    const hasAllWords = words.every((word) => line.includes(word))
+    return hasAllWords && hasLineForEach(others, lines.toSpliced(i, 1))
+  })
 }
 
 group("3c", "The cluster's configuration", () => {
@@ -53,14 +58,15 @@ group("3c", "The cluster's configuration", () => {
   })
 
   check("3c.2", [14], "hosts may be names, IPv4 or IPv6 addresses; ports range from 1 to 65535", () => {
-    const addresses: readonly (readonly [string, string, number])[] = [
-      ["localhost:1", "localhost", 1],
-      ["raft-3.example.org:65535", "raft-3.example.org", 65_535],
-      ["10.0.0.3:80", "10.0.0.3", 80],
-      ["[::1]:7001", "::1", 7001],
-      ["[2001:db8::7]:443", "2001:db8::7", 443],
+    const addresses = [
+      { text: "localhost:1", host: "localhost", port: 1 },
+      { text: "raft-3.example.org:65535", host: "raft-3.example.org", port: 65_535 },
+      { text: "10.0.0.3:80", host: "10.0.0.3", port: 80 },
+      { text: "[::1]:7001", host: "::1", port: 7001 },
+      { text: "[2001:db8::7]:443", host: "2001:db8::7", port: 443 },
     ]
-    for (const [text, host, port] of addresses) {
+
+    for (const { text, host, port } of addresses) {
       for (const key of ["raft", "client"] as const) {
         const { n1 } = project.parseCluster([server(1, { [key]: text })])
         matches(n1?.[key], { host, port }, `the ${key} address ${show(text)}`)
@@ -73,6 +79,7 @@ group("3c", "The cluster's configuration", () => {
       refuses(() => project.parseCluster(json), [], `parseCluster(${show(json)})`)
     }
     refuses(() => project.parseCluster([]), [], "parseCluster([]), a cluster with no servers")
+
     for (const item of [null, "n1", 7, []]) {
       refusesAll([server(1), item], [["2"]], `parseCluster([n1, ${show(item)}])`)
     }
@@ -83,6 +90,7 @@ group("3c", "The cluster's configuration", () => {
       refusesAll([server(1), server(2, { id })], [["2", "id"]], `a second server whose id is ${show(id)}`)
     }
     refusesAll([without(1, "id")], [["1", "id"]], "a server without an id")
+
     for (const id of ["a", "N-1", "n_1", "eu.west.1", "7", "x".repeat(32)]) {
       same(Object.keys(project.parseCluster([server(1, { id })])), [id], `a server whose id is ${show(id)}`)
     }
@@ -119,6 +127,7 @@ group("3c", "The cluster's configuration", () => {
       ["127.0.0.1:7001"],
       { host: "127.0.0.1", port: 7001 },
     ]
+
     for (const key of ["raft", "client"]) {
       for (const address of bad) {
         refusesAll([server(1), server(2, { [key]: address })], [["n2", key]], `n2's ${key} address is ${show(address)}`)
@@ -155,8 +164,10 @@ group("3c", "The cluster's configuration", () => {
     refusesAll([server(1), server(2, { client })], [[client]], "n1 and n2 with the same client address")
     refusesAll([server(1), server(2, { client: raft })], [[raft]], "n2's client address is n1's raft address")
     refusesAll([server(1, { client: raft })], [[raft]], "n1's client address is its own raft address")
+
     const apart = [server(1, { raft: other }), server(2), server(3, { client: other })]
     refusesAll(apart, [[other]], "n1 and n3 both use [::1]:5")
+
     const near = [server(1), server(2, { raft: "127.0.0.2:7001", client: "127.0.0.1:17001" })]
     same(Object.keys(project.parseCluster(near)), ["n1", "n2"], "the same port on two hosts, and two ports on one host")
   })
@@ -169,7 +180,7 @@ group("3c", "The cluster's configuration", () => {
       { raft: "127.0.0.1:7004", client: "127.0.0.1:8004" },
       server(1, { raft: "127.0.0.1:7005" }),
     ]
-    const faults = [
+    const problems = [
       ["n1", "raft"],
       ["n1", "colour"],
       ["n2", "client"],
@@ -179,12 +190,13 @@ group("3c", "The cluster's configuration", () => {
       ["127.0.0.1:8001"],
       ["n1"],
     ]
-    refusesAll(json, faults, "five servers, eight problems, including a duplicate id and a duplicate client address")
+    refusesAll(json, problems, "five servers, eight problems, including a duplicate id and a duplicate client address")
   })
 
   check("3c.12", [15], "an invalid server entry does not hide duplicate addresses or problems in other entries", () => {
-    const faults = [["1"], ["n2", "raft"], ["3"]]
-    refusesAll([null, server(2, { raft: "x" }), 5], faults, "a list of null, n2 (invalid raft address) and 5")
+    const problems = [["1"], ["n2", "raft"], ["3"]]
+    refusesAll([null, server(2, { raft: "x" }), 5], problems, "a list of null, n2 (invalid raft address) and 5")
+
     const json = [server(1), server(2, { client: "127.0.0.1:7001", raft: "x" })]
     const scenario = "n2's raft address is invalid, and its client address is n1's raft address"
     refusesAll(json, [["n2", "raft"], ["127.0.0.1:7001"]], scenario)

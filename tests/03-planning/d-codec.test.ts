@@ -1,19 +1,22 @@
 import fc from "fast-check"
 import { check, forAll, group, same, show } from "#suite"
 import type { Entry, Json, Packet } from "../../projects/03-planning/contract.ts"
-import { append, bytes, packets, project, refusal, refuses, success, wireOf } from "./project.ts"
+import { append, bytes, packets, project, refusal, refuses, success, vote, voteRequest, wireOf } from "./project.ts"
 
 const natural = fc.oneof(fc.nat(5), fc.maxSafeNat(), fc.constant(Number.MAX_SAFE_INTEGER))
+
 /**
  * Any UTF-16 code unit, even half a surrogate pair. (fast-check's built-in "binary" unit takes half a second to set
  * up.)
  */
 const unit = fc.integer({ min: 0, max: 0xffff }).map((code) => String.fromCharCode(code))
 const id = fc.oneof(fc.constantFrom("n1", "n2", "n3"), fc.string({ minLength: 1, unit }))
+
 const entry: fc.Arbitrary<Entry> = fc.record({
   term: natural,
   command: fc.jsonValue({ maxDepth: 3, stringUnit: unit }).map((value) => JSON.parse(JSON.stringify(value)) as Json),
 })
+
 const envelope = { from: id, to: id, term: natural }
 const anyPacket: fc.Arbitrary<Packet> = fc.oneof(
   fc.record({
@@ -50,16 +53,22 @@ const anyPacket: fc.Arbitrary<Packet> = fc.oneof(
 )
 
 /** A packet's JSON as another program would write it. */
-const written = (packet: object): Uint8Array => bytes(JSON.stringify({ v: 1, ...packet }))
+const encodeByHand = (packet: object): Uint8Array => bytes(JSON.stringify({ v: 1, ...packet }))
+
+function valueAt(packet: unknown, path: readonly string[]): unknown {
+  let value = packet
+  for (const key of path) value = Reflect.get(value as object, key)
+  return value
+}
 
 /** A copy of a packet with `value` at `path`, or without that field if `value` is `undefined`. */
-function changed(packet: unknown, path: readonly string[], value: unknown): object {
+function withField(packet: unknown, path: readonly string[], value: unknown): object {
   const copy = structuredClone(packet) as object
-  let at = copy
-  for (const key of path.slice(0, -1)) at = Reflect.get(at, key) as object
-  const last = path.at(-1) ?? ""
-  if (value === undefined) Reflect.deleteProperty(at, last)
-  else Reflect.set(at, last, value)
+  const parent = valueAt(copy, path.slice(0, -1)) as object
+  const key = path.at(-1) ?? ""
+
+  if (value === undefined) Reflect.deleteProperty(parent, key)
+  else Reflect.set(parent, key, value)
   return copy
 }
 
@@ -71,25 +80,37 @@ function refusesBytes(encoded: Uint8Array, words: readonly string[], what: strin
 /** Checks that an invalid value at `path` is rejected with an error that mentions the path. */
 function refusesAt(packet: Packet, path: string, value: unknown): void {
   const what = `${packet.type} with ${path} ${value === undefined ? "missing" : show(value)}`
-  refusesBytes(written(changed(packet, path.split("."), value)), [path], what)
+  const invalid = withField(packet, path.split("."), value)
+  refusesBytes(encodeByHand(invalid), [path], what)
 }
 
 /** Returns the path of every field in a packet, such as `entries.0.term`. Keys inside a command are skipped. */
-function pathsOf(value: object, before = ""): readonly string[] {
+function pathsOf(value: object, prefix = ""): readonly string[] {
   return Object.entries(value).flatMap(([key, part]: [string, unknown]) => {
-    const path = before === "" ? key : `${before}.${key}`
+    const path = prefix === "" ? key : `${prefix}.${key}`
     const inside = typeof part === "object" && part !== null && key !== "command"
     return inside ? [path, ...pathsOf(part, path)] : [path]
   })
 }
+
+/** Whether `value` has the wrong type for a field. A negative number counts as a type of its own. */
+function hasWrongType(packet: Packet, path: string, value: unknown): boolean {
+  if (value === null) return path !== "conflict.term"
+  if (value === -1) return path !== "nonce"
+
+  const valid = valueAt(packet, path.split("."))
+  return typeof valid !== typeof value || Array.isArray(valid) !== Array.isArray(value)
+}
+
+const isTermOrIndex = (path: string): boolean => /(term|index|commit)$/i.test(path)
 
 group("3d", "Packets as bytes", () => {
   check("3d.1", [19], "an encoded packet decodes to the same packet", () => {
     for (const packet of packets) {
       same(project.decodeMessage(project.encodeMessage(packet)), packet, `${packet.type}, encoded and decoded`)
     }
-    const spaced = bytes(JSON.stringify({ ...packets[2], v: 1 }, null, 2))
-    same(project.decodeMessage(spaced), packets[2], "a RequestVote with whitespace, and with “v” at the end")
+    const spaced = bytes(JSON.stringify({ ...voteRequest, v: 1 }, null, 2))
+    same(project.decodeMessage(spaced), voteRequest, "a RequestVote with whitespace, and with “v” at the end")
   })
 
   check("3d.2", [19], "a missing optional field stays missing; an empty list stays empty", () => {
@@ -118,14 +139,16 @@ group("3d", "Packets as bytes", () => {
 
   check("3d.5", [21], "a packet with a different version is rejected; the error mentions both versions", () => {
     for (const v of [0, 2, 17]) {
-      refusesBytes(written({ ...packets[3], v }), ["version", String(v), "1"], `a packet whose v is ${v}`)
+      refusesBytes(encodeByHand({ ...vote, v }), ["version", String(v), "1"], `a packet whose v is ${v}`)
     }
+
     const future = "a version 2 packet whose type does not exist in version 1"
-    refusesBytes(written({ v: 2, type: "Unknown" }), ["version"], future)
+    refusesBytes(encodeByHand({ v: 2, type: "Unknown" }), ["version"], future)
+
     for (const v of ["1", null, true, [1], 1.5]) {
-      refusesBytes(written({ ...packets[3], v }), ["version"], `a packet whose v is ${show(v)}`)
+      refusesBytes(encodeByHand({ ...vote, v }), ["version"], `a packet whose v is ${show(v)}`)
     }
-    refusesBytes(bytes(JSON.stringify(packets[3])), ["version"], "a packet without a “v” field")
+    refusesBytes(bytes(JSON.stringify(vote)), ["version"], "a packet without a “v” field")
   })
 
   check("3d.6", [22], "a missing field is rejected, and the error mentions it", () => {
@@ -142,17 +165,9 @@ group("3d", "Packets as bytes", () => {
     for (const packet of packets) {
       for (const path of pathsOf(packet)) {
         if (path.endsWith(".command")) continue
-        for (const wrong of [null, "x", -1, true, {}, []]) {
-          const now: unknown = path.split(".").reduce((at: unknown, key) => Reflect.get(at as object, key), packet)
-          const isAlike =
-            typeof now === typeof wrong && wrong !== null && wrong !== -1 && Array.isArray(now) === Array.isArray(wrong)
-          const isFree =
-            path === "conflict.term"
-              ? wrong === null
-              : path === "nonce"
-                ? wrong === -1
-                : path === "type" && wrong === "x"
-          if (!isAlike && !isFree) refusesAt(packet, path, wrong)
+
+        for (const value of [null, "x", -1, true, {}, []]) {
+          if (hasWrongType(packet, path, value)) refusesAt(packet, path, value)
         }
       }
     }
@@ -161,13 +176,14 @@ group("3d", "Packets as bytes", () => {
   check("3d.8", [22], "terms and indexes are natural numbers up to 2^53 - 1", () => {
     let seen = 0
     for (const packet of packets) {
-      for (const path of pathsOf(packet).filter((each) => /(term|index|commit)$/i.test(each))) {
+      for (const path of pathsOf(packet).filter(isTermOrIndex)) {
         seen++
         for (const wrong of [-1, 1.5, 2 ** 53, 1e300, "3"]) refusesAt(packet, path, wrong)
       }
     }
     same(seen, 15, "the number of numeric fields tried (this tests the suite itself)")
-    const huge = JSON.stringify({ v: 1, ...packets[2] }).replace('"term":4', '"term":1e999')
+
+    const huge = JSON.stringify({ v: 1, ...voteRequest }).replace('"term":4', '"term":1e999')
     refusesBytes(bytes(huge), ["term"], "a RequestVote with term 1e999")
   })
 
@@ -184,30 +200,36 @@ group("3d", "Packets as bytes", () => {
     refusesAt(append, "entries.0.term", "2")
     refusesAt(refusal, "conflict.index", null)
     refusesAt(refusal, "conflict", null)
+
     const entries = Array.from({ length: 40 }, (_, command) => ({ term: 1, command }))
     refusesAt({ ...append, entries }, "entries.37.term", 0.5)
   })
 
   check("3d.11", [22], "a packet of an unknown type is rejected", () => {
     for (const type of ["Hello", "appendEntries", "", "toString", "__proto__", "constructor"]) {
-      refusesBytes(written({ ...packets[2], type }), ["type"], `a packet of type ${show(type)}`)
+      refusesBytes(encodeByHand({ ...voteRequest, type }), ["type"], `a packet of type ${show(type)}`)
     }
   })
 
   check("3d.12", [23], "fields that are not in the contract are dropped", () => {
     for (const packet of packets) {
-      const back = project.decodeMessage(written({ ...packet, colour: "red" }))
-      const [got, expected] = [back, packet].map((each) => Object.keys(each).toSorted())
-      same(got, expected, `the fields of ${packet.type}, sent with a “colour” field`)
+      const back = project.decodeMessage(encodeByHand({ ...packet, colour: "red" }))
+      same(
+        Object.keys(back).toSorted(),
+        Object.keys(packet).toSorted(),
+        `the fields of ${packet.type}, sent with a “colour” field`,
+      )
     }
+
     const entries = [{ term: 1, command: { colour: "red" }, colour: "red" }]
-    const back = project.decodeMessage(written({ ...packets[0], entries }))
+    const back = project.decodeMessage(encodeByHand({ ...append, entries }))
     const first = back.type === "AppendEntries" ? back.entries[0] : undefined
     same(Object.keys(first ?? {}).toSorted(), ["command", "term"], "the fields of an entry sent with a “colour” field")
     same(first?.command, { colour: "red" }, "an entry whose command has a “colour” field: the command is unchanged")
+
     const conflict = { term: 1, index: 4, colour: "red" }
-    const refusal = project.decodeMessage(written({ ...packets[1], conflict }))
-    const received = refusal.type === "AppendEntriesResponse" ? refusal.conflict : undefined
+    const reply = project.decodeMessage(encodeByHand({ ...refusal, conflict }))
+    const received = reply.type === "AppendEntriesResponse" ? reply.conflict : undefined
     same(Object.keys(received ?? {}).toSorted(), ["index", "term"], "a conflict's fields, sent with a “colour” field")
   })
 
@@ -216,9 +238,11 @@ group("3d", "Packets as bytes", () => {
       const nested = bytes(`{"v":1,"__proto__":${JSON.stringify(packet)}}`)
       refusesBytes(nested, [], `a packet whose fields are all inside "__proto__"`)
     }
+
     const command = '{"__proto__":{"admin":true},"x":1}'
     const entries = [{ term: 1, command: "COMMAND" }]
     const text = JSON.stringify({ v: 1, ...append, entries }).replace('"COMMAND"', command)
+
     const back = project.decodeMessage(bytes(text))
     const kept = back.type === "AppendEntries" ? JSON.stringify(back.entries[0]?.command) : ""
     same(kept, command, "a command with a __proto__ key, converted back to JSON")
@@ -243,7 +267,8 @@ group("3d", "Packets as bytes", () => {
       `{"v":1}}`,
     ]
     for (const text of garbage) refusesBytes(bytes(text), [], show(text))
-    const whole = Buffer.from(JSON.stringify({ v: 1, ...packets[2], from: "nX" }), "utf8")
+
+    const whole = Buffer.from(JSON.stringify({ v: 1, ...voteRequest, from: "nX" }), "utf8")
     const at = whole.indexOf("X")
     for (const byte of [0xff, 0x80, 0xc3]) {
       const what = `a RequestVote with the byte ${byte.toString(16)} (invalid UTF-8) in a server id`
@@ -260,6 +285,7 @@ group("3d", "Packets as bytes", () => {
     for (const text of [deep, objects, `{"v":${deep}}`, ...entries]) {
       refusesBytes(bytes(text), [], `${show(text.slice(0, 60))}…, nested 100,000 levels deep`)
     }
+
     let command: Json = 1
     for (let i = 0; i < 40; i++) command = [command]
     const packet = { ...append, entries: [{ term: 1, command }] }

@@ -18,10 +18,10 @@ import type { Cluster, NetOptions } from "../../projects/03-planning/contract.ts
 import { listen } from "../01-kv-server/sockets.ts"
 import { project } from "./project.ts"
 import {
-  arrives,
+  waitForMessages,
   clusterOf,
   codec,
-  connected,
+  waitForConnected,
   FrameReceiver,
   frame,
   headOf,
@@ -29,7 +29,7 @@ import {
   RawSender,
   portOf,
   startNode,
-  status,
+  peerStatus,
   type Letter,
   type Node,
 } from "./wire.ts"
@@ -50,17 +50,21 @@ async function startWithPeer(after: After, options?: Partial<NetOptions<Letter>>
   const cluster = await clusterOf("n1", "n2")
   const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
   const one = await startNode(after, cluster, "n1", options)
-  return { cluster, one, receiver, sender: await RawSender.open(after, portOf(cluster, "n1")) }
+  const sender = await RawSender.open(after, portOf(cluster, "n1"))
+  return { cluster, one, receiver, sender }
 }
 
 /** Waits for a log line that contains `words`. */
-async function logged(node: Node, words: readonly string[], scenario: string): Promise<void> {
+async function waitForLog(node: Node, words: readonly string[], scenario: string): Promise<void> {
   const what = `a log line containing ${words.join(" and ")}: ${scenario}`
   await until(what, () => node.log.some((line) => words.every((word) => line.includes(word))))
 }
 
 /** Waits longer than a server's redial delay of 1 to 4 ms. */
 const afterRedialDelay = () => new Promise((resolve) => setTimeout(resolve, 12))
+
+/** A redial delay so long that no second attempt is made during a check. */
+const oneMinuteBackoff = { first: 60_000, max: 60_000 }
 
 const numbered = (count: number): readonly string[] => Array.from({ length: count }, (_, i) => String(i))
 
@@ -69,30 +73,36 @@ group("3e", "The network between servers", () => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startNode(after, cluster, "n1")
     const two = await startNode(after, cluster, "n2")
+
     one.send("n2", "hello")
     two.send("n1", "hello yourself")
-    await arrives(two, ["n1:hello"], "n1 and n2 are running; n1 sends a message")
-    await arrives(one, ["n2:hello yourself"], "n1 and n2 are running; n2 sends a message")
+    await waitForMessages(two, ["n1:hello"], "n1 and n2 are running; n1 sends a message")
+    await waitForMessages(one, ["n2:hello yourself"], "n1 and n2 are running; n2 sends a message")
     same([one.got, two.got], [["n2:hello yourself"], ["n1:hello"]], "what arrived at n1 and n2")
-    await connected(one, "n2")
-    await connected(two, "n1")
+
+    await waitForConnected(one, "n2")
+    await waitForConnected(two, "n1")
   })
 
   check("3e.2", [25], "either of two servers may start first", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
-    for (const [first, second] of [
-      ["n1", "n2"],
-      ["n2", "n1"],
-    ] as const) {
+    const orders = [
+      { first: "n1", second: "n2" },
+      { first: "n2", second: "n1" },
+    ]
+
+    for (const { first, second } of orders) {
       const early = await startNode(after, cluster, first)
       early.send(second, "are you there?")
       await turns()
       await afterRedialDelay()
+
       const late = await startNode(after, cluster, second)
       const scenario = `${first} starts and sends a message; a little later ${second} starts`
-      await arrives(late, [`${first}:are you there?`], scenario)
+      await waitForMessages(late, [`${first}:are you there?`], scenario)
       late.send(first, "now I am")
-      await arrives(early, [`${second}:now I am`], scenario)
+      await waitForMessages(early, [`${second}:now I am`], scenario)
+
       await early.net.close()
       await late.net.close()
     }
@@ -103,12 +113,15 @@ group("3e", "The network between servers", () => {
     const one = await startNode(after, cluster, "n1")
     const two = await startNode(after, cluster, "n2")
     const three = await startNode(after, cluster, "n3")
-    const texts = numbered(300).map((text, i) => text + "x".repeat(i % 50 === 0 ? 70_000 : i % 7))
+
+    const paddingOf = (i: number) => "x".repeat(i % 50 === 0 ? 70_000 : i % 7)
+    const texts = numbered(300).map((text, i) => text + paddingOf(i))
     for (const [i, text] of texts.entries()) one.send(i % 3 === 0 ? "n3" : "n2", text)
+
     const toTwo = texts.filter((_, i) => i % 3 !== 0).map((text) => `n1:${text}`)
     const toThree = texts.filter((_, i) => i % 3 === 0).map((text) => `n1:${text}`)
-    await arrives(two, toTwo, "300 messages, long and short")
-    await arrives(three, toThree, "300 messages, long and short")
+    await waitForMessages(two, toTwo, "300 messages, long and short")
+    await waitForMessages(three, toThree, "300 messages, long and short")
     same([two.got, three.got], [toTwo, toThree], "300 messages, long and short: what arrived at n2 and n3")
     same(one.got, [], "what arrived at n1 itself")
   })
@@ -120,19 +133,23 @@ group("3e", "The network between servers", () => {
       socket.on("data", (chunk: Buffer) => raw.push(chunk)),
     )
     const one = await startNode(after, cluster, "n1")
-    await connected(one, "n2")
+    await waitForConnected(one, "n2")
+
     one.send("n2", "héllo")
     one.send("n2", "x".repeat(300))
+
     const expected = Buffer.concat([letter("n1", "n2", "héllo"), letter("n1", "n2", "x".repeat(300))])
     await until("two frames on the wire", () => Buffer.concat(raw).length >= expected.length)
-    const [got, wanted] = [Buffer.concat(raw), expected].map((bytes) => bytes.toString("latin1"))
+    const got = Buffer.concat(raw).toString("latin1")
+    const wanted = expected.toString("latin1")
     same(got, wanted, "n1 sends “héllo”, and then a message of 300 x's: all bytes on the wire")
   })
 
   check("3e.5", [26], "a server never writes to the connections that it accepts", async ({ after }) => {
     const { one, receiver, sender } = await startWithPeer(after)
     sender.send(letter("n2", "n1", "hello"))
-    await arrives(one, ["n2:hello"], "a message from n2 on a new connection")
+    await waitForMessages(one, ["n2:hello"], "a message from n2 on a new connection")
+
     one.send("n2", "hello yourself")
     await turns()
     await receiver.receives(1)
@@ -146,7 +163,7 @@ group("3e", "The network between servers", () => {
       sender.send(Uint8Array.of(byte))
       await turn()
     }
-    await arrives(one, ["n2:abc", "n2:def"], "two frames, one byte at a time")
+    await waitForMessages(one, ["n2:abc", "n2:def"], "two frames, one byte at a time")
     same(one.got, ["n2:abc", "n2:def"], "two frames, one byte at a time")
   })
 
@@ -155,10 +172,12 @@ group("3e", "The network between servers", () => {
     const texts = numbered(50)
     const last = letter("n2", "n1", "the last one")
     sender.send(...texts.map((text) => letter("n2", "n1", text)), last.subarray(0, 9))
+
     const scenario = "50 frames and half of another, sent at once"
-    await arrives(one, texts, scenario)
+    await waitForMessages(one, texts, scenario)
     const expected = texts.map((text) => `n2:${text}`)
     same(one.got, expected, scenario)
+
     sender.send(last.subarray(9))
     await until("the last message, now that its second half has been sent", () => one.got.length > 50)
     same(one.got.at(-1), "n2:the last one", `${scenario}; then the other half`)
@@ -171,13 +190,14 @@ group("3e", "The network between servers", () => {
       sender.send(letter("n2", "n1", "before"), headOf(length))
       const scenario = `maxFrame 100; a header declares a frame of ${length} bytes`
       await sender.untilCutOff(scenario)
-      await logged(one, [String(length)], scenario)
+      await waitForLog(one, [String(length)], scenario)
     }
     same(one.got, ["n2:before", "n2:before", "n2:before"], "what arrived before the oversized frames")
+
     const sender = await RawSender.open(after, portOf(cluster, "n1"))
-    const just = "x".repeat(100 - "n2>n1:".length)
-    sender.send(letter("n2", "n1", just))
-    await until("a frame of exactly maxFrame bytes to arrive", () => one.got.at(-1) === `n2:${just}`)
+    const atLimit = "x".repeat(100 - "n2>n1:".length)
+    sender.send(letter("n2", "n1", atLimit))
+    await until("a frame of exactly maxFrame bytes to arrive", () => one.got.at(-1) === `n2:${atLimit}`)
   })
 
   check("3e.9", [28], "maxFrame defaults to 8 MiB", async ({ after }) => {
@@ -185,6 +205,7 @@ group("3e", "The network between servers", () => {
     sender.send(headOf(8 * 1024 * 1024))
     await turns()
     same(sender.ended, false, "a header declares a frame of 8 MiB: whether the connection has ended")
+
     const other = await RawSender.open(after, portOf(cluster, "n1"))
     other.send(headOf(8 * 1024 * 1024 + 1))
     await other.untilCutOff("a header declares a frame of 8 MiB plus one byte")
@@ -192,26 +213,31 @@ group("3e", "The network between servers", () => {
 
   check("3e.10", [28], "an oversized message is dropped, and the next one is still sent", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { maxFrame: 100 })
-    await connected(one, "n2")
-    const just = "y".repeat(100 - "n1>n2:".length)
+    await waitForConnected(one, "n2")
+
+    const atLimit = "y".repeat(100 - "n1>n2:".length)
     const before = one.log.length
-    for (const text of ["x".repeat(95), just, "z"]) one.send("n2", text)
+    for (const text of ["x".repeat(95), atLimit, "z"]) one.send("n2", text)
+
     await receiver.receives(2)
-    same(receiver.payloads, [`n1>n2:${just}`, "n1>n2:z"], "maxFrame 100; messages of 101, 100 and 7 bytes are sent")
-    same(status(one, "n2")?.dropped, 1, "peers(): how many messages to n2 were dropped")
+    same(receiver.payloads, [`n1>n2:${atLimit}`, "n1>n2:z"], "maxFrame 100; messages of 101, 100 and 7 bytes are sent")
+    same(peerStatus(one, "n2")?.dropped, 1, "peers(): how many messages to n2 were dropped")
     await until("a log line about the message that is too long to send", () => one.log.length > before)
   })
 
   check("3e.11", [29], "the connection is closed if the codec rejects a payload", async ({ after }) => {
     const { cluster, one, sender: good } = await startWithPeer(after)
     const bad = await RawSender.open(after, portOf(cluster, "n1"))
+
     good.send(letter("n2", "n1", "1"))
-    await arrives(one, ["n2:1"], "a valid connection")
+    await waitForMessages(one, ["n2:1"], "a valid connection")
+
     bad.send(letter("n2", "n1", "2"), frame("garbage"), letter("n2", "n1", "never"))
     bad.socket.allowHalfOpen = true // it sends one more message after n1 has closed its half
     bad.socket.on("end", () => bad.socket.end(letter("n2", "n1", "later")))
     await bad.untilCutOff("the suite sent a message, garbage and another message")
-    await logged(one, ["not a letter"], "the codec threw “not a letter”")
+    await waitForLog(one, ["not a letter"], "the codec threw “not a letter”")
+
     good.send(letter("n2", "n1", "3"))
     await until("the valid connection's next message", () => one.got.includes("n2:3"))
     await turns()
@@ -221,23 +247,27 @@ group("3e", "The network between servers", () => {
 
   check("3e.12", [29], "the connection is closed if a message has the wrong recipient or sender", async ({ after }) => {
     const { cluster, one } = await startWithPeer(after)
-    const misaddressed: readonly (readonly [string, string, string])[] = [
-      ["n2", "n3", "n3"],
-      ["n9", "n1", "n9"],
-      ["n1", "n1", "n1"],
-      ["constructor", "n1", "constructor"],
-      ["n1", "n2", "n2"],
+    // `word` is what the log must mention.
+    const misaddressed = [
+      { from: "n2", to: "n3", word: "n3" },
+      { from: "n9", to: "n1", word: "n9" },
+      { from: "n1", to: "n1", word: "n1" },
+      { from: "constructor", to: "n1", word: "constructor" },
+      { from: "n1", to: "n2", word: "n2" },
     ]
-    for (const [from, to, word] of misaddressed) {
+
+    for (const { from, to, word } of misaddressed) {
       const before = one.log.length
       const sender = await RawSender.open(after, portOf(cluster, "n1"))
       sender.send(letter(from, to, "psst"), letter("n2", "n1", "behind it"))
+
       const scenario = `in a cluster of n1 and n2, n1 receives a message from ${from} to ${to}`
       await sender.untilCutOff(scenario)
       await until(`a log line that mentions ${word}: ${scenario}`, () =>
         one.log.slice(before).some((line) => line.includes(word)),
       )
     }
+
     same(one.got, [], "what arrived")
     await requireServing(after, cluster, one, "connections with invalid senders and recipients were cut off")
   })
@@ -253,8 +283,9 @@ group("3e", "The network between servers", () => {
       const isNamed = newLines.some((line) => line.includes(receiverId))
       holds(isNamed, `send to ${show(receiverId)}`, "a log line that mentions it", show(newLines))
     }
+
     one.send("n2", "you")
-    await arrives(two, ["n1:you"], "n1 then sends a message to n2")
+    await waitForMessages(two, ["n1:you"], "n1 then sends a message to n2")
     same([one.got, two.got], [[], ["n1:you"]], "what arrived at n1 and n2")
   })
 
@@ -264,11 +295,12 @@ group("3e", "The network between servers", () => {
       return codec.encode(message)
     }
     const { one, receiver } = await startWithPeer(after, { codec: { ...codec, encode } })
+
     for (const text of ["a", "bad", "b"]) one.send("n2", text)
     await receiver.receives(2)
     same(receiver.payloads, ["n1>n2:a", "n1>n2:b"], "three messages; the codec throws on the second")
-    await logged(one, ["cannot encode this"], "the codec threw “cannot encode this”")
-    same(status(one, "n2")?.dropped, 1, "peers(): how many messages to n2 were dropped")
+    await waitForLog(one, ["cannot encode this"], "the codec threw “cannot encode this”")
+    same(peerStatus(one, "n2")?.dropped, 1, "peers(): how many messages to n2 were dropped")
   })
 
   check("3e.15", [31], "if a peer is down, only the newest maxQueue messages are kept", async ({ after }) => {
@@ -276,22 +308,25 @@ group("3e", "The network between servers", () => {
     const one = await startNode(after, cluster, "n1", { maxQueue: 3 })
     for (const text of numbered(5)) one.send("n2", text)
     const scenario = "maxQueue 3; five messages to n2, which is down"
-    matches(status(one, "n2"), { connected: false, queued: 3, dropped: 2 }, `${scenario}: peers()`)
-    matches(status(one, "n3"), { queued: 0, dropped: 0 }, `${scenario}: peers() for n3`)
+    matches(peerStatus(one, "n2"), { connected: false, queued: 3, dropped: 2 }, `${scenario}: peers()`)
+    matches(peerStatus(one, "n3"), { queued: 0, dropped: 0 }, `${scenario}: peers() for n3`)
+
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
     await receiver.receives(3)
     same(receiver.payloads, ["n1>n2:2", "n1>n2:3", "n1>n2:4"], `${scenario}; then n2 starts`)
+
     one.send("n2", "5")
     await receiver.receives(4)
     same(receiver.payloads.at(-1), "n1>n2:5", `${scenario}; then n2 starts, and n1 sends another message`)
-    matches(status(one, "n2"), { queued: 0, dropped: 2 }, `${scenario}; then n2 starts: peers()`)
+    matches(peerStatus(one, "n2"), { queued: 0, dropped: 2 }, `${scenario}; then n2 starts: peers()`)
   })
 
   check("3e.16", [31], "by default, up to 1,000 messages are queued", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startNode(after, cluster, "n1")
     for (const text of numbered(1003)) one.send("n2", text)
-    matches(status(one, "n2"), { queued: 1000, dropped: 3 }, "1,003 messages to a peer that is down: peers()")
+    matches(peerStatus(one, "n2"), { queued: 1000, dropped: 3 }, "1,003 messages to a peer that is down: peers()")
+
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
     await receiver.receives(1000)
     same(
@@ -307,25 +342,35 @@ group("3e", "The network between servers", () => {
     const big = Buffer.alloc(256 * 1024, "x")
     const encode = (message: Letter): Uint8Array => Buffer.concat([codec.encode(message), big])
     const one = await startNode(after, cluster, "n1", { codec: { ...codec, encode }, maxQueue: 4 })
-    await connected(one, "n2")
+    await waitForConnected(one, "n2")
+
     const scenario = "maxQueue 4; n2 does not read; 120 messages of 256 KiB"
     for (const text of numbered(120)) {
       one.send("n2", text)
       if (Number(text) % 10 === 0) await turn()
     }
-    const { queued = 0, dropped = 0 } = status(one, "n2") ?? {}
+
+    const { queued = 0, dropped = 0 } = peerStatus(one, "n2") ?? {}
     holds(queued <= 4, `${scenario}: peers()`, "at most 4 queued", String(queued))
+
     const most = "most of them dropped, since a connection buffers only a few MiB"
     holds(dropped >= 60, `${scenario}: peers()`, most, String(dropped))
+
     for (const socket of receiver.sockets) receiver.read(socket.resume())
     await until("the last message to arrive after n2 starts reading", () =>
       (receiver.payloads.at(-1) ?? "").startsWith("n1>n2:119"),
     )
-    const order = receiver.payloads.map((payload) => Number(/^n1>n2:(\d+)/.exec(payload)?.[1]))
+
+    const numberIn = (payload: string) => Number(/^n1>n2:(\d+)/.exec(payload)?.[1])
+    const order = receiver.payloads.map(numberIn)
     const sorted = order.toSorted((a, b) => a - b)
     same(order, sorted, `${scenario}; then n2 reads: the messages arrive in order`)
     same(order.slice(-4), [116, 117, 118, 119], `${scenario}; then n2 reads: the last messages that arrive`)
-    same(status(one, "n2")?.dropped, 120 - order.length, `${scenario}; ${order.length} arrive: \`dropped\` in peers()`)
+    same(
+      peerStatus(one, "n2")?.dropped,
+      120 - order.length,
+      `${scenario}; ${order.length} arrive: \`dropped\` in peers()`,
+    )
   })
 
   check("3e.18", [33], "a server reconnects to a lost peer each time the peer restarts", async ({ after }) => {
@@ -333,12 +378,13 @@ group("3e", "The network between servers", () => {
     const one = await startNode(after, cluster, "n1")
     for (const life of ["first", "second", "third"]) {
       const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
-      await connected(one, "n2")
+      await waitForConnected(one, "n2")
       one.send("n2", life)
       await receiver.receives(1)
       same(receiver.payloads, [`n1>n2:${life}`], `n2 starts for the ${life} time: what it receives`)
+
       await receiver.close()
-      await connected(one, "n2", false)
+      await waitForConnected(one, "n2", false)
       await afterRedialDelay()
     }
   })
@@ -346,18 +392,19 @@ group("3e", "The network between servers", () => {
   check("3e.19", [33], "a server waits before redialling a peer that is down or was lost", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"), (socket) => socket.destroy())
-    const one = await startNode(after, cluster, "n1", { backoff: { first: 60_000, max: 60_000 } })
+    const one = await startNode(after, cluster, "n1", { backoff: oneMinuteBackoff })
     await until("n1 to connect to n2", () => receiver.sockets.length > 0)
-    await connected(one, "n2", false)
+    await waitForConnected(one, "n2", false)
     await afterRedialDelay()
     same(receiver.sockets.length, 1, "backoff of 60 s; n2 ends the connection: connections so far")
+
     await one.net.close()
     await receiver.close()
     const tries = countConnections(after, portOf(cluster, "n2"))
-    const again = await startNode(after, cluster, "n1", { backoff: { first: 60_000, max: 60_000 } })
+    const again = await startNode(after, cluster, "n1", { backoff: oneMinuteBackoff })
     await until("n1 to try to reach n2, which is down", () => tries.count > 0)
     await afterRedialDelay()
-    const got = [tries.count, status(again, "n2")?.connected]
+    const got = [tries.count, peerStatus(again, "n2")?.connected]
     same(got, [1, false], "backoff of 60 s; n2 is down: attempts so far, and whether it is connected")
   })
 
@@ -369,18 +416,20 @@ group("3e", "The network between servers", () => {
   })
 
   check("3e.21", [34], "a peer that closes its connection is marked and logged as lost", async ({ after }) => {
-    const { one, receiver } = await startWithPeer(after, { backoff: { first: 60_000, max: 60_000 } })
-    await connected(one, "n2")
-    await logged(one, ["n2"], "n1 connected to n2")
+    const { one, receiver } = await startWithPeer(after, { backoff: oneMinuteBackoff })
+    await waitForConnected(one, "n2")
+    await waitForLog(one, ["n2"], "n1 connected to n2")
+
     const before = one.log.length
     await until("the suite's own socket to accept the connection", () => receiver.sockets.length > 0)
     for (const socket of receiver.sockets) socket.end()
-    await connected(one, "n2", false)
+    await waitForConnected(one, "n2", false)
     await until("a log line that mentions n2: n2 ended the connection", () =>
       one.log.slice(before).some((line) => line.includes("n2")),
     )
+
     one.send("n2", "later")
-    same(status(one, "n2")?.queued, 1, "n1 then sends a message to n2: the number of queued messages")
+    same(peerStatus(one, "n2")?.queued, 1, "n1 then sends a message to n2: the number of queued messages")
   })
 
   check("3e.22", [34], "a connection that ends in the middle of a frame is harmless", async ({ after }) => {
@@ -392,22 +441,25 @@ group("3e", "The network between servers", () => {
       if (i % 2 === 0) sender.socket.resetAndDestroy()
       else sender.socket.end()
     }
+
     await requireServing(after, cluster, one, "15 connections end in the middle of a frame")
     same(one.got, ["n2:still there?"], "everything that arrived")
   })
 
   check("3e.23", [34], "a server ignores data that arrives on its outgoing connections", async ({ after }) => {
-    const { one, receiver } = await startWithPeer(after, { backoff: { first: 60_000, max: 60_000 } })
-    await connected(one, "n2")
+    const { one, receiver } = await startWithPeer(after, { backoff: oneMinuteBackoff })
+    await waitForConnected(one, "n2")
     await until("the suite's own socket to accept the connection", () => receiver.sockets.length > 0)
+
     for (const socket of receiver.sockets) socket.write(letter("n2", "n1", "wrong way"))
     await turns()
     one.send("n2", "hello")
     await receiver.receives(1)
     const scenario = "n2 writes a frame to the connection that n1 opened: what n1 received, and connections so far"
     same([one.got, receiver.sockets.length], [[], 1], scenario)
+
     for (const socket of receiver.sockets) socket.end()
-    await connected(one, "n2", false)
+    await waitForConnected(one, "n2", false)
   })
 
   check("3e.24", [34], "`peers` lists all other servers, sorted, with their addresses", async ({ after }) => {
@@ -426,13 +478,15 @@ group("3e", "The network between servers", () => {
         if (text === "2") throw new Error("cannot count to two")
       },
     })
+
     sender.send(letter("n2", "n1", "1"), letter("n2", "n1", "2"), letter("n2", "n1", "3"))
     await until("the next message after onMessage has thrown", () => got.length >= 3)
     sender.send(letter("n2", "n1", "4"))
     await until("the next message on the same connection", () => got.length >= 4)
+
     const scenario = "four messages, onMessage throws on the second: what arrived, and whether the connection ended"
     same([got, sender.ended], [["1", "2", "3", "4"], false], scenario)
-    await logged(one, ["cannot count to two"], "onMessage threw “cannot count to two”")
+    await waitForLog(one, ["cannot count to two"], "onMessage threw “cannot count to two”")
   })
 
   check("3e.26", [36], "startRaftNet's error mentions the address in use or the unknown id", async ({ after }) => {
@@ -441,6 +495,7 @@ group("3e", "The network between servers", () => {
     await listen(after, port)
     const start = (id: string) => project.startRaftNet<Letter>({ cluster, id, codec, onMessage: () => undefined })
     await rejects(start("n1"), undefined, ["127.0.0.1", String(port)], "n1's raft address is in use")
+
     for (const id of ["n9", "constructor"]) {
       await rejects(start(id), undefined, [id], `${id} is not in the cluster of n1 and n2`)
     }
@@ -451,8 +506,9 @@ group("3e", "The network between servers", () => {
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
     const one = await startNode(after, cluster, "n1")
     const sender = await RawSender.open(after, portOf(cluster, "n1"))
-    await connected(one, "n2")
+    await waitForConnected(one, "n2")
     await until("the suite's own socket to accept the connection", () => receiver.sockets.length > 0)
+
     const lost = Promise.all(receiver.sockets.map((socket) => once(socket.resume(), "close")))
     sender.socket.allowHalfOpen = true
     const peers = "an outbound connection, an inbound one whose peer never closes its half, and n3 down"
@@ -460,6 +516,7 @@ group("3e", "The network between servers", () => {
     await until("the inbound connection to end after `net.close`", () => !sender.socket.readable)
     await awaiting("the connection to n2 to end after `net.close`", lost)
     await awaiting("the second `net.close` to resolve", one.net.close())
+
     const again = await startNode(after, cluster, "n1")
     await requireServing(after, cluster, again, "a new RaftNet on the same address")
   })
@@ -469,15 +526,17 @@ group("3e", "The network between servers", () => {
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
     const tries = countConnections(after, portOf(cluster, "n3"))
     const one = await startNode(after, cluster, "n1", { backoff: { first: 6, max: 6 } })
-    await connected(one, "n2")
+    await waitForConnected(one, "n2")
     await until("n1 to try to reach n3, which is down", () => tries.count > 0)
     await turns()
+
     await one.net.close()
     const before = tries.count
     one.send("n2", "too late")
     one.send("n9", "too late")
     await afterRedialDelay()
     await turns()
+
     same(
       [tries.count - before, receiver.sockets.length],
       [0, 1],
@@ -488,14 +547,13 @@ group("3e", "The network between servers", () => {
 
   check("3e.29", [37], "after `close`, onMessage is not called, even for buffered messages", async ({ after }) => {
     const got: string[] = []
-    const made: { close?: () => Promise<void> } = {}
     const { one, sender } = await startWithPeer(after, {
       onMessage: ({ text }) => {
         got.push(text)
-        if (text === "1") void made.close?.()
+        if (text === "1") void one.net.close()
       },
     })
-    made.close = () => one.net.close()
+
     sender.send(...numbered(5).map((text) => letter("n2", "n1", text)))
     await sender.untilCutOff("onMessage called `net.close`")
     await turns()
@@ -514,12 +572,14 @@ group("3e", "The network between servers", () => {
   check("3e.31", [47], "a server stays connected to a peer that replies", async ({ after }) => {
     const silence = 200
     const { one, receiver, sender } = await startWithPeer(after, { silence })
-    await connected(one, "n2")
+    await waitForConnected(one, "n2")
+
     // On a busy machine, the suite itself may be slow. Connections opened during a slow round, or the one after it, are
     // ignored.
     let start = performance.now()
     let connections = 0
     let late = true
+
     for (let i = 1; late || performance.now() - start < 1.5 * silence; i++) {
       const sent = performance.now()
       const wasLate = late
@@ -527,9 +587,14 @@ group("3e", "The network between servers", () => {
       sender.send(letter("n2", "n1", String(i)))
       await receiver.receives(i)
       await until(`reply ${i} from n2`, () => one.got.length >= i)
+
       late = performance.now() - sent > silence / 4
-      if (late || wasLate) [start, connections] = [performance.now(), receiver.sockets.length]
+      if (late || wasLate) {
+        start = performance.now()
+        connections = receiver.sockets.length
+      }
     }
+
     const scenario = `silence ${silence}; n2 replies to each message immediately: new connections`
     same(receiver.sockets.length - connections, 0, scenario)
   })
@@ -538,7 +603,7 @@ group("3e", "The network between servers", () => {
     const cluster = await clusterOf("n1", "n2")
     const receiver = await listen(after, portOf(cluster, "n2")) // it neither reads nor closes its half
     const one = await startNode(after, cluster, "n1", { silence: 20 })
-    await connected(one, "n2")
+    await waitForConnected(one, "n2")
     one.send("n2", "the only one")
     await until(
       "another connection to n2, which has been silent for 20 ms and never closes its half",

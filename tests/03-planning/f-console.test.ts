@@ -22,7 +22,7 @@ const peer = (id: string, more: Partial<PeerStatus> = {}): PeerStatus => ({
 interface Console extends NetCommands {
   /** What has been sent so far. */
   readonly sent: readonly Ping[]
-  ask(line: string): Promise<string>
+  run(line: string): Promise<string>
 }
 
 /** n1's console, on a fake network that only records what is sent; `onSend` may reply immediately. */
@@ -35,12 +35,13 @@ function fakeConsole(
     sent.push(ping)
     onSend?.(ping)
   }
+
   const made = project.netCommands({ id: "n1", net: { send, peers: () => peers }, patience })
   return {
     commands: made.commands,
     onPing: (ping) => made.onPing(ping),
     sent,
-    ask: (line) => answers(line, made.commands),
+    run: (line) => runLine(line, made.commands),
   }
 }
 
@@ -86,11 +87,11 @@ const echo: ConsoleCommands = {
   },
 }
 
-async function answers(line: string, commands: ConsoleCommands = echo): Promise<string> {
+async function runLine(line: string, commands: ConsoleCommands = echo): Promise<string> {
   return awaiting(`the output of “${line}”`, project.runLine(commands, line))
 }
 
-function mentions(answer: string, words: readonly string[], scenario: string): void {
+function requireMentions(answer: string, words: readonly string[], scenario: string): void {
   holds(
     words.every((word) => answer.includes(word)),
     scenario,
@@ -102,9 +103,10 @@ function mentions(answer: string, words: readonly string[], scenario: string): v
 group("3f", "The console", () => {
   check("3f.1", [38], "`ping` sends a Ping and reports how long the Pong took", async () => {
     const console = fakeConsole()
-    const answer = console.ask("ping n2")
+    const answer = console.run("ping n2")
     const ping = await lastPing(console, 1, "“ping n2” typed at n1")
     matches(ping, { type: "Ping", from: "n1", to: "n2" }, "what “ping n2” sends")
+
     console.onPing(pong(ping))
     requireAlive(await answer, "n2", "“ping n2”, then n2's Pong")
   })
@@ -113,28 +115,31 @@ group("3f", "The console", () => {
     const console = fakeConsole({}, (ping) => {
       console.onPing(pong(ping))
     })
-    requireAlive(await console.ask("ping n3"), "n3", "a network whose `send` calls onPing synchronously")
+    requireAlive(await console.run("ping n3"), "n3", "a network whose `send` calls onPing synchronously")
   })
 
   check("3f.3", [38], "two concurrent pings each get their own result", async () => {
     const console = fakeConsole()
     let first = ""
-    const one = console.ask("ping n2").then((answer) => (first = answer))
-    const two = console.ask("ping n3")
+    const one = console.run("ping n2").then((answer) => (first = answer))
+    const two = console.run("ping n3")
     await lastPing(console, 2, "“ping n2” and “ping n3” concurrently")
+
     const [toN2, toN3] = console.sent
     if (!toN2 || !toN3) return
     holds(toN2.nonce !== toN3.nonce, "two concurrent pings", "two different nonces", `${toN2.nonce} twice`)
+
     console.onPing(pong(toN3))
     requireAlive(await two, "n3", "n3's Pong arrives first")
     same(first, "", "n3's Pong has arrived: the output of “ping n2” so far")
+
     console.onPing(pong(toN2))
     requireAlive(await one, "n2", "n2's Pong arrives second")
   })
 
   check("3f.4", [38], "two concurrent pings to the same server each get a result", async () => {
     const console = fakeConsole()
-    const both = [console.ask("ping n2"), console.ask("ping n2")]
+    const both = [console.run("ping n2"), console.run("ping n2")]
     await lastPing(console, 2, "two concurrent “ping n2” commands")
     for (const ping of console.sent) console.onPing(pong(ping))
     for (const answer of both) requireAlive(await answer, "n2", "two concurrent “ping n2” commands, then both Pongs")
@@ -142,14 +147,15 @@ group("3f", "The console", () => {
 
   check("3f.5", [39], "`ping` reports that a server did not respond", async () => {
     const console = fakeConsole({ patience: 5 })
-    requireSilent(await console.ask("ping n2"), "n2", "“ping n2” gets no Pong; the timeout is 5 ms")
-    requireSilent(await console.ask("ping n3"), "n3", "then “ping n3” gets no Pong")
+    requireSilent(await console.run("ping n2"), "n2", "“ping n2” gets no Pong; the timeout is 5 ms")
+    requireSilent(await console.run("ping n3"), "n3", "then “ping n3” gets no Pong")
   })
 
   check("3f.6", [39], "`ping` ignores a Pong with the wrong nonce or from the wrong server", async () => {
     const wrong = fakeConsole({ patience: 250 })
-    const answer = wrong.ask("ping n2")
+    const answer = wrong.run("ping n2")
     const ping = await lastPing(wrong, 1, "“ping n2”")
+
     wrong.onPing(pong(ping, { nonce: ping.nonce + 1 }))
     wrong.onPing(pong(ping, { nonce: ping.nonce - 1 }))
     wrong.onPing(pong(ping, { from: "n3" }))
@@ -162,17 +168,20 @@ group("3f", "The console", () => {
 
   check("3f.7", [39], "a late Pong is not matched to a later ping; a duplicate is harmless", async () => {
     const console = fakeConsole({ patience: 150 })
-    requireSilent(await console.ask("ping n2"), "n2", "the first “ping n2” gets no Pong")
+    requireSilent(await console.run("ping n2"), "n2", "the first “ping n2” gets no Pong")
+
     const late = await lastPing(console, 1, "the first “ping n2”")
-    const second = console.ask("ping n2")
+    const second = console.run("ping n2")
     await lastPing(console, 2, "a second “ping n2”")
     console.onPing(pong(late))
     requireSilent(await second, "n2", "a second “ping n2”, during which the first one's Pong arrives")
-    const third = console.ask("ping n2")
+
+    const third = console.run("ping n2")
     const ping = await lastPing(console, 3, "a third “ping n2”")
     console.onPing(pong(ping))
     console.onPing(pong(ping))
     requireAlive(await third, "n2", "a third “ping n2”, whose Pong arrives twice")
+
     console.onPing(pong(ping))
     console.onPing(pong(late))
   })
@@ -180,12 +189,13 @@ group("3f", "The console", () => {
   check("3f.8", [40], "an unknown server is not pinged; the output lists the known servers", async () => {
     const console = fakeConsole()
     for (const line of ["ping", "ping n9", "ping constructor", "ping N2"]) {
-      mentions(await console.ask(line), ["n2", "n3"], `“${line}” at n1, whose peers are n2 and n3`)
+      requireMentions(await console.run(line), ["n2", "n3"], `“${line}” at n1, whose peers are n2 and n3`)
     }
-    const unknown = await console.ask("ping n9")
-    const itself = await console.ask("ping n1")
-    mentions(unknown, ["n9"], "“ping n9”")
-    mentions(itself, ["n1"], "“ping n1” at n1 itself")
+
+    const unknown = await console.run("ping n9")
+    const itself = await console.run("ping n1")
+    requireMentions(unknown, ["n9"], "“ping n9”")
+    requireMentions(itself, ["n1"], "“ping n1” at n1 itself")
     const differs = itself !== unknown.replaceAll("n9", "n1")
     holds(
       differs,
@@ -209,7 +219,7 @@ group("3f", "The console", () => {
 
   check("3f.10", [41], "a Ping that arrives while `ping` is waiting does not count as the reply", async () => {
     const console = fakeConsole({ patience: 150 })
-    const answer = console.ask("ping n2")
+    const answer = console.run("ping n2")
     const ping = await lastPing(console, 1, "“ping n2”")
     console.onPing({ type: "Ping", from: "n2", to: "n1", nonce: ping.nonce })
     requireSilent(await answer, "n2", "“ping n2”, then a Ping from n2 that happens to have the same nonce")
@@ -221,74 +231,75 @@ group("3f", "The console", () => {
       peer("n3", { connected: false, queued: 17, dropped: 4 }),
       peer("n4", { address: { host: "::1", port: 9 } }),
     ]
-    const answer = await fakeConsole({ peers }).ask("peers")
+    const answer = await fakeConsole({ peers }).run("peers")
     const lines = answer.split("\n")
     same(lines.length, 3, `the number of lines in the output of “peers”, with three peers: ${show(answer)}`)
-    mentions(lines[0] ?? "", ["n2", "127.0.0.1:7002", "connected"], "the line for n2, which is connected")
-    holds(
-      !(lines[0] ?? "").includes("not connected"),
-      "the line for n2, which is connected",
-      "connected",
-      "not connected",
-    )
-    mentions(
-      lines[1] ?? "",
+
+    const [lineOfN2 = "", lineOfN3 = "", lineOfN4 = ""] = lines
+    requireMentions(lineOfN2, ["n2", "127.0.0.1:7002", "connected"], "the line for n2, which is connected")
+    holds(!lineOfN2.includes("not connected"), "the line for n2, which is connected", "connected", "not connected")
+    requireMentions(
+      lineOfN3,
       ["n3", "127.0.0.1:7003", "not connected", "17", "4"],
       "the line for n3: not connected, 17 messages queued, 4 dropped",
     )
-    mentions(lines[2] ?? "", ["n4", "[::1]:9"], "the line for n4, whose host is ::1")
+    requireMentions(lineOfN4, ["n4", "[::1]:9"], "the line for n4, whose host is ::1")
   })
 
   check("3f.12", [43], "a line's first word is the command, and the rest are its arguments", async () => {
-    same(await answers("echo a b"), "a|b", "“echo a b”")
-    same(await answers("  echo\t a   b  "), "a|b", "“echo a b” with extra spaces and a tab")
-    same(await answers("echo"), "", "“echo” alone")
-    same(await answers("later"), "now", "a command that returns a Promise")
+    same(await runLine("echo a b"), "a|b", "“echo a b”")
+    same(await runLine("  echo\t a   b  "), "a|b", "“echo a b” with extra spaces and a tab")
+    same(await runLine("echo"), "", "“echo” alone")
+    same(await runLine("later"), "now", "a command that returns a Promise")
   })
 
   check("3f.13", [43], "an empty line produces empty output", async () => {
-    for (const line of ["", "   ", "\t"]) same(await answers(line), "", `the line ${show(line)}`)
+    for (const line of ["", "   ", "\t"]) same(await runLine(line), "", `the line ${show(line)}`)
   })
 
   check("3f.14", [44], "for an unknown command, the output mentions it and lists the known commands", async () => {
     for (const name of ["frobnicate", "constructor", "__proto__", "toString", "ECHO"]) {
-      mentions(await answers(`${name} x`), [name, "echo", "later", "help"], `the line “${name} x”`)
+      requireMentions(await runLine(`${name} x`), [name, "echo", "later", "help"], `the line “${name} x”`)
     }
   })
 
   check("3f.15", [45], "`help` prints a line for each command, with its usage and its help text", async () => {
-    const lines = (await answers("help")).split("\n")
+    const lines = (await runLine("help")).split("\n")
     for (const { usage, help } of Object.values(echo)) {
-      const line = lines.find((each) => each.includes(usage) && each.includes(help))
-      const isOwn = Object.values(echo).filter((each) => line?.includes(each.help)).length === 1
-      holds(isOwn, "“help”", `a separate line with “${usage}” and “${help}”`, show(lines))
+      const line = lines.find((text) => text.includes(usage) && text.includes(help))
+      const commandsOnLine = Object.values(echo).filter((command) => line?.includes(command.help))
+      const hasOwnLine = commandsOnLine.length === 1
+      holds(hasOwnLine, "“help”", `a separate line with “${usage}” and “${help}”`, show(lines))
     }
-    mentions(await answers("help"), ["help"], "“help” itself is a command")
-    mentions(await fakeConsole().ask("help"), ["ping <server>", "peers"], "“help” with the commands from netCommands")
+
+    requireMentions(await runLine("help"), ["help"], "“help” itself is a command")
+    requireMentions(
+      await fakeConsole().run("help"),
+      ["ping <server>", "peers"],
+      "“help” with the commands from netCommands",
+    )
   })
 
   check("3f.16", [46], "when a command fails, the output is the error message", async () => {
-    for (const [line, message] of [
-      ["fail", "the disk is full"],
-      ["reject", "the disk is still full"],
-    ] as const) {
-      same(await answers(line), message, `“${line}”, a command that ${line}s`)
-    }
+    same(await runLine("fail"), "the disk is full", "“fail”, a command that fails")
+    same(await runLine("reject"), "the disk is still full", "“reject”, a command that rejects")
   })
 
   check("3f.17", [38, 42], "n1 can ping n2 over a real network", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startConsole("n1", after, cluster)
     await startConsole("n2", after, cluster)
-    requireAlive(await answers("ping n2", one.commands), "n2", "“ping n2”, while n2 is running")
-    const peers = await answers("peers", one.commands)
-    mentions(peers, ["n2", "connected"], "“peers” after the ping")
+    requireAlive(await runLine("ping n2", one.commands), "n2", "“ping n2”, while n2 is running")
+
+    const peers = await runLine("peers", one.commands)
+    requireMentions(peers, ["n2", "connected"], "“peers” after the ping")
     holds(!peers.includes("not connected"), "“peers” after the ping", "n2 to be connected", show(peers))
   })
 })
 
 /** Starts a server using the `RaftNet`, codec and commands from the project under test. */
 async function startConsole(id: string, after: After, cluster: Cluster): Promise<NetCommands> {
+  // The network and the console each need the other, so the console is filled in afterwards.
   const made: { console?: NetCommands } = {}
   const net = await project.startRaftNet<Packet>({
     cluster,
@@ -304,5 +315,7 @@ async function startConsole(id: string, after: After, cluster: Cluster): Promise
     silence: 3_600_000, // a busy machine may be slow
   })
   after(() => net.close())
-  return (made.console = project.netCommands({ id, net, patience: 3000 }))
+
+  made.console = project.netCommands({ id, net, patience: 3000 })
+  return made.console
 }

@@ -26,7 +26,7 @@ export const project = subject<Project>({
 })
 
 /** A new server `n1` in a cluster of `n1`, `n2` and `n3`, created by the project under test. */
-export const fresh = (): RaftNode => project.initialNode("n1", servers(3))
+export const newNode = (): RaftNode => project.initialNode("n1", servers(3))
 
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
@@ -52,12 +52,22 @@ const answer = { type: "AppendEntriesResponse", from: "n2", to: "n1", term: 3 } 
 export const success: Packet = { ...answer, success: true, matchIndex: 9 }
 export const refusal: Packet = { ...answer, success: false, matchIndex: 0, conflict: { term: 1, index: 4 } }
 
+export const voteRequest: Packet = {
+  type: "RequestVote",
+  from: "n3",
+  to: "n1",
+  term: 4,
+  lastLogIndex: 9,
+  lastLogTerm: 3,
+}
+export const vote: Packet = { type: "RequestVoteResponse", from: "n1", to: "n3", term: 4, voteGranted: true }
+
 /** One packet of each kind, with all of its possible fields. */
 export const packets: readonly Packet[] = [
   append,
   refusal,
-  { type: "RequestVote", from: "n3", to: "n1", term: 4, lastLogIndex: 9, lastLogTerm: 3 },
-  { type: "RequestVoteResponse", from: "n1", to: "n3", term: 4, voteGranted: true },
+  voteRequest,
+  vote,
   { type: "Ping", from: "n1", to: "n2", nonce: 17 },
   { type: "Pong", from: "n2", to: "n1", nonce: 17 },
 ]

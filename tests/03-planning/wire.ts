@@ -1,3 +1,4 @@
+/** Starts the network under test, and provides the suite's own peers and messages for it. */
 import type { Socket } from "node:net"
 import { show, until, type After } from "#suite"
 import type { Cluster, Codec, NetOptions, RaftNet, ServerId } from "../../projects/03-planning/contract.ts"
@@ -22,9 +23,11 @@ export const codec: Codec<Letter> = {
   },
 }
 
+const headBytes = 4
+
 /** The first 4 bytes of a frame: the length of its payload, most significant byte first. */
 export function headOf(length: number): Buffer {
-  const head = Buffer.alloc(4)
+  const head = Buffer.alloc(headBytes)
   head.writeUInt32BE(length)
   return head
 }
@@ -79,6 +82,7 @@ export async function startNode(
     ...options,
   })
   after(() => net.close())
+
   return {
     net,
     got,
@@ -90,15 +94,15 @@ export async function startNode(
 }
 
 /** Waits until at least `texts.length` messages have arrived. Does not check their contents. */
-export async function arrives(node: Node, texts: readonly string[], scenario: string): Promise<void> {
+export async function waitForMessages(node: Node, texts: readonly string[], scenario: string): Promise<void> {
   await until(`${show(texts)} to arrive: ${scenario}`, () => node.got.length >= texts.length)
 }
 
-export const status = ({ net }: Node, peer: ServerId) => net.peers().find(({ id }) => id === peer)
+export const peerStatus = ({ net }: Node, peer: ServerId) => net.peers().find(({ id }) => id === peer)
 
-export async function connected(node: Node, peer: ServerId, expected = true): Promise<void> {
+export async function waitForConnected(node: Node, peer: ServerId, expected = true): Promise<void> {
   const what = `peers() to say that ${peer} is ${expected ? "" : "not "}connected`
-  await until(what, () => status(node, peer)?.connected === expected)
+  await until(what, () => peerStatus(node, peer)?.connected === expected)
 }
 
 // ---- The suite's own sockets. They use none of the code under test. ----
@@ -109,7 +113,7 @@ export class FrameReceiver {
   readonly payloads: string[] = []
   readonly #listener: Listener
 
-  /** @param onConnection  called instead of `read` */
+  /** Starts listening. `onConnection`, if given, handles each connection in place of `read`. */
   static async open(after: After, port: number, onConnection?: (socket: Socket) => void): Promise<FrameReceiver> {
     const listener = await listen(after, port, onConnection ?? ((socket) => receiver.read(socket)))
     const receiver: FrameReceiver = new FrameReceiver(listener)
@@ -129,10 +133,11 @@ export class FrameReceiver {
     let buffer = Buffer.alloc(0)
     socket.on("data", (chunk: Buffer) => {
       buffer = Buffer.concat([buffer, chunk])
-      for (;;) {
-        const end = buffer.length < 4 ? Number.POSITIVE_INFINITY : 4 + buffer.readUInt32BE()
+      while (buffer.length >= headBytes) {
+        const end = headBytes + buffer.readUInt32BE()
         if (buffer.length < end) return
-        this.payloads.push(buffer.toString("utf8", 4, end))
+
+        this.payloads.push(buffer.toString("utf8", headBytes, end))
         buffer = buffer.subarray(end)
       }
     })
