@@ -155,7 +155,7 @@ group("2d", "The controller", () => {
     const { clock, hardware, controller } = await startFixture(after)
     clock.advanceSeconds(14)
     hardware.send("NS-B", controller.port)
-    // This is not a race, because the light withoutRepeats even if the press arrives after the next tick.
+    // This is not a race, because the light changes even if the press arrives after the next tick.
     await turns()
     same(hardware.shown, "NS-R EW-G", "14 seconds, then NS-B: the lights, before the 15th second")
 

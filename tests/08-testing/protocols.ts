@@ -22,7 +22,7 @@ export const protocols = {
   counters: withNumber("servers that count heartbeats up to n and forget the count when they crash", toys.counters),
   rings: withNumber("servers that count heartbeats up to n - 1, then wrap around to 0", toys.rings),
   jumpers: protocol("servers that count heartbeats up to 9; a timeout takes them from 2 to 7", toys.jumpers),
-  resetters: protocol("servers that count timeouts up to 2 and reset their timers on loaded heartbeat", toys.resetters),
+  resetters: protocol("servers that count timeouts up to 2 and reset their timers on each heartbeat", toys.resetters),
   commandLoggers: protocol("servers that log every command and send nothing", toys.commandLoggers),
   timeoutLoggers: protocol("servers that log heartbeats and timeouts, three at most", toys.timeoutLoggers),
   callers: protocol(
@@ -35,7 +35,7 @@ export const protocols = {
   roleTogglers: protocol("servers that alternate between leader and follower in the same term", toys.roleTogglers),
   pollers: protocol("servers that remember who sent a heartbeat and who replied", toys.pollers),
   voteAnnouncers: protocol(
-    "servers that grant every vote and tell all others about loaded vote received",
+    "servers that grant every vote and tell all others about each vote received",
     toys.voteAnnouncers,
   ),
   random: withNumber("a random protocol (seed n)", toys.randomProtocol),
