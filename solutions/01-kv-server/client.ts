@@ -28,6 +28,7 @@ export async function connect({ port, host = "127.0.0.1" }: ClientOptions): Prom
       ({ lost }) => !lost,
       () => false,
     )
+
     if (closed) throw new NotConnected("the client is closed")
     if (!alive && connection === known) connection = Connection.open(host, port)
     return await connection
@@ -36,8 +37,10 @@ export async function connect({ port, host = "127.0.0.1" }: ClientOptions): Prom
   return {
     command: async (...args) => {
       if (args.length === 0) throw new RangeError("a command needs a name")
+
       const bytes = encode({ type: "array", items: args.map((value) => ({ type: "bulk", value })) })
-      return await (await current()).send(bytes)
+      const open = await current()
+      return await open.send(bytes)
     },
     close: async () => {
       closed = true
@@ -77,12 +80,14 @@ class Connection {
 
   private constructor(socket: Socket) {
     this.#socket = socket
+
     const decoder = new RespDecoder(replyLimits)
     socket.on("data", (chunk) => {
       const { values, error } = decoder.push(chunk)
       for (const value of values) this.#pending.shift()?.resolve(value)
       if (error !== null) socket.destroy()
     })
+
     socket.on("error", () => undefined) // `close` follows and rejects the pending requests
     socket.on("end", () => socket.destroy())
     socket.on("close", () => {

@@ -4,13 +4,15 @@ import { array, bulk, dispatch, error, integer, ok } from "../../projects/01-kv-
 /** A list of key-value pairs. Copying an array is much faster than copying an object with the same number of keys. */
 type Bucket = readonly (readonly [key: string, value: string])[]
 
+const tableSize = 64
+
 /**
  * All keys, in 64 rows of 64 buckets. States are immutable, so a write copies one bucket and one row instead of the
  * whole store.
  */
 export type KvState = readonly (readonly Bucket[])[]
 
-export const emptyState: KvState = Array.from({ length: 64 }, () => Array.from({ length: 64 }, () => []))
+export const emptyState: KvState = Array.from({ length: tableSize }, () => Array.from({ length: tableSize }, () => []))
 
 export function apply(state: KvState, command: Command): Applied<KvState> {
   return dispatch(state, command, {
@@ -27,12 +29,14 @@ export function apply(state: KvState, command: Command): Applied<KvState> {
 }
 
 function read(state: KvState, key: string): string | undefined {
-  const [row, at] = placeOf(key)
-  return state[row]?.[at]?.find(([each]) => each === key)?.[1]
+  const { row, column } = placeOf(key)
+  const bucket = state[row]?.[column] ?? []
+  const [, value] = bucket.find(([each]) => each === key) ?? []
+  return value
 }
 
 function write(state: KvState, key: string, value: string): KvState {
-  return change(state, key, (bucket) => put(bucket, key, value))
+  return updateBucket(state, key, (bucket) => put(bucket, key, value))
 }
 
 function put(bucket: Bucket, key: string, value: string): Bucket {
@@ -41,20 +45,27 @@ function put(bucket: Bucket, key: string, value: string): Bucket {
 }
 
 function remove(state: KvState, key: string): KvState {
-  return change(state, key, (bucket) => bucket.filter(([each]) => each !== key))
+  return updateBucket(state, key, (bucket) => bucket.filter(([each]) => each !== key))
 }
 
-function change(state: KvState, key: string, edit: (bucket: Bucket) => Bucket): KvState {
-  const [row, at] = placeOf(key)
+function updateBucket(state: KvState, key: string, edit: (bucket: Bucket) => Bucket): KvState {
+  const { row, column } = placeOf(key)
   const buckets = state[row] ?? []
-  return state.with(row, buckets.with(at, edit(buckets[at] ?? [])))
+  const edited = edit(buckets[column] ?? [])
+  return state.with(row, buckets.with(column, edited))
 }
 
-/** Derives the key's row and bucket from twelve bits of its FNV-1a hash. */
-function placeOf(key: string): readonly [row: number, bucket: number] {
-  let hash = 0x811c9dc5
-  for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193)
-  return [(hash >>> 6) & 63, (hash ^ (hash >>> 16)) & 63]
+// The constants of the 32-bit FNV-1a hash.
+const fnvOffsetBasis = 0x811c9dc5
+const fnvPrime = 0x01000193
+
+/** Finds the key's bucket. The row and the column come from different bits of the key's hash. */
+function placeOf(key: string): { readonly row: number; readonly column: number } {
+  let hash = fnvOffsetBasis
+  for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), fnvPrime)
+
+  const mask = tableSize - 1
+  return { row: (hash >>> 6) & mask, column: (hash ^ (hash >>> 16)) & mask }
 }
 
 function del(state: KvState, keys: readonly string[]): Applied<KvState> {
@@ -66,6 +77,7 @@ function increment(state: KvState, key: string, by: string): Applied<KvState> | 
   const before = toInt64(read(state, key) ?? "0")
   const step = toInt64(by)
   if (before === null || step === null) return error("ERR value is not an integer or out of range")
+
   const after = before + step
   if (!isInt64(after)) return error("ERR increment or decrement would overflow")
   return { state: write(state, key, after.toString()), result: integer(after) }
@@ -83,25 +95,30 @@ function matchingKeys(state: KvState, pattern: string): RespValue {
  * therefore at most proportional to the product of the two lengths.
  */
 function matches(pattern: string, key: string): boolean {
-  let at = 0
-  let star = -1
-  let taken = 0
-  for (let i = 0; i < key.length;) {
-    if (pattern[at] === "*") {
-      star = at++
-      taken = i
-    } else if (pattern[at] === "?" || pattern[at] === key[i]) {
-      at++
-      i++
-    } else if (star >= 0) {
-      at = star + 1
-      i = ++taken
+  let inPattern = 0
+  let inKey = 0
+  let lastStar = -1
+  let starMatchesUpTo = 0
+
+  while (inKey < key.length) {
+    if (pattern[inPattern] === "*") {
+      lastStar = inPattern
+      starMatchesUpTo = inKey
+      inPattern++
+    } else if (pattern[inPattern] === "?" || pattern[inPattern] === key[inKey]) {
+      inPattern++
+      inKey++
+    } else if (lastStar >= 0) {
+      starMatchesUpTo++
+      inPattern = lastStar + 1
+      inKey = starMatchesUpTo
     } else {
       return false
     }
   }
-  while (pattern[at] === "*") at++
-  return at === pattern.length
+
+  while (pattern[inPattern] === "*") inPattern++
+  return inPattern === pattern.length
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { AsyncQueue as Contract } from "../../projects/01-kv-server/contract.ts"
 
+/** Once the queue is closed, `push` throws this error, and `shift` rejects with it when no item is left. */
 export class QueueClosed extends Error {
   override readonly name = "QueueClosed"
 }
@@ -21,6 +22,7 @@ export class AsyncQueue<T> implements Contract<T> {
 
   push(item: T): void {
     if (this.#closed) throw new QueueClosed("push after close")
+
     const waiter = this.#waiters.shift()
     if (waiter) waiter.resolve(item)
     else this.#items.push(item)

@@ -1,3 +1,4 @@
+/** Converts messages of RESP, the Redis protocol, to bytes and back. */
 import type {
   Decoded,
   DecoderLimits,
@@ -5,8 +6,11 @@ import type {
   RespValue,
 } from "../../projects/01-kv-server/contract.ts"
 
-const CR = 13
+const TAB = 9
 const LF = 10
+const CR = 13
+const SPACE = 32
+const DELETE = 127
 
 const defaults: DecoderLimits = {
   maxLineBytes: 65_536,
@@ -34,6 +38,7 @@ export class RespDecoder implements Contract {
   /** Chunks of an incomplete bulk string. They are joined only once, when the string is complete. */
   #waiting: Uint8Array[] = []
   #waitingBytes = 0
+  /** How many bytes of the buffer are known to contain no line ending. */
   #scanned = 0
   #bulkLength: number | null = null
   #open: OpenArray[] = []
@@ -47,6 +52,7 @@ export class RespDecoder implements Contract {
     const values: RespValue[] = []
     if (this.#error !== null) return { values, error: this.#error }
     if (!this.#gather(chunk)) return { values, error: null }
+
     try {
       for (let part = this.#nextPart(); part !== null; part = this.#nextPart()) {
         const value = this.#complete(part)
@@ -63,8 +69,10 @@ export class RespDecoder implements Contract {
   #gather(chunk: Uint8Array): boolean {
     this.#waiting.push(new Uint8Array(chunk)) // a copy: the caller may reuse the chunk
     this.#waitingBytes += chunk.length
+
     const needed = this.#bulkLength === null ? 0 : this.#bulkLength + 2
     if (this.#buffer.length + this.#waitingBytes < needed) return false
+
     this.#buffer = Buffer.concat([this.#buffer, ...this.#waiting])
     this.#waiting = []
     this.#waitingBytes = 0
@@ -74,10 +82,12 @@ export class RespDecoder implements Contract {
   /** Returns the next non-array value or the start of an array, or `null` if more bytes are needed. */
   #nextPart(): RespValue | OpenArray | null {
     if (this.#bulkLength !== null) return this.#takeBulk(this.#bulkLength)
+
     let line = this.#takeLine()
     // A blank line is not a command.
     while (line !== null && /^[ \t]*$/.test(line) && this.#open.length === 0) line = this.#takeLine()
     if (line === null) return null
+
     const rest = line.slice(1)
     switch (line[0]) {
       case "+":
@@ -109,6 +119,7 @@ export class RespDecoder implements Contract {
       this.#open.push(part)
       return null
     }
+
     let value: RespValue = "type" in part ? part : { type: "array", items: [] }
     for (;;) {
       const parent = this.#open.at(-1)
@@ -130,6 +141,7 @@ export class RespDecoder implements Contract {
       this.#scanned = this.#buffer.length
       return null
     }
+
     const line = this.#buffer.toString("latin1", 0, end)
     this.#consume(end + 1)
     if (line.endsWith("\r")) return line.slice(0, -1)
@@ -143,6 +155,7 @@ export class RespDecoder implements Contract {
     if (this.#buffer[length] !== CR || this.#buffer[length + 1] !== LF) {
       throw new ProtocolError("a bulk string does not match its declared length")
     }
+
     const value = this.#buffer.toString("latin1", 0, length)
     this.#consume(length + 2)
     this.#bulkLength = null
@@ -153,6 +166,7 @@ export class RespDecoder implements Contract {
   #inline(line: string): RespValue {
     if (this.#open.length > 0) throw new ProtocolError(`expected a value, got ${JSON.stringify(line.slice(0, 20))}`)
     if (hasControlBytes(line)) throw new ProtocolError("unprintable bytes in an inline command")
+
     const words = line.split(/[ \t]+/).filter((word) => word !== "")
     return { type: "array", items: words.map((value) => ({ type: "bulk", value })) }
   }
@@ -166,7 +180,7 @@ export class RespDecoder implements Contract {
 function hasControlBytes(line: string): boolean {
   for (let i = 0; i < line.length; i++) {
     const code = line.charCodeAt(i)
-    if ((code < 32 && code !== 9) || code === 127) return true
+    if ((code < SPACE && code !== TAB) || code === DELETE) return true
   }
   return false
 }

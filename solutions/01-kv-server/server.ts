@@ -34,7 +34,7 @@ export async function startServer({ port, host = "127.0.0.1" }: ServerOptions): 
     socket.on("error", () => undefined)
     serve(socket, execute).catch((error: unknown) => {
       socket.destroy()
-      if (!isOfTheNetwork(error)) throw error // do not hide bugs in this server
+      if (!isNetworkError(error)) throw error // do not hide bugs in this server
     })
   })
   server.listen(port, host)
@@ -54,7 +54,7 @@ export async function startServer({ port, host = "127.0.0.1" }: ServerOptions): 
 }
 
 /** In Node, network errors such as a reset or a broken pipe have a code. */
-function isOfTheNetwork(error: unknown): boolean {
+function isNetworkError(error: unknown): boolean {
   return error instanceof Error && "code" in error
 }
 
@@ -64,6 +64,7 @@ function isOfTheNetwork(error: unknown): boolean {
  */
 async function serve(socket: Socket, execute: Execute): Promise<void> {
   const conversation = new Conversation(execute)
+
   // When the client closes its side, replies may still be in flight, so ending the loop must not destroy the socket.
   const chunks: AsyncIterable<Uint8Array> = socket.iterator({ destroyOnReturn: false })
   for await (const chunk of chunks) {
@@ -73,13 +74,16 @@ async function serve(socket: Socket, execute: Execute): Promise<void> {
       batch.push(reply)
       bytes += reply.length
       if (bytes < batchBytes) continue
+
       await send(socket, batch)
       batch = []
       bytes = 0
     }
+
     await send(socket, batch)
     if (conversation.isOver) hangUp(socket)
   }
+
   socket.end()
 }
 
@@ -94,8 +98,13 @@ function hangUp(socket: Socket): void {
   socket.once("finish", () => setTimeout(() => socket.destroy(), lingerMs).unref())
 }
 
+/** Writes the replies, and waits until the socket has room for more. */
 async function send(socket: Socket, batch: readonly Uint8Array[]): Promise<void> {
-  if (batch.length === 0 || socket.write(Buffer.concat(batch)) || socket.destroyed) return
+  if (batch.length === 0) return
+
+  const hasRoom = socket.write(Buffer.concat(batch))
+  if (hasRoom || socket.destroyed) return
+
   await new Promise<void>((resolve) => {
     const done = () => {
       socket.off("drain", done).off("close", done)

@@ -17,6 +17,7 @@ export async function startController(options: ControllerOptions): Promise<Contr
   const hardware = await openHardware(options, (direction) => {
     queue.push({ type: "button", direction })
   })
+
   const run = async (): Promise<void> => {
     let state = initial
     for (const effect of allLights()) await hardware.send(effect)
@@ -26,6 +27,7 @@ export async function startController(options: ControllerOptions): Promise<Contr
       for (const effect of stepped.effects) await hardware.send(effect)
     }
   }
+
   const running = run()
   const stopClock = options.clock.every(1000, () => {
     queue.push({ type: "tick" })

@@ -31,12 +31,12 @@ export function step(state: CrossingState, event: CrossingEvent): Stepped<Crossi
     case "tick":
       return changeIfDue({ ...state, seconds: state.seconds + 1 })
     case "button":
-      return changeIfDue(ask(state, event.direction))
+      return changeIfDue(pressButton(state, event.direction))
   }
 }
 
 /** A button has no effect while its direction is green. */
-function ask(state: CrossingState, direction: Direction): CrossingState {
+function pressButton(state: CrossingState, direction: Direction): CrossingState {
   if (lights(state)[direction] === "green") return state
   return { ...state, asked: { ...state.asked, [direction]: true } }
 }
@@ -44,11 +44,13 @@ function ask(state: CrossingState, direction: Direction): CrossingState {
 function changeIfDue(state: CrossingState): Stepped<CrossingState, SetLight> {
   const { moving, colour, seconds, asked } = state
   const next = other(moving)
+
   if (colour === "green") {
     const end = asked[next] ? shortestGreenSeconds : greenSeconds[moving]
     if (seconds < end) return { state, effects: [] }
     return { state: { ...state, colour: "yellow", seconds: 0 }, effects: [set(moving, "yellow")] }
   }
+
   if (seconds < yellowSeconds) return { state, effects: [] }
   return {
     state: { moving: next, colour: "green", seconds: 0, asked: { ...asked, [next]: false } },

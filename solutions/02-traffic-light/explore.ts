@@ -24,8 +24,8 @@ export function explore<State, Event>({
   const seen = new Set<string>()
   const deadlocks: Path<State, Event>[] = []
   let complete = true
-
   let frontier: Found<State, Event>[] = []
+
   /** Records a state if it is new. Returns the name of an invariant it violates, if any. */
   const visit = (found: Found<State, Event>): string | undefined => {
     if (seen.has(found.id)) return undefined
@@ -33,10 +33,13 @@ export function explore<State, Event>({
       complete = false
       return undefined
     }
+
     seen.add(found.id)
     frontier.push(found)
-    return rules.find(([, holds]) => !holds(found.state))?.[0]
+    const [brokenInvariant] = rules.find(([, holds]) => !holds(found.state)) ?? []
+    return brokenInvariant
   }
+
   const violated = (invariant: string, at: Found<State, Event>): Explored<State, Event> => ({
     states: seen.size,
     complete: false,
@@ -47,6 +50,7 @@ export function explore<State, Event>({
   const first = { state: initial, id: key(initial), from: null }
   const broken = visit(first)
   if (broken !== undefined) return violated(broken, first)
+
   for (let depth = 0; frontier.length > 0; depth++) {
     const level = frontier
     frontier = []
@@ -63,6 +67,7 @@ export function explore<State, Event>({
     }
     onProgress?.({ states: seen.size, depth })
   }
+
   return { states: seen.size, complete, deadlocks, violation: null }
 }
 

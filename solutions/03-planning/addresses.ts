@@ -13,8 +13,9 @@ export function parseCluster(json: unknown): Cluster {
   else if (members.length === 0) faults.push("a cluster needs at least one server; this list is empty")
   checkUnique(members, faults)
   if (faults.length > 0) throw new Error(faults.join("\n"))
+
   // Use `fromEntries` rather than assignment, because a server may be named `__proto__`.
-  return Object.fromEntries(members.flatMap(({ id, raft, client }) => (raft && client ? [[id, { raft, client }]] : [])))
+  return Object.fromEntries(members.filter(isComplete).map(({ id, raft, client }) => [id, { raft, client }]))
 }
 
 /** A server entry, which may be only partly parsed because validation continues after an error. */
@@ -26,6 +27,10 @@ interface Parsed {
   readonly client: Address | undefined
 }
 
+function isComplete(member: Parsed): member is Parsed & Member {
+  return member.raft !== undefined && member.client !== undefined
+}
+
 const keys = ["id", "raft", "client"]
 
 function parseMember(item: unknown, place: number, faults: Faults): Parsed {
@@ -34,6 +39,7 @@ function parseMember(item: unknown, place: number, faults: Faults): Parsed {
     faults.push(`${nth}: expected an object with id, raft and client, got ${kindOf(item)}`)
     return { id: "", name: nth, raft: undefined, client: undefined }
   }
+
   const id = typeof item.id === "string" && /^[\w.-]{1,32}$/.test(item.id) ? item.id : ""
   const name = id === "" ? nth : id
   if (!Object.hasOwn(item, "id")) {
@@ -41,9 +47,11 @@ function parseMember(item: unknown, place: number, faults: Faults): Parsed {
   } else if (id === "") {
     faults.push(`${name}: invalid id ${display(item.id)}; expected 1 to 32 letters, digits, "-", "_" or "."`)
   }
+
   for (const key of Object.keys(item)) {
     if (!keys.includes(key)) faults.push(`${name}: unknown key ${display(key)}; a server has only ${keys.join(", ")}`)
   }
+
   return {
     id,
     name,
@@ -51,6 +59,9 @@ function parseMember(item: unknown, place: number, faults: Faults): Parsed {
     client: parseAddress(item, "client", name, faults),
   }
 }
+
+/** `[IPv6]:port` or `host:port` */
+const addressPattern = /^(?:\[([\da-f:.]+)\]|([^\s:[\]]+)):(\d+)$/i
 
 function parseAddress(
   item: Readonly<Record<string, unknown>>,
@@ -63,31 +74,36 @@ function parseAddress(
     faults.push(`${name}: ${key} is missing; expected an address such as "127.0.0.1:7001"`)
     return undefined
   }
-  const found = typeof text === "string" ? /^(?:\[([\da-f:.]+)\]|([^\s:[\]]+)):(\d+)$/i.exec(text) : null
+
+  const found = typeof text === "string" ? addressPattern.exec(text) : null
   if (!found) {
     faults.push(`${name}: invalid ${key} ${display(text)}; expected "host:port" or "[IPv6]:port"`)
     return undefined
   }
-  const port = Number(found[3])
+
+  const [, ipv6Host, host = "", digits = ""] = found
+  const port = Number(digits)
   if (port < 1 || port > 65_535) {
-    faults.push(`${name}: ${key} ${display(text)}: port ${String(found[3])} is not between 1 and 65535`)
+    faults.push(`${name}: ${key} ${display(text)}: port ${digits} is not between 1 and 65535`)
     return undefined
   }
-  return { host: found[1] ?? found[2] ?? "", port }
+  return { host: ipv6Host ?? host, port }
 }
 
 /** Formats an address as it appears in the file. IPv6 hosts contain colons, so they go in brackets. */
 export function formatAddress({ host, port }: Address): string {
-  return `${host.includes(":") ? `[${host}]` : host}:${String(port)}`
+  return host.includes(":") ? `[${host}]:${String(port)}` : `${host}:${String(port)}`
 }
 
 /** Checks that no two servers have the same id and that no address is used twice, whether for `raft` or `client`. */
 function checkUnique(members: readonly Parsed[], faults: Faults): void {
   const ids = new Set<string>()
   const owners = new Map<string, string>()
+
   for (const { id, name, raft, client } of members) {
     if (id !== "" && ids.has(id)) faults.push(`${name}: id ${id} appears twice`)
     ids.add(id)
+
     for (const [key, address] of Object.entries({ raft, client })) {
       if (!address) continue
       const text = formatAddress(address)
@@ -102,16 +118,16 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value)
 }
 
-function kindOf(value: unknown): string {
-  return value === null
-    ? "null"
-    : Array.isArray(value)
-      ? "a list"
-      : `${typeof value === "object" ? "an" : "a"} ${typeof value}`
+/** Names the type of a JSON value for an error message, such as "a list". */
+export function kindOf(value: unknown): string {
+  if (value === null) return "null"
+  if (Array.isArray(value)) return "a list"
+  return typeof value === "object" ? "an object" : `a ${typeof value}`
 }
 
 /** Formats a value from the file, truncated for use in a message. */
 function display(value: unknown): string {
   const text = JSON.stringify(value)
-  return text.length > 60 ? `${text.slice(0, 59)}…` : text
+  const maxLength = 60
+  return text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text
 }

@@ -1,11 +1,14 @@
 import * as z from "zod"
 import type { Json, Packet } from "../../projects/03-planning/contract.ts"
+import { kindOf } from "./addresses.ts"
 
 /** The format version. Increment it whenever the format changes, so that a server can detect incompatible packets. */
 const version = 1
 
 /** No legitimate packet is nested more deeply than this. Validating a deeper one could overflow the stack. */
 const maxDepth = 100
+
+const maxReportedFaults = 5
 
 const natural = z.int().nonnegative()
 const envelope = { from: z.string().min(1), to: z.string().min(1), term: natural }
@@ -43,18 +46,20 @@ export function encodeMessage(message: Packet): Uint8Array {
 export function decodeMessage(bytes: Uint8Array): Packet {
   const json = parse(bytes)
   if (typeof json !== "object" || json === null || Array.isArray(json)) {
-    const kind = json === null ? "null" : Array.isArray(json) ? "a list" : `a ${typeof json}`
-    throw new Error(`invalid packet: expected a JSON object, got ${kind}`)
+    throw new Error(`invalid packet: expected a JSON object, got ${kindOf(json)}`)
   }
   if (isDeeper(json, maxDepth)) throw new Error(`invalid packet: nested more than ${String(maxDepth)} levels deep`)
+
   const v: unknown = "v" in json ? json.v : undefined
   if (v !== version) {
     throw new Error(`v: this packet has version ${display(v)}; this server supports only version ${String(version)}`)
   }
+
   const checked = packet.safeParse(json)
   if (checked.success) return checked.data
+
   const faults = checked.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`)
-  throw new Error(`invalid packet: ${faults.slice(0, 5).join("; ")}`)
+  throw new Error(`invalid packet: ${faults.slice(0, maxReportedFaults).join("; ")}`)
 }
 
 function parse(bytes: Uint8Array): unknown {
@@ -64,6 +69,7 @@ function parse(bytes: Uint8Array): unknown {
   } catch (error) {
     throw new Error("invalid packet: not UTF-8", { cause: error })
   }
+
   try {
     return JSON.parse(text)
   } catch (error) {

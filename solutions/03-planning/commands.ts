@@ -23,6 +23,7 @@ export function netCommands({ id, net, patience = 1000 }: PingOptions): NetComma
         waiting.delete(mine)
         resolve(alive)
       }
+
       const timer = setTimeout(done, patience, false)
       waiting.set(mine, {
         server,
@@ -38,10 +39,11 @@ export function netCommands({ id, net, patience = 1000 }: PingOptions): NetComma
     help: "check whether a server responds and how long it takes",
     run: async ([server]) => {
       const peers = net.peers().map((peer) => peer.id)
-      const there = peers.length === 0 ? "there are no other servers" : `other servers: ${peers.join(", ")}`
-      if (server === undefined) return `ping needs a server; ${there}`
-      if (server === id) return `${id} is this server; ${there}`
-      if (!peers.includes(server)) return `unknown server ${server}; ${there}`
+      const choices = peers.length === 0 ? "there are no other servers" : `other servers: ${peers.join(", ")}`
+      if (server === undefined) return `ping needs a server; ${choices}`
+      if (server === id) return `${id} is this server; ${choices}`
+      if (!peers.includes(server)) return `unknown server ${server}; ${choices}`
+
       const start = performance.now()
       if (!(await isAlive(server))) return `${server} does not answer (waited ${String(patience / 1000)} s)`
       return `${server} is alive (${(performance.now() - start).toFixed(1)} ms)`
@@ -61,6 +63,7 @@ export function netCommands({ id, net, patience = 1000 }: PingOptions): NetComma
         net.send({ type: "Pong", from: id, to: from, nonce })
         return
       }
+
       // A Pong that is late, duplicated or from the wrong server does not match any pending ping.
       const waiter = waiting.get(nonce)
       if (waiter?.server === from) waiter.answered()
@@ -71,12 +74,14 @@ export function netCommands({ id, net, patience = 1000 }: PingOptions): NetComma
 export async function runLine(commands: ConsoleCommands, line: string): Promise<string> {
   const [name = "", ...args] = line.trim().split(/\s+/)
   if (name === "") return ""
+
   // Use `hasOwn`, because every object inherits `constructor`, which is not a command.
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined
   if (command === undefined) {
     if (name === "help") return help(commands)
     return `unknown command ${name}; available: ${[...Object.keys(commands), "help"].join(", ")}`
   }
+
   try {
     return await command.run(args)
   } catch (error) {
@@ -102,12 +107,6 @@ function toCells({ id, address, connected, queued, dropped }: PeerStatus): reado
 /** Arranges rows of cells in columns, each as wide as its widest cell. */
 function columns(lines: readonly (readonly string[])[]): string {
   const width = (column: number) => Math.max(...lines.map((cells) => cells[column]?.length ?? 0))
-  return lines
-    .map((cells) =>
-      cells
-        .map((cell, i) => cell.padEnd(width(i)))
-        .join("  ")
-        .trimEnd(),
-    )
-    .join("\n")
+  const pad = (cells: readonly string[]) => cells.map((cell, column) => cell.padEnd(width(column)))
+  return lines.map((cells) => pad(cells).join("  ").trimEnd()).join("\n")
 }

@@ -34,27 +34,33 @@ export async function startRaftNet<M extends { readonly from: ServerId; readonly
   const { cluster, id, codec, maxFrame = 8 * 1024 * 1024, log = () => undefined } = options
   const own = Object.hasOwn(cluster, id) ? cluster[id] : undefined
   if (own === undefined) throw new Error(`id ${id} is not in the cluster (${Object.keys(cluster).join(", ")})`)
+
   const peers = new Map<ServerId, Peer>()
   for (const [peer, { raft }] of Object.entries(cluster).toSorted(([a], [b]) => (a < b ? -1 : 1))) {
     if (peer !== id) peers.set(peer, new Peer(peer, raft, { ...options, log }))
   }
 
-  const take = (payload: Uint8Array): void => {
+  const onPayload = (payload: Uint8Array): void => {
     const message = codec.decode(payload)
     if (message.to !== id) throw new Error(`it sent a message for ${message.to}, but this is ${id}`)
     if (!peers.has(message.from)) throw new Error(`it sent a message from ${message.from}, which is not a peer`)
-    peers.get(message.from)?.hasSpoken()
+
+    peers.get(message.from)?.stopSilenceTimer()
     deliver(message, options)
   }
+
   const incoming = new Set<Socket>()
   const server = createServer(socketOptions, (socket) => {
     incoming.add(socket)
     socket.on("close", () => incoming.delete(socket))
+
+    // Limit the connections by closing the oldest. If its peer is alive, it reconnects.
     const [oldest] = incoming
-    // A live peer reconnects on its own.
     if (incoming.size > connectionsPerPeer * Object.keys(cluster).length) oldest?.destroy()
-    read(socket, maxFrame, take, log)
+
+    read(socket, maxFrame, onPayload, log)
   })
+
   await listen(server, own.raft)
   server.on("error", (error) => {
     log(`cannot accept a connection: ${reason(error)}`)
@@ -69,6 +75,7 @@ export async function startRaftNet<M extends { readonly from: ServerId; readonly
     for (const peer of peers.values()) peer.close()
     await closed
   }
+
   return {
     send: (message) => {
       const peer = peers.get(message.to)
@@ -77,6 +84,7 @@ export async function startRaftNet<M extends { readonly from: ServerId; readonly
         log(`a message to ${message.to} was dropped: it is not a peer in this cluster`)
         return
       }
+
       try {
         peer.send(frame(codec.encode(message), maxFrame))
       } catch (error) {
@@ -109,29 +117,31 @@ async function listen(server: Server, address: Address): Promise<void> {
 
 function frame(payload: Uint8Array, maxFrame: number): Uint8Array {
   if (payload.length > maxFrame) throw new Error(tooLong(payload.length, maxFrame))
+
   const bytes = Buffer.allocUnsafe(headerBytes + payload.length)
   bytes.writeUInt32BE(payload.length)
   bytes.set(payload, headerBytes)
   return bytes
 }
 
-/** Passes each frame's payload to `take`. If `take` throws, the connection is closed. */
+/** Passes each frame's payload to `onPayload`. If `onPayload` throws, the connection is closed. */
 function read(
   socket: Socket,
   maxFrame: number,
-  take: (payload: Uint8Array) => void,
+  onPayload: (payload: Uint8Array) => void,
   log: (line: string) => void,
 ): void {
   const frames = new Frames(maxFrame)
   const who = `${socket.remoteAddress ?? "?"}:${String(socket.remotePort ?? "?")}`
+
   socket.on("error", () => undefined) // `close` follows and the peer reconnects
   socket.on("timeout", () => socket.destroy())
   socket.on("data", (chunk: Buffer) => {
     try {
       frames.push(chunk)
       // Handling a message may close the RaftNet, which also closes this socket.
-      for (let next = frames.next(); next && !socket.destroyed; next = frames.next()) take(next)
-      socket.setTimeout(frames.isOpen ? unfinishedMs : 0)
+      for (let next = frames.next(); next && !socket.destroyed; next = frames.next()) onPayload(next)
+      socket.setTimeout(frames.hasPartialFrame ? unfinishedMs : 0)
     } catch (error) {
       socket.destroy()
       log(`cut off ${who}: ${reason(error)}`)
@@ -149,7 +159,7 @@ class Frames {
     this.#maxFrame = maxFrame
   }
 
-  get isOpen(): boolean {
+  get hasPartialFrame(): boolean {
     return this.#bytes > 0
   }
 
@@ -160,9 +170,11 @@ class Frames {
 
   next(): Uint8Array | undefined {
     if (this.#bytes < headerBytes) return undefined
+
     const length = this.#join(headerBytes).readUInt32BE()
     if (length > this.#maxFrame) throw new Error(tooLong(length, this.#maxFrame))
     if (this.#bytes < headerBytes + length) return undefined
+
     const all = this.#join(headerBytes + length)
     const rest = all.subarray(headerBytes + length)
     this.#chunks = [rest]
@@ -195,14 +207,15 @@ class Peer {
   readonly #backoff: { readonly first: number; readonly max: number }
   readonly #silence: number
   readonly #log: (line: string) => void
+
   #queue: Uint8Array[] = []
   dropped = 0
   #socket: Socket | undefined
   #connected = false
-  #timer: NodeJS.Timeout | undefined
+  #redialTimer: NodeJS.Timeout | undefined
   #delay: number
   /** A timer that starts when a message is sent to this peer and runs until a message arrives from the peer. */
-  #silent: NodeJS.Timeout | undefined
+  #silenceTimer: NodeJS.Timeout | undefined
   #closed = false
 
   constructor(id: ServerId, address: Address, options: PeerOptions) {
@@ -217,22 +230,29 @@ class Peer {
   }
 
   status(): PeerStatus {
-    const id = this.#id
-    const address = this.#address
-    const connected = this.#connected
-    return { id, address, connected, queued: this.#queue.length, dropped: this.dropped }
+    return {
+      id: this.#id,
+      address: this.#address,
+      connected: this.#connected,
+      queued: this.#queue.length,
+      dropped: this.dropped,
+    }
   }
 
-  hasSpoken(): void {
-    clearTimeout(this.#silent)
-    this.#silent = undefined
+  stopSilenceTimer(): void {
+    clearTimeout(this.#silenceTimer)
+    this.#silenceTimer = undefined
   }
 
   send(bytes: Uint8Array): void {
     this.#queue.push(bytes)
     this.#flush()
+
     // Drop the oldest message: Raft resends anything important, and newer messages are more up to date.
-    for (; this.#queue.length > this.#maxQueue; this.dropped++) this.#queue.shift()
+    while (this.#queue.length > this.#maxQueue) {
+      this.#queue.shift()
+      this.dropped++
+    }
   }
 
   /**
@@ -248,15 +268,17 @@ class Peer {
       // After a network failure, TCP retransmits at growing intervals of up to two minutes, whereas a new connection
       // works immediately. Reconnect on a timer rather than on the next `send`, because by then a message from the peer
       // could hide the fact that ours are not arriving.
-      this.#silent ??= setTimeout(() => this.#socket?.destroy(), this.#silence)
+      this.#silenceTimer ??= setTimeout(() => this.#socket?.destroy(), this.#silence)
     }
   }
 
   dial(): void {
     if (this.#closed) return
+
     const socket = createConnection({ ...this.#address, ...socketOptions })
     this.#socket = socket
     socket.setTimeout(dialMs, () => socket.destroy())
+
     socket.on("connect", () => {
       socket.setTimeout(0)
       this.#connected = true
@@ -275,12 +297,13 @@ class Peer {
   }
 
   #retry(): void {
-    const had = this.#connected
+    const wasConnected = this.#connected
     this.#connected = false
-    this.hasSpoken() // the next connection gets its own timer
+    this.stopSilenceTimer() // the next connection gets its own timer
     if (this.#closed) return
-    if (had) this.#log(`lost ${this.#id}`)
-    this.#timer = setTimeout(() => {
+
+    if (wasConnected) this.#log(`lost ${this.#id}`)
+    this.#redialTimer = setTimeout(() => {
       this.dial()
     }, this.#delay)
     this.#delay = Math.min(this.#delay * 2, this.#backoff.max)
@@ -289,8 +312,8 @@ class Peer {
   close(): void {
     this.#closed = true
     this.#queue = []
-    clearTimeout(this.#timer)
-    this.hasSpoken()
+    clearTimeout(this.#redialTimer)
+    this.stopSilenceTimer()
     this.#socket?.destroy()
   }
 }

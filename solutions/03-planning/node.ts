@@ -6,6 +6,7 @@ export function initialNode(id: ServerId, voters: readonly ServerId[]): RaftNode
   if (!voters.includes(id)) {
     throw new Error(`${id} is not among the voters (${voters.join(", ")}): a server must be a voter in its cluster`)
   }
+
   return {
     id,
     voters,
@@ -34,11 +35,16 @@ export function others({ id, voters, oldVoters }: RaftNode): readonly ServerId[]
 }
 
 export function describe(node: RaftNode): string {
-  const { id, role, currentTerm, leader, log, commitIndex, lastApplied } = node
-  const led = leader === null ? ", no leader known" : leader === id ? "" : `, led by ${leader}`
+  const { id, role, currentTerm, log, commitIndex, lastApplied } = node
+  const led = describeLeader(node)
   const end = log.base.index + log.entries.length
   return (
     `${id} ${role} in term ${String(currentTerm)}${led}; ` +
     `log ends at ${String(end)}, committed ${String(commitIndex)}, applied ${String(lastApplied)}`
   )
+}
+
+function describeLeader({ id, leader }: RaftNode): string {
+  if (leader === null) return ", no leader known"
+  return leader === id ? "" : `, led by ${leader}`
 }

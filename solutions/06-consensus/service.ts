@@ -1,6 +1,12 @@
 import type { Effect } from "../../projects/03-planning/contract.ts"
 import type { Answer, Served, Service, StateMachine } from "../../projects/06-consensus/contract.ts"
 
+/** An answer, with the index of its proposal's entry. Answers are given in the order of these indexes. */
+interface DueAnswer<P, R> {
+  readonly index: number
+  readonly answer: Answer<P, R>
+}
+
 export function startService<M, R, P>(machine: StateMachine<M, R>): Service<M, P> {
   return { machine: machine.initial, waiting: [] }
 }
@@ -14,6 +20,7 @@ export function serve<M, R, P>(
   let current = service.machine
   const waiting = [...service.waiting]
   const answers: Answer<P, R>[] = []
+
   for (const effect of effects) {
     if (effect.type === "accepted") {
       const { index, term } = effect
@@ -22,25 +29,27 @@ export function serve<M, R, P>(
       answers.push({ type: "refused", proposal: required(proposal, effect), leader: effect.leader })
     } else if (effect.type === "apply") {
       const { index, entry } = effect
+
       // The applied entry decides a proposal's outcome if it has the same index, or if it has a lower index and a newer
       // term (terms in a log never decrease).
       const concerned = waiting.filter((each) => each.index === index || (each.index > index && each.term < entry.term))
       const overwritten = concerned.filter((each) => each.term !== entry.term)
-      const due: { readonly index: number; readonly answer: Answer<P, R> }[] = overwritten.map(
-        ({ index, proposal }) => {
-          return { index, answer: { type: "overwritten", proposal } }
-        },
-      )
       const answered = concerned.filter((each) => each.term === entry.term)
+
+      const due: DueAnswer<P, R>[] = []
+      for (const { index, proposal } of overwritten) due.push({ index, answer: { type: "overwritten", proposal } })
+
       if (entry.command !== null) {
         const { state, result } = machine.apply(current, entry.command)
         current = state
         for (const { proposal } of answered) due.push({ index, answer: { type: "applied", proposal, result } })
       }
+
       for (const { answer } of due.toSorted((a, b) => a.index - b.index)) answers.push(answer)
       for (const each of concerned) waiting.splice(waiting.indexOf(each), 1)
     }
   }
+
   return { service: { machine: current, waiting }, answers }
 }
 

@@ -1,22 +1,34 @@
 import { encode } from "#01-kv-server"
 import type { Command, RespValue } from "../contract.ts"
+import { array, bulk, error, integer, ok } from "./commands.ts"
 
-/**
- * Maps each command to its number of words (a negative value is a minimum) and the positions of its first and last
- * keys.
- */
-const commands: Readonly<Record<string, readonly [arity: number, firstKey: number, lastKey: number]>> = {
-  ping: [-1, 0, 0],
-  echo: [2, 0, 0],
-  get: [2, 1, 1],
-  set: [3, 1, 1],
-  del: [-2, 1, -1],
-  exists: [-2, 1, -1],
-  incr: [2, 1, 1],
-  incrby: [3, 1, 1],
-  cas: [4, 1, 1],
-  keys: [2, 0, 0],
+/** What Redis's `COMMAND` reports about a command. The command's name counts as a word, at position 0. */
+interface CommandInfo {
+  /** The number of words. A negative number is a minimum. */
+  readonly arity: number
+  /** The position of the first key, or 0 if there are no keys. */
+  readonly firstKey: number
+  /** The position of the last key, or -1 for the last word. */
+  readonly lastKey: number
 }
+
+const commands: Readonly<Record<string, CommandInfo>> = {
+  ping: { arity: -1, firstKey: 0, lastKey: 0 },
+  echo: { arity: 2, firstKey: 0, lastKey: 0 },
+  get: { arity: 2, firstKey: 1, lastKey: 1 },
+  set: { arity: 3, firstKey: 1, lastKey: 1 },
+  del: { arity: -2, firstKey: 1, lastKey: -1 },
+  exists: { arity: -2, firstKey: 1, lastKey: -1 },
+  incr: { arity: 2, firstKey: 1, lastKey: 1 },
+  incrby: { arity: 3, firstKey: 1, lastKey: 1 },
+  cas: { arity: 4, firstKey: 1, lastKey: 1 },
+  keys: { arity: 2, firstKey: 0, lastKey: 0 },
+}
+
+/** The Redis version that these commands and replies correspond to. Clients use it to decide what to send. */
+const redisVersion = "7.0.0"
+
+const nothing: RespValue = { type: "null" }
 
 /** These commands end or reset the connection, even in the middle of a transaction. */
 const neverRefused = ["QUIT", "RESET", "POST", "HOST:"]
@@ -36,7 +48,7 @@ export class Handshake {
   #name = ""
   #isOver = false
   /** True between a MULTI (which is always refused) and the matching EXEC. */
-  #isRefused = false
+  #isInTransaction = false
 
   constructor({ isCluster = false }: { readonly isCluster?: boolean } = {}) {
     this.#isCluster = isCluster
@@ -51,7 +63,8 @@ export class Handshake {
   answer({ name, args }: Command): Uint8Array | null {
     const first = keyword(args[0])
     const word = name.toUpperCase()
-    if (word === "MULTI" || (this.#isRefused && !neverRefused.includes(word))) return this.#refuse(word)
+    if (word === "MULTI" || (this.#isInTransaction && !neverRefused.includes(word))) return this.#refuse(word)
+
     switch (word) {
       case "HELLO":
         return this.#hello(first, args)
@@ -62,13 +75,13 @@ export class Handshake {
       case "CLIENT":
         return this.encode(this.#client(first, args))
       case "COMMAND":
-        return this.encode(describe(first, args))
+        return this.encode(answerCommandQuery(first, args))
       case "INFO":
         return encode({ type: "bulk", value: this.#info() })
       case "RESET":
         this.#protocol = 2
         this.#name = ""
-        this.#isRefused = false
+        this.#isInTransaction = false
         return encode({ type: "simple", value: "RESET" })
       case "QUIT":
         this.#isOver = true
@@ -89,7 +102,8 @@ export class Handshake {
   }
 
   /**
-   * The same, for a reply that is not ready yet (project 10). By then, a later command may have chosen another version.
+   * Like `encode`, for a reply that is not ready yet (project 10). By then, a later command may have chosen another
+   * version.
    */
   get encoder(): (reply: RespValue) => Uint8Array {
     return this.#protocol === 3 ? encodeAs3 : encode
@@ -100,15 +114,16 @@ export class Handshake {
    * them individually.
    */
   #refuse(word: string): Uint8Array {
-    this.#isRefused = word !== "EXEC" && word !== "DISCARD"
+    this.#isInTransaction = word !== "EXEC" && word !== "DISCARD"
     return encode(error("ERR MULTI is not supported: commands are ignored until EXEC or DISCARD"))
   }
 
-  #client(what: string, args: readonly string[]): RespValue {
-    if (["SETINFO", "NO-EVICT", "NO-TOUCH"].includes(what)) return ok
-    if (what === "ID") return integer(1)
-    if (what === "GETNAME") return this.#name === "" ? nothing : bulk(this.#name)
-    if (what !== "SETNAME") return unknown("CLIENT", args)
+  #client(subcommand: string, args: readonly string[]): RespValue {
+    if (["SETINFO", "NO-EVICT", "NO-TOUCH"].includes(subcommand)) return ok
+    if (subcommand === "ID") return integer(1)
+    if (subcommand === "GETNAME") return this.#name === "" ? nothing : bulk(this.#name)
+    if (subcommand !== "SETNAME") return unknown("CLIENT", args)
+
     return args.length === 2
       ? this.#setName(args[1])
       : error("ERR wrong number of arguments for 'client|setname' command")
@@ -117,6 +132,7 @@ export class Handshake {
   #setName(name = ""): RespValue {
     if (name.length > maxNameBytes) return error(`ERR a client's name must not exceed ${String(maxNameBytes)} bytes`)
     if (/[^!-~]/.test(name)) return error("ERR Client names cannot contain spaces, newlines or special characters.")
+
     this.#name = name
     return ok
   }
@@ -126,9 +142,14 @@ export class Handshake {
     if (version !== "" && version !== "2" && version !== "3") {
       return encode(error("NOPROTO unsupported protocol version: use 2 or 3"))
     }
-    const [option, name] = args.slice(keyword(args[1]) === "AUTH" ? 4 : 1)
-    const named = keyword(option) === "SETNAME" ? this.#setName(name) : ok
-    if (named !== ok) return encode(named)
+
+    const setNamePosition = keyword(args[1]) === "AUTH" ? 4 : 1
+    const [option, name] = args.slice(setNamePosition)
+    if (keyword(option) === "SETNAME") {
+      const reply = this.#setName(name)
+      if (reply !== ok) return encode(reply)
+    }
+
     if (version !== "") this.#protocol = Number(version)
     const fields: readonly (readonly [string, RespValue])[] = [
       ["server", bulk("redis")],
@@ -139,8 +160,10 @@ export class Handshake {
       ["role", bulk("master")],
       ["modules", { type: "array", items: [] }],
     ]
+
     const items = fields.flatMap(([key, value]) => [bulk(key), value])
     if (this.#protocol === 2) return encode({ type: "array", items })
+    // Version 3 has a type for maps, which `RespValue` lacks.
     return Buffer.concat([Buffer.from(`%${String(fields.length)}\r\n`), ...items.map(encode)])
   }
 
@@ -167,55 +190,53 @@ function encodeAs3(reply: RespValue): Uint8Array {
   return Buffer.concat([Buffer.from(`*${String(reply.items.length)}\r\n`), ...reply.items.map(encodeAs3)])
 }
 
-/** The Redis version that these commands and replies correspond to. Clients use it to decide what to send. */
-const redisVersion = "7.0.0"
+/** An argument may be a long value, so only this much of it is compared or quoted. */
+const maxKeywordBytes = 40
 
-/** An argument in upper case, for comparing. It is cut short, because it may be a long value. */
-const keyword = (arg = ""): string => arg.slice(0, 40).toUpperCase()
+/** An argument in upper case, for comparing. */
+const keyword = (arg = ""): string => arg.slice(0, maxKeywordBytes).toUpperCase()
 
 /**
  * Quotes the subcommand as the client sent it. In upper case, some bytes turn into characters that cannot be sent back.
  */
 const unknown = (command: string, [typed = ""]: readonly string[]): RespValue =>
-  error(`ERR unknown subcommand '${command} ${typed.slice(0, 40)}'`)
+  error(`ERR unknown subcommand '${command} ${typed.slice(0, maxKeywordBytes)}'`)
 
 const lookUp = (name: string) => (Object.hasOwn(commands, name) ? commands[name] : undefined)
 
 /** Replies to `COMMAND`. */
-function describe(what: string, args: readonly string[]): RespValue {
+function answerCommandQuery(subcommand: string, args: readonly string[]): RespValue {
   const all = Object.keys(commands)
   const words = args.slice(1)
-  if (args.length === 0 || what === "INFO") return array((words.length === 0 ? all : words).map(infoOf))
-  if (what === "COUNT") return integer(all.length)
-  if (what === "LIST") return array(all.map(bulk))
-  if (what === "DOCS") return array([])
-  return what === "GETKEYS" ? keysOf(words) : unknown("COMMAND", args)
+
+  if (args.length === 0 || subcommand === "INFO") return array((words.length === 0 ? all : words).map(infoOf))
+  if (subcommand === "COUNT") return integer(all.length)
+  if (subcommand === "LIST") return array(all.map(bulk))
+  if (subcommand === "DOCS") return array([])
+  return subcommand === "GETKEYS" ? keysOf(words) : unknown("COMMAND", args)
 }
 
 function infoOf(typed: string): RespValue {
   const name = typed.toLowerCase()
   const found = lookUp(name)
   if (!found) return nothing
-  const [arity, first, last] = found
+
+  const { arity, firstKey, lastKey } = found
   const flags = array([])
-  const step = first === 0 ? 0 : 1
-  return array([bulk(name), integer(arity), flags, integer(first), integer(last), integer(step)])
+  const keyStep = firstKey === 0 ? 0 : 1
+  return array([bulk(name), integer(arity), flags, integer(firstKey), integer(lastKey), integer(keyStep)])
 }
 
 function keysOf(words: readonly string[]): RespValue {
   const found = lookUp(words[0]?.toLowerCase() ?? "")
   if (!found) return error("ERR Invalid command specified")
-  const [arity, first, last] = found
-  if (first === 0) return error("ERR The command has no key arguments")
-  if (arity < 0 ? words.length < -arity : words.length !== arity) {
-    return error("ERR Invalid number of arguments specified for command")
-  }
-  return array(words.slice(first, last < 0 ? undefined : last + 1).map(bulk))
-}
 
-const ok: RespValue = { type: "simple", value: "OK" }
-const nothing: RespValue = { type: "null" }
-const array = (items: readonly RespValue[]): RespValue => ({ type: "array", items })
-const error = (value: string): RespValue => ({ type: "error", value })
-const bulk = (value: string): RespValue => ({ type: "bulk", value })
-const integer = (value: number): RespValue => ({ type: "integer", value: String(value) })
+  const { arity, firstKey, lastKey } = found
+  if (firstKey === 0) return error("ERR The command has no key arguments")
+
+  const fitsArity = arity < 0 ? words.length >= -arity : words.length === arity
+  if (!fitsArity) return error("ERR Invalid number of arguments specified for command")
+
+  const end = lastKey < 0 ? words.length : lastKey + 1
+  return array(words.slice(firstKey, end).map(bulk))
+}

@@ -7,6 +7,12 @@ import { parseArgs } from "node:util"
 
 const usage = "usage: npx workshop run 1 [--serve] [--port 6380] [--host 127.0.0.1] [command]"
 
+/** The exit code that shells expect after Ctrl-C. */
+const interrupted = 130
+
+/** `MOVED 0 host:port`. An IPv6 host is in brackets. */
+const movedReply = /^MOVED \d+ \[?(.+?)\]?:(\d+)$/
+
 /** Converts between the text that the user types and the bytes that the protocol carries. */
 const toBytes = (text: string): string => Buffer.from(text, "utf8").toString("latin1")
 const toText = (bytes: string): string => Buffer.from(bytes, "latin1").toString("utf8")
@@ -32,18 +38,21 @@ async function open(host: string, port: number): Promise<Connection> {
  * @returns the connection to the server that gave the final reply
  */
 async function send(connection: Connection, words: readonly string[], redirects = 5): Promise<Connection> {
-  const slow = setTimeout(() => {
+  const slowWarning = setTimeout(() => {
     console.error(`${connection.address} has not replied for 3 seconds. Still waiting; press Ctrl-C to give up.`)
   }, 3_000)
   const reply = await connection.client.command(...words.map(toBytes)).finally(() => {
-    clearTimeout(slow)
+    clearTimeout(slowWarning)
   })
-  const moved = reply.type === "error" && redirects > 0 ? /^MOVED \d+ \[?(.+?)\]?:(\d+)$/.exec(reply.value) : null
+
+  const moved = reply.type === "error" && redirects > 0 ? movedReply.exec(reply.value) : null
   if (moved === null) {
-    console.log(show(reply))
+    console.log(formatReply(reply))
     return connection
   }
-  const next = await open(moved[1] ?? "", Number(moved[2]))
+
+  const [, host = "", port] = moved
+  const next = await open(host, Number(port))
   try {
     const last = await send(next, words, redirects - 1)
     await connection.client.close()
@@ -71,7 +80,8 @@ async function repl(host: string, port: number): Promise<void> {
     terminal.setPrompt(`${connection.address}> `)
     terminal.prompt()
   }
-  terminal.on("SIGINT", () => process.exit(130)) // also while a command waits for its reply
+  terminal.on("SIGINT", () => process.exit(interrupted)) // also while a command waits for its reply
+
   prompt()
   for await (const line of terminal) {
     const words = split(line)
@@ -83,6 +93,7 @@ async function repl(host: string, port: number): Promise<void> {
     }
     prompt()
   }
+
   terminal.close()
   await connection.client.close()
 }
@@ -92,7 +103,7 @@ function split(line: string): string[] {
   return [...line.matchAll(/"([^"]*)"|(\S+)/g)].map(([, quoted, bare]) => quoted ?? bare ?? "")
 }
 
-function show(reply: RespValue, indent = ""): string {
+function formatReply(reply: RespValue, indent = ""): string {
   switch (reply.type) {
     case "simple":
       return toText(reply.value)
@@ -107,7 +118,7 @@ function show(reply: RespValue, indent = ""): string {
     case "array":
       if (reply.items.length === 0) return "(empty array)"
       return reply.items
-        .map((item, i) => `${i === 0 ? "" : indent}${String(i + 1)}) ${show(item, indent + "   ")}`)
+        .map((item, i) => `${i === 0 ? "" : indent}${String(i + 1)}) ${formatReply(item, indent + "   ")}`)
         .join("\n")
   }
 }
@@ -121,12 +132,15 @@ try {
       host: { type: "string", default: "127.0.0.1" },
     },
   })
+
   const port = Number(values.port)
   if (!Number.isInteger(port) || port < 0 || port > 65_535) {
     throw new TypeError(`--port ${values.port}: expected a port between 0 and 65535`)
   }
+
   if (values.serve) await serve(values.host, port)
-  else await (words.length > 0 ? sendOne(values.host, port, words) : repl(values.host, port))
+  else if (words.length > 0) await sendOne(values.host, port, words)
+  else await repl(values.host, port)
 } catch (error) {
   console.error(error instanceof Error ? error.message : String(error))
   if (error instanceof TypeError) console.error(usage)

@@ -18,12 +18,14 @@ try {
       speed: { type: "string", default: "1" },
     },
   })
+
   const [host = "", hardwarePort = ""] = values.hardware.split(":")
   const hardware = { host, port: toPort("--hardware", hardwarePort) }
   const speed = Number(values.speed)
   if (!(speed > 0 && speed <= 1000)) {
     throw new Error(`--speed ${values.speed}: expected a number greater than 0 and at most 1000`)
   }
+
   const clock: Clock = {
     every: (milliseconds, callback) => {
       const timer = setInterval(callback, milliseconds / speed)
@@ -32,6 +34,7 @@ try {
       }
     },
   }
+
   const controller = await startController({
     clock,
     port: toPort("--port", values.port),

@@ -29,6 +29,7 @@ await runProgram(async () => {
     log: note,
   })
   network = netCommands({ id, net })
+
   await run(network.commands)
   await net.close()
 })

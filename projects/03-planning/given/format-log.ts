@@ -1,5 +1,8 @@
 import type { Json, RaftNode } from "../contract.ts"
 
+const maxLines = 20
+const maxCommandLength = 100
+
 /** Given. Formats the end of a server's log for a console, one line per entry. */
 export function formatLog({ log, commitIndex }: Pick<RaftNode, "log" | "commitIndex">): string {
   const lines = log.entries.map(({ term, command }, i) => {
@@ -7,9 +10,10 @@ export function formatLog({ log, commitIndex }: Pick<RaftNode, "log" | "commitIn
     const mark = index <= commitIndex ? "committed" : ""
     return `${String(index).padStart(6)}  term ${String(term)}  ${mark.padEnd(9)}  ${formatCommand(command)}`
   })
-  return lines.slice(-20).join("\n") || "the log is empty"
+  return lines.slice(-maxLines).join("\n") || "the log is empty"
 }
 
+/** Returns a string as it is, and any other command as JSON, which is cut short if it is long. */
 export function formatCommand(command: Json): string {
-  return typeof command === "string" ? command : JSON.stringify(command).slice(0, 100)
+  return typeof command === "string" ? command : JSON.stringify(command).slice(0, maxCommandLength)
 }

@@ -31,12 +31,13 @@ export interface Raft {
   /** Flags in addition to `--cluster`, `--id` and `--fresh`. */
   readonly flags: FlagTypes
   /** Returns the server's initial state and its first messages. Both depend on the flags. */
-  begin(node: RaftNode, flags: Flags["more"]): Begun
+  begin(node: RaftNode, flags: Flags["more"]): Startup
   /** Returns project-specific commands, which can pass events to the server through `handle`. */
   commands(handle: (event: RaftEvent) => readonly Effect[]): ConsoleCommands
 }
 
-export interface Begun {
+/** How a server starts. */
+export interface Startup {
   readonly node: RaftNode
   readonly effects: readonly Effect[]
   /** Whether timers run automatically. */
@@ -45,7 +46,10 @@ export interface Begun {
 
 /** Timeouts in milliseconds, long enough to watch what happens. Real clusters are a few hundred times faster. */
 const heartbeatInterval = 1_000
-const electionTimeout = { least: 3_000, most: 6_000 }
+const electionTimeout = { min: 3_000, max: 6_000 }
+
+/** How many events the `why` command lists. */
+const recentEvents = 12
 
 /** Runs a server with a console until the user types `quit`. */
 export async function runConsole(raft: Raft): Promise<void> {
@@ -53,14 +57,16 @@ export async function runConsole(raft: Raft): Promise<void> {
     const { file, id, more } = readFlags(raft.usage, { ...raft.flags, fresh: { type: "boolean" } })
     const cluster = readCluster(file, id)
     const { note, run } = openTerminal(`${id}> `)
+
     const disk = new Disk(raft.name, id)
     const saved = more.fresh === true ? undefined : disk.load()
     if (saved) {
       note(`resuming in term ${String(saved.currentTerm)} with ${String(saved.log.entries.length)} entries`)
       note("if the last run had a bug or other options, restart all servers with --fresh")
     }
-    const begun = raft.begin({ ...initialNode(id, Object.keys(cluster)), ...saved }, more)
-    disk.save(begun.node)
+    const startup = raft.begin({ ...initialNode(id, Object.keys(cluster)), ...saved }, more)
+    disk.save(startup.node)
+
     let receive = (_: Packet): void => undefined // anything that arrives before the server is ready is lost
     const net = await startRaftNet<Packet>({
       cluster,
@@ -71,10 +77,11 @@ export async function runConsole(raft: Raft): Promise<void> {
       },
       log: note,
     })
+
     const network = netCommands({ id, net })
     const server = new LiveServer({
       raft,
-      begun,
+      startup,
       disk,
       note,
       send: (message) => {
@@ -83,17 +90,18 @@ export async function runConsole(raft: Raft): Promise<void> {
     })
     receive = (packet) => {
       if ("nonce" in packet) network.onPing(packet)
-      else server.attempt(packet)
+      else server.handleOrReport(packet)
     }
+
     await run({ ...network.commands, ...server.commands, ...raft.commands(server.handle) })
     server.stop()
     await net.close()
   })
 }
 
-interface Parts {
+interface LiveServerOptions {
   readonly raft: Raft
-  readonly begun: Begun
+  readonly startup: Startup
   readonly disk: Disk
   readonly note: (line: string) => void
   readonly send: (message: Message) => void
@@ -101,19 +109,20 @@ interface Parts {
 
 /** One server's shell: passes events to `step` one at a time and executes the effects. */
 class LiveServer {
-  readonly #parts: Parts
+  readonly #options: LiveServerOptions
   readonly #timers = new Map<"heartbeatTimeout" | "electionTimeout", NodeJS.Timeout>()
   readonly #history: string[] = []
   #node: RaftNode
   #running: boolean
 
-  constructor(parts: Parts) {
-    this.#parts = parts
-    this.#node = parts.begun.node
-    this.#running = parts.begun.timers
-    this.#carryOut(parts.begun.effects)
-    this.#start("heartbeatTimeout")
-    this.#start("electionTimeout")
+  constructor(options: LiveServerOptions) {
+    this.#options = options
+    this.#node = options.startup.node
+    this.#running = options.startup.timers
+
+    this.#execute(options.startup.effects)
+    this.#restartTimer("heartbeatTimeout")
+    this.#restartTimer("electionTimeout")
   }
 
   get commands(): ConsoleCommands {
@@ -123,35 +132,42 @@ class LiveServer {
       why: {
         usage: "why",
         help: "recent events and the guards, handlers and rules that acted",
-        run: () => this.#history.slice(-12).join("\n"),
+        run: () => this.#history.slice(-recentEvents).join("\n"),
       },
     }
   }
 
   /** Handles one event. If `step` throws, nothing changes. */
   readonly handle = (event: RaftEvent): readonly Effect[] => {
-    const { raft, disk, note } = this.#parts
+    const { raft, disk, note } = this.#options
     const { state, effects, because } = raft.step(this.#node, event)
-    const { role, currentTerm, votedFor, leader, log } = this.#node
+    const before = this.#node
     this.#node = state
+
     // Save the state before sending anything that depends on it (Figure 2: updated on stable storage before
     // responding).
-    if (state.currentTerm !== currentTerm || state.votedFor !== votedFor || state.log !== log) disk.save(state)
+    const mustSave =
+      state.currentTerm !== before.currentTerm || state.votedFor !== before.votedFor || state.log !== before.log
+    if (mustSave) disk.save(state)
+
     const from = "from" in event ? ` from ${event.from}` : ""
     this.#history.push(`${event.type}${from}: ${because.join(", ") || "nothing to do"}`)
-    if (state.role !== role || state.currentTerm !== currentTerm || state.leader !== leader) note(describe(state))
-    this.#carryOut(effects)
+    const hasNewStatus =
+      state.role !== before.role || state.currentTerm !== before.currentTerm || state.leader !== before.leader
+    if (hasNewStatus) note(describe(state))
+
+    this.#execute(effects)
     return effects
   }
 
   /** Handles an event from the network or a timer. An error stops the timers, so that it is printed only once. */
-  attempt(event: RaftEvent): void {
+  handleOrReport(event: RaftEvent): void {
     try {
       this.handle(event)
     } catch (error) {
       const more = this.#running ? " (the timers have been stopped)" : ""
       this.stop()
-      this.#parts.note(`${event.type}: ${error instanceof Error ? error.message : String(error)}${more}`)
+      this.#options.note(`${event.type}: ${error instanceof Error ? error.message : String(error)}${more}`)
     }
   }
 
@@ -160,25 +176,26 @@ class LiveServer {
     for (const timer of this.#timers.values()) clearTimeout(timer)
   }
 
-  #carryOut(effects: readonly Effect[]): void {
-    const { note, send } = this.#parts
+  #execute(effects: readonly Effect[]): void {
+    const { note, send } = this.#options
     for (const effect of effects) {
       if (effect.type === "send") send(effect.message)
       else if (effect.type === "apply") note(`applied ${String(effect.index)}: ${formatCommand(effect.entry.command)}`)
       else if (effect.type === "needSnapshot") note(`${effect.to} needs a snapshot`)
-      else if (effect.type === "resetElectionTimer") this.#start("electionTimeout")
+      else if (effect.type === "resetElectionTimer") this.#restartTimer("electionTimeout")
     }
   }
 
   /** Starts or restarts a timer. The timer also restarts whenever it fires. */
-  #start(type: "heartbeatTimeout" | "electionTimeout"): void {
+  #restartTimer(type: "heartbeatTimeout" | "electionTimeout"): void {
     clearTimeout(this.#timers.get(type))
     if (!this.#running) return
-    const { least, most } = electionTimeout
-    const delay = type === "heartbeatTimeout" ? heartbeatInterval : least + Math.random() * (most - least)
+
+    const { min, max } = electionTimeout
+    const delay = type === "heartbeatTimeout" ? heartbeatInterval : min + Math.random() * (max - min)
     const fire = () => {
-      this.#start(type)
-      this.attempt({ type })
+      this.#restartTimer(type)
+      this.handleOrReport({ type })
     }
     this.#timers.set(type, setTimeout(fire, delay))
   }
@@ -186,19 +203,19 @@ class LiveServer {
 
 function formatState(node: RaftNode): string {
   const { voters, votedFor, votesGranted, nextIndex, matchIndex, role } = node
-  const followers = Object.keys(nextIndex).map(
-    (peer) => `  ${peer}: nextIndex ${String(nextIndex[peer])}, matchIndex ${String(matchIndex[peer])}`,
-  )
-  return [
-    describe(node),
-    `voters ${voters.join(", ")}; voted for ${votedFor ?? "no one"}`,
-    ...(role === "candidate" ? [`votes from ${votesGranted.join(", ")}`] : []),
-    ...(role === "leader" ? followers : []),
-  ].join("\n")
+  const lines = [describe(node), `voters ${voters.join(", ")}; voted for ${votedFor ?? "no one"}`]
+
+  if (role === "candidate") lines.push(`votes from ${votesGranted.join(", ")}`)
+  if (role === "leader") {
+    for (const peer of Object.keys(nextIndex)) {
+      lines.push(`  ${peer}: nextIndex ${String(nextIndex[peer])}, matchIndex ${String(matchIndex[peer])}`)
+    }
+  }
+  return lines.join("\n")
 }
 
 /** For projects 5 and 6: `--leader` determines the leader. No timers run, and all servers are in term 1. */
-export function ledByDecree(
+export function withFixedLeader(
   lead: (node: RaftNode) => Change<RaftNode, Effect>,
 ): Pick<Raft, "flags" | "begin" | "commands"> {
   return {
@@ -228,6 +245,7 @@ export function eventCommands(handle: (event: RaftEvent) => readonly Effect[]): 
       help: "append a command to the log; only the leader accepts it",
       run: (words) => {
         if (words.length === 0) return "missing command; for example: propose set x 1"
+
         for (const effect of handle({ type: "propose", command: words.join(" ") })) {
           if (effect.type === "accepted") return `accepted: index ${String(effect.index)}, term ${String(effect.term)}`
           if (effect.type === "refused") {
@@ -251,8 +269,8 @@ export function eventCommands(handle: (event: RaftEvent) => readonly Effect[]): 
 }
 
 function formatSent(effects: readonly Effect[]): string {
-  const sent = effects.flatMap((effect) =>
-    effect.type === "send" ? [`${effect.message.type} to ${effect.message.to}`] : [],
-  )
+  const sent = effects
+    .filter((effect) => effect.type === "send")
+    .map(({ message }) => `${message.type} to ${message.to}`)
   return sent.length === 0 ? "nothing was sent" : `sent: ${sent.join(", ")}`
 }

@@ -1,7 +1,7 @@
 /** Given: code shared by all the projects' consoles. Later projects only add commands. */
 import { parseCluster, runLine, type Cluster, type ConsoleCommands, type ServerId } from "#03-planning"
 import { readFileSync } from "node:fs"
-import { join, relative } from "node:path"
+import { join } from "node:path"
 import { createInterface, type Interface } from "node:readline"
 import { parseArgs, styleText } from "node:util"
 
@@ -47,13 +47,16 @@ export function readCluster(file: string, id: ServerId): Cluster {
     const what = error instanceof SyntaxError ? "is not valid JSON" : "cannot be read"
     throw new UsageError(`${file} ${what}: ${messageOf(error)}`, { cause: error })
   }
+
   let cluster: Cluster
   try {
     cluster = parseCluster(json)
   } catch (error) {
     if (error instanceof Error && error.name === "NotImplemented") throw error
-    throw new UsageError(`${file}: ${messageOf(error).replaceAll("\n", `\n${file}: `)}`, { cause: error })
+    const problems = messageOf(error).split("\n")
+    throw new UsageError(problems.map((problem) => `${file}: ${problem}`).join("\n"), { cause: error })
   }
+
   if (!Object.hasOwn(cluster, id)) {
     throw new UsageError(`--id ${id}: not in ${file}, which lists ${Object.keys(cluster).join(", ")}`)
   }
@@ -67,27 +70,35 @@ export interface Terminal {
   readonly run: (commands: ConsoleCommands) => Promise<void>
 }
 
+/** The escape sequence that erases the line that the cursor is on. */
+const eraseLine = "\r\u001b[K"
+
+/** Reads commands from standard input. The prompt appears only in a real terminal, not in a pipe. */
 export function openTerminal(prompt: string): Terminal {
   const { stdin: input, stdout: output } = process
   const interactive = input.isTTY && output.isTTY
   let lines: Interface | undefined
-  const ask = () => {
+  const showPrompt = () => {
     if (interactive) lines?.prompt(true)
   }
+
   return {
     note: (line) => {
-      output.write(interactive ? `\r\u001b[K${styleText("dim", `# ${line}`)}\n` : `# ${line}\n`)
-      ask()
+      const text = `# ${line}`
+      output.write(interactive ? `${eraseLine}${styleText("dim", text)}\n` : `${text}\n`)
+      showPrompt()
     },
     run: async (commands) => {
       lines = createInterface({ input, output, prompt, terminal: interactive })
-      ask()
+      showPrompt()
+
       for await (const line of lines) {
         if (/^\s*(quit|exit)\s*$/.test(line)) break
         const answer = await runLine(commands, line)
         if (answer !== "") output.write(`${answer}\n`)
-        ask()
+        showPrompt()
       }
+
       lines.close()
       lines = undefined
     },
@@ -110,7 +121,9 @@ function suggestOurs(): void {
   const [, program = "", ...words] = process.argv
   const project = /projects.(\d+)/.exec(program)?.[1]
   if (project === undefined) return // `cluster` started this server, and has used all the code of ours that there is
-  console.error(`To use our code, if your copy has it: ${["npx workshop run", Number(project), ...words].join(" ")}`)
+
+  const command = ["npx workshop run", Number(project), ...words].join(" ")
+  console.error(`To use our code, if your copy has it: ${command}`)
 }
 
 function messageOf(error: unknown): string {
