@@ -1,12 +1,15 @@
+// Tries every schedule within some bounds. To fit millions of cluster states in memory, each is stored as a *row*: a
+// short array of numbers, which `exhaust/space.ts` defines.
+
 import type { Action, Exhausted, ExhaustOptions, Violation } from "../../projects/08-testing/contract.ts"
 import { properties as figure3 } from "./properties.ts"
 import { replay } from "./world.ts"
 import { Arena } from "./exhaust/arena.ts"
 import { Judge } from "./exhaust/judge.ts"
-import { Fine, type Moves, type Visitor } from "./exhaust/moves.ts"
+import { SingleActions, type Moves, type Visitor } from "./exhaust/moves.ts"
 import { Rounds } from "./exhaust/rounds.ts"
-import { Space } from "./exhaust/space.ts"
-import { asItIs, upToNames, type Canonical } from "./exhaust/symmetry.ts"
+import { none, Space } from "./exhaust/space.ts"
+import { withoutSymmetry, upToNames, type Canonical } from "./exhaust/symmetry.ts"
 
 export function exhaust({
   raft,
@@ -18,12 +21,19 @@ export function exhaust({
   onProgress,
 }: ExhaustOptions): Exhausted {
   const space = new Space(raft, bounds, properties)
-  const moves = mode === "rounds" ? new Rounds(space) : new Fine(space)
+  const moves = mode === "rounds" ? new Rounds(space) : new SingleActions(space)
   const judge = new Judge(space, properties)
-  const breadth = new Breadth(moves, symmetry ? upToNames(space) : asItIs, judge, space.begin(), maxStates)
+  const breadth = new BreadthFirstSearch(
+    moves,
+    symmetry ? upToNames(space) : withoutSymmetry,
+    judge,
+    space.begin(),
+    maxStates,
+  )
+
   const depth = breadth.run(onProgress)
   const { violation } = breadth
-  const schedule = violation && { servers: bounds.servers, actions: breadth.wayToViolation() }
+  const schedule = violation && { servers: bounds.servers, actions: breadth.pathToViolation() }
   return {
     states: breadth.states,
     depth,
@@ -38,7 +48,7 @@ export function exhaust({
  * Searches breadth-first: all states one move away, then two, and so on. The first violation found therefore has the
  * shortest path.
  */
-class Breadth implements Visitor {
+class BreadthFirstSearch implements Visitor {
   violation: Violation | null = null
   complete = true
   readonly #moves: Moves
@@ -47,13 +57,12 @@ class Breadth implements Visitor {
   readonly #first: Int32Array
   readonly #maxStates: number
   readonly #arena: Arena
-  /**
-   * The state being expanded, and the canonical form of its most recent successor. `#number` is the number of the
-   * state being expanded.
-   */
+  /** The state being expanded. */
   readonly #row: Int32Array
+  /** The canonical form of its most recent successor. */
   readonly #form: Int32Array
-  #number = 0
+  /** The position in the arena of the state being expanded. */
+  #current = 0
 
   constructor(moves: Moves, canonical: Canonical, judge: Judge, first: Int32Array, maxStates: number) {
     this.#moves = moves
@@ -73,12 +82,14 @@ class Breadth implements Visitor {
   /** @returns the distance of the farthest state found */
   run(onProgress: ExhaustOptions["onProgress"]): number {
     this.#canonical(this.#first, this.#form)
-    this.#arena.add(this.#form, -1, this.#maxStates)
+    this.#arena.add(this.#form, none, this.#maxStates)
+
     for (let depth = 0; ; depth++) {
       const end = this.#arena.size
-      for (; this.#number < end; this.#number++) {
-        this.#arena.read(this.#number, this.#row)
-        if (this.#moves.expand(this.#row, this)) return this.#arena.size > end ? depth + 1 : depth
+      for (; this.#current < end; this.#current++) {
+        this.#arena.read(this.#current, this.#row)
+        const hasStopped = this.#moves.expand(this.#row, this)
+        if (hasStopped) return this.#arena.size > end ? depth + 1 : depth
       }
       onProgress?.({ states: this.#arena.size, depth })
       if (this.#arena.size === end) return depth
@@ -91,17 +102,18 @@ class Breadth implements Visitor {
   }
 
   arrived(row: Int32Array, transition: number): boolean {
-    if (transition !== -1) this.violation = this.#judge.step(transition)
+    if (transition !== none) this.violation = this.#judge.step(transition)
     if (this.violation) return true
+
     this.#canonical(row, this.#form)
-    switch (this.#arena.add(this.#form, this.#number, this.#maxStates)) {
+    switch (this.#arena.add(this.#form, this.#current, this.#maxStates)) {
       case "known":
         return false
       case "full":
         this.complete = false
         return true
       case "new":
-        if (transition !== -1) this.violation = this.#judge.state(row, transition)
+        if (transition !== none) this.violation = this.#judge.state(row, transition)
         return this.violation !== null
     }
   }
@@ -110,13 +122,14 @@ class Breadth implements Visitor {
    * Returns the actions that lead to the violation. Only canonical forms are stored, and servers may have been renamed
    * from one form to the next, so each move has to be found again, starting from a state that has the original names.
    */
-  wayToViolation(): readonly Action[] {
+  pathToViolation(): readonly Action[] {
     const forms: Int32Array[] = []
-    for (let number = this.#number; number > 0; number = this.#arena.parent(number)) {
+    for (let number = this.#current; number > 0; number = this.#arena.parent(number)) {
       const form = this.#first.slice()
       this.#arena.read(number, form)
       forms.push(form)
     }
+
     const actions: Action[] = []
     let row = this.#first
     for (const goal of forms.reverse()) {
@@ -126,19 +139,21 @@ class Breadth implements Visitor {
       })
       actions.push(...this.#moves.actions())
     }
-    this.#follow(row, () => false)
+
+    this.#follow(row, () => false) // the last move has no goal: it ends at the violation
     return [...actions, ...this.#moves.actions()]
   }
 
   /** Tries the moves from a state until one reaches the goal or a violation. */
   #follow(row: Int32Array, isGoal: (next: Int32Array) => boolean): Int32Array {
-    const wrong = (next: Int32Array, transition: number) =>
-      transition !== -1 && (this.#judge.step(transition) ?? this.#judge.state(next, transition)) !== null
+    const isViolation = (next: Int32Array, transition: number) =>
+      transition !== none && (this.#judge.step(transition) ?? this.#judge.state(next, transition)) !== null
+
     let reached = row
     this.#moves.expand(row, {
-      passing: wrong,
+      passing: isViolation,
       arrived: (next, transition) => {
-        if (!isGoal(next) && !wrong(next, transition)) return false
+        if (!isGoal(next) && !isViolation(next, transition)) return false
         reached = next.slice()
         return true
       },

@@ -5,19 +5,20 @@ export const emptyHistory: History = { leaders: {}, committed: [], applied: [] }
 
 export function remember(history: History, after: RaftNode): History {
   const { log, currentTerm, commitIndex, lastApplied } = after
-  const isNew = after.role === "leader" && history.leaders[currentTerm] === undefined
-  const committed = news(log, history.committed.length, commitIndex)
-  const applied = news(log, history.applied.length, lastApplied)
-  if (!isNew && committed.length === 0 && applied.length === 0) return history
+  const isNewLeader = after.role === "leader" && history.leaders[currentTerm] === undefined
+  const committed = entriesBetween(log, history.committed.length, commitIndex)
+  const applied = entriesBetween(log, history.applied.length, lastApplied)
+  if (!isNewLeader && committed.length === 0 && applied.length === 0) return history
+
   return {
-    leaders: isNew ? { ...history.leaders, [currentTerm]: after.id } : history.leaders,
+    leaders: isNewLeader ? { ...history.leaders, [currentTerm]: after.id } : history.leaders,
     committed: [...history.committed, ...committed.map((entry): Committed => ({ ...entry, by: currentTerm }))],
     applied: [...history.applied, ...applied],
   }
 }
 
 /** Returns the entries after index `known`, up to index `upTo` or the end of the log. */
-function news(log: Log, known: Index, upTo: Index): readonly Entry[] {
+function entriesBetween(log: Log, known: Index, upTo: Index): readonly Entry[] {
   if (upTo <= known || known < log.base.index) return []
   return log.entries.slice(known - log.base.index, upTo - log.base.index)
 }

@@ -5,6 +5,7 @@ import { entryAt, lastIndex, sameEntry, termAt } from "./log.ts"
 export function findInconsistency(before: RaftNode, after: RaftNode, message: Message): string | null {
   const fault = envelopeFault(before, after, message)
   if (fault !== null) return fault
+
   switch (message.type) {
     case "AppendEntries":
       return entriesFault(before, after, message)
@@ -28,13 +29,16 @@ export function findInconsistency(before: RaftNode, after: RaftNode, message: Me
 
 function envelopeFault(before: RaftNode, after: RaftNode, { from, to, term, type }: Message): string | null {
   if (from !== after.id) return `from is not ${after.id}`
+
   // A reply goes to the request's sender, even if that server is not a voter (project 11).
   const isLeader = after.role === "leader"
   const knows = ({ voters, oldVoters, nextIndex }: RaftNode): boolean =>
     voters.includes(to) || oldVoters.includes(to) || (isLeader && to in nextIndex)
-  if (to === after.id || !(knows(after) || knows(before) || type.endsWith("Response"))) {
+  const isValidReceiver = knows(after) || knows(before) || type.endsWith("Response")
+  if (to === after.id || !isValidReceiver) {
     return "its receiver is not another server in the cluster"
   }
+
   return term === after.currentTerm ? null : `its term is not ${after.id}'s term, ${String(after.currentTerm)}`
 }
 
@@ -45,14 +49,15 @@ function entriesFault(
 ): string | null {
   // A removed leader steps down in the step that commits its removal, but may still send messages in that step (project
   // 11).
-  if (after.role !== "leader" && (before.role !== "leader" || before.currentTerm !== after.currentTerm)) {
-    return `${after.id} is not a leader`
-  }
+  const ledThisTerm = before.role === "leader" && before.currentTerm === after.currentTerm
+  if (after.role !== "leader" && !ledThisTerm) return `${after.id} is not a leader`
+
   if (termAt(after.log, prevLogIndex) !== prevLogTerm) {
     return `prevLogTerm is not the term of entry ${String(prevLogIndex)}`
   }
-  const theirs = entries.findIndex((entry, i) => !sameEntry(entryAt(after.log, prevLogIndex + 1 + i), entry))
-  if (theirs !== -1) return `its entry ${String(prevLogIndex + 1 + theirs)} is not the one in the leader's log`
-  const range = leaderCommit >= before.commitIndex && leaderCommit <= after.commitIndex
-  return range ? null : `leaderCommit is not the leader's commitIndex, ${String(after.commitIndex)}`
+  const mismatch = entries.findIndex((entry, i) => !sameEntry(entryAt(after.log, prevLogIndex + 1 + i), entry))
+  if (mismatch !== -1) return `its entry ${String(prevLogIndex + 1 + mismatch)} is not the one in the leader's log`
+
+  const isInRange = leaderCommit >= before.commitIndex && leaderCommit <= after.commitIndex
+  return isInRange ? null : `leaderCommit is not the leader's commitIndex, ${String(after.commitIndex)}`
 }

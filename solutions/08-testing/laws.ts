@@ -34,6 +34,7 @@ export const laws: readonly Law[] = [
   law("One vote per term", ({ before, after }) => {
     if (after.currentTerm !== before.currentTerm || before.votedFor === null) return null
     if (after.votedFor === before.votedFor) return null
+
     const then = after.votedFor === null ? "then forgot its vote" : `then for ${after.votedFor}`
     return `in term ${String(after.currentTerm)}, ${after.id} voted for ${before.votedFor} and ${then}`
   }),
@@ -47,12 +48,12 @@ export const laws: readonly Law[] = [
 
   // Section 5.3.
   law("Committed entries stay in the log", ({ before, after }) => {
-    if (
-      lastDifference(before.log, after.log, before.commitIndex) !== null ||
-      after.commitIndex > lastIndex(after.log)
-    ) {
-      return `${after.id} had committed up to ${String(before.commitIndex)} of ${formatLog(before.log)}, and has now committed up to ${String(after.commitIndex)} of ${formatLog(after.log)}`
+    const hasChanged = lastDifference(before.log, after.log, before.commitIndex) !== null
+    if (hasChanged || after.commitIndex > lastIndex(after.log)) {
+      const committed = ({ commitIndex, log }: RaftNode) => `up to ${String(commitIndex)} of ${formatLog(log)}`
+      return `${after.id} had committed ${committed(before)}, and has now committed ${committed(after)}`
     }
+
     if (after.commitIndex >= before.commitIndex || hasRestarted(after)) return null
     return `${after.id}'s commitIndex went from ${String(before.commitIndex)} to ${String(after.commitIndex)}`
   }),
@@ -63,6 +64,7 @@ export const laws: readonly Law[] = [
     for (const effect of effects) {
       if (effect.type === "restore") last = effect.snapshot.lastIncludedIndex
       if (effect.type !== "apply") continue
+
       const { index, entry } = effect
       if (index !== last + 1) return `${after.id} had applied up to ${String(last)} and then applied ${String(index)}`
       if (!sameEntry(entryAt(after.log, index), entry)) {
@@ -70,8 +72,12 @@ export const laws: readonly Law[] = [
       }
       last = index
     }
+
     if ((after.lastApplied === last && last <= after.commitIndex) || hasRestarted(after)) return null
-    return `${after.id} applied up to ${String(last)}, with lastApplied ${String(after.lastApplied)} and commitIndex ${String(after.commitIndex)}`
+    return (
+      `${after.id} applied up to ${String(last)}, ` +
+      `with lastApplied ${String(after.lastApplied)} and commitIndex ${String(after.commitIndex)}`
+    )
   }),
 
   law("An accepted command is a new entry (project 5)", ({ before, after, effects }) => {
@@ -79,7 +85,10 @@ export const laws: readonly Law[] = [
     for (const effect of effects) {
       if (effect.type !== "accepted") continue
       if (effect.index <= last || effect.index > lastIndex(after.log)) {
-        return `${after.id} accepted a command as entry ${String(effect.index)}; the last entry was ${String(last)} before, and is ${String(lastIndex(after.log))} now`
+        return (
+          `${after.id} accepted a command as entry ${String(effect.index)}; ` +
+          `the last entry was ${String(last)} before, and is ${String(lastIndex(after.log))} now`
+        )
       }
       last = effect.index
     }

@@ -1,26 +1,30 @@
-import { isDeepStrictEqual } from "node:util"
-import type { Entry, Index, Log, Term } from "../../projects/03-planning/contract.ts"
-
 /**
  * Functions that read logs without using project 4, because a checker must not depend on any part of the Raft under
  * test.
  */
 
+import { isDeepStrictEqual } from "node:util"
+import type { Entry, Index, Log, Term } from "../../projects/03-planning/contract.ts"
+
+/** The index of the last entry, or the base's index if there are no entries. */
 export function lastIndex({ base, entries }: Log): Index {
   return base.index + entries.length
 }
 
+/** Returns `undefined` for an index that is compacted, or past the end. */
 export function entryAt({ base, entries }: Log, index: Index): Entry | undefined {
   return entries[index - base.index - 1]
 }
 
+/** Like `entryAt(log, index)?.term`, but also knows the term at the base. */
 export function termAt(log: Log, index: Index): Term | undefined {
   return index === log.base.index ? log.base.term : entryAt(log, index)?.term
 }
 
 /** Whether two entries have the same term and command. Property order within a command does not matter. */
 export function sameEntry(a: Entry | undefined, b: Entry | undefined): boolean {
-  if (a === b || a?.term !== b?.term) return a === b
+  if (a === b) return true
+  if (a?.term !== b?.term) return false
   return a?.command === b?.command || isDeepStrictEqual(a?.command, b?.command)
 }
 

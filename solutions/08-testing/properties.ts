@@ -31,7 +31,11 @@ const leaderAppendOnly: Always = {
     if (before.role !== "leader" || after.role !== "leader" || before.currentTerm !== after.currentTerm) return null
     const lost = lastDifference(before.log, after.log, lastIndex(before.log))
     if (lost === null) return null
-    return `${after.id}, leader of term ${String(after.currentTerm)}, no longer has its entry at index ${String(lost)}: ${formatLog(before.log)} became ${formatLog(after.log)}`
+
+    return (
+      `${after.id}, leader of term ${String(after.currentTerm)}, no longer has its entry at index ${String(lost)}: ` +
+      `${formatLog(before.log)} became ${formatLog(after.log)}`
+    )
   },
 }
 
@@ -46,10 +50,13 @@ const logMatching: Always & Unchanged = {
       const same = lastOfSameTerm(a.log, b.log)
       const index = lastDifference(a.log, b.log, same)
       if (index === null) return null
-      const both = `${a.id} and ${b.id} both have a term ${String(entryAt(a.log, same)?.term)} entry at index ${String(same)}`
-      return same === index
-        ? `${both}, with different commands`
-        : `${both}, but their entries at index ${String(index)} differ: ${a.id} has ${formatLog(a.log)}, ${b.id} has ${formatLog(b.log)}`
+
+      const term = entryAt(a.log, same)?.term
+      const both = `${a.id} and ${b.id} both have a term ${String(term)} entry at index ${String(same)}`
+      if (same === index) return `${both}, with different commands`
+
+      const logs = `${a.id} has ${formatLog(a.log)}, ${b.id} has ${formatLog(b.log)}`
+      return `${both}, but their entries at index ${String(index)} differ: ${logs}`
     }),
 }
 
@@ -69,7 +76,11 @@ const leaderCompleteness: Always & Unchanged = {
       return firstOf(history.committed, (entry, i) => {
         const index = i + 1
         if (entry.by >= currentTerm || index <= log.base.index || sameEntry(entryAt(log, index), entry)) return null
-        return `entry ${String(index)} of term ${String(entry.term)} was committed in term ${String(entry.by)}, but ${id} leads term ${String(currentTerm)} without it: it has ${formatLog(log)}`
+
+        return (
+          `entry ${String(index)} of term ${String(entry.term)} was committed in term ${String(entry.by)}, ` +
+          `but ${id} leads term ${String(currentTerm)} without it: it has ${formatLog(log)}`
+        )
       })
     }),
 }
@@ -87,7 +98,11 @@ const stateMachineSafety: Always & Unchanged = {
       firstOf(history.applied.slice(0, lastApplied), (first, i) => {
         const mine = entryAt(log, i + 1)
         if (mine === undefined || sameEntry(mine, first)) return null
-        return `at index ${String(i + 1)} a term ${String(first.term)} entry was applied, but ${id} applied a term ${String(mine.term)} entry`
+
+        return (
+          `at index ${String(i + 1)} a term ${String(first.term)} entry was applied, ` +
+          `but ${id} applied a term ${String(mine.term)} entry`
+        )
       }),
     ),
 }
@@ -112,12 +127,18 @@ const leadersCountWhatIsThere: Always & Unchanged = {
       if (leader.role !== "leader") return null
       return firstOf(nodes, (follower) => {
         if (follower.id === leader.id || follower.currentTerm > leader.currentTerm) return null
+
         const index = leader.matchIndex[follower.id] ?? 0
         if (index <= Math.max(leader.log.base.index, follower.log.base.index)) return null
+
         const counted = entryAt(leader.log, index)
         const there = entryAt(follower.log, index)
         if (counted !== undefined && counted.term === there?.term) return null
-        return `${leader.id}, leader of term ${String(leader.currentTerm)}, counts entry ${String(index)} as replicated on ${follower.id}, which has ${formatLog(follower.log)}; its own log is ${formatLog(leader.log)}`
+
+        return (
+          `${leader.id}, leader of term ${String(leader.currentTerm)}, counts entry ${String(index)} as replicated ` +
+          `on ${follower.id}, which has ${formatLog(follower.log)}; its own log is ${formatLog(leader.log)}`
+        )
       })
     }),
 }
@@ -205,8 +226,9 @@ function pairsOf<T>(list: readonly T[]): readonly (readonly [T, T])[] {
 function firstOf<T>(list: readonly T[], wrong: (each: T, i: number) => string | null): string | null {
   let i = 0
   for (const each of list) {
-    const what = wrong(each, i++)
+    const what = wrong(each, i)
     if (what !== null) return what
+    i++
   }
   return null
 }

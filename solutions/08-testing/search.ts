@@ -12,7 +12,7 @@ import type {
 import { properties as figure3 } from "./properties.ts"
 import { pick, random, type Random } from "../../projects/08-testing/given/random.ts"
 import { lastIndex } from "./log.ts"
-import type { WithMoreActions } from "./program.ts"
+import type { ExtendedRaft } from "../../projects/08-testing/given/extensions.ts"
 import { attempt, begin } from "./world.ts"
 
 export function search({
@@ -28,6 +28,7 @@ export function search({
   let schedules = 0
   let actions = 0
   let found: Found | null = null
+
   while (schedules < most && found === null) {
     const run = tryOut(raft, servers, seed + schedules, length, properties, awaited)
     schedules++
@@ -43,7 +44,7 @@ export function search({
  * `awaited`.
  */
 export function tryOut(
-  raft: WithMoreActions,
+  raft: ExtendedRaft,
   servers: number,
   seed: number,
   length: number,
@@ -53,16 +54,20 @@ export function tryOut(
   const next = random(seed)
   const weather = weatherOf(next)
   const ownAction = raft.moreActions?.(seed)
+
   const actions: Action[] = []
   let world = begin(raft, servers)
   let violation: Violation | null = null
+
   while (actions.length < length && violation === null) {
     const action = ownAction?.(world) ?? choose(world, weather, next, actions.length)
     const attempted = attempt(raft, world, action, properties)
     if (attempted === null) continue
+
     actions.push(action)
     world = attempted.world
     violation = attempted.violation
+
     if (awaited.size > 0 && attempted.moment) {
       for (const property of properties) {
         if (property.kind === "sometimes" && awaited.has(property.name) && property.happens(attempted.moment)) {
@@ -94,6 +99,7 @@ interface Weather {
   readonly absence: number
 }
 
+/** Half of the schedules are restless, and the others slow. In one of ten, a server is also absent for a while. */
 function weatherOf(next: Random): Weather {
   const luck = next()
   return luck < 0.5 ? restless(next) : { ...slow(next), absence: luck < 0.9 ? 0 : 10 }
@@ -139,20 +145,29 @@ export function suggest(world: World, next: Random): Action {
 }
 
 /** The maximum number of messages in flight. If there are more, the oldest ones are lost. */
-const crowded = 30
+const maxInFlight = 30
 
 function choose({ nodes, inFlight }: World, weather: Weather, next: Random, count: number): Action {
   const oldest = inFlight[0]
-  if (oldest && inFlight.length > crowded) return { type: "drop", message: oldest }
-  let dice = next() * 100
-  if ((dice -= weather.timeout) < 0 || !oldest) return { type: "timeout", server: pick(nodes, next).id }
-  if ((dice -= weather.heartbeat) < 0) return { type: "heartbeat", server: someLeader(nodes, next).id }
-  if ((dice -= weather.propose) < 0) {
+  if (oldest && inFlight.length > maxInFlight) return { type: "drop", message: oldest }
+
+  // Each kind of action has its own stretch of the numbers from 0 to 100.
+  const timeoutsEnd = weather.timeout
+  const heartbeatsEnd = timeoutsEnd + weather.heartbeat
+  const proposalsEnd = heartbeatsEnd + weather.propose
+  const crashesEnd = proposalsEnd + weather.crash
+
+  const dice = next() * 100
+  if (dice < timeoutsEnd || !oldest) return { type: "timeout", server: pick(nodes, next).id }
+  if (dice < heartbeatsEnd) return { type: "heartbeat", server: someLeader(nodes, next).id }
+  if (dice < proposalsEnd) {
     return { type: "propose", server: someLeader(nodes, next).id, command: commandFor(count) }
   }
-  if (dice < weather.crash) return { type: "crash", server: pick(nodes, next).id }
+  if (dice < crashesEnd) return { type: "crash", server: pick(nodes, next).id }
+
   const message = chooseMessage(inFlight, weather, next)
   if (isAway(nodes, weather, message)) return { type: "drop", message }
+
   const lost = message.type === "AppendEntries" ? weather.entriesLost : weather.lost
   const luck = next() * 100 - lost
   if (luck < 0) return { type: "drop", message }
@@ -168,18 +183,26 @@ function commandFor(count: number): Json {
   return count % 2 === 0 ? `c${String(count)}` : (usual[count % usual.length] ?? null)
 }
 
+const maxRedraws = 3
+
+/** Picks a message. In slow weather, a reply to a leader is usually put back, and another message is drawn. */
 function chooseMessage(inFlight: readonly Message[], { slow }: Weather, next: Random): Message {
   let message = pick(inFlight, next)
-  for (let again = 0; again < 3 && message.type === "AppendEntriesResponse" && next() < slow; again++) {
+  for (let redraws = 0; redraws < maxRedraws; redraws++) {
+    const isPutBack = message.type === "AppendEntriesResponse" && next() < slow
+    if (!isPutBack) break
     message = pick(inFlight, next)
   }
   return message
 }
 
+/** Whether a message is to or from the server that is cut off: see `Weather.absence`. */
 function isAway(nodes: readonly RaftNode[], { absence }: Weather, { from, to }: Message): boolean {
   const last = nodes.at(-1)
   if (absence === 0 || nodes.length < 3 || !last || ![from, to].includes(last.id)) return false
-  return Math.max(...nodes.map(({ log }) => lastIndex(log))) - lastIndex(last.log) < absence
+
+  const longest = Math.max(...nodes.map(({ log }) => lastIndex(log)))
+  return longest - lastIndex(last.log) < absence
 }
 
 /** Picks a server that believes it is the leader, or any server if there is none. */

@@ -1,5 +1,6 @@
 import type { Message } from "../../projects/03-planning/contract.ts"
 import type { Property, Raft, Replayed, Schedule } from "../../projects/08-testing/contract.ts"
+import type { ExtendedRaft } from "../../projects/08-testing/given/extensions.ts"
 import { properties as figure3 } from "./properties.ts"
 import { follow, replay } from "./world.ts"
 
@@ -10,22 +11,28 @@ import { follow, replay } from "./world.ts"
 export function shrink(raft: Raft, schedule: Schedule, properties: readonly Property[] = figure3): Schedule {
   const whole = replay(raft, schedule, properties)
   if (!whole.violation) throw new Error("there is nothing to shrink: this schedule breaks no property")
+
   const { property } = whole.violation
   const broken = ({ violation }: Replayed): boolean => violation?.property === property
+
   let smallest = whole.schedule
-  for (let size = smallest.actions.length >> 1; size > 0;) {
+  let size = Math.floor(smallest.actions.length / 2)
+  while (size > 0) {
     const before = smallest.actions.length
     // Start at the end: the last actions have the fewest consequences.
     for (let at = smallest.actions.length - size; at > -size; at -= size) {
-      const actions = smallest.actions.toSpliced(Math.max(at, 0), Math.min(size, at + size))
+      const chunkLength = Math.min(size, at + size) // the chunk at the very start may be shorter
+      const actions = smallest.actions.toSpliced(Math.max(at, 0), chunkLength)
       const rest = { ...smallest, actions }
       const shorter = [replay, replayLoosely].map((again) => again(raft, rest, properties)).find(broken)
       if (shorter && shorter.schedule.actions.length < smallest.actions.length) smallest = shorter.schedule
     }
+
     const progress = smallest.actions.length < before
-    if (size > 1) size >>= 1
+    if (size > 1) size = Math.floor(size / 2)
     else if (!progress) break
   }
+
   return withoutCopies(raft, smallest, properties, broken)
 }
 
@@ -39,6 +46,7 @@ function withoutCopies(
   let simplest = schedule
   for (const [at, action] of schedule.actions.entries()) {
     if (action.type !== "duplicate") continue
+
     const actions = simplest.actions.with(at, { type: "deliver", message: action.message })
     const simpler = replay(raft, { ...simplest, actions }, properties)
     if (broken(simpler) && simpler.schedule.actions.length === actions.length) simplest = simpler.schedule
@@ -52,7 +60,7 @@ function withoutCopies(
  */
 function replayLoosely(raft: Raft, schedule: Schedule, properties: readonly Property[]): Replayed {
   return follow(raft, schedule, properties, (action, { inFlight }) =>
-    "message" in action ? { ...action, message: alike(inFlight, action.message) } : action,
+    "message" in action ? { ...action, message: closestMessage(raft, inFlight, action.message) } : action,
   )
 }
 
@@ -60,11 +68,11 @@ function replayLoosely(raft: Raft, schedule: Schedule, properties: readonly Prop
  * Returns `wanted` if it is in flight, and otherwise the latest message of the same type between the same two servers.
  * If there is none, returns `wanted` anyway.
  */
-function alike(inFlight: readonly Message[], wanted: Message): Message {
+function closestMessage(raft: ExtendedRaft, inFlight: readonly Message[], wanted: Message): Message {
   if (inFlight.includes(wanted)) return wanted
+
   const { type, from, to } = wanted
   const similar = inFlight.filter((each) => each.type === type && each.from === from && each.to === to)
-  // A program's message may have a serial number, which changes even if what it says does not.
-  const same = "text" in wanted ? similar.find((each) => "text" in each && each.text === wanted.text) : undefined
-  return same ?? similar.at(-1) ?? wanted
+  const equivalent = similar.find((each) => raft.isEquivalent?.(each, wanted))
+  return equivalent ?? similar.at(-1) ?? wanted
 }

@@ -1,7 +1,7 @@
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Project, Property, Raft, Schedule, Violation } from "../../projects/08-testing/contract.ts"
 import { brokenLaw, laws as courseLaws, type Law } from "./laws.ts"
-import type { Restartable } from "./world.ts"
+import type { ExtendedRaft } from "../../projects/08-testing/given/extensions.ts"
 
 export interface Laws {
   readonly laws: readonly Law[]
@@ -22,7 +22,7 @@ type Search<Result> = (raft: Raft, wanted: { readonly properties?: readonly Prop
 function storyFirst<Result extends { readonly found: unknown }>(
   { laws, watchedSteps }: Laws,
   first: Parameters<Search<Result>>[1],
-  raft: Restartable,
+  raft: ExtendedRaft,
   search: Search<Result>,
   onBroken?: (violation: Violation) => void,
 ): Result {
@@ -34,7 +34,7 @@ function storyFirst<Result extends { readonly found: unknown }>(
     if (broken !== null) onBroken?.(broken)
   }
   const { restart } = raft
-  const watched: Restartable = {
+  const watched: ExtendedRaft = {
     ...raft,
     step: (before, event) => {
       const stepped = raft.step(before, event)

@@ -1,12 +1,20 @@
+// Describes logs, messages, actions and steps in English, for violations and for `explain`.
+
 import type { Effect, Json, Log, Message, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Action, Moment } from "../../projects/08-testing/contract.ts"
+import type { Wording } from "../../projects/08-testing/given/extensions.ts"
 import { lastDifference, lastIndex } from "./log.ts"
-import { isProgramNode } from "./program.ts"
+
+/** Of a list with more than `max` terms, only the `first` and `last` ones are shown. */
+const shownTerms = { max: 60, first: 5, last: 10 }
 
 /** The entries' terms, in order. Long lists show only the first and last few. */
 export function termsOf({ entries }: Pick<Log, "entries">): string {
   const terms = entries.map(({ term }) => String(term))
-  if (terms.length > 60) terms.splice(5, terms.length - 15, `… (${String(terms.length - 15)} more) …`)
+  if (terms.length > shownTerms.max) {
+    const omitted = terms.length - shownTerms.first - shownTerms.last
+    terms.splice(shownTerms.first, omitted, `… (${String(omitted)} more) …`)
+  }
   return terms.join(" ")
 }
 
@@ -17,32 +25,25 @@ export function formatLog(log: Log): string {
 }
 
 /** Describes an action as a sentence, without the full stop. */
-export function formatAction(action: Action): string {
+export function formatAction(action: Action, wording: Wording = {}): string {
   switch (action.type) {
     case "timeout":
       return `${action.server} times out`
     case "heartbeat":
       return `${action.server}'s heartbeat is due`
-    case "propose":
-      return formatProposal(action.server, action.command)
+    case "propose": {
+      const { server, command } = action
+      return wording.proposal?.(server, command) ?? `A client proposes ${formatCommand(command)} to ${server}`
+    }
     case "crash":
       return `${action.server} crashes and restarts`
     case "deliver":
-      return `${action.message.to} receives ${formatMessage(action.message)}`
+      return `${action.message.to} receives ${formatMessage(action.message, wording)}`
     case "duplicate":
-      return `${action.message.to} receives ${formatMessage(action.message)}, and a copy stays in flight`
+      return `${action.message.to} receives ${formatMessage(action.message, wording)}, and a copy stays in flight`
     case "drop":
-      return `${action.message.to} never receives ${formatMessage(action.message)}`
+      return `${action.message.to} never receives ${formatMessage(action.message, wording)}`
   }
-}
-
-/** A program is asked for a snapshot, or given one of its choices, by a command. */
-function formatProposal(server: string, command: Json): string {
-  if (command === "compact") return `${server} is asked to take a snapshot`
-  if (typeof command === "string" && command.startsWith("choose ")) {
-    return `On ${server}, ${command.slice("choose ".length)}`
-  }
-  return `A client proposes ${formatCommand(command)} to ${server}`
 }
 
 /** Commands such as x=1 need no quotes, and have none in the lab. */
@@ -51,16 +52,10 @@ function formatCommand(command: Json): string {
 }
 
 /** A short description of a message, without its receiver. */
-export function formatMessage(message: Message): string {
-  const term = `term ${String(message.term)}`
-  // A program's message need not carry a term: we only know its sender's.
-  const about = "text" in message ? `sent in ${term}; ${String(message.text)}` : `${term}, ${details(message)}`
-  return `${nameOf(message)} from ${message.from} (${about})`
-}
-
-/** A Raft behind `--program` has its own names for its messages, and describes them itself. */
-function nameOf(message: Message): string {
-  return "name" in message ? String(message.name) : message.type
+export function formatMessage(message: Message, wording: Wording = {}): string {
+  const name = wording.messageName?.(message) ?? message.type
+  const about = wording.messageDetails?.(message) ?? `term ${String(message.term)}, ${details(message)}`
+  return `${name} from ${message.from} (${about})`
 }
 
 function details(message: Message): string {
@@ -68,57 +63,79 @@ function details(message: Message): string {
     case "AppendEntries": {
       const { prevLogIndex, prevLogTerm, entries } = message
       const what = entries.length === 0 ? "no entries" : `entries with terms ${termsOf(message)}`
-      return `${what} after ${place(prevLogIndex, prevLogTerm)}`
+      return `${what} after ${formatPosition(prevLogIndex, prevLogTerm)}`
     }
     case "AppendEntriesResponse":
       return message.success ? `has everything up to ${String(message.matchIndex)}` : "refused"
     case "RequestVote":
-      return `its log ends at ${place(message.lastLogIndex, message.lastLogTerm)}`
+      return `its log ends at ${formatPosition(message.lastLogIndex, message.lastLogTerm)}`
     case "RequestVoteResponse":
       return message.voteGranted ? "granted" : "refused"
   }
 }
 
-function place(index: number, term: number): string {
+function formatPosition(index: number, term: number): string {
   return index === 0 ? "index 0" : `entry ${String(index)} of term ${String(term)}`
 }
 
 /** Describes what the server did, in enough detail for a reader to follow what happened. */
-export function formatReaction({ before, after, effects }: Moment): string {
-  const { log, commitIndex, matchIndex } = after
-  const learned = Object.entries(matchIndex).filter(
-    ([peer, match]) => after.role === "leader" && match > (before.matchIndex[peer] ?? 0),
-  )
-  const lowered = Object.entries(after.nextIndex).filter(
-    ([peer, next]) => before.role === "leader" && after.role === "leader" && next < (before.nextIndex[peer] ?? 0),
-  )
-  const report = after !== before && isProgramNode(after) ? after.report : undefined
-  const said = [
+export function formatReaction(moment: Moment, wording: Wording = {}): string {
+  const { before, after, effects } = moment
+  const clauses = [
     ...roleChange(before, after),
     ...voteChange(before, after),
-    ...(isSameLog(before.log, log) ? [] : [`has ${formatLog(log)}`]),
-    ...learned.map(([peer, match]) => `knows that ${peer} has everything up to ${String(match)}`),
-    ...lowered.map(([peer, next]) => `moves nextIndex for ${peer} back to ${String(next)}`),
-    ...(commitIndex > before.commitIndex ? [`considers everything up to entry ${String(commitIndex)} committed`] : []),
-    ...(commitIndex < before.commitIndex
-      ? [`lets its commit index fall from ${String(before.commitIndex)} to ${String(commitIndex)}`]
-      : []),
-    ...(report?.did ?? applying(effects)),
-    ...sending(effects),
+    ...logChange(before, after),
+    ...progressChange(before, after),
+    ...commitChange(before, after),
+    ...(wording.applied?.(moment) ?? applying(effects)),
+    ...sending(effects, wording),
   ]
-  const sentences = [...(said.length === 0 ? [] : [`It ${said.join("; ")}.`]), ...(report?.note ? [report.note] : [])]
-  // What a choice changes, the next steps show.
-  return sentences.length === 0 && report?.call !== "choose" ? "Nothing changes." : sentences.join(" ")
+
+  const remark = wording.remark?.(moment)
+  if (clauses.length === 0) return remark ?? "Nothing changes."
+
+  const sentence = `It ${clauses.join("; ")}.`
+  return remark ? `${sentence} ${remark}` : sentence
+}
+
+// The functions below return clauses that complete "It …", or none if there is nothing to say.
+
+function logChange(before: RaftNode, after: RaftNode): readonly string[] {
+  return isSameLog(before.log, after.log) ? [] : [`has ${formatLog(after.log)}`]
+}
+
+/** What a leader has learned about its followers. */
+function progressChange(before: RaftNode, after: RaftNode): readonly string[] {
+  if (after.role !== "leader") return []
+
+  const clauses: string[] = []
+  for (const [peer, match] of Object.entries(after.matchIndex)) {
+    if (match > (before.matchIndex[peer] ?? 0)) clauses.push(`knows that ${peer} has everything up to ${String(match)}`)
+  }
+  for (const [peer, next] of Object.entries(after.nextIndex)) {
+    const movesBack = before.role === "leader" && next < (before.nextIndex[peer] ?? 0)
+    if (movesBack) clauses.push(`moves nextIndex for ${peer} back to ${String(next)}`)
+  }
+  return clauses
+}
+
+function commitChange(before: RaftNode, { commitIndex }: RaftNode): readonly string[] {
+  if (commitIndex > before.commitIndex) return [`considers everything up to entry ${String(commitIndex)} committed`]
+  if (commitIndex < before.commitIndex) {
+    return [`lets its commit index fall from ${String(before.commitIndex)} to ${String(commitIndex)}`]
+  }
+  return []
 }
 
 function applying(effects: readonly Effect[]): readonly string[] {
-  const commands = effects.flatMap((effect) =>
-    effect.type === "apply" && effect.entry.command !== null ? [formatCommand(effect.entry.command)] : [],
-  )
+  const commands: string[] = []
+  for (const effect of effects) {
+    if (effect.type === "apply" && effect.entry.command !== null) commands.push(formatCommand(effect.entry.command))
+  }
   return commands.length === 0 ? [] : [`applies ${commands.join(", ")}`]
 }
 
-/** By value: a step may return a copy, as it always does in another language. */
+/** Compares by value, because a step may return a copy of the log. */
 function isSameLog(a: Log, b: Log): boolean {
   return a.base.index === b.base.index && lastIndex(a) === lastIndex(b) && lastDifference(a, b, lastIndex(a)) === null
 }
@@ -127,15 +144,16 @@ function roleChange(before: RaftNode, { role, currentTerm }: RaftNode): readonly
   const term = `term ${String(currentTerm)}`
   const isNewTerm = currentTerm !== before.currentTerm
   if (!isNewTerm && role === before.role) return []
+
   switch (role) {
     case "candidate":
       return [`starts an election in ${term}`]
     case "leader":
       return [`leads ${term}`]
-    case "follower":
-      return [
-        `${isNewTerm ? "enters" : "is a follower in"} ${term}${before.role === "leader" ? " and no longer leads" : ""}`,
-      ]
+    case "follower": {
+      const clause = isNewTerm ? `enters ${term}` : `is a follower in ${term}`
+      return [before.role === "leader" ? `${clause} and no longer leads` : clause]
+    }
   }
 }
 
@@ -146,16 +164,17 @@ function voteChange(before: RaftNode, after: RaftNode): readonly string[] {
   if (votedFor === null && before.votedFor !== null && after.currentTerm <= before.currentTerm) {
     return [`forgets its vote for ${before.votedFor}`]
   }
+
   const grown = role === "candidate" && before.role === "candidate" && votesGranted.length > before.votesGranted.length
   return grown ? [`has votes from ${votesGranted.join(", ")}`] : []
 }
 
 /** Describes the messages that the server sends, grouped by type. */
-function sending(effects: readonly Effect[]): readonly string[] {
+function sending(effects: readonly Effect[], wording: Wording): readonly string[] {
   const receivers = new Map<string, string[]>()
   for (const effect of effects) {
     if (effect.type !== "send") continue
-    const type = nameOf(effect.message)
+    const type = wording.messageName?.(effect.message) ?? effect.message.type
     const { to } = effect.message
     receivers.set(type, [...(receivers.get(type) ?? []), to])
   }

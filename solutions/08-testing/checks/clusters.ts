@@ -8,8 +8,11 @@ import type { Action, Check, Raft, World } from "../../../projects/08-testing/co
 import { properties } from "../properties.ts"
 import { tryOut } from "../search.ts"
 import { attempt, begin } from "../world.ts"
-import { lawful } from "./figure-2.ts"
+import { withRuleChecks } from "./figure-2.ts"
 import { logOf } from "./log.ts"
+
+/** Correct servers fall silent long before they have exchanged this many messages. */
+const maxDeliveries = 5_000
 
 /**
  * Drops all messages in flight, then delivers all later ones. Servers time out in turn until one becomes leader. After
@@ -17,22 +20,28 @@ import { logOf } from "./log.ts"
  */
 function recover(raft: Raft, broken: World): void {
   let world: World = { ...broken, inFlight: [] }
-  const happen = (action: Action): void => {
+  const perform = (action: Action): void => {
     const attempted = attempt(raft, world, action, properties)
     if (attempted?.violation) throw new Error(`${attempted.violation.property}: ${attempted.violation.what}`)
     world = attempted?.world ?? world
   }
+
+  /** Performs an action, and then delivers messages until none is left. */
   const settle = (action: Action): void => {
-    happen(action)
+    perform(action)
     for (let count = 0; world.inFlight[0]; count++) {
-      if (count > 5_000) throw new Error("the servers never stop sending")
-      happen({ type: "deliver", message: world.inFlight[0] })
+      if (count > maxDeliveries) throw new Error("the servers never stop sending")
+      perform({ type: "deliver", message: world.inFlight[0] })
     }
   }
+
   const servers = world.nodes.map(({ id }) => id)
-  for (const server of [...servers, ...servers]) if (leaderOf(world) === undefined) settle({ type: "timeout", server })
+  for (const server of [...servers, ...servers]) {
+    if (leaderOf(world) === undefined) settle({ type: "timeout", server })
+  }
   const server = leaderOf(world)
   if (server === undefined) throw new Error("no leader after each server has timed out twice")
+
   settle({ type: "propose", server, command: "x" })
   const longest = Math.max(...world.nodes.map(({ log }) => lastIndex(log)))
   for (let count = 0; count < 2 * longest && !haveConverged(world); count++) settle({ type: "heartbeat", server })
@@ -51,11 +60,14 @@ function haveConverged({ nodes }: World): boolean {
 const recovery: Check = {
   name: "Figure 3 holds in random schedules, and the cluster recovers",
   run: (raft) => {
-    const safe = { ...raft, step: lawful(raft.step) }
-    for (const [seed, servers] of [2, 3, 5].entries()) {
-      const { world, violation } = tryOut(safe, servers, seed, 100, properties, new Set())
+    const checked = { ...raft, step: withRuleChecks(raft.step) }
+    const clusterSizes = [2, 3, 5]
+    const actions = 100
+
+    for (const [seed, servers] of clusterSizes.entries()) {
+      const { world, violation } = tryOut(checked, servers, seed, actions, properties, new Set())
       if (violation) throw new Error(`${violation.property}: ${violation.what}`)
-      recover(safe, world)
+      recover(checked, world)
     }
   },
 }
@@ -77,11 +89,11 @@ const long: readonly Term[] = Array<Term>(110).fill(1)
 const backtracking: Check = {
   name: "a leader makes all logs match its own, no matter how much they differ",
   run: (raft) => {
-    const safe = { ...raft, step: lawful(raft.step) }
+    const checked = { ...raft, step: withRuleChecks(raft.step) }
     for (const logs of [figure7, [long, long, []]]) {
       const world = begin(raft, logs.length)
       const nodes = world.nodes.map((node, i) => ({ ...node, currentTerm: 60, log: logOf(logs[i] ?? []) }))
-      recover(safe, { ...world, nodes })
+      recover(checked, { ...world, nodes })
     }
   },
 }

@@ -16,35 +16,10 @@ import type {
   ServerId,
   Step,
 } from "../../../projects/03-planning/contract.ts"
-import { isMessage } from "../../../projects/03-planning/given/kernel.ts"
 import { brokenLaw } from "../laws.ts"
 import { lastIndex, sameEntry, termAt } from "../log.ts"
 import { freeze } from "./for-all.ts"
-import { merge } from "./log.ts"
-
-/** One step of one server, with everything the rules need to inspect. */
-interface Observed {
-  readonly before: RaftNode
-  /**
-   * The server's state while it handles the event. If the message is from a newer term, the server is already a
-   * follower in that term. If the event makes it the leader, nextIndex and matchIndex are already initialized.
-   */
-  readonly now: RaftNode
-  /** `null` for a message from an older term, which must change nothing. */
-  readonly event: RaftEvent | null
-  readonly after: RaftNode
-  readonly effects: readonly Effect[]
-  /** The messages among the effects. */
-  readonly messages: readonly Message[]
-  readonly startsElection: boolean
-  readonly wins: boolean
-  /** The event, if it is an AppendEntries from this server's leader. */
-  readonly fromLeader: AppendEntries | null
-  /** The log's entries after `fromLeader` is merged in; `null` if the message does not match the log. */
-  readonly merged: readonly Entry[] | null
-  /** The event, if it is a follower's reply to this leader. */
-  readonly reply: AppendEntriesResponse | null
-}
+import { isQuorum, observe, others, type Observed } from "./observe.ts"
 
 /**
  * The rules are no stricter than the paper, so they also hold for a correct Raft implementation that differs
@@ -59,47 +34,54 @@ export const replicationRules: Rules = {
     if (now.role === "leader" && event?.type === "propose") {
       return sameEntries(after.log.entries, [...entries, { term: now.currentTerm, command: event.command }])
     }
-    const own = wins && sameEntries(after.log.entries, [...entries, { term: after.currentTerm, command: null }])
-    return own || sameEntries(after.log.entries, merged ?? entries)
+
+    // A new leader may append an empty entry (section 8).
+    const addsNoOp = wins && sameEntries(after.log.entries, [...entries, { term: after.currentTerm, command: null }])
+    return addsNoOp || sameEntries(after.log.entries, merged ?? entries)
   },
 
   "a leader accepts commands; other servers redirect to the leader (5: 3, 4)": ({ now, event, after, effects }) => {
     const answers = effects.filter(({ type }) => type === "accepted" || type === "refused")
     if (event?.type !== "propose") return answers.length === 0
-    return (
-      answers.length === 1 &&
-      answers.every((answer) => {
-        if (answer.type === "refused") return now.role !== "leader" && answer.leader === now.leader
-        if (answer.type !== "accepted" || now.role !== "leader") return false
-        return answer.index === lastIndex(after.log) && answer.term === after.currentTerm
-      })
-    )
+    if (answers.length !== 1) return false
+
+    const [answer] = answers
+    if (now.role !== "leader") return answer?.type === "refused" && answer.leader === now.leader
+    return answer?.type === "accepted" && answer.index === lastIndex(after.log) && answer.term === after.currentTerm
   },
 
   "a follower's reply says whether the message matches its log, and up to which index (5: 10, 11)": (step) => {
     const { now, messages, fromLeader, merged } = step
     const answers = sent(messages, "AppendEntriesResponse")
     if (!fromLeader) return answers.every(({ success }) => !success)
-    const match = merged ? [lastNew(fromLeader), Math.max(lastNew(fromLeader), now.commitIndex)] : [0]
+
+    // A follower may also report its commitIndex, since every leader has the committed entries.
+    const allowed = merged ? [lastNew(fromLeader), Math.max(lastNew(fromLeader), now.commitIndex)] : [0]
     return (
       answers.length > 0 &&
       answers.every(({ to, success }) => to === fromLeader.from && success === (merged !== null)) &&
-      answers.every(({ matchIndex }) => match.includes(matchIndex))
+      answers.every(({ matchIndex }) => allowed.includes(matchIndex))
     )
   },
 
-  "a leader's message tells a server who the leader is (5: 12)": ({ now, after, startsElection, fromLeader }) =>
-    after.leader === (after.role === "leader" ? after.id : (fromLeader?.from ?? (startsElection ? null : now.leader))),
+  "a leader's message tells a server who the leader is (5: 12)": ({ now, after, startsElection, fromLeader }) => {
+    if (after.role === "leader") return after.leader === after.id
+    if (fromLeader) return after.leader === fromLeader.from
+    return after.leader === (startsElection ? null : now.leader)
+  },
 
   "a leader sends AppendEntries to all other servers when elected and on every heartbeat (5: 2, 7)": (step) => {
     const { now, event, after, effects, messages, wins } = step
     if (after.role !== "leader") return sent(messages, "AppendEntries").length === 0
     if (!wins && event?.type !== "heartbeatTimeout") return true
-    const told = receivers(messages, "AppendEntries")
-    if (wins) return same(told, others(now).toSorted())
-    const needs = effects.flatMap((effect) => (effect.type === "needSnapshot" ? [effect.to] : []))
-    const isTold = ([peer, next]: [ServerId, Index]) => (next > now.log.base.index ? told : needs).includes(peer)
-    return peersIn(now.nextIndex, now).every(isTold)
+
+    const getEntries = receivers(messages, "AppendEntries")
+    if (wins) return same(getEntries, others(now).toSorted())
+
+    const needSnapshots = effects.filter((effect) => effect.type === "needSnapshot").map(({ to }) => to)
+    return peersIn(now.nextIndex, now).every(([peer, next]) =>
+      next > now.log.base.index ? getEntries.includes(peer) : needSnapshots.includes(peer),
+    )
   },
 
   "a message has at most 100 entries (5: 6)": ({ messages }) =>
@@ -107,30 +89,37 @@ export const replicationRules: Rules = {
 
   "matchIndex is the highest index that the follower has confirmed (5: 14, 15)": ({ now, after, reply }) => {
     if (after.role !== "leader") return true
-    const said = reply?.success ? reply : null
+
     const known = peersIn(now.matchIndex, now)
-    const isRight = ([peer, match]: [ServerId, Index]) =>
-      after.matchIndex[peer] === (peer === said?.from ? Math.max(match, said.matchIndex) : match)
-    return known.every(isRight) && peersIn(after.matchIndex, after).length === known.length
+    if (peersIn(after.matchIndex, after).length !== known.length) return false
+
+    return known.every(([peer, match]) => {
+      const confirms = reply?.success && reply.from === peer
+      const expected = confirms ? Math.max(match, reply.matchIndex) : match
+      return after.matchIndex[peer] === expected
+    })
   },
 
   "nextIndex stays above matchIndex (5: 17)": forEachFollower(({ next, match }) => next > match),
 
   "nextIndex moves forward only past entries that the follower has confirmed, or that are sent in this step (5: 14)":
-    forEachFollower(
-      ({ next, old, match, tried }) => next <= Math.max(old, match + 1, ...tried.map((each) => lastNew(each) + 1)),
-    ),
+    forEachFollower(({ next, oldNext, match, requests }) => {
+      const afterSent = requests.map((message) => lastNew(message) + 1)
+      return next <= Math.max(oldNext, match + 1, ...afterSent)
+    }),
 
   // A heartbeat may resend unacknowledged entries.
   "nextIndex moves back only after that follower's reply, or with a heartbeat (5: 14, 16)": forEachFollower(
-    ({ next, old, reply }, { event }) => reply !== null || next >= old || event?.type === "heartbeatTimeout",
+    ({ next, oldNext, reply }, { event }) => reply !== null || next >= oldNext || event?.type === "heartbeatTimeout",
   ),
 
-  "a refusal moves nextIndex back (5: 16)": forEachFollower(({ next, old, match, tried, reply }) => {
-    const isLate = old === match + 1 // a stale refusal of entries that the follower has since accepted
-    return (
-      !reply || reply.success || isLate || Math.min(next, ...tried.map(({ prevLogIndex }) => prevLogIndex + 1)) < old
-    )
+  "a refusal moves nextIndex back (5: 16)": forEachFollower(({ next, oldNext, match, requests, reply }) => {
+    const isLate = oldNext === match + 1 // a stale refusal of entries that the follower has since accepted
+    if (!reply || reply.success || isLate) return true
+
+    // A leader that retries at once may already have moved nextIndex forward again.
+    const retriedFrom = requests.map(({ prevLogIndex }) => prevLogIndex + 1)
+    return Math.min(next, ...retriedFrom) < oldNext
   }),
 }
 
@@ -139,9 +128,12 @@ export const commitmentRules: Rules = {
   "a leader commits up to the last entry of its own term that a majority has (6: 1 to 4)": ({ before, after }) => {
     const { id, role, log, currentTerm, matchIndex, commitIndex } = after
     if (role !== "leader") return true
-    const has = (n: Index) => isQuorum(after, (server) => server === id || (matchIndex[server] ?? 0) >= n)
+
+    const isOnMajority = (n: Index) => isQuorum(after, (server) => server === id || (matchIndex[server] ?? 0) >= n)
+    const canCommit = (n: Index) => termAt(log, n) === currentTerm && isOnMajority(n)
+
     let n = lastIndex(log)
-    while (n > before.commitIndex && !(termAt(log, n) === currentTerm && has(n))) n--
+    while (n > before.commitIndex && !canCommit(n)) n--
     return commitIndex === n
   },
 
@@ -168,21 +160,26 @@ export const electionRules: Rules = {
     const refused = event?.type === "RequestVoteResponse" && !event.voteGranted
     // A candidate may give up after a refusal.
     if (refused && now.role === "candidate" && after.role === "follower") return true
+
     if (startsElection && after.votesGranted.length > 1) return false // votes from an earlier term
     if (now.role === "leader" || wins) return after.role === "leader"
-    return after.role === (fromLeader ? "follower" : startsElection ? "candidate" : now.role)
+    if (fromLeader) return after.role === "follower"
+    return after.role === (startsElection ? "candidate" : now.role)
   },
 
   "a server votes once per term, and only for a log at least as up to date as its own (7: 6 to 9)": (step) => {
     const { now, event, after, messages, startsElection, fromLeader } = step
     const request = event?.type === "RequestVote" ? event : null
     const grants = request !== null && [null, request.from].includes(now.votedFor) && isUpToDate(request, now)
+
     const answers = sent(messages, "RequestVoteResponse")
     if (answers.some(({ voteGranted }) => voteGranted !== grants)) return false
     if (request && !same(receivers(messages, "RequestVoteResponse"), [request.from])) return false
+
     // Voting for an already elected leader is harmless.
     if (fromLeader && now.votedFor === null && after.votedFor === fromLeader.from) return true
-    return after.votedFor === (startsElection ? after.id : grants ? request.from : now.votedFor)
+    if (startsElection) return after.votedFor === after.id
+    return after.votedFor === (grants ? request.from : now.votedFor)
   },
 
   "a candidate requests votes from all other servers (7: 11)": ({ after, messages, startsElection }) =>
@@ -208,12 +205,14 @@ export function brokenRule(
   effects: readonly Effect[],
 ): string | null {
   const observed = observe(before, event, after, effects)
-  for (const name in rules) if (rules[name]?.(observed) === false) return name
+  for (const name in rules) {
+    if (rules[name]?.(observed) === false) return name
+  }
   return null
 }
 
 /** Wraps `step` so that it throws if a step breaks a law or one of the given rules. */
-export function lawful<E extends RaftEvent>(
+export function withRuleChecks<E extends RaftEvent>(
   step: Step<RaftNode, E, Effect>,
   rules: Rules = figure2,
 ): Step<RaftNode, E, Effect> {
@@ -222,46 +221,22 @@ export function lawful<E extends RaftEvent>(
     const { state: after, effects } = stepped
     const broken = brokenLaw({ before, after, effects })?.what ?? brokenRule(rules, before, event, after, effects)
     if (broken === null) return stepped
-    throw new Error([`${broken}.`, ...[before, event, stepped].map((each) => JSON.stringify(each))].join("\n"))
-  }
-}
 
-function observe(before: RaftNode, event: RaftEvent, after: RaftNode, effects: readonly Effect[]): Observed {
-  const term = isMessage(event) ? event.term : before.currentTerm
-  const isOld = term < before.currentTerm
-  const inItsTerm: RaftNode =
-    term > before.currentTerm
-      ? { ...before, currentTerm: term, role: "follower", votedFor: null, leader: null, votesGranted: [] }
-      : before
-  const { role, log, votesGranted } = inItsTerm
-  const startsElection = event.type === "electionTimeout" && role !== "leader"
-  const fromLeader = event.type === "AppendEntries" && !isOld && role !== "leader" ? event : null
-  const vote = event.type === "RequestVoteResponse" && !isOld && event.voteGranted ? [event.from] : []
-  const votes = startsElection ? [before.id] : role === "candidate" ? [...votesGranted, ...vote] : []
-  const wins = !fromLeader && votes.length > 0 && isQuorum(before, (server) => votes.includes(server))
-  const forAll = (index: Index) => Object.fromEntries(others(before).map((peer) => [peer, index]))
-  return {
-    before,
-    now: wins ? { ...inItsTerm, nextIndex: forAll(lastIndex(log) + 1), matchIndex: forAll(0) } : inItsTerm,
-    event: isOld ? null : event,
-    after,
-    effects,
-    messages: effects.filter((effect) => effect.type === "send").map(({ message }) => message),
-    startsElection,
-    wins,
-    fromLeader,
-    merged: fromLeader && merge(log, fromLeader.prevLogIndex, fromLeader.prevLogTerm, fromLeader.entries),
-    reply: event.type === "AppendEntriesResponse" && !isOld && role === "leader" ? event : null,
+    const details = [before, event, stepped].map((value) => JSON.stringify(value))
+    throw new Error([`${broken}.`, ...details].join("\n"))
   }
 }
 
 /** What one step of a leader did about one follower. */
 interface Progress {
-  /** Its nextIndex before the step, and its nextIndex and matchIndex afterwards. */
-  readonly old: Index
+  /** The follower's nextIndex before the step. */
+  readonly oldNext: Index
+  /** Its nextIndex and matchIndex after the step. */
   readonly next: Index
   readonly match: Index
-  readonly tried: readonly AppendEntries[]
+  /** The messages that the step sent to it. */
+  readonly requests: readonly AppendEntries[]
+  /** The step's event, if that is a reply from this follower. */
   readonly reply: AppendEntriesResponse | null
 }
 
@@ -269,11 +244,12 @@ function forEachFollower(holds: (progress: Progress, step: Observed) => boolean)
   return (step) => {
     const { now, after, messages, reply } = step
     if (after.role !== "leader") return true
+
     return peersIn(after.matchIndex, after).every(([peer, match]) => {
-      const tried = sent(messages, "AppendEntries").filter(({ to }) => to === peer)
-      const old = now.nextIndex[peer] ?? 0
+      const requests = sent(messages, "AppendEntries").filter(({ to }) => to === peer)
+      const oldNext = now.nextIndex[peer] ?? 0
       const next = after.nextIndex[peer] ?? 0
-      return holds({ old, next, match, tried, reply: reply?.from === peer ? reply : null }, step)
+      return holds({ oldNext, next, match, requests, reply: reply?.from === peer ? reply : null }, step)
     })
   }
 }
@@ -289,22 +265,13 @@ function isUpToDate({ lastLogIndex, lastLogTerm }: RequestVote, { log }: RaftNod
   return lastLogTerm === lastTerm ? lastLogIndex >= lastIndex(log) : lastLogTerm > lastTerm
 }
 
-function sameEntries(some: readonly Entry[], others: readonly Entry[]): boolean {
-  return some === others || (some.length === others.length && some.every((entry, i) => sameEntry(entry, others[i])))
+function sameEntries(a: readonly Entry[], b: readonly Entry[]): boolean {
+  return a === b || (a.length === b.length && a.every((entry, i) => sameEntry(entry, b[i])))
 }
 
 /** A leader's `nextIndex` or `matchIndex` for the other servers. The leader's own value, if any, is omitted. */
 function peersIn(indexes: RaftNode["nextIndex"], { id }: RaftNode): readonly [ServerId, Index][] {
   return Object.entries(indexes).filter(([peer]) => peer !== id)
-}
-
-function others({ id, voters, oldVoters }: RaftNode): readonly ServerId[] {
-  return [...new Set([...voters, ...oldVoters])].filter((server) => server !== id)
-}
-
-/** Whether a majority agrees. During a membership change, a majority of each list must agree (section 6). */
-function isQuorum({ voters, oldVoters }: RaftNode, agrees: (server: ServerId) => boolean): boolean {
-  return [voters, oldVoters].every((list) => list.length === 0 || list.filter(agrees).length * 2 > list.length)
 }
 
 function sent<T extends Message["type"]>(messages: readonly Message[], type: T): readonly Sent<T>[] {

@@ -20,6 +20,7 @@ export function whyImpossible(server: RaftNode, event: RaftEvent): string | null
   if (role === "candidate" && termAt(log, lastIndex(log)) === currentTerm) {
     return "a candidate has an entry from its own term"
   }
+
   switch (event.type) {
     case "AppendEntries":
       return whyNotSent(server, event)
@@ -41,11 +42,16 @@ function whyNotSent(server: RaftNode, message: AppendEntries): string | null {
   if ((entries.at(-1)?.term ?? prevLogTerm) > term) return "a leader has an entry from a later term"
   if (term < currentTerm) return null
   if (term === currentTerm && role === "leader") return twoLeaders
+
   // A leader has every committed entry. It also has the whole of a log that ends with an entry from its own term.
   const shared = termAt(log, lastIndex(log)) === term ? lastIndex(log) : commitIndex
-  const conflicts = [prevLogTerm, ...entries.map((entry) => entry.term)].some(
-    (theirs, i) => prevLogIndex + i <= shared && (termAt(log, prevLogIndex + i) ?? theirs) !== theirs,
-  )
+  const leadersTerms = [prevLogTerm, ...entries.map((entry) => entry.term)]
+  const conflicts = leadersTerms.some((leadersTerm, i) => {
+    const index = prevLogIndex + i
+    const ownTerm = termAt(log, index)
+    return index <= shared && ownTerm !== undefined && ownTerm !== leadersTerm
+  })
   if (conflicts) return "a leader lacks an entry that is committed, or that it has sent itself"
+
   return term === currentTerm && leader !== null && leader !== from ? twoLeaders : null
 }

@@ -28,15 +28,20 @@ const serving: Check = {
       const entries = entriesOf(applied)
       let service: Service<readonly Json[], Client> = consensus.startService(machine)
       let waiting: readonly Waiting<Client>[] = []
+
+      // First the leader accepts the proposals.
       for (const [i, proposal] of clients.slice(0, proposed.length).entries()) {
         const index = i + 1
         const term = proposed[i] ?? 0
         if (entries[i]?.term === term && entries[i].command === null) continue // no client proposed that entry
+
         const served = consensus.serve(machine, service, [{ type: "accepted", index, term }], proposal)
         assert.deepEqual(served.answers, [])
         service = served.service
         waiting = [...waiting, { index, term, proposal }]
       }
+
+      // Then entries are applied, which may or may not be those proposals.
       let commands: readonly Json[] = []
       for (const [i, entry] of entries.entries()) {
         const at = i + 1
@@ -44,6 +49,7 @@ const serving: Check = {
         service = served.service
         if (entry.command !== null) commands = [...commands, entry.command]
         assert.deepEqual(service.machine, commands)
+
         // Terms in a log never decrease, so an entry from a later term also overwrites any subsequent entry from an
         // earlier term.
         const isDecided = ({ index, term }: Waiting<Client>) => index === at || (index > at && term < entry.term)
@@ -52,6 +58,7 @@ const serving: Check = {
           return isOwn ? { type: "applied", proposal, result: commands.length } : { type: "overwritten", proposal }
         })
         assert.deepEqual(inOrder(served.answers), answers)
+
         waiting = waiting.filter((each) => !isDecided(each))
         assert.deepEqual(inOrder(service.waiting), waiting)
       }
@@ -70,6 +77,7 @@ const refusing: Check = {
     const refused = { type: "refused", leader: "n2" } as const
     const served = consensus.serve(machine, service, [refused], "")
     assert.deepEqual(served, { service, answers: [{ ...refused, proposal: "" }] })
+
     for (const effect of [refused, { type: "accepted", index: 2, term: 1 } as const]) {
       assert.throws(() => consensus.serve(machine, service, [effect]), /proposal/)
     }

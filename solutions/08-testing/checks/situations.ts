@@ -18,15 +18,17 @@ function upTo(most: number, next: Random): number {
  * logs that share an entry share all entries before it (Figure 3, Log Matching).
  */
 function someLogs(next: Random): readonly [mine: readonly Term[], theirs: readonly Term[]] {
-  const began: (readonly Term[])[] = [[]] // the initial log of each term's leader
+  const startingLogs: (readonly Term[])[] = [[]] // the initial log of each term's leader
   const someLog = (): readonly Term[] => {
-    const latest = upTo(began.length - 1, next)
-    return [...(began[latest] ?? []), ...Array<Term>(upTo(4, next)).fill(latest + 1)]
+    const latest = upTo(startingLogs.length - 1, next)
+    return [...(startingLogs[latest] ?? []), ...Array<Term>(upTo(4, next)).fill(latest + 1)]
   }
-  while (began.length < term) {
+
+  while (startingLogs.length < term) {
     const log = someLog()
-    began.push(pick([log, log.slice(0, -1)], next))
+    startingLogs.push(pick([log, log.slice(0, -1)], next))
   }
+
   const mine = someLog()
   return [mine, pick([mine, someLog()], next)]
 }
@@ -40,24 +42,32 @@ function someServer(terms: readonly Term[], commitIndex: number, next: Random): 
     next,
   )
   const oldVoters = pick([[], [], ["n1", "n4", "n5"]], next) // non-empty during a membership change (section 6)
+
   const picked = pick(["follower", "candidate", "leader"] as const, next)
-  // It has heard from this term's leader.
+  // A server with an entry from this term has heard from its leader, so it cannot be a candidate.
   const role = picked === "candidate" && terms.includes(term) ? "follower" : picked
-  const another = () => pick([null, "n2", "n3"], next)
+  const peerOrNobody = () => pick([null, "n2", "n3"], next)
+
+  const someLeader = () => {
+    if (role === "follower") return peerOrNobody()
+    return role === "leader" ? "n1" : null
+  }
+
   const peers = new Set([...voters, ...oldVoters, "n9"].filter((id) => id !== "n1"))
   const matches = [...peers].map((peer) => [peer, upTo(terms.length, next)] as const)
   const votes = pick([["n1"], ["n1", "n3"], ["n1", "n3", "n4", "n5"]], next)
+
   return {
     id: "n1",
     voters,
     oldVoters,
     currentTerm: term,
-    votedFor: role === "follower" ? another() : "n1",
+    votedFor: role === "follower" ? peerOrNobody() : "n1",
     log: logOf(terms, pick([0, upTo(commitIndex, next), commitIndex], next)),
     commitIndex,
     lastApplied: commitIndex,
     role,
-    leader: role === "follower" ? another() : role === "leader" ? "n1" : null,
+    leader: someLeader(),
     votesGranted: role === "follower" ? [] : votes.filter((id) => id === "n1" || peers.has(id)),
     nextIndex: Object.fromEntries(matches.map(([peer, match]) => [peer, match + 1 + upTo(terms.length - match, next)])),
     matchIndex: Object.fromEntries(matches),
@@ -75,22 +85,26 @@ function someEvents(
     const from = pick(["n2", "n3", "n4", "n9", "n10"], next) // n10 is not in any cluster
     return { from, to: "n1", term: pick([term - 1, term, term, term, term + 2], next) }
   }
+
   const prevLogIndex = upTo(theirs.length, next)
   const prevLogTerm = theirs[prevLogIndex - 1] ?? 0
   const entries = entriesOf(theirs).slice(prevLogIndex, prevLogIndex + pick([0, 1, 9], next))
   const leaderCommit = Math.max(0, theirs.length - upTo(2, next))
-  const leading = envelope()
-  const standing = envelope()
-  const from = role === "follower" && leading.term === term ? (leader ?? leading.from) : leading.from
-  const lastLogTerm = Math.min(pick([mine.at(-1) ?? 1, 1, 2, 3], next), standing.term - 1)
+
+  const fromLeader = envelope()
+  const fromCandidate = envelope()
+  // Within a term, a follower hears from only one leader.
+  const from = role === "follower" && fromLeader.term === term ? (leader ?? fromLeader.from) : fromLeader.from
+  const lastLogTerm = Math.min(pick([mine.at(-1) ?? 1, 1, 2, 3], next), fromCandidate.term - 1)
+
   return [
     { type: "electionTimeout" },
     { type: "heartbeatTimeout" },
     { type: "propose", command: pick(commands, next) },
-    { type: "AppendEntries", ...leading, from, prevLogIndex, prevLogTerm, entries, leaderCommit },
+    { type: "AppendEntries", ...fromLeader, from, prevLogIndex, prevLogTerm, entries, leaderCommit },
     { type: "AppendEntriesResponse", ...envelope(), success: true, matchIndex: upTo(mine.length, next) },
     { type: "AppendEntriesResponse", ...envelope(), success: false, matchIndex: 0 },
-    { type: "RequestVote", ...standing, lastLogIndex: 1 + upTo(3, next), lastLogTerm },
+    { type: "RequestVote", ...fromCandidate, lastLogIndex: 1 + upTo(3, next), lastLogTerm },
     { type: "RequestVoteResponse", ...envelope(), voteGranted: true },
     { type: "RequestVoteResponse", ...envelope(), voteGranted: false },
   ]

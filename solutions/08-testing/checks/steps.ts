@@ -1,26 +1,27 @@
-// Projects 5 to 7: servers with small, random states receive one event of every kind, and every step must obey Figure
-// 2.
+// Projects 5 to 7: servers with small, random states receive one event of every kind. Every step must obey Figure 2.
 
 import assert from "node:assert/strict"
 import { compose } from "#03-planning"
 import type { Effect, Envelope, Feature, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { ElectionEvent } from "../../../projects/07-leader-election/contract.ts"
 import type { Check } from "../../../projects/08-testing/contract.ts"
-import { electionRules, lawful, replicationRules } from "./figure-2.ts"
+import { electionRules, withRuleChecks, replicationRules } from "./figure-2.ts"
 import { situations, term } from "./situations.ts"
 
 const anyStep: Check = {
   name: "every step obeys Figure 2",
   run: (raft) => {
-    const step = lawful(raft.step)
-    for (const { server, events } of situations(200)) for (const event of events) step(server, event)
+    const step = withRuleChecks(raft.step)
+    for (const { server, events } of situations(200)) {
+      for (const event of events) step(server, event)
+    }
   },
 }
 
 const withoutElections: Check = {
   name: "every project 5 step (no elections) obeys section 5.3",
   run: ({ replication }) => {
-    const step = lawful(replication.step, replicationRules)
+    const step = withRuleChecks(replication.step, replicationRules)
     for (const { server, events } of situations(50)) {
       if (server.role === "candidate") continue
       for (const event of events) {
@@ -34,10 +35,11 @@ const withoutElections: Check = {
 const campaigns: Check = {
   name: "`campaign` has the same effect as an election timeout",
   run: ({ election }) => {
-    const campaign = lawful((server) => {
+    const campaign = withRuleChecks((server) => {
       const { set, effects = [] } = election.campaign(server)
       return { state: { ...server, ...set }, effects, because: [] }
     }, electionRules)
+
     for (const { server } of situations(50)) {
       if (server.role !== "leader" && server.voters.length > 1) campaign(server, { type: "electionTimeout" })
     }
@@ -52,6 +54,7 @@ const anyMessage: Check = {
   run: ({ election }) => {
     const later: Feature<RaftNode, Later, Effect> = { name: "later", handlers: { Later: () => undefined } }
     const step = compose<RaftNode, Effect, [ElectionEvent, Later]>(election.election, later)
+
     for (const { server } of situations(10)) {
       const { state } = step(server, { type: "Later", from: "n2", to: "n1", term: term + 1 })
       assert.deepEqual([state.currentTerm, state.role], [term + 1, "follower"])

@@ -1,3 +1,8 @@
+const initialRows = 512
+
+/** The hash table has at least two slots for each row, and a slot takes two numbers. */
+const tableNumbersPerRow = 4
+
 /**
  * A set of rows of `width` numbers each, in insertion order. The rows are stored contiguously in one array and indexed
  * by an open-addressing hash table. Rows with the same hash are compared in full.
@@ -10,13 +15,13 @@ export class Arena {
    * Each slot holds two numbers. The first is the row's hash, which also determines the slot. The second is the row
    * number + 1, or 0 if the slot is free.
    */
-  #table = new Int32Array(1 << 11)
+  #table = new Int32Array(initialRows * tableNumbersPerRow)
   #size = 0
 
   constructor(width: number) {
     this.#width = width
-    this.#rows = new Int32Array(width << 9)
-    this.#parents = new Int32Array(1 << 9)
+    this.#rows = new Int32Array(initialRows * width)
+    this.#parents = new Int32Array(initialRows)
   }
 
   get size(): number {
@@ -28,6 +33,7 @@ export class Arena {
     const table = this.#table
     const mask = table.length - 1
     const hash = hashOf(row)
+
     let place = (hash << 1) & mask
     for (let known = at(table, place + 1); known !== 0; known = at(table, place + 1)) {
       // Different rows may have the same hash, so compare the rows as well.
@@ -35,14 +41,16 @@ export class Arena {
       place = (place + 2) & mask
     }
     if (this.#size >= most) return "full"
+
     if (this.#size === this.#parents.length) this.#growRows()
     const start = this.#size * this.#width
     for (let i = 0; i < row.length; i++) this.#rows[start + i] = at(row, i)
     this.#parents[this.#size] = parent
     this.#size++
+
     table[place] = hash
     table[place + 1] = this.#size
-    if (this.#size * 4 > table.length) this.#growTable()
+    if (this.#size * tableNumbersPerRow > table.length) this.#growTable()
     return "new"
   }
 
@@ -51,6 +59,7 @@ export class Arena {
     for (let i = 0; i < this.#width; i++) into[i] = at(this.#rows, start + i)
   }
 
+  /** The number of the row from which this one was first reached. */
   parent(number: number): number {
     return at(this.#parents, number)
   }
@@ -70,6 +79,7 @@ export class Arena {
     const old = this.#table
     const table = new Int32Array(old.length * 4)
     const mask = table.length - 1
+
     for (let from = 0; from < old.length; from += 2) {
       if (old[from + 1] === 0) continue
       let place = (at(old, from) << 1) & mask
@@ -81,6 +91,7 @@ export class Arena {
   }
 }
 
+/** Reads an element that is known to exist, without the `undefined` in the type of `array[index]`. */
 export function at(array: Int32Array, index: number): number {
   return array[index] ?? 0
 }

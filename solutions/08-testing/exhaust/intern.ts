@@ -14,8 +14,11 @@ export class Interned<T> {
     const key = JSON.stringify(value)
     const known = this.#ids.get(key)
     if (known !== undefined) return known
-    this.#ids.set(key, this.#values.length)
-    return this.#values.push(value) - 1
+
+    const id = this.#values.length
+    this.#ids.set(key, id)
+    this.#values.push(value)
+    return id
   }
 
   value(id: number): T {
@@ -29,10 +32,23 @@ export class Interned<T> {
 export function memo(fn: (a: number, b: number) => number): (a: number, b: number) => number {
   const rows: number[][] = []
   return (a, b) => {
-    const row = (rows[a] ??= [])
-    const known = row[b] ?? -1
-    if (known >= 0) return known
-    while (row.length < b) row.push(-1) // arrays with holes are slow
-    return (row[b] = fn(a, b))
+    rows[a] ??= []
+    const known = rows[a][b] ?? unknown
+    return known === unknown ? store(rows[a], b, fn(a, b)) : known
   }
+}
+
+/** Returns `cache[key]`, and computes it first if necessary. `compute` must not return a negative number. */
+export function lookUp(cache: number[], key: number, compute: () => number): number {
+  const known = cache[key] ?? unknown
+  return known === unknown ? store(cache, key, compute()) : known
+}
+
+/** Fills the gaps in a cache, because arrays with holes are slow. */
+const unknown = -1
+
+function store(cache: number[], key: number, value: number): number {
+  while (cache.length < key) cache.push(unknown)
+  cache[key] = value
+  return value
 }

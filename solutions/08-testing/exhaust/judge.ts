@@ -22,7 +22,7 @@ export class Judge {
   /** Returns the violation, if any, that was detected when this step was computed. */
   step(number: number): Violation | null {
     const { violation, happens } = this.#space.transition(number)
-    if (this.#awaited.size > 0) for (const property of happens) this.#awaited.delete(property)
+    for (const property of happens) this.#awaited.delete(property)
     return violation
   }
 

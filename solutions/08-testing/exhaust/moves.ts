@@ -1,6 +1,8 @@
+// How the exhaustive search gets from one cluster state to the next. `space.ts` explains rows and transitions.
+
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { at, copy } from "./arena.ts"
-import { command, type Space } from "./space.ts"
+import { command, none, type Space } from "./space.ts"
 import { insert } from "./symmetry.ts"
 
 /**
@@ -11,7 +13,7 @@ export interface Visitor {
   /** Called for each transition in a longer move, with the resulting row. */
   passing(row: Int32Array, transition: number): boolean
   /**
-   * Called when a move ends. `transition` is its only transition, or -1 if it has none or they were reported to
+   * Called when a move ends. `transition` is its only transition, or `none` if it has none or they were reported to
    * `passing`.
    */
   arrived(row: Int32Array, transition: number): boolean
@@ -26,7 +28,7 @@ export interface Moves {
 }
 
 /** Fine-grained moves, each consisting of a single action. */
-export class Fine implements Moves {
+export class SingleActions implements Moves {
   readonly #space: Space
   readonly #next: Int32Array
   #last: { readonly type: Action["type"]; readonly server: number; readonly message: number } | undefined
@@ -39,43 +41,55 @@ export class Fine implements Moves {
   expand(row: Int32Array, visitor: Visitor): boolean {
     for (let server = 0; server < this.#space.ids.length; server++) {
       for (const transition of this.#space.local(at(row, server))) {
-        if (this.#take(row, server, transition, -1, visitor)) return true
+        if (this.#take(row, server, transition, none, visitor)) return true
       }
     }
+
     for (let place = this.#space.inFlight; place < row.length && at(row, place) !== 0; place++) {
-      if (this.#message(row, place, visitor)) return true
+      if (this.#expandMessage(row, place, visitor)) return true
     }
     return false
   }
 
   /** Tries each outcome for a message: it is lost, it is delivered, or it is delivered and a copy stays in flight. */
-  #message(row: Int32Array, place: number, visitor: Visitor): boolean {
+  #expandMessage(row: Int32Array, place: number, visitor: Visitor): boolean {
     const message = at(row, place) - 1
-    const server = this.#space.receivers[message] ?? -1
+    const server = this.#space.receivers[message] ?? none
+
     copy(row, this.#next)
     remove(this.#next, place)
-    if (this.#show("drop", server, message, -1, visitor)) return true
-    if (server === -1) return false
+    if (this.#visit("drop", server, message, none, visitor)) return true
+    if (server === none) return false
+
     const transition = this.#space.delivery(at(row, server), message)
     if (!this.#space.matters(transition)) return false // equivalent to losing the message
     if (this.#take(row, server, transition, place, visitor)) return true
-    return this.#take(row, server, transition, -1, visitor, message)
+    return this.#take(row, server, transition, none, visitor, message)
   }
 
-  /** Applies a server's transition. If the message at `place` in the row caused it, that message is removed. */
-  #take(row: Int32Array, server: number, transition: number, place: number, visitor: Visitor, kept = -1): boolean {
+  /**
+   * Applies a server's transition. Returns true if the visitor stops the expansion.
+   * @param place  the position in the row of a message that is delivered, and leaves the network
+   * @param kept   the id of a message that is delivered, and stays in flight
+   */
+  #take(row: Int32Array, server: number, transition: number, place: number, visitor: Visitor, kept = none): boolean {
     const space = this.#space
     const { action, sent } = space.transition(transition)
     const next = this.#next
+
     copy(row, next)
     if (!space.take(next, server, transition)) return false
-    if (place !== -1) remove(next, place)
-    for (const message of sent) if (!add(next, space.inFlight, message + 1)) return false // out of bounds
-    const message = place === -1 ? kept : at(row, place) - 1
-    return this.#show(kept === -1 ? action : "duplicate", server, message, transition, visitor)
+    if (place !== none) remove(next, place)
+    for (const message of sent) {
+      const fits = add(next, space.inFlight, message + 1)
+      if (!fits) return false
+    }
+
+    const message = place === none ? kept : at(row, place) - 1
+    return this.#visit(kept === none ? action : "duplicate", server, message, transition, visitor)
   }
 
-  #show(type: Action["type"], server: number, message: number, transition: number, visitor: Visitor): boolean {
+  #visit(type: Action["type"], server: number, message: number, transition: number, visitor: Visitor): boolean {
     this.#last = { type, server, message }
     return visitor.arrived(this.#next, transition)
   }
@@ -110,7 +124,11 @@ function remove(row: Int32Array, place: number): void {
  */
 function add(row: Int32Array, start: number, number: number): boolean {
   let end = start
-  for (; end < row.length && at(row, end) !== 0; end++) if (at(row, end) === number) return true
+  while (end < row.length && at(row, end) !== 0) {
+    if (at(row, end) === number) return true
+    end++
+  }
+
   if (end === row.length) return false
   insert(row, start, end, number)
   return true

@@ -2,12 +2,12 @@ import type { Message } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { at } from "./arena.ts"
 import type { Moves, Visitor } from "./moves.ts"
-import { command, type Space } from "./space.ts"
+import { command, none, type Space } from "./space.ts"
 
 /**
  * The maximum number of deliveries per round. If a leader and a follower need more, they continue in the next round.
  */
-const most = 100
+const maxDeliveries = 100
 
 /**
  * Coarse-grained moves: a whole election, or a whole exchange between a leader and some followers. No message is in
@@ -25,7 +25,7 @@ export class Rounds implements Moves {
 
   expand(row: Int32Array, visitor: Visitor): boolean {
     return this.#space.ids.some((_, server) =>
-      this.#space.local(at(row, server)).some((transition) => this.#from(row, server, transition, visitor)),
+      this.#space.local(at(row, server)).some((transition) => this.#expandTransition(row, server, transition, visitor)),
     )
   }
 
@@ -34,35 +34,39 @@ export class Rounds implements Moves {
   }
 
   /** Tries every move that starts with `transition`: one for each set of servers that its messages may reach. */
-  #from(row: Int32Array, server: number, transition: number, visitor: Visitor): boolean {
+  #expandTransition(row: Int32Array, server: number, transition: number, visitor: Visitor): boolean {
     const { ids } = this.#space
     const { action } = this.#space.transition(transition)
-    const others =
-      action === "timeout" || action === "heartbeat" ? ids.map((_, i) => i).filter((i) => i !== server) : []
+    const startsExchange = action === "timeout" || action === "heartbeat"
+    const others = startsExchange ? [...ids.keys()].filter((i) => i !== server) : []
     return subsets(others).some((reached) => this.#round(row, server, transition, reached, visitor))
   }
 
   #round(row: Int32Array, server: number, first: number, reached: readonly number[], visitor: Visitor): boolean {
     const space = this.#space
     const { action, sent } = space.transition(first)
+
     this.#next.set(row)
     this.#actions = [local(action, space.ids[server] ?? "")]
     if (action === "crash" && row[space.crashes] === 0) return false
     if (this.#take(server, first, visitor)) return true
-    const talks = new Set([server, ...reached])
+
+    const participants = new Set([server, ...reached])
     const queue = [...sent]
-    for (let delivered = 0; delivered < most; delivered++) {
+    for (let delivered = 0; delivered < maxDeliveries; delivered++) {
       const id = queue.shift()
       if (id === undefined) break
+
       const message = space.messages.value(id)
-      const receiver = space.receivers[id] ?? -1
-      if (!talks.has(receiver) || !belongs(message, action)) continue
+      const receiver = space.receivers[id] ?? none
+      if (!participants.has(receiver) || !belongs(message, action)) continue
+
       const transition = space.delivery(at(this.#next, receiver), id)
       this.#actions.push({ type: "deliver", message })
       if (this.#take(receiver, transition, visitor)) return true
       queue.push(...space.transition(transition).sent)
     }
-    return visitor.arrived(this.#next, -1)
+    return visitor.arrived(this.#next, none)
   }
 
   #take(server: number, transition: number, visitor: Visitor): boolean {
@@ -88,5 +92,10 @@ function local(action: string, server: string): Action {
 }
 
 function subsets<T>(list: readonly T[]): readonly (readonly T[])[] {
-  return list.reduce<readonly (readonly T[])[]>((all, each) => [...all, ...all.map((set) => [...set, each])], [[]])
+  let all: readonly (readonly T[])[] = [[]]
+  for (const item of list) {
+    const withItem = all.map((set) => [...set, item])
+    all = [...all, ...withItem]
+  }
+  return all
 }

@@ -28,6 +28,9 @@ export interface Transition {
 /** The command used for every proposal. One is enough, because entries from different leaders have different terms. */
 export const command = "x"
 
+/** Takes the place of an id or a position where there is none. */
+export const none = -1
+
 /**
  * The server states, messages and histories found so far, indexed by id, and the transitions between states. Each step
  * is computed only once.
@@ -50,6 +53,7 @@ export class Space {
   readonly delivery: (node: number, message: number) => number
   /** The history after a server reaches state `node`. */
   readonly remembered: (history: number, node: number) => number
+
   readonly #raft: Raft
   readonly #bounds: Bounds
   readonly #properties: readonly Property[]
@@ -61,10 +65,12 @@ export class Space {
     this.#raft = raft
     this.#bounds = bounds
     this.#properties = properties.filter((each) => each.of === "step")
+
     this.ids = begin(raft, bounds.servers).nodes.map(({ id }) => id)
     this.history = this.ids.length
     this.crashes = this.history + 1
     this.inFlight = this.crashes + 1
+
     this.#names = new Map(this.ids.map((id) => [id, id]))
     this.delivery = memo((node, message) => this.#step(node, "deliver", this.messages.value(message)))
     this.remembered = memo((history, node) =>
@@ -110,6 +116,7 @@ export class Space {
       if (row[crashes] === 0) return false
       row[crashes] = at(row, crashes) - 1
     }
+
     row[server] = after
     row[history] = this.remembered(at(row, history), after)
     return true
@@ -120,17 +127,19 @@ export class Space {
    * do nothing.
    */
   local(node: number): readonly number[] {
-    return (this.#locals[node] ??= this.#localTransitions(node))
+    this.#locals[node] ??= this.#localTransitions(node)
+    return this.#locals[node]
   }
 
   #localTransitions(id: number): readonly number[] {
     const node = this.nodes.value(id)
     const { terms, entries } = this.#bounds
+
     const transitions: number[] = []
     if (node.currentTerm < terms) transitions.push(this.#step(id, "timeout", { type: "electionTimeout" }))
     transitions.push(this.#step(id, "heartbeat", { type: "heartbeatTimeout" }))
     if (lastIndex(node.log) < entries) transitions.push(this.#step(id, "propose", { type: "propose", command }))
-    transitions.push(this.#note(id, "crash", restart(this.#raft, node), []))
+    transitions.push(this.#record(id, "crash", restart(this.#raft, node), []))
     return transitions.filter((each) => this.matters(each))
   }
 
@@ -159,27 +168,32 @@ export class Space {
     } catch (error) {
       const violation = { property: "step throws", what: messageOf(error) }
       const nothing = { before: id, after: id, effects: [], sent: [], happens: [] }
-      return this.transitions.push({ action, ...nothing, violation }) - 1
+      return this.#add({ action, ...nothing, violation })
     }
-    return this.#note(id, action, stepped.state, stepped.effects)
+    return this.#record(id, action, stepped.state, stepped.effects)
   }
 
-  #note(id: number, action: Transition["action"], state: RaftNode, effects: readonly Effect[]): number {
-    const sent = effects.flatMap((effect) => (effect.type === "send" ? [this.messageId(effect.message)] : []))
+  /** Records a step from the state with this id, and checks the step properties. Returns the transition's number. */
+  #record(id: number, action: Transition["action"], state: RaftNode, effects: readonly Effect[]): number {
+    const sent = effects.filter((effect) => effect.type === "send").map(({ message }) => this.messageId(message))
     const after = this.nodeId(state)
     const was = this.nodes.value(id)
     const is = this.nodes.value(after)
     const moment = { before: was, after: is, effects, nodes: [is], history: emptyHistory }
-    return (
-      this.transitions.push({
-        action,
-        before: id,
-        after,
-        effects,
-        sent: [...new Set(sent)].toSorted((a, b) => a - b),
-        violation: inspect(this.#properties, moment),
-        happens: this.#properties.filter((each) => each.kind === "sometimes" && each.happens(moment)),
-      }) - 1
-    )
+
+    return this.#add({
+      action,
+      before: id,
+      after,
+      effects,
+      sent: [...new Set(sent)].toSorted((a, b) => a - b),
+      violation: inspect(this.#properties, moment),
+      happens: this.#properties.filter((each) => each.kind === "sometimes" && each.happens(moment)),
+    })
+  }
+
+  #add(transition: Transition): number {
+    this.transitions.push(transition)
+    return this.transitions.length - 1
   }
 }

@@ -1,12 +1,13 @@
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { at, copy } from "./arena.ts"
+import { lookUp } from "./intern.ts"
 import type { Space } from "./space.ts"
 
 /** Writes the canonical form of a row into another row. Rows that count as the same state have the same form. */
 export type Canonical = (row: Int32Array, into: Int32Array) => void
 
 /** Every row is its own canonical form. */
-export const asItIs: Canonical = copy
+export const withoutSymmetry: Canonical = copy
 
 /**
  * States that differ only in server names behave identically, so a row's canonical form is the smallest row that can
@@ -26,6 +27,7 @@ export function upToNames(space: Space): Canonical {
   }
 }
 
+/** One way to permute the servers' names. `Space.begin` describes the layout of the rows that it is applied to. */
 class Renaming {
   readonly #space: Space
   readonly #names: ReadonlyMap<ServerId, ServerId>
@@ -59,10 +61,15 @@ class Renaming {
     for (let i = 0; i < history; i++) into[i] = this.#node(at(row, at(this.#from, i)))
     into[history] = this.#history(at(row, history))
     into[crashes] = at(row, crashes)
+
     let end = inFlight
     for (let i = inFlight; i < row.length; i++) {
       const message = at(row, i)
-      if (message !== 0) insert(into, inFlight, end++, this.#message(message - 1) + 1)
+      if (message === 0) continue
+
+      const renamed = this.#message(message - 1) + 1 // a row stores each id plus one
+      insert(into, inFlight, end, renamed)
+      end++
     }
     for (; end < row.length; end++) into[end] = 0
   }
@@ -86,19 +93,17 @@ class Renaming {
 /** Inserts a number into the sorted range of a row from `start` to `end`, extending the range by one. */
 export function insert(row: Int32Array, start: number, end: number, number: number): void {
   let place = end
-  for (; place > start && at(row, place - 1) > number; place--) row[place] = at(row, place - 1)
+  while (place > start && at(row, place - 1) > number) {
+    row[place] = at(row, place - 1)
+    place--
+  }
   row[place] = number
 }
 
-function lookUp(known: number[], id: number, compute: () => number): number {
-  const answer = known[id] ?? -1
-  if (answer >= 0) return answer
-  while (known.length < id) known.push(-1)
-  return (known[id] = compute())
-}
-
 function isSmaller(a: Int32Array, b: Int32Array): boolean {
-  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return at(a, i) < at(b, i)
+  for (let i = 0; i < a.length; i++) {
+    if (a[i] !== b[i]) return at(a, i) < at(b, i)
+  }
   return false
 }
 

@@ -96,7 +96,6 @@ const accepted = [
   // Small helpers and types.
   { name: "broken.ts", source: "solutions/08-testing/world.ts", size: 1 },
   { name: "position.ts", source: "solutions/08-testing/world.ts", size: 1 },
-  { name: "program-node.ts", source: "solutions/08-testing/program.ts", size: 1 },
   { name: "random.ts", source: "solutions/09-simulation/random.ts", size: 1 },
 ]
 
