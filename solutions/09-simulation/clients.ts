@@ -21,6 +21,11 @@ export class Clients {
     return this.#history
   }
 
+  /** Starts the clients c1, c2 and so on. */
+  startAll(workload: Workload, listener?: Listener): void {
+    for (let i = 1; i <= workload.clients; i++) this.start(`c${String(i)}`, workload, listener)
+  }
+
   start(name: string, workload: Workload, listener?: Listener): void {
     const { settings, clock, random } = this.#parts
     new Client(name, {
@@ -32,24 +37,33 @@ export class Clients {
       deliver: (server, proposal) => {
         this.#cluster.propose(server, proposal)
       },
-      onInvoke: (operation) => this.#note(operation, listener),
+      onInvoke: (operation) => this.#record(operation, listener),
     })
   }
 
-  /** @returns a function to call with the operation's final outcome, as seen by the client */
-  #note(asked: Operation, listener: Listener | undefined): (learned: Operation) => void {
+  /**
+   * Adds a new request to the history and the trace.
+   * @returns a function to call with the operation's final outcome, as seen by the client
+   */
+  #record(request: Operation, listener: Listener | undefined): (outcome: Operation) => void {
     const { clock, trace, tally } = this.#parts
-    const { client, key, invoked } = asked
-    const place = this.#history.push(asked) - 1
-    trace.write({ at: invoked, type: "invoke", client, key, what: asked.type })
-    return (learned) => {
-      const answered = learned.returned !== null
-      this.#history[place] = learned
+    const { client, key, invoked } = request
+    const place = this.#history.length
+    this.#history.push(request)
+    trace.write({ at: invoked, type: "invoke", client, key, what: request.type })
+
+    return (outcome) => {
+      const answered = outcome.returned !== null
+      this.#history[place] = outcome
       trace.write({ at: clock.now, type: "return", client, key, answered })
-      if (answered) tally.answered++
-      else tally.gaveUp++
-      if (answered) listener?.answered(client)
-      else listener?.gaveUp(client, invoked)
+
+      if (answered) {
+        tally.answered++
+        listener?.answered(client)
+      } else {
+        tally.gaveUp++
+        listener?.gaveUp(client, invoked)
+      }
     }
   }
 }

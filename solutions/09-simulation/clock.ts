@@ -7,7 +7,7 @@ export function createClock(): VirtualClock {
 class Clock implements VirtualClock {
   readonly #due = new Heap()
   #now: Millis = 0
-  #asked = 0
+  #scheduledCount = 0
 
   get now(): Millis {
     return this.#now
@@ -15,8 +15,9 @@ class Clock implements VirtualClock {
 
   at(time: Millis, callback: () => void): () => void {
     this.#requireFuture("time", time)
-    const due: Due = { time, order: this.#asked++, callback }
+    const due: Due = { time, order: this.#scheduledCount++, callback }
     this.#due.push(due)
+
     // A cancelled callback stays in the heap until it is due, because finding and removing it would be slower.
     return () => {
       due.callback = null
@@ -25,10 +26,12 @@ class Clock implements VirtualClock {
 
   run(until: Millis): void {
     this.#requireFuture("until", until)
+
     for (let due = this.#due.first; due && due.time <= until; due = this.#due.first) {
       this.#due.pop()
       const { callback } = due
       if (callback === null) continue
+
       due.callback = null
       this.#now = due.time
       callback()
@@ -73,6 +76,7 @@ class Heap {
       const parentPlace = (place - 1) >> 1
       const parent = items[parentPlace]
       if (!parent || isBefore(parent, item)) break
+
       items[place] = parent
       place = parentPlace
     }
@@ -84,17 +88,25 @@ class Heap {
     const items = this.#items
     const item = items.pop()
     if (!item || items.length === 0) return
+
     let place = 0
     for (;;) {
       const left = 2 * place + 1
-      const a = items[left]
-      const b = items[left + 1]
-      if (!a) break
-      const [child, childPlace] = b && isBefore(b, a) ? [b, left + 1] : [a, left]
+      const childPlace = this.#earlierOf(left, left + 1)
+      const child = items[childPlace]
+      if (!child) break
       if (isBefore(item, child)) break
+
       items[place] = child
       place = childPlace
     }
     items[place] = item
+  }
+
+  /** Of two neighbouring places, returns the one whose item is due first. If the second is empty, returns the first. */
+  #earlierOf(left: number, right: number): number {
+    const a = this.#items[left]
+    const b = this.#items[right]
+    return a && b && isBefore(b, a) ? right : left
   }
 }

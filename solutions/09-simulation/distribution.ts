@@ -20,7 +20,9 @@ function quantile(points: readonly (readonly [number, Millis])[], fraction: numb
   for (const [after, most] of points) {
     // This is the first point beyond `fraction`, so `after` is greater than `before` and there is no division by 0.
     if (fraction < after) return between(least, most, (fraction - before) / (after - before))
-    ;[before, least] = [after, most]
+
+    before = after
+    least = most
   }
   return least
 }

@@ -20,26 +20,30 @@ function drawAll(
   servers: readonly ServerId[],
   random: Random,
 ): readonly Fault[] {
-  if (servers.length < (kind === "partition" || kind === "oneWay" ? 2 : 1)) return []
+  const minServers = kind === "partition" || kind === "oneWay" ? 2 : 1
+  if (servers.length < minServers) return []
+
+  // If 2.3 faults are expected, there are two, and a third with a probability of 0.3.
   const expected = ((perMinute[kind] ?? 0) * (until - from)) / 60_000
   const whole = Math.floor(expected)
   const count = whole + (random.chance(expected - whole) ? 1 : 0)
+
   return Array.from({ length: count }, () => {
     const at = Math.min(until, from + random.next() * (until - from))
     const time = { at, for: Math.min(sample(lasting, random), until - at) }
-    return { ...time, ...what(kind, servers, random) }
+    return { ...time, ...drawDetails(kind, servers, random) }
   })
 }
 
-/** A fault without its timing. */
-type What = Fault extends infer F ? (F extends Fault ? Omit<F, "at" | "for"> : never) : never
+/** A fault without its timing. The condition makes `Omit` apply to each kind of fault separately. */
+type FaultDetails<F = Fault> = F extends Fault ? Omit<F, "at" | "for"> : never
 
-function what(kind: Kind, servers: readonly ServerId[], random: Random): What {
+function drawDetails(kind: Kind, servers: readonly ServerId[], random: Random): FaultDetails {
   switch (kind) {
     case "partition":
-      return { kind, inside: some(servers, random) }
+      return { kind, inside: drawSubset(servers, random) }
     case "oneWay": {
-      const from = some(servers, random)
+      const from = drawSubset(servers, random)
       const others = servers.filter((server) => !from.includes(server))
       return { kind, from, to: random.chance(0.5) ? others : [random.pick(others)] }
     }
@@ -49,6 +53,7 @@ function what(kind: Kind, servers: readonly ServerId[], random: Random): What {
     case "slowDisk":
       return { kind, server: random.pick(servers), extra: slowness }
     case "drift":
+      // From half to twice the true speed.
       return { kind, server: random.pick(servers), rate: 0.5 + 1.5 * random.next() }
   }
 }
@@ -59,7 +64,7 @@ function what(kind: Kind, servers: readonly ServerId[], random: Random): What {
 const slowness: Distribution = { kind: "uniform", from: 10, to: 200 }
 
 /** Picks at least one server, but not all of them. Every subset size is equally likely. */
-function some(servers: readonly ServerId[], random: Random): readonly ServerId[] {
+function drawSubset(servers: readonly ServerId[], random: Random): readonly ServerId[] {
   const size = 1 + random.below(servers.length - 1)
   const chosen = new Set<ServerId>()
   while (chosen.size < size) chosen.add(random.pick(servers))

@@ -20,9 +20,14 @@ export class SafetyJudge {
     return this.#history.committed.length
   }
 
+  /**
+   * Call this after every step and every crash.
+   * @throws Broken if a property does not hold
+   */
   saw(before: RaftNode, after: RaftNode, effects: readonly Effect[]): void {
     if (after !== before) this.#nodes = this.#nodes.map((node) => (node.id === before.id ? after : node))
     this.#history = remember(this.#history, after)
+
     const moment = { before, after, effects, nodes: this.#nodes, history: this.#history }
     const violation = inspect(this.#properties, moment)
     if (violation) throw new Broken(violation.property, violation.what)
@@ -39,7 +44,7 @@ export class LivenessJudge {
    * For each client, the number of consecutive requests it has given up on. Only requests made after the deadline
    * count.
    */
-  readonly #inVain = new Map<string, number>()
+  readonly #failures = new Map<string, number>()
 
   constructor(lastFaultEnds: Millis, recovery: Millis, patience: Millis) {
     this.deadline = lastFaultEnds + recovery
@@ -54,7 +59,7 @@ export class LivenessJudge {
   }
 
   answered(client: string): void {
-    this.#inVain.delete(client)
+    this.#failures.delete(client)
   }
 
   /**
@@ -63,9 +68,11 @@ export class LivenessJudge {
    */
   gaveUp(client: string, invoked: Millis): void {
     if (invoked < this.deadline) return
-    const count = (this.#inVain.get(client) ?? 0) + 1
-    this.#inVain.set(client, count)
+
+    const count = (this.#failures.get(client) ?? 0) + 1
+    this.#failures.set(client, count)
     if (count * this.#patience < this.#recovery) return
+
     const what = `${client} got no reply to its last ${String(count)} requests, although all faults have ended`
     throw new Broken("Every client is answered", what)
   }

@@ -14,7 +14,7 @@ class SimulatedNetwork implements Network {
   readonly #options: NetworkOptions
   readonly #random: Random
   /** Keyed by sender and receiver. */
-  readonly #ways = new Map<ServerId, Map<ServerId, Way>>()
+  readonly #channels = new Map<ServerId, Map<ServerId, Channel>>()
 
   constructor(options: NetworkOptions, random: Random) {
     this.#options = options
@@ -22,39 +22,44 @@ class SimulatedNetwork implements Network {
   }
 
   send(from: ServerId, to: ServerId, now: Millis): readonly Millis[] {
-    return this.#way(from, to).travel(now)
+    return this.#channel(from, to).travel(now)
   }
 
   cut(from: readonly ServerId[], to: readonly ServerId[]): () => void {
-    let ways = from.flatMap((a) => to.map((b) => this.#way(a, b)))
-    for (const way of ways) way.cuts++
+    let channels = from.flatMap((a) => to.map((b) => this.#channel(a, b)))
+    for (const channel of channels) channel.cuts++
     return () => {
-      for (const way of ways) way.cuts--
-      ways = [] // a second call does nothing
+      for (const channel of channels) channel.cuts--
+      channels = [] // a second call does nothing
     }
   }
 
   isCut(from: ServerId, to: ServerId): boolean {
-    return this.#way(from, to).cuts > 0
+    return this.#channel(from, to).cuts > 0
   }
 
-  #way(from: ServerId, to: ServerId): Way {
-    let ways = this.#ways.get(from)
-    if (!ways) this.#ways.set(from, (ways = new Map<ServerId, Way>()))
-    let way = ways.get(to)
-    if (!way) {
-      const name = `${from}>${to}`
-      way = new Way({ ...this.#options, ...this.#options.links?.[name] }, this.#random.fork(name))
-      ways.set(to, way)
+  #channel(from: ServerId, to: ServerId): Channel {
+    let channels = this.#channels.get(from)
+    if (!channels) {
+      channels = new Map<ServerId, Channel>()
+      this.#channels.set(from, channels)
     }
-    return way
+
+    let channel = channels.get(to)
+    if (!channel) {
+      const name = `${from}>${to}`
+      channel = new Channel({ ...this.#options, ...this.#options.links?.[name] }, this.#random.fork(name))
+      channels.set(to, channel)
+    }
+    return channel
   }
 }
 
 /**
  * The link from one server to another. It has its own random stream, so that traffic on other links does not affect it.
  */
-class Way {
+class Channel {
+  /** The number of active cuts that include this link. */
   cuts = 0
   readonly #link: Link
   readonly #random: Random
@@ -70,6 +75,7 @@ class Way {
     const last = this.#last
     const arrivals = this.#arrivals(now)
     if (this.cuts === 0) return arrivals
+
     // The random numbers are drawn anyway, so that a cut does not change what happens to later messages. A lost message
     // must not delay them either, so `#last` is restored.
     this.#last = last
@@ -85,6 +91,8 @@ class Way {
   #arrival(now: Millis): Millis {
     const time = now + sample(this.#link.latency, this.#random)
     if (this.#random.chance(this.#link.reorder)) return time
-    return (this.#last = Math.max(this.#last, time))
+
+    this.#last = Math.max(this.#last, time)
+    return this.#last
   }
 }

@@ -23,7 +23,12 @@ class Stream implements Random {
 
   constructor(beginning: State) {
     this.#beginning = beginning
-    ;[this.#a, this.#b, this.#c, this.#counter] = beginning
+
+    const [a, b, c, counter] = beginning
+    this.#a = a
+    this.#b = b
+    this.#c = c
+    this.#counter = counter
   }
 
   next(): number {
@@ -58,6 +63,7 @@ class Stream implements Random {
     return new Stream(stirred(state))
   }
 
+  /** Returns the next 32 bits. This is `round`, but it changes the state in place, which is faster. */
   #bits(): number {
     const sum = (this.#a + this.#b + this.#counter) | 0
     this.#counter = (this.#counter + 1) | 0
@@ -70,6 +76,7 @@ class Stream implements Random {
 
 const forkMark = 0x9e3779b9
 
+/** One step of sfc32. */
 function round([a, b, c, counter]: State): State {
   const sum = (a + b + counter) | 0
   return [b ^ (b >>> 9), (c + (c << 3)) | 0, (((c << 21) | (c >>> 11)) + sum) | 0, (counter + 1) | 0]
@@ -77,5 +84,7 @@ function round([a, b, c, counter]: State): State {
 
 /** After 20 rounds, every bit of the state depends on the whole input. */
 function stirred(state: State): State {
-  return Array.from({ length: 20 }).reduce<State>(round, state)
+  let mixed = state
+  for (let i = 0; i < 20; i++) mixed = round(mixed)
+  return mixed
 }

@@ -4,7 +4,7 @@ import type { Effect, RaftNode, ServerId, Stepped } from "../../projects/03-plan
 import type { Service } from "../../projects/06-consensus/contract.ts"
 import type { Distribution } from "../../projects/09-simulation/contract.ts"
 import { Broken, messageOf } from "../../projects/09-simulation/given/broken.ts"
-import type { Ground, Incoming, Proposal } from "../../projects/09-simulation/given/incoming.ts"
+import type { ServerContext, Incoming, Proposal } from "../../projects/09-simulation/given/incoming.ts"
 import { Disk } from "./disk.ts"
 import { store, type Values } from "../../projects/09-simulation/given/store.ts"
 import { TimerPair, type TimerName } from "./timers.ts"
@@ -23,7 +23,7 @@ interface Saving {
  */
 export class Server {
   readonly id: ServerId
-  readonly #ground: Ground
+  readonly #context: ServerContext
   readonly #timers: TimerPair
   readonly #disk: Disk
   #node: RaftNode
@@ -34,12 +34,12 @@ export class Server {
   #crashes = 0
   #pauses = 0
 
-  constructor(node: RaftNode, ground: Ground) {
+  constructor(node: RaftNode, context: ServerContext) {
     this.id = node.id
     this.#node = node
-    this.#ground = ground
-    this.#timers = new TimerPair(ground.clock, ground.timers, ground.random.fork("timers"))
-    this.#disk = new Disk(ground.disk, ground.random.fork("disk"))
+    this.#context = context
+    this.#timers = new TimerPair(context.clock, context.timers, context.random.fork("timers"))
+    this.#disk = new Disk(context.disk, context.random.fork("disk"))
     this.#startTimers()
   }
 
@@ -59,15 +59,18 @@ export class Server {
   receive(incoming: Incoming): void {
     if (this.isDown) return
     this.#queue.push(incoming)
-    this.#work()
+    this.#drainQueue()
   }
 
   // ---- Faults. Each method returns a function that ends the fault. ----
 
   crash(): () => void {
-    if (++this.#crashes === 1) this.#goDown()
+    this.#crashes++
+    if (this.#crashes === 1) this.#goDown()
+
     return () => {
-      if (--this.#crashes === 0) this.#startTimers()
+      this.#crashes--
+      if (this.#crashes === 0) this.#startTimers()
     }
   }
 
@@ -76,7 +79,7 @@ export class Server {
     return () => {
       this.#pauses--
       if (this.runs && this.#saving?.isOver) this.#saving.finish()
-      this.#work()
+      this.#drainQueue()
     }
   }
 
@@ -98,9 +101,10 @@ export class Server {
     this.#saving = null
     this.#queue = []
     this.#service = startService(store)
+
     const before = this.#node
-    this.#node = trying(() => restart(this.#ground.raft, before))
-    this.#ground.onCrash(before, this.#node)
+    this.#node = reportingErrors(() => restart(this.#context.raft, before))
+    this.#context.onCrash(before, this.#node)
   }
 
   // ---- Handling events one at a time. ----
@@ -113,12 +117,13 @@ export class Server {
   #startTimer(name: TimerName): void {
     // The timer may already have fired, leaving its event in the queue. Restarting it also cancels that event.
     if (this.#queue.length > 0) this.#queue = this.#queue.filter(({ event }) => event.type !== name)
+
     this.#timers.start(name, () => {
       this.receive({ event: { type: name } })
     })
   }
 
-  #work(): void {
+  #drainQueue(): void {
     while (this.runs && this.#saving === null) {
       const incoming = this.#queue.shift()
       if (!incoming) return
@@ -131,22 +136,24 @@ export class Server {
     // A timer restarts when its event is handled, not when it fires, so a busy server has only one such event in its
     // queue.
     if (event.type === "electionTimeout" || event.type === "heartbeatTimeout") this.#startTimer(event.type)
-    const stepped = trying(() => this.#ground.raft.step(this.#node, event))
+
+    const stepped = reportingErrors(() => this.#context.raft.step(this.#node, event))
     const time = this.#disk.timeToSave(this.#node, stepped.state)
     if (time === 0) this.#finish(incoming, stepped)
     else this.#save(time, incoming, stepped)
   }
 
   #save(time: number, incoming: Incoming, stepped: Stepped<RaftNode, Effect>): void {
-    const { clock } = this.#ground
+    const { clock } = this.#context
     const finish = () => {
       this.#saving = null
       this.#finish(incoming, stepped)
     }
+
     const cancel = clock.at(clock.now + time, () => {
       if (this.#pauses > 0) saving.isOver = true
       else finish()
-      this.#work()
+      this.#drainQueue()
     })
     const saving: Saving = { cancel, finish, isOver: false }
     this.#saving = saving
@@ -157,16 +164,18 @@ export class Server {
     const { effects } = stepped
     const before = this.#node
     this.#node = stepped.state
-    const { service, answers } = trying(() => serve(store, this.#service, effects, incoming.proposal))
+
+    const { service, answers } = reportingErrors(() => serve(store, this.#service, effects, incoming.proposal))
     this.#service = service
+
     if (effects.some(({ type }) => type === "resetElectionTimer")) this.#startTimer("electionTimeout")
-    this.#ground.onStep({ incoming, before, stepped })
+    this.#context.onStep({ incoming, before, stepped })
     for (const answer of answers) answer.proposal.reply(answer)
   }
 }
 
 /** An error in the Raft under test is reported as a violation and must not crash the simulator. */
-function trying<T>(attempt: () => T): T {
+function reportingErrors<T>(attempt: () => T): T {
   try {
     return attempt()
   } catch (error) {

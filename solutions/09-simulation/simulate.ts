@@ -28,6 +28,7 @@ class Simulation {
     this.#settings = settings
     this.#random = createRandom(settings.seed)
     this.#trace = new Trace(settings.onTrace)
+
     const parts = { settings, random: this.#random, clock: this.#clock, trace: this.#trace, tally: this.#tally }
     this.#cluster = new Cluster(parts)
     this.#clients = new Clients(parts, this.#cluster)
@@ -84,8 +85,7 @@ class Simulation {
     this.#clock.at(liveness.deadline, () => {
       liveness.expectLeader(this.#tally.hadLeaderSince(lastFaultEnds))
     })
-    for (let i = 1; workload && i <= workload.clients; i++) {
-      this.#clients.start(`c${String(i)}`, workload, liveness)
-    }
+
+    if (workload) this.#clients.startAll(workload, liveness)
   }
 }

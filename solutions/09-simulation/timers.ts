@@ -26,6 +26,7 @@ export class TimerPair {
   /** Starts or restarts a timer. */
   start(timer: TimerName, fire: () => void): void {
     this.#cancel[timer]?.()
+
     const { election, heartbeat } = this.#timers
     const delay = timer === "heartbeatTimeout" ? heartbeat : sample(election, this.#random)
     const rate = this.#rates.values.reduce((product, each) => product * each, 1)

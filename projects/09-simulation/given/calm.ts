@@ -5,7 +5,7 @@ import { Broken } from "./broken.ts"
  * The threshold for a message storm, in which most messages are triggered by other messages rather than by clients or
  * timers.
  */
-const storm = 10_000
+const maxMessages = 10_000
 
 /**
  * Given. Checks that servers stop sending messages when there are no external events (project 5). Otherwise a run might
@@ -24,8 +24,9 @@ export class CalmJudge {
     this.#now = now
     this.#sentNow += arrivals
     this.#inFlight += arrivals
-    if (this.#inFlight <= storm && this.#sentNow <= storm) return
-    throw new Broken("Messages die down", `more than ${String(storm)} messages are in flight`)
+
+    if (this.#inFlight <= maxMessages && this.#sentNow <= maxMessages) return
+    throw new Broken("Messages die down", `more than ${String(maxMessages)} messages are in flight`)
   }
 
   arrived(): void {

@@ -1,26 +1,31 @@
+// Given. Rejects invalid options before the simulation starts. Each `require…` function throws a RangeError that begins
+// with `name`, which is what the caller calls the option.
+
 import type { ServerId } from "../../03-planning/contract.ts"
 import type { Distribution, Fault, FaultPlan, Link, Millis, Workload } from "../contract.ts"
 
-// Given. Invalid options are rejected before the simulation starts. The error message refers to the option by the
-// name that the caller used.
-
+/** Accepts an integer that is not below `least`. */
 export function requireNatural(name: string, value: number, least = 0): void {
   if (Number.isSafeInteger(value) && value >= least) return
   refuse(name, least === 0 ? "a natural number" : `an integer of at least ${String(least)}`, value)
 }
 
+/** Accepts a finite number that is not negative. */
 export function requireTime(name: string, value: Millis): void {
   if (!isTime(value)) refuse(name, "a non-negative number", value)
 }
 
+/** Accepts a finite number above 0. */
 export function requirePositive(name: string, value: number): void {
   if (!isTime(value) || value === 0) refuse(name, "a positive number", value)
 }
 
+/** Accepts a number from 0 to 1, both included. */
 export function requireProbability(name: string, value: number): void {
   if (!isProbability(value)) refuse(name, "a probability between 0 and 1", value)
 }
 
+/** Accepts a distribution whose times are not negative and are in ascending order. */
 export function requireDistribution(name: string, distribution: Distribution): void {
   const what = wrongWith(distribution)
   if (what !== null) throw new RangeError(`${name}: ${what}`)
@@ -44,12 +49,14 @@ function wrongWith(distribution: Distribution): string | null {
 function wrongWithPoints(points: readonly (readonly [fraction: number, ms: Millis])[]): string | null {
   if (points[0]?.[0] !== 0) return "points must start with the fraction 0"
   if (points.at(-1)?.[0] !== 1) return "points must end with the fraction 1"
+
   let fractionBefore = 0
   let msBefore = 0
   for (const [fraction, ms] of points) {
     if (!isTime(ms)) return "the times in points must be non-negative numbers"
     if (!(fraction >= fractionBefore && ms >= msBefore)) return "the fractions and times in points must never decrease"
-    ;[fractionBefore, msBefore] = [fraction, ms]
+    fractionBefore = fraction
+    msBefore = ms
   }
   return null
 }
@@ -73,6 +80,7 @@ function longest(distribution: Distribution): Millis {
   }
 }
 
+/** @param name  a prefix for the name of the invalid field, such as `network.`; may be empty */
 export function requireLink(name: string, { latency, loss, duplicate, reorder }: Link): void {
   requireDistribution(`${name}latency`, latency)
   requireProbability(`${name}loss`, loss)
@@ -80,6 +88,7 @@ export function requireLink(name: string, { latency, loss, duplicate, reorder }:
   requireProbability(`${name}reorder`, reorder)
 }
 
+/** @param name  a prefix for the name of the invalid field, such as `faults.`; may be empty */
 export function requireFaultPlan(name: string, { from, until, perMinute, lasting }: FaultPlan): void {
   requireTime(`${name}from`, from)
   requireTime(`${name}until`, until)
@@ -88,12 +97,15 @@ export function requireFaultPlan(name: string, { from, until, perMinute, lasting
   requireDistribution(`${name}lasting`, lasting)
 }
 
+/** Accepts a fault that has valid times and names only these servers. */
 export function requireFault(name: string, fault: Fault, servers: readonly ServerId[]): void {
   requireTime(`${name}.at`, fault.at)
   requireTime(`${name}.for`, fault.for)
+
   for (const server of serversOf(fault)) {
     if (!servers.includes(server)) throw new RangeError(`${name}: unknown server ${server}`)
   }
+
   if (fault.kind === "slowDisk") requireDistribution(`${name}.extra`, fault.extra)
   if (fault.kind === "drift") requirePositive(`${name}.rate`, fault.rate)
 }
@@ -112,12 +124,15 @@ function serversOf(fault: Fault): readonly ServerId[] {
   }
 }
 
+/** Accepts a workload with at least one key and one kind of request. */
 export function requireWorkload(name: string, workload: Workload): void {
-  const { read, write, cas } = workload.mix
   requireNatural(`${name}.clients`, workload.clients)
   requireNatural(`${name}.keys`, workload.keys, 1)
+
+  const { read, write, cas } = workload.mix
   for (const [type, weight] of Object.entries({ read, write, cas })) requireTime(`${name}.mix.${type}`, weight)
   requirePositive(`${name}.mix`, read + write + cas)
+
   requireLasting(`${name}.think`, workload.think)
   requirePositive(`${name}.patience`, workload.patience)
   requireTime(`${name}.until`, workload.until)

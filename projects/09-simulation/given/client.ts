@@ -19,16 +19,16 @@ export interface Surroundings {
   /**
    * @returns a function to call with the finished operation, or with the unchanged operation if there was no reply
    */
-  onInvoke(operation: Operation): (learned: Operation) => void
+  onInvoke(operation: Operation): (outcome: Operation) => void
 }
 
 /** A request waiting for a reply. */
 interface Pending {
   readonly operation: Operation
   readonly command: Command
-  readonly cancelPatience: () => void
-  readonly onReturn: (learned: Operation) => void
-  refusals: number
+  readonly cancelTimeout: () => void
+  readonly onReturn: (outcome: Operation) => void
+  redirects: number
 }
 
 /**
@@ -38,45 +38,49 @@ interface Pending {
  */
 export class Client {
   readonly #name: string
-  readonly #world: Surroundings
+  readonly #surroundings: Surroundings
   /** The leader, as far as this client knows. */
   #leader: ServerId | null = null
   /** The last known value of each key. Without this, a cas would almost never have the right expected value. */
   readonly #seen = new Map<string, string | null>()
-  #asked = 0
+  #requestCount = 0
   #pending: Pending | null = null
 
-  constructor(name: string, world: Surroundings) {
+  constructor(name: string, surroundings: Surroundings) {
     this.#name = name
-    this.#world = world
+    this.#surroundings = surroundings
     this.#think()
   }
 
   #think(): void {
-    const { workload, random } = this.#world
+    const { workload, random } = this.#surroundings
     this.#later(sample(workload.think, random), () => {
-      this.#ask()
+      this.#startRequest()
     })
   }
 
-  #ask(): void {
-    const { clock, workload } = this.#world
+  #startRequest(): void {
+    const { clock, workload } = this.#surroundings
     if (clock.now > workload.until) return
-    const command = this.#choose()
+
+    const command = this.#chooseCommand()
     const operation = started(this.#name, command, clock.now)
-    const cancelPatience = this.#later(workload.patience, () => {
+    const cancelTimeout = this.#later(workload.patience, () => {
       this.#leader = null
       this.#end(operation)
     })
-    const onReturn = this.#world.onInvoke(operation)
-    this.#pending = { operation, command, cancelPatience, onReturn, refusals: 0 }
+
+    const onReturn = this.#surroundings.onInvoke(operation)
+    this.#pending = { operation, command, cancelTimeout, onReturn, redirects: 0 }
     this.#send(this.#pending)
   }
 
-  #choose(): Command {
-    const { random, workload } = this.#world
-    const id = `${this.#name}-${String(++this.#asked)}`
+  #chooseCommand(): Command {
+    const { random, workload } = this.#surroundings
+    this.#requestCount++
+    const id = `${this.#name}-${String(this.#requestCount)}`
     const key = `k${String(1 + random.below(workload.keys))}`
+
     const { read, write, cas } = workload.mix
     const dice = random.next() * (read + write + cas)
     if (dice < read) return { id: "read", type: "read", key } // real workloads also repeat identical commands
@@ -85,34 +89,37 @@ export class Client {
   }
 
   #send(pending: Pending): void {
-    const { random, servers, latency } = this.#world
+    const { random, servers, latency } = this.#surroundings
     const server = this.#leader ?? random.pick(servers)
     const reply = (answer: Answer<Proposal, Result>) => {
       this.#later(sample(latency, random), () => {
-        if (this.#pending === pending) this.#hear(pending, server, answer)
+        if (this.#pending === pending) this.#onAnswer(pending, server, answer)
       })
     }
+
     this.#later(sample(latency, random), () => {
-      this.#world.deliver(server, { command: pending.command, reply })
+      this.#surroundings.deliver(server, { command: pending.command, reply })
     })
   }
 
-  #hear(pending: Pending, server: ServerId, answer: Answer<Proposal, Result>): void {
+  #onAnswer(pending: Pending, server: ServerId, answer: Answer<Proposal, Result>): void {
     switch (answer.type) {
       case "applied":
         this.#leader = server
-        this.#end(finished(pending.operation, answer.result, this.#world.clock.now))
+        this.#end(finished(pending.operation, answer.result, this.#surroundings.clock.now))
         return
       case "overwritten":
         this.#send(pending)
         return
       case "refused":
         this.#leader = answer.leader
+        if (answer.leader !== null) pending.redirects++
+
         // Two non-leaders may redirect clients to each other, so only the first redirect is followed immediately.
-        if (answer.leader !== null && pending.refusals++ === 0) {
+        if (answer.leader !== null && pending.redirects === 1) {
           this.#send(pending)
         } else {
-          this.#later(sample(beforeNextTry, this.#world.random), () => {
+          this.#later(sample(retryDelay, this.#surroundings.random), () => {
             if (this.#pending === pending) this.#send(pending)
           })
         }
@@ -122,14 +129,15 @@ export class Client {
   #end(operation: Operation): void {
     const pending = this.#pending
     if (!pending) return
-    pending.cancelPatience()
+
+    pending.cancelTimeout()
     this.#pending = null
-    this.#learn(operation)
+    this.#rememberValue(operation)
     pending.onReturn(operation)
     this.#think()
   }
 
-  #learn(operation: Operation): void {
+  #rememberValue(operation: Operation): void {
     const { key, returned } = operation
     if (returned === null) return
     if (operation.type === "read") this.#seen.set(key, operation.result)
@@ -137,12 +145,12 @@ export class Client {
   }
 
   #later(time: Millis, callback: () => void): () => void {
-    const { clock } = this.#world
+    const { clock } = this.#surroundings
     return clock.at(clock.now + time, callback)
   }
 }
 
-const beforeNextTry: Distribution = { kind: "uniform", from: 10, to: 50 }
+const retryDelay: Distribution = { kind: "uniform", from: 10, to: 50 }
 
 /** Returns an operation that has no result yet. */
 function started(client: string, command: Command, invoked: Millis): Operation {

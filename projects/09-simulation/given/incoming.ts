@@ -1,3 +1,5 @@
+/** Given. The types of what goes into a simulated server, and of what it reports. */
+
 import type { Effect, RaftEvent, RaftNode, Stepped } from "../../03-planning/contract.ts"
 import type { Answer } from "../../06-consensus/contract.ts"
 import type { Raft } from "../../08-testing/contract.ts"
@@ -20,14 +22,14 @@ export interface Incoming {
 }
 
 /** A step that has been executed and saved. */
-export interface Did {
+export interface SavedStep {
   readonly incoming: Incoming
   readonly before: RaftNode
   readonly stepped: Stepped<RaftNode, Effect>
 }
 
 /** A server's dependencies and callbacks. */
-export interface Ground {
+export interface ServerContext {
   readonly raft: Raft
   readonly clock: VirtualClock
   readonly timers: Timers
@@ -35,7 +37,13 @@ export interface Ground {
   /** The server's own stream of random numbers. */
   readonly random: Random
   /** Call this once a step is saved and the server's `node` has the new state. It sends the step's messages. */
-  onStep(did: Did): void
+  onStep(step: SavedStep): void
   /** Call this after a crash, once the server's `node` holds the restarted state. */
   onCrash(before: RaftNode, after: RaftNode): void
 }
+
+/** @deprecated The name of `SavedStep` in release 4, for code that imports it. */
+export type Did = SavedStep
+
+/** @deprecated The name of `ServerContext` in release 4, for code that imports it. */
+export type Ground = ServerContext

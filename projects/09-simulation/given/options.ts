@@ -45,6 +45,7 @@ export function settle(options: SimulateOptions): Settings {
   requireNatural("seed", seed)
   requireNatural("servers", servers, 1)
   requireTime("duration", duration)
+
   const settings: Settings = {
     seed,
     servers: Array.from({ length: servers }, (_, i) => `n${String(i + 1)}`),
@@ -54,16 +55,17 @@ export function settle(options: SimulateOptions): Settings {
     network: { latency: uniform(1, 10), loss: 0, duplicate: 0, reorder: 0, ...network },
     disk: options.disk ?? { kind: "constant", ms: 0 },
     faults: options.faults ?? [],
-    workload: workload === null ? null : { ...usualWorkload(duration), ...workload },
+    workload: workload === null ? null : { ...defaultWorkload(duration), ...workload },
     recovery: options.recovery ?? 5_000,
     properties: options.properties ?? figure3,
     onTrace: options.onTrace,
   }
-  requireSense(settings)
+
+  validate(settings)
   return settings
 }
 
-function usualWorkload(duration: Millis): Workload {
+function defaultWorkload(duration: Millis): Workload {
   return {
     clients: 3,
     keys: 3,
@@ -78,17 +80,23 @@ function uniform(from: Millis, to: Millis): Distribution {
   return { kind: "uniform", from, to }
 }
 
-function requireSense({ servers, timers, network, disk, faults, workload, recovery }: Settings): void {
+function validate({ servers, timers, network, disk, faults, workload, recovery }: Settings): void {
   requireLasting("timers.election", timers.election)
   requirePositive("timers.heartbeat", timers.heartbeat)
+
   requireLink("network.", network)
   for (const [name, link] of Object.entries(network.links ?? {})) {
     requireLinkName(`network.links.${name}`, name, servers)
     requireLink(`network.links.${name}.`, { ...network, ...link })
   }
+
   requireDistribution("disk", disk)
-  if ("perMinute" in faults) requireFaultPlan("faults.", faults)
-  else for (const [i, fault] of faults.entries()) requireFault(`faults.${String(i)}`, fault, servers)
+  if ("perMinute" in faults) {
+    requireFaultPlan("faults.", faults)
+  } else {
+    for (const [i, fault] of faults.entries()) requireFault(`faults.${String(i)}`, fault, servers)
+  }
+
   if (workload) requireWorkload("workload", workload)
   requireTime("recovery", recovery)
 }

@@ -16,10 +16,9 @@ export class Tally {
 
   /** Call this whenever a leader may have appeared or disappeared. */
   leader(exists: boolean, now: Millis): void {
-    if (exists === (this.#leaderlessSince === null)) return
-    if (this.#leaderlessSince === null) {
-      this.#leaderlessSince = now
-    } else {
+    if (!exists) {
+      this.#leaderlessSince ??= now
+    } else if (this.#leaderlessSince !== null) {
       this.#elections.push(now - this.#leaderlessSince)
       this.#unavailable += now - this.#leaderlessSince
       this.#leaderlessSince = null

@@ -3,6 +3,8 @@ import { lastIndex, lastTerm } from "#04-the-log"
 import type { RaftNode } from "../../03-planning/contract.ts"
 import type { Summary, TraceEvent } from "../contract.ts"
 
+const linesPerBatch = 256
+
 /** Given. Writes one line per event and hashes the lines. */
 export class Trace {
   readonly #onLine: ((line: string) => void) | undefined
@@ -17,7 +19,9 @@ export class Trace {
   write(event: TraceEvent): void {
     const line = JSON.stringify(event)
     this.#onLine?.(line)
-    if (this.#lines.push(line) >= 256) this.#flush()
+
+    this.#lines.push(line)
+    if (this.#lines.length >= linesPerBatch) this.#flush()
   }
 
   /** Returns the hash of all lines, each followed by a line feed. After this call, nothing more can be written. */

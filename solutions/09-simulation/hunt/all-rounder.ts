@@ -19,25 +19,30 @@ function fastClocks(random: Dice): Nemesis {
   return ({ after, others }) => {
     if (hasBegun) return []
     hasBegun = true
-    const fast = [after, ...others].slice(0, random.chance(0.6) ? undefined : 2)
+
+    const servers = [after, ...others]
+    const areAllFast = random.chance(0.6)
+    const fast = areAllFast ? servers : servers.slice(0, 2)
     return fast.map(({ id }) => ({ kind: "hurry", server: id, for: attackTime }))
   }
 }
 
 /** What a run does whenever one kind of thing happens. */
-interface Habit<Way> {
-  /** A probability; 0 if the run does not have this habit. */
-  readonly often: number
+interface Habit<Action> {
+  /** How often the run acts on the habit; 0 if it does not have the habit. */
+  readonly probability: number
+  /** How long the attack lasts. */
   readonly time: Millis
-  readonly way: Way
+  readonly action: Action
 }
 
-/** @param likely  the share of runs that have the habit */
-function drawHabit<Way>(random: Dice, likely: number, ways: readonly Way[]): Habit<Way> {
-  const often = random.chance(likely) ? random.pick([0.3, 0.7, 1]) : 0
-  return { often, time: random.pick([40, 100, 200, 300]), way: random.pick(ways) }
+/** @param shareOfRuns  the share of runs that have the habit */
+function drawHabit<Action>(random: Dice, shareOfRuns: number, ways: readonly Action[]): Habit<Action> {
+  const probability = random.chance(shareOfRuns) ? random.pick([0.3, 0.7, 1]) : 0
+  return { probability, time: random.pick([40, 100, 200, 300]), action: random.pick(ways) }
 }
 
+/** A server takes on a role, votes, or, as a leader, appends or commits an entry. */
 type TurningPoint = RaftNode["role"] | "votes" | "writes"
 
 function turningPointOf({ before, after }: Seen): TurningPoint | undefined {
@@ -49,16 +54,21 @@ function turningPointOf({ before, after }: Seen): TurningPoint | undefined {
 
 /** Strikes a server that has just done something that the others do not know yet. */
 function atTurningPoints(random: Dice): Nemesis {
-  const draw = (likely: number) => drawHabit(random, likely, ["isolate", "blink", "crash", "both"] as const)
+  // A "blink" is an isolation together with a very short crash.
+  const draw = (shareOfRuns: number) => drawHabit(random, shareOfRuns, ["isolate", "blink", "crash", "both"] as const)
   const habits = { leader: draw(0.6), writes: draw(0.6), candidate: draw(0.3), follower: draw(0.3), votes: draw(0.3) }
+
   return (seen) => {
     const point = turningPointOf(seen)
-    if (point === undefined || !random.chance(habits[point].often)) return []
+    if (point === undefined || !random.chance(habits[point].probability)) return []
+
     const server = seen.after.id
-    const { way, time } = habits[point]
+    const { action, time } = habits[point]
     const isolate: Attack = { kind: "isolate", server, for: time }
-    const crash: Attack = { kind: "crash", server, for: way === "blink" ? 1 : time }
-    return way === "isolate" ? [isolate] : way === "crash" ? [crash] : [isolate, crash]
+    const crash: Attack = { kind: "crash", server, for: action === "blink" ? 1 : time }
+    if (action === "isolate") return [isolate]
+    if (action === "crash") return [crash]
+    return [isolate, crash]
   }
 }
 
@@ -66,14 +76,18 @@ function atTurningPoints(random: Dice): Nemesis {
 function onMessages(random: Dice): Nemesis {
   const habits = new Map<Message["type"], Habit<"delay" | "duplicate">>()
   const stretch = random.pick([2, 2, 6])
+
   return ({ sent }) =>
     sent.flatMap((message): readonly Attack[] => {
       const habit =
         habits.get(message.type) ?? drawHabit(random, 0.5, ["delay", "delay", "delay", "duplicate"] as const)
       habits.set(message.type, habit)
-      if (!random.chance(0.7 * habit.often)) return []
+
+      if (!random.chance(0.7 * habit.probability)) return []
       const lag = stretch * habit.time * random.next()
-      return [habit.way === "delay" ? { kind: "delay", message, by: lag } : { kind: "duplicate", message, after: lag }]
+      return [
+        habit.action === "delay" ? { kind: "delay", message, by: lag } : { kind: "duplicate", message, after: lag },
+      ]
     })
 }
 
@@ -83,11 +97,13 @@ function onLinks(random: Dice): Nemesis {
   const dead = new Map<string, boolean>()
   const isLost = ({ type, term, from, to }: Message): boolean => {
     if (share === 0 || type !== "AppendEntries") return false
+
     const link = `${String(term)} ${from} ${to}`
     const isDead = dead.get(link) ?? random.chance(share)
     dead.set(link, isDead)
     return isDead
   }
+
   return ({ sent }) => sent.filter(isLost).map((message) => ({ kind: "drop", message }))
 }
 
@@ -96,14 +112,19 @@ function onLinks(random: Dice): Nemesis {
  * Some of those have fallen behind, and some have fast clocks.
  */
 function lastBlow(random: Dice): Nemesis {
-  let from = random.chance(0.5) ? attackTime - 800 * random.next() : Infinity
+  const windowMs = 800 // the blow comes at most this long before the nemesis has to stop
+  let from = random.chance(0.5) ? attackTime - windowMs * random.next() : Infinity
+
   return (seen) => {
     if (seen.now < from || turningPointOf(seen) !== "writes") return []
-    from = Infinity
+    from = Infinity // it strikes only once
+
     const ids: ServerId[] = [seen.after, ...seen.others].map(({ id }) => id)
     const minority = Math.floor((ids.length - 1) / 2)
-    const victims = new Set(ids.slice(0, random.chance(0.7) ? Math.min(1, minority) : 0))
+    const hitsLeader = random.chance(0.7) && minority > 0
+    const victims = new Set(hitsLeader ? [seen.after.id] : [])
     while (victims.size < minority) victims.add(random.pick(ids))
+
     return ids.flatMap((server): readonly Attack[] => {
       if (victims.has(server)) return [{ kind: "crash", server, for: Infinity }]
       const behind: Attack = { kind: "isolate", server, for: Infinity }

@@ -43,10 +43,16 @@ export class Attacker {
     const own = attacks.filter((attack) => "message" in attack && attack.message === message)
     if (own.length === 0) return usual
     if (own.some(({ kind }) => kind === "drop")) return []
+
     const delay = own.reduce((sum, attack) => sum + (attack.kind === "delay" ? attack.by : 0), 0)
     const copy = own.find((attack) => attack.kind === "duplicate")
-    const lags = copy && this.#copies++ < maxCopies ? [delay, delay + copy.after] : [delay]
-    // A late vote request can disturb an election. Recovery is judged on a network that is well again.
+    const lags = [delay]
+    if (copy && this.#copies < maxCopies) {
+      this.#copies++
+      lags.push(delay + copy.after)
+    }
+
+    // Recovery is judged on a healthy network, so a message that would arrive after the attacks have ended is lost.
     return usual.flatMap((time) => lags.map((lag) => time + lag)).filter((time) => time < attackTime)
   }
 
@@ -63,21 +69,25 @@ export class Attacker {
       running.until = Math.max(running.until, until)
       return
     }
+
     const active = { until }
     this.#active.set(key, active)
     const fault = faultOf(attack.kind, attack.server, clock.now, until)
     trace.write({ at: clock.now, type: "fault", begins: true, fault })
+
     let undo: () => void
     try {
       undo = this.#cluster.begin(fault)
     } finally {
       this.#report("begins", attack) // if a crash itself breaks a property, the story needs it
     }
+
     const end = (): void => {
       if (active.until > clock.now) {
         clock.at(active.until, end)
         return
       }
+
       this.#active.delete(key)
       trace.write({ at: clock.now, type: "fault", begins: false, fault })
       undo()

@@ -7,7 +7,7 @@ import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.
 import { attackTime, type Nemesis, type Seen } from "../../../projects/09-simulation/given/attack.ts"
 import { Broken } from "../../../projects/09-simulation/given/broken.ts"
 import type { Happening, Hunted, HuntOptions } from "../../../projects/09-simulation/given/hunt.ts"
-import type { Did } from "../../../projects/09-simulation/given/incoming.ts"
+import type { SavedStep } from "../../../projects/09-simulation/given/incoming.ts"
 import { settle } from "../../../projects/09-simulation/given/options.ts"
 import { Tally } from "../../../projects/09-simulation/given/statistics.ts"
 import { Clients } from "../clients.ts"
@@ -23,6 +23,7 @@ import { awaitRecovery } from "./recovery.ts"
  */
 const maxStepsEach = 15_000
 
+/** Runs one hunt: see `Hunting` in `given/hunt.ts`. A violation is returned, not thrown. */
 export function hunt(options: HuntOptions): Hunted {
   return new Hunt(options).run()
 }
@@ -45,9 +46,10 @@ class Hunt {
       // A leader may last for only a moment, so clients soon try elsewhere.
       workload: { clients: 2, patience: 100, think: { kind: "uniform", from: 20, to: 120 }, until: attackTime },
     })
+
     const random = createRandom(options.seed)
     this.#parts = { settings, random, clock: createClock(), trace: { write: onEvent }, tally: new Tally() }
-    this.#cluster = new Cluster({ ...this.#parts, meddle: (did) => this.#meddle(did) })
+    this.#cluster = new Cluster({ ...this.#parts, intercept: (step) => this.#intercept(step) })
     this.#clients = new Clients(this.#parts, this.#cluster)
     this.#attacker = new Attacker(this.#parts, this.#cluster, (type, { kind, server }) => {
       this.#happenings.push({ type, kind, server, ...this.#state() })
@@ -59,11 +61,13 @@ class Hunt {
     const { settings, clock, trace, tally } = this.#parts
     const { seed, servers, duration, workload } = settings
     trace.write({ at: 0, type: "begin", version: 1, seed, servers, duration })
-    for (let i = 1; workload && i <= workload.clients; i++) this.#clients.start(`c${String(i)}`, workload)
+    if (workload) this.#clients.startAll(workload)
     const violation = this.#attackAndRecover()
+
     if (violation) trace.write({ type: "violation", ...violation })
     const statistics = tally.statistics(clock.now, this.#cluster.commits)
     trace.write({ at: clock.now, type: "end", statistics })
+
     return {
       violation,
       statistics,
@@ -77,8 +81,10 @@ class Hunt {
     const { settings, clock } = this.#parts
     try {
       clock.run(attackTime)
+
       const state = this.#state()
       this.#happenings.push({ type: "truce", ...state })
+
       this.#lacksMajority = 2 * state.down.length >= settings.servers.length
       if (!this.#lacksMajority) awaitRecovery(this.#parts, this.#cluster, this.#clients)
       return null
@@ -88,7 +94,8 @@ class Hunt {
     }
   }
 
-  #meddle({ incoming: { event }, before, stepped }: Did): Reroute | undefined {
+  /** Shows a step to the nemesis, and carries out the attacks that it asks for. */
+  #intercept({ incoming: { event }, before, stepped }: SavedStep): Reroute | undefined {
     const { now, nodes, down } = this.#state()
     if (this.#parts.tally.steps >= maxStepsEach * nodes.length) {
       throw new Broken(
@@ -96,13 +103,15 @@ class Hunt {
         `the servers have taken ${String(this.#parts.tally.steps)} steps, and keep going`,
       )
     }
-    const sent = []
-    for (const effect of stepped.effects) if (effect.type === "send") sent.push(effect.message)
+
+    const sent = stepped.effects.filter((effect) => effect.type === "send").map(({ message }) => message)
     const others = nodes.filter(({ id }) => id !== before.id)
     const seen: Seen = { now, event, before, after: stepped.state, sent, others, down }
+
     const attacks = now < attackTime ? this.#nemesis(seen) : []
     this.#happenings.push({ type: "step", now, nodes, down, seen, attacks })
     if (attacks.length === 0) return undefined
+
     this.#attacker.strike(attacks)
     return (message, usual) => this.#attacker.arrivals(attacks, message, usual)
   }

@@ -14,8 +14,11 @@ import type { Cluster, Parts } from "../simulated-cluster.ts"
  */
 const catchUp: Millis = 15_000
 
-/** Longer than any election timeout. */
-const peace: Millis = 320
+/** How long no server may change its term, for the leader to count as stable. Longer than any election timeout. */
+const stableTime: Millis = 320
+
+/** How far the clock advances before a condition is tested again. */
+const pollInterval: Millis = 20
 
 const although = "although a majority is up and connected"
 
@@ -26,7 +29,7 @@ const although = "although a majority is up and connected"
 export function awaitRecovery(parts: Parts, cluster: Cluster, clients: Clients): void {
   awaitLeader(parts)
   awaitReply(parts, clients)
-  awaitPeace(parts, cluster)
+  awaitStableLeader(parts, cluster)
   awaitFollowers(parts, cluster)
 }
 
@@ -40,8 +43,8 @@ function awaitLeader(parts: Parts): void {
 /** One client after another sends a single request. After the reply all is quiet, which is when some bugs show. */
 function awaitReply(parts: Parts, clients: Clients): void {
   let isAnswered = false
-  let asked = 0
-  const ask = (): void => {
+  let requests = 0
+  const sendRequest = (): void => {
     const once: Workload = {
       clients: 1,
       keys: 1,
@@ -50,29 +53,41 @@ function awaitReply(parts: Parts, clients: Clients): void {
       patience: 1_000,
       until: parts.clock.now + 1,
     }
-    clients.start(`late${String(++asked)}`, once, { answered: () => (isAnswered = true), gaveUp: ask })
+    requests++
+    clients.start(`late${String(requests)}`, once, {
+      answered: () => {
+        isAnswered = true
+      },
+      gaveUp: sendRequest,
+    })
   }
-  ask()
+
+  sendRequest()
   if (happensWithin(parts, catchUp, () => isAnswered)) return
   throw new Broken("Every client is answered", `no reply for ${String(catchUp)} ms, ${although}`)
 }
 
-function awaitPeace(parts: Parts, { servers }: Cluster): void {
+function awaitStableLeader(parts: Parts, { servers }: Cluster): void {
   const { clock, settings } = parts
   let terms = -1
   let since = clock.now
   const hasLasted = (): boolean => {
+    // Terms only go up, so their sum changes whenever one of them does.
     const sum = servers.reduce((total, { node }) => total + node.currentTerm, 0)
-    if (sum !== terms) [terms, since] = [sum, clock.now]
-    return clock.now - since >= peace
+    if (sum !== terms) {
+      terms = sum
+      since = clock.now
+    }
+    return clock.now - since >= stableTime
   }
+
   if (happensWithin(parts, settings.recovery, hasLasted)) return
   throw new Broken("A leader stays", `one election followed another for ${String(settings.recovery)} ms, ${although}`)
 }
 
 /**
- * The measure is what the leader knows to be committed. A leader that was elected after the last request may know less
- * than its predecessor did, and cannot commit more until another request comes (section 5.4.2).
+ * Waits until all servers have applied what the leader knows to be committed. A leader that was elected after the last
+ * request may know less than its predecessor did, and cannot commit more until another request comes (section 5.4.2).
  */
 function awaitFollowers(parts: Parts, { servers }: Cluster): void {
   const findLag = (): string | undefined => {
@@ -80,12 +95,17 @@ function awaitFollowers(parts: Parts, { servers }: Cluster): void {
     const leader = up.find(
       ({ role, currentTerm }) => role === "leader" && up.every((each) => each.currentTerm <= currentTerm),
     )
-    const late = leader && up.find(({ lastApplied }) => lastApplied < leader.commitIndex)
+    if (!leader) return undefined
+
+    const late = up.find(({ lastApplied }) => lastApplied < leader.commitIndex)
+    if (!late) return undefined
+
     return (
-      late &&
-      `${late.id} has applied only ${String(late.lastApplied)} of the ${String(leader.commitIndex)} entries that ${leader.id} has committed`
+      `${late.id} has applied only ${String(late.lastApplied)} ` +
+      `of the ${String(leader.commitIndex)} entries that ${leader.id} has committed`
     )
   }
+
   if (happensWithin(parts, catchUp, () => findLag() === undefined)) return
   throw new Broken(
     "Every server catches up",
@@ -95,6 +115,6 @@ function awaitFollowers(parts: Parts, { servers }: Cluster): void {
 
 function happensWithin({ clock }: Parts, time: Millis, hasHappened: () => boolean): boolean {
   const deadline = clock.now + time
-  while (!hasHappened() && clock.now < deadline) clock.run(Math.min(deadline, clock.now + 20))
+  while (!hasHappened() && clock.now < deadline) clock.run(Math.min(deadline, clock.now + pollInterval))
   return hasHappened()
 }
