@@ -19,9 +19,11 @@ export const batches: Feature<RaftNode, ProposeMore, Effect> = {
   handlers: {
     propose: ({ role, currentTerm: term, log }, { more = [] }) => {
       if (role !== "leader" || more.length === 0) return undefined
+
       const first = lastIndex(log) + 1
+      const newEntries = more.map((command) => ({ term, command }))
       return {
-        set: { log: { ...log, entries: log.entries.concat(more.map((command) => ({ term, command }))) } },
+        set: { log: { ...log, entries: log.entries.concat(newEntries) } },
         effects: more.map((_, i) => ({ type: "accepted", index: first + i, term })),
       }
     },

@@ -19,14 +19,21 @@ export type Sent =
   /** The command was sent, but the connection broke or no reply came in time. */
   | { readonly type: "no-reply"; readonly why: string }
 
+/** How long to wait for a connection to close, in milliseconds. */
+const closeTimeoutMs = 1_000
+
+/** Formats an address as `host:port`. */
 export const nameOf = ({ host, port }: Address): string => `${host}:${port}`
 
 /** Returns the address in the error reply `MOVED <slot> <host>:<port>`, or `null` for any other reply. */
 export function movedTo(reply: RespValue): Address | null {
-  const [, host, port] = (reply.type === "error" && /^MOVED \S+ \[?(.*?)\]?:(\d+)$/.exec(reply.value)) || []
+  if (reply.type !== "error") return null
+
+  const [, host, port] = /^MOVED \S+ \[?(.*?)\]?:(\d+)$/.exec(reply.value) ?? []
   return host === undefined ? null : { host, port: Number(port) }
 }
 
+/** Keeps at most one connection to each server. After a failure, the next command opens a new one. */
 export class Connections {
   readonly #open = new Map<string, Promise<Connection>>()
   readonly #connect: typeof connect
@@ -47,20 +54,23 @@ export class Connections {
    */
   async send(address: Address, words: readonly string[], until: number): Promise<Sent> {
     if (this.#isClosed) return { type: "not-sent", why: "the client is closed" }
+
     const name = nameOf(address)
     const connection = this.#open.get(name) ?? this.#connect(address)
     this.#open.set(name, connection)
+
     let isConnected = false
     try {
-      const open = await before(until, connection) // a machine that is switched off does not even refuse
+      const open = await withDeadline(until, connection) // a machine that is switched off does not even refuse
       isConnected = true
-      return { type: "reply", reply: await before(until, open.command(...words)) }
+      return { type: "reply", reply: await withDeadline(until, open.command(...words)) }
     } catch (error) {
       // A word is not a byte string (project 1, rule 3). No server would be sent it, so there is no point in trying
       // another.
       if (isConnected && error instanceof RangeError) {
         return { type: "reply", reply: errorReply(`ERR ${error.message}`) }
       }
+
       void this.#drop(name) // a late reply must not be taken for the next command's
       const why = `${name}: ${error instanceof Error ? error.message : String(error)}`
       const isSent = isConnected && !(error instanceof Error && error.name === "NotConnected")
@@ -78,18 +88,20 @@ export class Connections {
     const connection = this.#open.get(name)
     this.#open.delete(name)
     if (!connection) return
+
     // An attempt to connect cannot be cancelled, and may take minutes to fail. If it succeeds after all, it is closed
     // then.
     const closed = connection.then((open) => open.close())
-    await before(Date.now() + 1_000, closed).catch(() => undefined)
+    await withDeadline(Date.now() + closeTimeoutMs, closed).catch(() => undefined)
   }
 }
 
-async function before<T>(until: number, promise: Promise<T>): Promise<T> {
+async function withDeadline<T>(until: number, promise: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const tooLate = new Promise<never>((_, reject) => {
     timer = setTimeout(() => reject(new Error("timed out waiting for a reply")), Math.max(0, until - Date.now()))
   })
+
   try {
     return await Promise.race([promise, tooLate])
   } finally {

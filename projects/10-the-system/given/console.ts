@@ -52,6 +52,7 @@ function stepDown(engine: Operated): string {
   const [other] = others(engine.node)
   if (role !== "leader") return `${id} is not the leader`
   if (other === undefined) return "there is no other server that could lead"
+
   const term = currentTerm + 1
   engine.put({ type: "RequestVoteResponse", from: other, to: id, term, voteGranted: false })
   return `${id} is stepping down; run \`leader\` to see the current leader`

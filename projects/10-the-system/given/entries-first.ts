@@ -12,9 +12,12 @@ type AnyOutput = Output<unknown, RaftNode, { readonly type: string }> | { readon
 export function entriesFirst<O extends AnyOutput>(outputs: readonly O[]): readonly O[] {
   const [first, ...others] = outputs
   if (first?.type !== "save") return outputs
+
   const { before, after } = first
   const leads = before.role === "leader" && after.role === "leader" && before.currentTerm === after.currentTerm
-  if (!leads || after.commitIndex > before.log.base.index + before.log.entries.length) return outputs
+  const lastSaved = before.log.base.index + before.log.entries.length
+  if (!leads || after.commitIndex > lastSaved) return outputs
+
   const isEntries = (output: O): boolean => output.type === "send" && output.message.type === "AppendEntries"
   return [...others.filter(isEntries), first, ...others.filter((output) => !isEntries(output))]
 }

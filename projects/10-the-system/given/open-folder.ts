@@ -13,7 +13,7 @@ import {
 } from "node:fs"
 import { join } from "node:path"
 import type { Folder } from "../contract.ts"
-import { makeFolder, naming, syncFolder } from "./internal/sync-folder.ts"
+import { makeFolder, withPathInErrors, syncFolder } from "./internal/sync-folder.ts"
 import { isLock } from "./lock.ts"
 
 export interface Listeners {
@@ -36,33 +36,39 @@ export function openFolder(path: string, { onSync, onDrop }: Listeners = {}): Fo
   } catch (cause) {
     throw new Error(`cannot create the folder ${path}: ${String(cause)}`, { cause })
   }
+
   const open = new Map<string, number>()
   const handleOf = (name: string): number => {
     const handle = open.get(name) ?? openSync(join(path, name), "a+")
     open.set(name, handle)
     return handle
   }
-  const forget = (name: string): void => {
+
+  const closeFile = (name: string): void => {
     const handle = open.get(name)
     if (handle !== undefined) closeSync(handle)
     open.delete(name)
   }
+
   const append = (name: string, bytes: Uint8Array): void => {
     const handle = handleOf(name)
-    naming(join(path, name), () => {
-      for (let at = 0; at < bytes.length;) at += writeSync(handle, bytes, at)
+    withPathInErrors(join(path, name), () => {
+      let written = 0
+      while (written < bytes.length) written += writeSync(handle, bytes, written)
     })
   }
+
   const truncate = (name: string, length: number): void => {
     handleOf(name) // creates the file
     truncateSync(join(path, name), length) // Windows cannot truncate through a handle that appends
   }
+
   return {
     list: () =>
       readdirSync(path, { withFileTypes: true })
         .filter((entry) => !entry.isDirectory() && !isLock(entry.name))
         .map(({ name }) => name),
-    read: (name) => naming(join(path, name), () => readFileSync(join(path, name))),
+    read: (name) => withPathInErrors(join(path, name), () => readFileSync(join(path, name))),
     write: (name, bytes) => {
       truncate(name, 0)
       append(name, bytes)
@@ -74,21 +80,22 @@ export function openFolder(path: string, { onSync, onDrop }: Listeners = {}): Fo
       if (size > length) onDrop?.(name, size - length)
     },
     rename: (from, to) => {
-      forget(from)
+      closeFile(from)
       const replaced = open.get(to)
       // Windows cannot rename over an open file.
-      if (process.platform === "win32") forget(to)
+      if (process.platform === "win32") closeFile(to)
+
       open.delete(to)
       renameSync(join(path, from), join(path, to))
       // The old file is removed when it is closed. That is slow for a large file, so it is done on another thread.
       if (replaced !== undefined && process.platform !== "win32") close(replaced)
     },
     remove: (name) => {
-      forget(name)
+      closeFile(name)
       rmSync(join(path, name), { force: true })
     },
     sync: (name) => {
-      naming(join(path, name), () => {
+      withPathInErrors(join(path, name), () => {
         fdatasyncSync(handleOf(name))
       })
       onSync?.()
@@ -97,7 +104,7 @@ export function openFolder(path: string, { onSync, onDrop }: Listeners = {}): Fo
       syncFolder(path)
     },
     close: () => {
-      for (const name of [...open.keys()]) forget(name)
+      for (const name of [...open.keys()]) closeFile(name)
     },
   }
 }

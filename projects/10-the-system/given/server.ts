@@ -17,7 +17,8 @@ function requireNoJournal({ data, id }: ServerOptions): void {
   const file = join(data, `${id}.journal`)
   if (existsSync(file) && statSync(file).size > 0) {
     throw new Error(
-      `--new is only for the first start, and ${file} has been used. To go on with it, start ${id} without --new. For a new cluster, give all servers another --data`,
+      `--new is only for the first start, and ${file} has been used. ` +
+        `To go on with it, start ${id} without --new. For a new cluster, give all servers another --data`,
     )
   }
 }

@@ -5,7 +5,7 @@ export const defaultTiming: Timing = { heartbeat: 50, election: [150, 300], pati
 export type TimerName = "electionTimeout" | "heartbeatTimeout"
 
 /** Options that only project 11 uses. */
-interface More {
+interface TimerHooks {
   /** Called when the shortest election timeout has passed since the last `restart`. */
   readonly onMinimum?: () => void
   /** The factor by which election timeouts are longer than usual. */
@@ -13,7 +13,7 @@ interface More {
 }
 
 /** The interval at which the election timer is checked, in milliseconds. */
-const often = 10
+const checkIntervalMs = 10
 
 /**
  * Given. Raft's two timers. Each timer restarts when it fires. Neither fires after `stop`.
@@ -24,33 +24,35 @@ const often = 10
 export class Timers {
   readonly #timing: Timing
   readonly #fire: (name: TimerName) => void
-  readonly #more: More
+  readonly #hooks: TimerHooks
   #heartbeat: NodeJS.Timeout | undefined
   #checking: NodeJS.Timeout | undefined
   #lastCheck = 0
   /** The milliseconds remaining until the election timeout and until the minimum election timeout. */
   #left = { electionTimeout: 0, minimum: 0 }
 
-  constructor(timing: Timing, fire: (name: TimerName) => void, more: More = {}) {
+  constructor(timing: Timing, fire: (name: TimerName) => void, hooks: TimerHooks = {}) {
     this.#timing = timing
     this.#fire = fire
-    this.#more = more
+    this.#hooks = hooks
   }
 
   start(): void {
     this.#lastCheck = performance.now()
     this.#checking ??= setInterval(() => {
       this.#check()
-    }, often)
+    }, checkIntervalMs)
+
     this.restart("electionTimeout")
     this.restart("heartbeatTimeout")
   }
 
   restart(name: TimerName): void {
     if (name === "electionTimeout") {
-      this.#left = { electionTimeout: this.#draw(), minimum: this.#timing.election[0] + this.#sinceCheck }
+      this.#left = { electionTimeout: this.#randomTimeout(), minimum: this.#timing.election[0] + this.#sinceCheck }
       return
     }
+
     clearInterval(this.#heartbeat)
     this.#heartbeat = setInterval(this.#fire, this.#timing.heartbeat, name)
   }
@@ -62,28 +64,31 @@ export class Timers {
   }
 
   /**
-   * The time since the last check. The next check subtracts it even from a newly started timer, so `#draw` adds it to
-   * compensate.
+   * The time since the last check. The next check subtracts it even from a newly started timer, so `#randomTimeout`
+   * adds it to compensate.
    */
   get #sinceCheck(): number {
-    return Math.min(performance.now() - this.#lastCheck, 2 * often)
+    // A longer gap means that the process was blocked, and could not have read a heartbeat.
+    return Math.min(performance.now() - this.#lastCheck, 2 * checkIntervalMs)
   }
 
   /** Returns a random timeout, so that one server usually starts an election before the others (section 5.2). */
-  #draw(): number {
+  #randomTimeout(): number {
     const [atLeast, atMost] = this.#timing.election
     const delay = atLeast + Math.random() * (atMost - atLeast)
-    return delay * (this.#more.stretch?.() ?? 1) + this.#sinceCheck
+    return delay * (this.#hooks.stretch?.() ?? 1) + this.#sinceCheck
   }
 
   #check(): void {
     const listened = this.#sinceCheck
     this.#lastCheck = performance.now()
+
     const before = this.#left
     this.#left = { electionTimeout: before.electionTimeout - listened, minimum: before.minimum - listened }
-    if (before.minimum > 0 && this.#left.minimum <= 0) this.#more.onMinimum?.()
+    if (before.minimum > 0 && this.#left.minimum <= 0) this.#hooks.onMinimum?.()
     if (this.#left.electionTimeout > 0) return
-    this.#left = { ...this.#left, electionTimeout: this.#draw() }
+
+    this.#left = { ...this.#left, electionTimeout: this.#randomTimeout() }
     this.#fire("electionTimeout")
   }
 }

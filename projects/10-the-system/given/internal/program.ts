@@ -12,21 +12,23 @@ import type { RaftServer, ServerOptions } from "../../contract.ts"
 export async function runServer(
   usage: string,
   more: FlagTypes,
-  start: (options: ServerOptions, typed: Flags["more"]) => Promise<RaftServer | null>,
+  start: (options: ServerOptions, otherFlags: Flags["more"]) => Promise<RaftServer | null>,
 ): Promise<void> {
   await runProgram(async () => {
     const flags = readFlags(usage, { ...more, data: { type: "string" }, new: { type: "boolean" } })
-    const { data = "data", new: isNew = false, ...typed } = flags.more
+    const { data = "data", new: isNew = false, ...otherFlags } = flags.more
     const log = (line: string): void => {
       console.log(`# ${line}`)
     }
+
     const { file, id } = flags
     const server = await start(
       { cluster: readCluster(file, id), id, data: String(data), isNew: isNew === true, log },
-      typed,
+      otherFlags,
     )
     if (!server) return
-    attend(server)
+
+    attachConsole(server)
     log(`${id} is ready`)
   })
 }
@@ -36,10 +38,11 @@ export async function runServer(
  * `npx workshop cluster` and the suite type `quit` and `freeze FILE`, because Windows has no signals that stop or pause
  * a process.
  */
-function attend(server: RaftServer): void {
+function attachConsole(server: RaftServer): void {
   const stop = (): void => {
     void server.close()
   }
+
   const terminal = createInterface({ input: process.stdin })
   terminal.on("line", (line) => {
     if (line.trim() === "quit") {
@@ -52,6 +55,7 @@ function attend(server: RaftServer): void {
       })
     }
   })
+
   void server.ended.then((broken) => {
     if (broken) process.exitCode = 1
     terminal.close()
@@ -65,6 +69,8 @@ function attend(server: RaftServer): void {
  * on.
  */
 function freezeWhileExists(file: string): void {
-  const never = new Int32Array(new SharedArrayBuffer(4))
-  while (existsSync(file)) Atomics.wait(never, 0, 0, 10)
+  // `Atomics.wait` is Node's way to sleep synchronously. It waits for a change to this memory, which never comes.
+  const unchanging = new Int32Array(new SharedArrayBuffer(4))
+  const pollMs = 10
+  while (existsSync(file)) Atomics.wait(unchanging, 0, 0, pollMs)
 }

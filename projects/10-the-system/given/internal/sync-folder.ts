@@ -7,6 +7,7 @@ import { dirname, resolve } from "node:path"
  */
 export function syncFolder(path: string): void {
   if (process.platform === "win32") return // Windows cannot sync a folder
+
   const handle = openSync(path, "r")
   try {
     fsyncSync(handle)
@@ -18,15 +19,17 @@ export function syncFolder(path: string): void {
 /** Given. Creates a folder and any missing folders above it, so that they survive a power failure. */
 export function makeFolder(path: string): void {
   const whole = resolve(path)
-  const first = mkdirSync(whole, { recursive: true })
-  if (first === undefined) return
-  for (let made = whole; made.length >= first.length; made = dirname(made)) syncFolder(dirname(made))
+  const outermostNew = mkdirSync(whole, { recursive: true })
+  if (outermostNew === undefined) return
+
+  // Each new folder's name is stored in its parent, so sync the parents, from the innermost outwards.
+  for (let made = whole; made.length >= outermostNew.length; made = dirname(made)) syncFolder(dirname(made))
 }
 
 /**
  * Given. Node names the file only if opening it fails. This adds it to errors from reading, writing and syncing too.
  */
-export function naming<T>(path: string, work: () => T): T {
+export function withPathInErrors<T>(path: string, work: () => T): T {
   try {
     return work()
   } catch (error) {

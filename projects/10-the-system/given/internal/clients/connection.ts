@@ -1,3 +1,7 @@
+/**
+ * Given. Reads one client's commands and writes its replies, within limits that keep a client from stalling the server.
+ */
+
 import { RespDecoder } from "#01-kv-server"
 import type { Socket } from "node:net"
 import { Handshake } from "../../../../01-kv-server/given/handshake.ts"
@@ -41,11 +45,11 @@ const pieceBytes = 65_536
 export const lingerMs = 1_000
 
 /** Whether a command bypasses Raft. Such commands are handled even if too many others are in flight. */
-const isQuick = (command: Command): boolean =>
+const bypassesRaft = (command: Command): boolean =>
   ["PING", "ECHO", "RAFT", "CLUSTER", "READONLY", "READWRITE"].includes(command.name.toUpperCase())
 
-/** A command's place in the queue. Replies are sent in command order, regardless of which is ready first. */
-interface Place {
+/** A command's slot in the queue. Replies are sent in command order, regardless of which is ready first. */
+interface ReplySlot {
   reply: RespValue | Uint8Array | null
   readonly encode: Handshake["encoder"]
 }
@@ -60,17 +64,20 @@ export class Connection {
   readonly #maxBytes: number
   readonly #decoder = new RespDecoder()
   readonly #handshake = new Handshake({ isCluster: true })
+
   /** Commands that have arrived but have not been passed on yet, newest first. */
   #values: RespValue[] = []
-  #line: Place[] = []
+  /** The commands that have been passed on and whose replies are not written yet, oldest first. */
+  #replySlots: ReplySlot[] = []
   /** If set, no more input is accepted and the connection closes after the last reply. */
   #isEnded = false
   #isFlushing = false
+
   /** The protocol error, if any, found in the input that follows `#values`. */
-  #wrong: string | null = null
+  #protocolError: string | null = null
   /** The number of bytes received so far for an incomplete command. */
   #unfinishedBytes = 0
-  #tooSlow: NodeJS.Timeout | undefined
+  #deadline: NodeJS.Timeout | undefined
   /** Received bytes that will be decoded on this client's next turn. */
   #unread: Uint8Array | null = null
   /** Whether the next command is waiting because too many commands are in flight. */
@@ -83,8 +90,9 @@ export class Connection {
     this.#ask = ask
     this.#room = room
     this.#maxBytes = maxBytes
+
     socket.on("data", (chunk) => {
-      if (!this.#isEnded) this.#arrive(chunk)
+      if (!this.#isEnded) this.#onData(chunk)
     })
     socket.on("end", () => {
       this.#isEnded = true
@@ -94,8 +102,8 @@ export class Connection {
       this.#flush()
     })
     socket.on("close", () => {
-      clearTimeout(this.#tooSlow)
-      this.#forget()
+      clearTimeout(this.#deadline)
+      this.#discardInput()
     })
   }
 
@@ -103,126 +111,143 @@ export class Connection {
    * Handles a received chunk. Clients must take turns if their commands are long or if too many arrive at the same
    * time.
    */
-  #arrive(chunk: Uint8Array): void {
+  #onData(chunk: Uint8Array): void {
     const { turns } = this.#room
     const isLong = this.#unfinishedBytes >= longBytes
     if (!isLong && !turns.isOver) {
-      this.#take(chunk)
+      this.#decode(chunk)
       return
     }
+
     const since = performance.now()
     const read = (): void => {
       this.#waited += performance.now() - since
-      if (this.#unread) this.#take(this.#unread)
+      if (this.#unread) this.#decode(this.#unread)
     }
+
     this.#unread = chunk
     this.#socket.pause()
-    // A long command is finished before others start.
-    turns.wait(read, !isLong || this.#unfinishedBytes >= 2 * longBytes)
+
+    // A long command that has had a turn already is finished before other long ones start.
+    const isUnderway = this.#unfinishedBytes >= 2 * longBytes
+    turns.wait(read, !isLong || isUnderway)
   }
 
-  #take(chunk: Uint8Array): void {
+  #decode(chunk: Uint8Array): void {
     this.#unread = null
-    const { values, error: wrong } = this.#decoder.push(chunk)
+    const { values, error: protocolError } = this.#decoder.push(chunk)
     this.#room.turns.count(values.length, chunk.length)
+
     this.#values = [...values.toReversed(), ...this.#values]
-    this.#watch(values.length > 0 ? 0 : this.#unfinishedBytes + chunk.length)
-    this.#wrong = wrong
-    this.#goOn()
+    this.#limitUnfinished(values.length > 0 ? 0 : this.#unfinishedBytes + chunk.length)
+    this.#protocolError = protocolError
+    this.#dispatchCommands()
   }
 
   /** Closes the connection if an incomplete command takes too long to arrive or grows too large. */
-  #watch(bytes: number): void {
+  #limitUnfinished(bytes: number): void {
     this.#unfinishedBytes = bytes
     if (bytes === 0) {
-      clearTimeout(this.#tooSlow)
-      this.#tooSlow = undefined
+      clearTimeout(this.#deadline)
+      this.#deadline = undefined
     } else if (bytes > this.#maxBytes + maxFraming) {
       this.#hangUp(tooLong(this.#maxBytes))
     } else {
-      this.#tooSlow ??= this.#limit(1000 * maxSeconds)
+      this.#deadline ??= this.#startDeadline(1000 * maxSeconds)
     }
   }
 
-  #limit(milliseconds: number): NodeJS.Timeout {
+  /** Hangs up after this time, which is extended by however long the client has had to wait for its turn. */
+  #startDeadline(milliseconds: number): NodeJS.Timeout {
     this.#waited = 0
     return setTimeout(() => {
-      if (this.#waited > 1) this.#tooSlow = this.#limit(this.#waited)
+      if (this.#waited > 1) this.#deadline = this.#startDeadline(this.#waited)
       else this.#hangUp(`ERR a command must arrive within ${String(maxSeconds)} seconds`)
     }, milliseconds)
   }
 
   /** Sends an error after all outstanding replies, then closes the connection. */
   #hangUp(why: string): void {
-    this.#line.push({ reply: error(why), encode: this.#handshake.encoder })
+    this.#replySlots.push({ reply: error(why), encode: this.#handshake.encoder })
     this.#isEnded = true
-    this.#forget()
+    this.#discardInput()
     this.#flushSoon()
   }
 
   /** Discards the commands and bytes that have not been passed on. */
-  #forget(): void {
+  #discardInput(): void {
     this.#values = []
-    this.#wrong = null
+    this.#protocolError = null
     this.#unread = null
   }
 
-  get #isMore(): boolean {
-    return this.#values.length > 0 || this.#wrong !== null || this.#unread !== null
+  get #hasInput(): boolean {
+    return this.#values.length > 0 || this.#protocolError !== null || this.#unread !== null
   }
 
   /** Passes on the commands that have arrived, as long as there is room for them, then reads more. */
-  #goOn(): void {
-    while (!this.#isWaiting && this.#line.length < maxOpen && !this.#socket.writableNeedDrain) {
+  #dispatchCommands(): void {
+    while (!this.#isWaiting && this.#replySlots.length < maxOpen && !this.#socket.writableNeedDrain) {
       const value = this.#values.pop()
-      if (!value && this.#wrong !== null) this.#hangUp(`ERR ${this.#wrong}`)
-      if (!value) break
-      if (this.#begin(value)) continue
-      this.#values.push(value)
-      break
+      if (!value) {
+        if (this.#protocolError !== null) this.#hangUp(`ERR ${this.#protocolError}`)
+        break
+      }
+
+      const hasBegun = this.#begin(value)
+      if (!hasBegun) {
+        this.#values.push(value)
+        break
+      }
     }
-    const isFull = this.#values.length > 0 || this.#line.length >= maxOpen || this.#socket.writableNeedDrain
+
+    const isFull = this.#values.length > 0 || this.#replySlots.length >= maxOpen || this.#socket.writableNeedDrain
     if (isFull || this.#unread) this.#socket.pause()
     else if (this.#socket.isPaused()) this.#socket.resume()
-    if (this.#isEnded && !this.#isMore) this.#flushSoon()
+    if (this.#isEnded && !this.#hasInput) this.#flushSoon()
   }
 
   /** @returns false if there is currently no room for the command */
   #begin(value: RespValue): boolean {
     if (value.type === "array" && value.items.length === 0) return true // Redis also ignores empty commands
+
     const command = toCommand(value)
     const bytes = command ? sizeOf(command) : 0
-    const place: Place = { reply: command && this.#handshake.answer(command), encode: this.#handshake.encoder }
+    const slot: ReplySlot = { reply: command && this.#handshake.answer(command), encode: this.#handshake.encoder }
     if (this.#handshake.isOver) {
       this.#isEnded = true
-      this.#forget()
+      this.#discardInput()
     }
+
     if (!command) {
-      place.reply = error("ERR Protocol error: a command must be an array of bulk strings")
+      slot.reply = error("ERR Protocol error: a command must be an array of bulk strings")
     } else if (bytes > this.#maxBytes) {
-      place.reply = error(tooLong(this.#maxBytes))
+      slot.reply = error(tooLong(this.#maxBytes))
     } else if (patternOf(command).length > maxPattern) {
-      place.reply = error(`ERR a pattern must not exceed ${String(maxPattern)} bytes`)
-    } else if (!place.reply && !this.#send(command, bytes, place)) {
-      return false
+      slot.reply = error(`ERR a pattern must not exceed ${String(maxPattern)} bytes`)
+    } else if (!slot.reply) {
+      const isSent = this.#send(command, bytes, slot)
+      if (!isSent) return false
     }
-    this.#line.push(place)
+
+    this.#replySlots.push(slot)
     this.#flushSoon()
     return true
   }
 
-  #send(command: Command, bytes: number, place: Place): boolean {
-    const leave = isQuick(command)
-      ? () => undefined
-      : this.#room.enter(bytes, () => {
-          this.#isWaiting = false
-          this.#goOn()
-        })
+  /** Passes a command to the server. Returns false if there is no room; reading then resumes when there may be. */
+  #send(command: Command, bytes: number, slot: ReplySlot): boolean {
+    const onRoom = (): void => {
+      this.#isWaiting = false
+      this.#dispatchCommands()
+    }
+    const leave = bypassesRaft(command) ? () => undefined : this.#room.enter(bytes, onRoom)
     this.#isWaiting = !leave
     if (!leave) return false
+
     const answer = (reply: RespValue): void => {
       leave()
-      place.reply = asRedisCluster(command, reply)
+      slot.reply = asRedisCluster(command, reply)
       this.#flushSoon()
     }
     this.#ask(command, answer, this.#number)
@@ -244,26 +269,29 @@ export class Connection {
 
   /** Writes the replies that are ready. If the client is not reading, writing stops and its remaining commands wait. */
   #flush(): void {
-    while (this.#line[0]?.reply && !this.#socket.writableNeedDrain) this.#socket.write(this.#piece())
-    if (!this.#isEnded || this.#isMore) {
-      this.#goOn()
-    } else if (this.#line.length === 0 && !this.#socket.writableEnded) {
+    while (this.#replySlots[0]?.reply && !this.#socket.writableNeedDrain) this.#socket.write(this.#takeReplies())
+
+    if (!this.#isEnded || this.#hasInput) {
+      this.#dispatchCommands()
+    } else if (this.#replySlots.length === 0 && !this.#socket.writableEnded) {
       this.#socket.resume().end(() => {
         setTimeout(() => this.#socket.destroy(), lingerMs).unref()
       })
     }
   }
 
-  #piece(): Uint8Array {
+  /** Removes ready replies from the front of the queue, and joins them for one write. */
+  #takeReplies(): Uint8Array {
     const piece: Uint8Array[] = []
     let bytes = 0
-    for (const { reply, encode } of this.#line) {
+    for (const { reply, encode } of this.#replySlots) {
       if (!reply || bytes >= pieceBytes) break
       const encoded = reply instanceof Uint8Array ? reply : encode(reply)
       bytes += encoded.length
       piece.push(encoded)
     }
-    this.#line = this.#line.slice(piece.length)
+
+    this.#replySlots = this.#replySlots.slice(piece.length)
     return Buffer.concat(piece)
   }
 }
@@ -281,6 +309,7 @@ function sizeOf({ name, args }: Command): number {
 
 /** Returns the pattern of a KEYS command (with or without a session), or "" for any other command. */
 function patternOf({ name, args }: Command): string {
+  // SESSION ONCE <session> <sequence> <command...>
   const [word = "", pattern = ""] = name.toUpperCase() === "SESSION" ? args.slice(3) : [name, ...args]
   return word.toUpperCase() === "KEYS" ? pattern : ""
 }

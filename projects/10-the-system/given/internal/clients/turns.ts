@@ -6,35 +6,38 @@ const bytesPerCommand = 128
 
 /** Given. Makes clients take turns when they send more than a server can read between two heartbeats. */
 export class Turns {
+  /** Waiting clients, as callbacks that read their input. Those in `#first` go before those in `#later`. */
   readonly #first: (() => void)[] = []
   readonly #later: (() => void)[] = []
-  #read = 0
-  #isNextSet = false
+  #commandsRead = 0
+  #isNextTurnScheduled = false
 
   /** Whether the read limit for this turn has been reached. */
   get isOver(): boolean {
-    return this.#read >= perTurn
+    return this.#commandsRead >= perTurn
   }
 
   /** Records how much has been read from a client. Must be called after every read. */
   count(commands: number, bytes: number): void {
-    this.#read += Math.max(commands, bytes / bytesPerCommand)
-    this.#setNext()
+    this.#commandsRead += Math.max(commands, bytes / bytesPerCommand)
+    this.#scheduleNextTurn()
   }
 
   /** @param isFirst  whether this client goes ahead of those about to start a long command */
   wait(read: () => void, isFirst: boolean): void {
     const queue = isFirst ? this.#first : this.#later
     queue.push(read)
-    this.#setNext()
+    this.#scheduleNextTurn()
   }
 
-  #setNext(): void {
-    if (this.#isNextSet) return
-    this.#isNextSet = true
+  #scheduleNextTurn(): void {
+    if (this.#isNextTurnScheduled) return
+
+    this.#isNextTurnScheduled = true
     setImmediate(() => {
-      this.#isNextSet = false
-      this.#read = 0
+      this.#isNextTurnScheduled = false
+      this.#commandsRead = 0
+
       while (!this.isOver) {
         const read = this.#first.shift() ?? this.#later.shift()
         if (!read) return

@@ -1,10 +1,10 @@
 /** Given: files that are read and written in one go. Errors name the file. */
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path"
-import { naming, syncFolder } from "../../../../10-the-system/given/internal/sync-folder.ts"
+import { withPathInErrors, syncFolder } from "../../../../10-the-system/given/internal/sync-folder.ts"
 
 export function readText(file: string): string {
-  return naming(file, () => readFileSync(file, "utf8"))
+  return withPathInErrors(file, () => readFileSync(file, "utf8"))
 }
 
 /** The file that `replaceText` writes first. */
@@ -15,7 +15,7 @@ export function replaceText(file: string, text: string): void {
   const draft = draftOf(file)
   const handle = openSync(draft, "w")
   try {
-    naming(draft, () => {
+    withPathInErrors(draft, () => {
       writeFileSync(handle, text)
       fsyncSync(handle)
     })
