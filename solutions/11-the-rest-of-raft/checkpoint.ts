@@ -12,20 +12,24 @@ type Checkpoint = FullReplica<unknown>["checkpoint"]
 export function nextCheckpoint<C>(options: ReplicaOptions, replica: FullReplica<C>): Checkpoint {
   const { node, checkpoint, service } = replica
   const { compactAt } = options
-  const held = node.lastApplied - node.log.base.index
+  const appliedInLog = node.lastApplied - node.log.base.index
   const stays = fewestKept(options)
+
   if (node.lastApplied === checkpoint.index) return checkpoint
-  if (held <= compactAt - stays) return { index: node.lastApplied, machine: service.machine }
+  if (appliedInLog <= compactAt - stays) return { index: node.lastApplied, machine: service.machine }
+
   // After many entries at once, the checkpoint is so old that too many entries would stay.
-  const isTooOld = held >= compactAt && node.lastApplied - checkpoint.index > compactAt / 2
+  const isTooOld = appliedInLog >= compactAt && node.lastApplied - checkpoint.index > compactAt / 2
   return isTooOld ? replayed(options, replica, node.lastApplied - stays) : checkpoint
 }
 
+/** The number of applied entries that a compaction must leave in the log. */
 export const fewestKept = ({ compactAt }: ReplicaOptions): number => Math.ceil(compactAt / 4)
 
 /** Applies the entries after the checkpoint again, up to `index`. */
 function replayed<C>(options: ReplicaOptions, { node: { log }, checkpoint }: FullReplica<C>, index: Index): Checkpoint {
   const withLimits = limited(options)
+
   let { machine } = checkpoint
   for (const { command } of log.entries.slice(checkpoint.index - log.base.index, index - log.base.index)) {
     if (command !== null) machine = withLimits.apply(machine, command).state

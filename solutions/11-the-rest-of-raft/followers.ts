@@ -1,8 +1,8 @@
+/** What a replica knows about the other servers, beyond what Raft knows. */
+
 import type { Index, ServerId } from "../../projects/03-planning/contract.ts"
 import type { FullEvent, FullReplica } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { isMessage } from "../../projects/03-planning/given/kernel.ts"
-
-/** What a replica knows about the other servers, beyond what Raft knows. */
 
 /** A follower that has been silent for this many heartbeats no longer delays compaction. */
 const longestSilence = 40
@@ -10,18 +10,22 @@ const longestSilence = 40
 /** A snapshot with at most this many characters is sent in one message, so no compaction can interrupt it. */
 const smallSnapshot = 65_536
 
-/** Takes note of an event before Raft sees it. */
-export function notice<C>(replica: FullReplica<C>, event: FullEvent): FullReplica<C> {
+/** Counts heartbeats, and records which followers reply or refuse. Call this before Raft sees the event. */
+export function trackFollowers<C>(replica: FullReplica<C>, event: FullEvent): FullReplica<C> {
   const { node, beats, heardAt } = replica
   if (event.type === "heartbeatTimeout") return { ...replica, beats: beats + 1 }
   if (!isMessage(event) || node.role !== "leader") return replica
+
   // A server that can send but not receive keeps asking for votes, so only a reply shows that it hears the leader.
   if (!event.type.endsWith("Response")) return replica
   const heard = heardAt[event.from] === beats ? replica : { ...replica, heardAt: { ...heardAt, [event.from]: beats } }
+
   const isRefusal = event.type === "AppendEntriesResponse" && !event.success && event.term === node.currentTerm
   if (!isRefusal || !Object.hasOwn(node.matchIndex, event.from)) return heard
+
   // A refusal of an earlier message may be older than the follower's last success (rule 48).
   if (event.refusedIndex !== undefined && event.refusedIndex + 1 !== node.nextIndex[event.from]) return heard
+
   // The follower may have lost entries that it acknowledged. Raft would never go back far enough to resend them.
   return { ...heard, node: { ...node, matchIndex: { ...node.matchIndex, [event.from]: 0 } } }
 }
@@ -35,9 +39,10 @@ export function isHeardSince<C>({ heardAt }: FullReplica<C>, server: ServerId, b
  * Whether compacting up to `index` would send a follower back to the start of a long snapshot. If that happened with
  * every compaction, the follower would never catch up.
  */
-export function isNeeded<C>(replica: FullReplica<C>, index: Index): boolean {
+export function isNeededByFollower<C>(replica: FullReplica<C>, index: Index): boolean {
   const { role, id, snapshot, matchIndex } = replica.node
   if (role !== "leader" || snapshot.data.length <= smallSnapshot) return false
+
   return Object.entries(matchIndex).some(
     ([peer, match]) => peer !== id && match < index && isHeardSince(replica, peer, replica.beats - longestSilence),
   )

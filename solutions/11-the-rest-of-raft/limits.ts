@@ -23,9 +23,12 @@ export function limited({ maxState, maxKeys }: Limits): StateMachine<MachineStat
         return refuse(state, tooMany(maxKeys))
       }
       if (request && isSlowSearch(state, request.command, maxState)) return refuse(state, tooSlow)
+
       const done = fullMachine.apply(state, command)
       const size = sizeOf(done.state.store)
       if (size <= maxState || size <= sizeOf(state.store)) return done
+
+      // The command has made the store too large, so it is undone.
       return { state: { ...withReply(done.state, request, tooLarge), store: state.store }, result: tooLarge }
     },
   }
@@ -37,7 +40,7 @@ function refuse(state: MachineState, result: RespValue): { readonly state: Machi
 }
 
 /** Serves a read. The new state is discarded, because even `applied` must be the same on all servers. */
-export function look(limits: Limits, state: MachineState, request: Request): RespValue {
+export function serveRead(limits: Limits, state: MachineState, request: Request): RespValue {
   return limited(limits).apply(state, toEntry(request)).result ?? error("ERR this is not a read")
 }
 

@@ -1,3 +1,5 @@
+/** An *order* is an operator's request to change the voters, or to transfer leadership. */
+
 import { isQuorum } from "#03-planning"
 import type { ServerId } from "../../projects/03-planning/contract.ts"
 import type { RespValue } from "../../projects/10-the-system/contract.ts"
@@ -25,28 +27,35 @@ export function decide<C>(options: ReplicaOptions, replica: FullReplica<C>, pend
   const { order, since } = pending
   const why = whyNot(options, replica, order)
   if (why !== undefined) return refuse(why)
+
   // A message that arrives before the next heartbeat may have been sent long before the order.
   const responds = (server: ServerId): boolean => server === node.id || isHeardSince(replica, server, since + 1)
   // A new server gets no vote until it has caught up (rule 21). One that caught up for an earlier change would get it
   // at once.
   const isAwaited = (server: ServerId): boolean => !node.voters.includes(server) && !node.matchIndex[server]
   const counts = (server: ServerId): boolean => responds(server) || isAwaited(server)
+
   const needed = order.type === "transferLeadership" ? [order.to] : order.voters
   if (!isQuorum({ ...node, voters: needed, oldVoters: [] }, counts)) {
     const silent = needed.filter((server) => !counts(server)).join(", ")
     return beats - since < patience ? null : refuse(`this cannot succeed while there is no response from ${silent}`)
   }
+
   if (order.type === "transferLeadership") return start(order, "started; run `leader` to see the current leader")
+
   const staying = order.voters.filter((server) => node.voters.includes(server))
   if (staying.length === 0 || staying.includes(node.id)) return start(order, "started; run `members` to check progress")
+
   // Without a successor, a removed leader's clients would wait forever (dissertation, 3.10 and 4.2.2).
   const [to] = staying.filter(responds).toSorted((a, b) => (node.matchIndex[b] ?? 0) - (node.matchIndex[a] ?? 0))
   if (to === undefined) {
     return beats - since < patience ? null : refuse(`no response from ${staying.join(", ")}, which would have to lead`)
   }
+
   const handOver = { type: "transferLeadership", to } as const
   const whyNotHandOver = whyNot(options, replica, handOver)
   if (whyNotHandOver !== undefined) return refuse(whyNotHandOver)
+
   const advice = `wait for ${to} to take over, then send this command to ${to}`
   return start(handOver, `${node.id} is the leader but is not on this list: ${advice}`)
 }
@@ -56,8 +65,12 @@ function whyNot<C>({ step, cluster }: ReplicaOptions, { node }: FullReplica<C>, 
   const named = order.type === "transferLeadership" ? [order.to] : order.voters
   const stranger = named.find((server) => !Object.hasOwn(cluster, server))
   if (stranger !== undefined) {
-    return `${stranger} is not in the cluster file, which listed ${Object.keys(cluster).join(", ")} when ${node.id} started. After editing the file, restart every server`
+    return (
+      `${stranger} is not in the cluster file, which listed ${Object.keys(cluster).join(", ")} ` +
+      `when ${node.id} started. After editing the file, restart every server`
+    )
   }
+
   // A change that replaces an earlier one causes a `declined` for that one (rule 21), so leave it out.
   const { effects } = step({ ...node, change: null }, order)
   return effects.find((effect) => effect.type === "declined")?.why

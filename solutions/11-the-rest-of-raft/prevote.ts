@@ -32,7 +32,8 @@ export const prevote: Part<PreVoteEvent> = {
     /**
      * Section 6: a server that has recently heard from a leader ignores vote requests and does not adopt their terms.
      */
-    loyal: (node, event) => (isAsking(event) && (node.role === "leader" || node.heard) ? { stop: true } : undefined),
+    loyal: (node, event) =>
+      isVoteRequest(event) && (node.role === "leader" || node.heard) ? { stop: true } : undefined,
 
     /**
      * Refuses a PreVote from an older term and tells the sender the current term. Project 7's rule does not handle this
@@ -44,7 +45,8 @@ export const prevote: Part<PreVoteEvent> = {
         : undefined,
 
     /** Before starting an election, a server asks whether it could win. Its term does not change. */
-    askFirst: (node, { type }) => (type === "electionTimeout" && node.role !== "leader" ? ask(node) : undefined),
+    askFirst: (node, { type }) =>
+      type === "electionTimeout" && node.role !== "leader" ? startPreVote(node) : undefined,
 
     /**
      * A leader steps down if it has not heard from a majority since the last timeout, as there may be another
@@ -52,6 +54,7 @@ export const prevote: Part<PreVoteEvent> = {
      */
     checkQuorum: (node, { type }) => {
       if (type !== "electionTimeout" || node.role !== "leader") return undefined
+
       const answers = isQuorum(node, (server) => server === node.id || node.active.includes(server))
       return answers ? { set: { active: [] } } : { stop: true, set: { role: "follower", leader: null } }
     },
@@ -63,7 +66,7 @@ export const prevote: Part<PreVoteEvent> = {
 
     PreVoteResponse: (node, { from, proposedTerm, voteGranted }) => {
       const { term, granted } = node.preVote
-      const counts = voteGranted && proposedTerm === term && isAsked(node) && !granted.includes(from)
+      const counts = voteGranted && proposedTerm === term && isPreVoting(node) && !granted.includes(from)
       return counts ? { set: { preVote: { term, granted: [...granted, from] } } } : undefined
     },
 
@@ -72,19 +75,22 @@ export const prevote: Part<PreVoteEvent> = {
     AppendEntries: hearLeader,
     InstallSnapshot: hearLeader,
     Confirm: hearLeader,
-    AppendEntriesResponse: noteAnswer,
-    InstallSnapshotResponse: noteAnswer,
-    ConfirmResponse: noteAnswer,
+    AppendEntriesResponse: markActive,
+    InstallSnapshotResponse: markActive,
+    ConfirmResponse: markActive,
   },
   rules: {
     stand: (node) =>
-      isAsked(node) && isQuorum(node, (server) => node.preVote.granted.includes(server)) ? standing(node) : undefined,
+      isPreVoting(node) && isQuorum(node, (server) => node.preVote.granted.includes(server))
+        ? startElection(node)
+        : undefined,
+
     /** A new leader starts with no replies and has a full timeout to collect them. */
     beginToCount: (node) => (node.role !== "leader" && node.active.length > 0 ? { set: { active: [] } } : undefined),
   },
 }
 
-function ask(node: FullNode): Verdict<FullNode, FullEffect> {
+function startPreVote(node: FullNode): Verdict<FullNode, FullEffect> {
   const term = node.currentTerm + 1
   const question = {
     type: "PreVote",
@@ -101,7 +107,7 @@ function ask(node: FullNode): Verdict<FullNode, FullEffect> {
   }
 }
 
-function standing(node: FullNode): Change<FullNode, FullEffect> {
+function startElection(node: FullNode): Change<FullNode, FullEffect> {
   const { set, effects = [] } = campaign(node)
   return { set: { ...set, preVote: { term: 0, granted: [] } }, effects }
 }
@@ -110,7 +116,7 @@ function standing(node: FullNode): Change<FullNode, FullEffect> {
  * Whether this server is running a pre-vote for the next term. If its term has since changed, the replies no longer
  * count.
  */
-function isAsked({ role, currentTerm, preVote }: FullNode): boolean {
+function isPreVoting({ role, currentTerm, preVote }: FullNode): boolean {
   return role !== "leader" && preVote.granted.length > 0 && preVote.term === currentTerm + 1
 }
 
@@ -130,12 +136,12 @@ function hearLeader(node: FullNode): Change<FullNode, FullEffect> | undefined {
   return { set: { heard: true, preVote: { term: 0, granted: [] } } }
 }
 
-function noteAnswer({ role, active }: FullNode, { from }: ToLeader): Change<FullNode, FullEffect> | undefined {
+function markActive({ role, active }: FullNode, { from }: ToLeader): Change<FullNode, FullEffect> | undefined {
   return role !== "leader" || active.includes(from) ? undefined : { set: { active: [...active, from] } }
 }
 
 /** Whether an event is a PreVote or a RequestVote, excluding vote requests made during a leadership transfer. */
-function isAsking(event: Typed): boolean {
+function isVoteRequest(event: Typed): boolean {
   if (event.type === "PreVote") return true
   return event.type === "RequestVote" && !("leadershipTransfer" in event && event.leadershipTransfer === true)
 }

@@ -7,13 +7,15 @@ import { bytesOf } from "../../projects/11-the-rest-of-raft/given/text.ts"
  * there is no way to tell where the next record starts, or whether there is one.
  */
 const headLength = 12
+const contentChecksumOffset = 4
+const headChecksumOffset = 8
 
-/** @param texts  the strings that make up the content */
+/** Returns a record whose content is these strings, one after the other. */
 export function toRecord(texts: readonly string[]): Uint8Array {
   const bytes = bytesOf(texts, headLength)
   bytes.writeUInt32LE(bytes.length - headLength, 0)
-  bytes.writeUInt32LE(crc32(bytes.subarray(headLength)), 4)
-  bytes.writeUInt32LE(crc32(bytes.subarray(0, 8)), 8)
+  bytes.writeUInt32LE(crc32(bytes.subarray(headLength)), contentChecksumOffset)
+  bytes.writeUInt32LE(crc32(bytes.subarray(0, headChecksumOffset)), headChecksumOffset)
   return bytes
 }
 
@@ -24,14 +26,17 @@ export interface Records {
 }
 
 /**
+ * Returns the contents of a file's complete records.
  * @param name  the file name, for error messages
  * @throws Error if the file is damaged
  */
 export function readRecords(bytes: Uint8Array, name: string): Records {
   const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   const texts: string[] = []
-  for (let at = 0; ;) {
-    const end = endOf(file, at)
+
+  let at = 0
+  for (;;) {
+    const end = recordEnd(file, at)
     if (end !== null && end <= file.length && isWhole(file, at)) {
       texts.push(file.toString("utf8", at + headLength, end))
       at = end
@@ -46,15 +51,16 @@ export function readRecords(bytes: Uint8Array, name: string): Records {
 }
 
 /** The end of the record that starts at `at`; null if its header is missing or damaged. */
-function endOf(file: Buffer, at: number): number | null {
+function recordEnd(file: Buffer, at: number): number | null {
   if (at + headLength > file.length) return null
-  if (crc32(file.subarray(at, at + 8)) !== file.readUInt32LE(at + 8)) return null
+  if (crc32(file.subarray(at, at + headChecksumOffset)) !== file.readUInt32LE(at + headChecksumOffset)) return null
   return at + headLength + file.readUInt32LE(at)
 }
 
 function isWhole(file: Buffer, at: number): boolean {
-  const end = endOf(file, at)
-  return end !== null && end <= file.length && crc32(file.subarray(at + headLength, end)) === file.readUInt32LE(at + 4)
+  const end = recordEnd(file, at)
+  if (end === null || end > file.length) return false
+  return crc32(file.subarray(at + headLength, end)) === file.readUInt32LE(at + contentChecksumOffset)
 }
 
 /**
@@ -63,6 +69,10 @@ function isWhole(file: Buffer, at: number): boolean {
  */
 function isTorn(file: Buffer, at: number, end: number | null): boolean {
   if (end !== null) return end >= file.length
-  for (let next = at + 1; next + headLength <= file.length; next++) if (isWhole(file, next)) return false
+
+  // The length is unreadable, so look for a later record at every position.
+  for (let next = at + 1; next + headLength <= file.length; next++) {
+    if (isWhole(file, next)) return false
+  }
   return true
 }

@@ -16,8 +16,8 @@ import type {
 import { isRead, orderIn, read, toEntry, write } from "../../projects/11-the-rest-of-raft/given/machine.ts"
 import { error, redirect, tell } from "../../projects/11-the-rest-of-raft/given/replies.ts"
 import { fewestKept, nextCheckpoint } from "./checkpoint.ts"
-import { isNeeded, notice } from "./followers.ts"
-import { limited, look } from "./limits.ts"
+import { isNeededByFollower, trackFollowers } from "./followers.ts"
+import { limited, serveRead } from "./limits.ts"
 import { decide } from "./orders.ts"
 import { connectionsOf, takeReads } from "./waiting-reads.ts"
 
@@ -47,13 +47,15 @@ export function handleAll<C>(
 ): FullHandled<C> {
   let current = replica
   const outputs: FullOutput<C>[] = []
-  const note = (handled: FullHandled<C>): void => {
+  const accumulate = (handled: FullHandled<C>): void => {
     current = handled.replica
     for (const output of handled.outputs) outputs.push(output)
   }
-  for (const input of grouped(replica, inputs)) note(handleOne(options, current, input))
-  note(carryOutOrder(options, current))
-  note(compact(options, current))
+
+  for (const input of groupRequests(replica, inputs)) accumulate(handleOne(options, current, input))
+  accumulate(carryOutOrder(options, current))
+  accumulate(compact(options, current))
+
   const before = replica.node
   const after = current.node
   const save: readonly FullOutput<C>[] = isSaved(before, after) ? [] : [{ type: "save", before, after }]
@@ -68,33 +70,39 @@ function isSaved(a: FullNode, b: FullNode): boolean {
 /** Consecutive requests of one kind. */
 interface Requests<C> {
   readonly type: "reads" | "writes"
-  readonly requests: Asked<C>[]
+  readonly requests: RequestInput<C>[]
 }
 
-type Single<C> = Exclude<FullInput<C>, Asked<C>> | { readonly type: "order"; readonly client: C; readonly order: Order }
+type Single<C> =
+  Exclude<FullInput<C>, RequestInput<C>> | { readonly type: "order"; readonly client: C; readonly order: Order }
 
 /**
+ * Groups consecutive reads, and consecutive writes, so that each group needs only one step.
  * A read counts as a write if an earlier request on its connection is in the log. Otherwise it could overtake that
  * request.
  */
-function grouped<C>(
+function groupRequests<C>(
   { service }: FullReplica<C>,
   inputs: readonly FullInput<C>[],
 ): readonly (Single<C> | Requests<C>)[] {
   const inLog = connectionsOf(service.waiting.map(({ proposal }) => proposal))
   const groups: (Single<C> | Requests<C>)[] = []
+
   for (const input of inputs) {
     if (input.type !== "request") {
       groups.push(input)
       continue
     }
+
     const order = orderIn(input.request)
     if (order) {
       groups.push({ type: "order", client: input.client, order })
       continue
     }
+
     const type = isRead(input.request) && !inLog.has(input.connection) ? "reads" : "writes"
     if (type === "writes" && input.connection !== undefined) inLog.add(input.connection)
+
     const last = groups.at(-1)
     if (last?.type === type) last.requests.push(input)
     else groups.push({ type, requests: [input] })
@@ -111,68 +119,87 @@ function handleOne<C>(
     case "writes":
       return propose(options, replica, input.requests)
     case "reads":
-      return ask(options, replica, input.requests)
+      return startRead(options, replica, input.requests)
     case "giveUp":
       return giveUp(replica, input.client)
     case "order":
-      return replica.order
-        ? { replica, outputs: [{ type: "reply", client: input.client, reply: error("ERR another order is waiting") }] }
-        : {
-            replica: { ...replica, order: { client: input.client, order: input.order, since: replica.beats } },
-            outputs: [],
-          }
+      return queueOrder(replica, input.client, input.order)
     default:
-      return take(options, notice(replica, input), input)
+      return runStep(options, trackFollowers(replica, input), input)
   }
 }
 
-type Asked<C> = Extract<FullInput<C>, { readonly type: "request" }>
+/** An operator's order waits until `carryOutOrder` can decide on it. Only one can wait at a time. */
+function queueOrder<C>(replica: FullReplica<C>, client: C, order: Order): FullHandled<C> {
+  if (replica.order) {
+    return { replica, outputs: [{ type: "reply", client, reply: error("ERR another order is waiting") }] }
+  }
+  return { replica: { ...replica, order: { client, order, since: replica.beats } }, outputs: [] }
+}
+
+type RequestInput<C> = Extract<FullInput<C>, { readonly type: "request" }>
 
 /**
  * Proposes all the commands together, so that they go to each follower in one message. Reads that are still waiting on
  * the same connections go into the log first. Otherwise they could see writes that were sent after them.
  */
-function propose<C>(options: ReplicaOptions, replica: FullReplica<C>, writes: readonly Asked<C>[]): FullHandled<C> {
+function propose<C>(
+  options: ReplicaOptions,
+  replica: FullReplica<C>,
+  writes: readonly RequestInput<C>[],
+): FullHandled<C> {
   const connections = connectionsOf(writes)
   const { taken, reads } = takeReads(replica.reads, ({ connection }) => connections.has(connection))
+
   const proposals = [...taken, ...writes]
   const commands = proposals.map(({ request }) => toEntry(request))
-  return take(options, { ...replica, reads }, { type: "proposeAll", commands }, proposals)
+  return runStep(options, { ...replica, reads }, { type: "proposeAll", commands }, proposals)
 }
 
 /**
  * Reads are not added to the log; they wait until Raft says that the state machine may be read. Raft sees reads that
  * arrive together as a single read, with the timestamp of the last one.
  */
-function ask<C>(options: ReplicaOptions, replica: FullReplica<C>, requests: readonly Asked<C>[]): FullHandled<C> {
+function startRead<C>(
+  options: ReplicaOptions,
+  replica: FullReplica<C>,
+  requests: readonly RequestInput<C>[],
+): FullHandled<C> {
   const asked = replica.asked + 1
   const reads = { ...replica.reads, [asked]: requests }
   const now = requests.every((each) => each.now !== undefined) ? requests.at(-1)?.now : undefined
-  return take(options, { ...replica, asked, reads }, { type: "read", read: asked, ...(now !== undefined && { now }) })
+  return runStep(
+    options,
+    { ...replica, asked, reads },
+    { type: "read", read: asked, ...(now !== undefined && { now }) },
+  )
 }
 
 /** Runs one Raft step and applies its effects to the state machine and the clients. */
-function take<C>(
+function runStep<C>(
   options: ReplicaOptions,
   replica: FullReplica<C>,
   event: FullEvent,
   proposals: readonly PendingRequest<C>[] = [],
 ): FullHandled<C> {
   const { state, effects } = options.step(replica.node, event)
+
   let current: FullReplica<C> = { ...replica, node: state }
   const outputs: FullOutput<C>[] = []
-  const note = (handled: FullHandled<C>): void => {
+  const accumulate = (handled: FullHandled<C>): void => {
     current = handled.replica
     for (const output of handled.outputs) outputs.push(output)
   }
+
   // A restored state machine replaces the old one, so only the effects after the last `restore` are applied to it.
   const restored = effects.findLastIndex(({ type }) => type === "restore")
   for (const effect of effects.slice(0, restored + 1)) {
-    if (effect.type === "restore") note(restore(current, effect.snapshot))
+    if (effect.type === "restore") accumulate(restore(current, effect.snapshot))
   }
-  note(apply(options, current, effects.slice(restored + 1), proposals))
+  accumulate(apply(options, current, effects.slice(restored + 1), proposals))
+
   for (const effect of effects) {
-    if (effect.type === "readable" || effect.type === "notReadable") note(answerRead(options, current, effect))
+    if (effect.type === "readable" || effect.type === "notReadable") accumulate(answerRead(options, current, effect))
     else for (const output of toOutput<C>(effect)) outputs.push(output)
   }
   return { replica: current, outputs }
@@ -184,12 +211,13 @@ function apply<C>(
   effects: readonly FullEffect[],
   proposals: readonly PendingRequest<C>[],
 ): FullHandled<C> {
-  const ours = effects.filter(concernsMachine)
-  if (ours.length === 0) return { replica, outputs: [] }
+  const machineEffects = effects.filter(concernsMachine)
+  if (machineEffects.length === 0) return { replica, outputs: [] }
+
   const machine = limited(options)
   let { service } = replica
   const outputs: FullOutput<C>[] = []
-  const note = (some: readonly ServedEffect[], proposal?: PendingRequest<C>): void => {
+  const serveEffects = (some: readonly ServedEffect[], proposal?: PendingRequest<C>): void => {
     const served = serve(machine, service, some, proposal)
     service = served.service
     for (const answer of served.answers) {
@@ -200,10 +228,13 @@ function apply<C>(
       })
     }
   }
+
   // First handle each proposal's `accepted` or `refused` effect in order, then the applied entries, which may include
   // those proposals.
-  for (const [i, answer] of ours.filter(({ type }) => type !== "apply").entries()) note([answer], proposals[i])
-  note(ours.filter(({ type }) => type === "apply"))
+  const decisions = machineEffects.filter(({ type }) => type !== "apply")
+  for (const [i, decision] of decisions.entries()) serveEffects([decision], proposals[i])
+  serveEffects(machineEffects.filter(({ type }) => type === "apply"))
+
   return { replica: { ...replica, service }, outputs }
 }
 
@@ -240,10 +271,11 @@ function answerRead<C>(options: ReplicaOptions, replica: FullReplica<C>, answer:
     replica.reads,
     ({ connection }, read) => read === answer.read || (read < answer.read && connections.has(connection)),
   )
+
   const outputs = taken.map(({ client, request }): FullOutput<C> => {
     const reply =
       answer.type === "readable"
-        ? look(options, replica.service.machine, request)
+        ? serveRead(options, replica.service.machine, request)
         : redirect(options.cluster, replica.node, answer.leader)
     return { type: "reply", client, reply }
   })
@@ -254,8 +286,9 @@ function carryOutOrder<C>(options: ReplicaOptions, replica: FullReplica<C>): Ful
   const { order } = replica
   const decision = order && decide(options, replica, order)
   if (!decision) return { replica, outputs: [] }
+
   const free = { ...replica, order: null }
-  const handled = decision.event ? take(options, free, decision.event) : { replica: free, outputs: [] }
+  const handled = decision.event ? runStep(options, free, decision.event) : { replica: free, outputs: [] }
   return { ...handled, outputs: [...handled.outputs, { type: "reply", client: order.client, reply: decision.reply }] }
 }
 
@@ -269,24 +302,31 @@ function giveUp<C>(replica: FullReplica<C>, client: C): FullHandled<C> {
   if (waiting.length === service.waiting.length && taken.length === 0 && order === replica.order) {
     return { replica, outputs: [] }
   }
+
   return {
     replica: { ...replica, reads, order, service: { ...service, waiting } },
     outputs: [{ type: "reply", client, reply: unknown }],
   }
 }
 
+/** For the sake of a follower that is catching up, the log may grow to this many times `compactAt`. */
+const maxLogFactor = 10
+
 /** Creates the snapshot from an earlier state, the checkpoint, so that some applied entries stay in the log. */
 function compact<C>(options: ReplicaOptions, old: FullReplica<C>): FullHandled<C> {
   const checkpoint = nextCheckpoint(options, old)
   const replica = checkpoint === old.checkpoint ? old : { ...old, checkpoint }
+
   const { lastApplied, log } = replica.node
-  const held = lastApplied - log.base.index
-  const isDue = held >= options.compactAt && lastApplied - checkpoint.index >= fewestKept(options)
+  const appliedInLog = lastApplied - log.base.index
+  const isDue = appliedInLog >= options.compactAt && lastApplied - checkpoint.index >= fewestKept(options)
   if (!isDue || checkpoint.index <= log.base.index) return { replica, outputs: [] }
-  const mayWait = held < 10 * options.compactAt
-  if (mayWait && isNeeded(replica, checkpoint.index)) return { replica, outputs: [] }
+
+  const mayWait = appliedInLog < maxLogFactor * options.compactAt
+  if (mayWait && isNeededByFollower(replica, checkpoint.index)) return { replica, outputs: [] }
+
   const data = write(checkpoint.machine)
-  return take(options, replica, { type: "compact", index: checkpoint.index, data })
+  return runStep(options, replica, { type: "compact", index: checkpoint.index, data })
 }
 
 function toOutput<C>(effect: FullEffect): readonly FullOutput<C>[] {

@@ -15,7 +15,7 @@ export const maxPart = 65_536
 
 type SnapshotEvent = Compact | InstallSnapshot | InstallSnapshotResponse | HeartbeatTimeout
 
-/** Section 7. */
+/** Section 7: replaces applied entries with a snapshot, and sends it in parts to followers that need those entries. */
 export const snapshots: Part<SnapshotEvent> = {
   name: "snapshots",
   guards: {
@@ -33,8 +33,9 @@ export const snapshots: Part<SnapshotEvent> = {
     compact: (node, { index, data }) => {
       const lastIncludedTerm = termAt(node.log, index)
       if (lastIncludedTerm === null || index <= node.log.base.index || index > node.lastApplied) return undefined
+
       const { configuration } = configurationAt(node, index)
-      return { set: behind(node, { lastIncludedIndex: index, lastIncludedTerm, configuration, data }) }
+      return { set: withSnapshot(node, { lastIncludedIndex: index, lastIncludedTerm, configuration, data }) }
     },
 
     /** Figure 13, receiver. As with AppendEntries, the sender is the leader and the election timer restarts. */
@@ -42,9 +43,11 @@ export const snapshots: Part<SnapshotEvent> = {
 
     InstallSnapshotResponse: (node, answer) => {
       if (!Object.hasOwn(node.nextIndex, answer.from)) return undefined // it has been removed since
+
       const installing = node.installing[answer.from]
       if (!isUnderWay(node, installing, answer.lastIncludedIndex)) return undefined
       if (answer.installed) return installed(node, answer.from, answer.lastIncludedIndex)
+
       // A probe travels behind its part. So if its reply says that the part is missing, the part was lost (rule 76).
       const isNews =
         answer.probe === undefined ? answer.received !== installing.offset : answer.probe === installing.sent
@@ -54,7 +57,7 @@ export const snapshots: Part<SnapshotEvent> = {
 
     /** Asks whether the current part has arrived. To send it again would fill a slow link with copies (rule 76). */
     heartbeatTimeout: (node) => {
-      const again = Object.entries(node.installing).filter(([peer]) => lacks(node, peer))
+      const again = Object.entries(node.installing).filter(([peer]) => needsSnapshot(node, peer))
       return node.role === "leader" && again.length > 0
         ? { effects: again.map(([peer, installing]) => probe(node, peer, installing)) }
         : undefined
@@ -64,9 +67,10 @@ export const snapshots: Part<SnapshotEvent> = {
     /** A follower that needs compacted entries is sent the latest snapshot, from the beginning. */
     beginToSend: (node) => {
       if (node.role !== "leader") return undefined
+
       const { lastIncludedIndex } = node.snapshot
       const peer = Object.keys(node.nextIndex).find(
-        (peer) => lacks(node, peer) && !isUnderWay(node, node.installing[peer], lastIncludedIndex),
+        (peer) => needsSnapshot(node, peer) && !isUnderWay(node, node.installing[peer], lastIncludedIndex),
       )
       return peer === undefined ? undefined : sendPart(node, peer, 0)
     },
@@ -74,12 +78,13 @@ export const snapshots: Part<SnapshotEvent> = {
 }
 
 /** Whether the next entry for `peer` has been compacted. */
-function lacks({ nextIndex, log }: FullNode, peer: ServerId): boolean {
+function needsSnapshot({ nextIndex, log }: FullNode, peer: ServerId): boolean {
   return (nextIndex[peer] ?? Number.POSITIVE_INFINITY) <= log.base.index
 }
 
 type Installing = FullNode["installing"][string]
 
+/** Whether this leader is sending its latest snapshot, and that is the one up to `lastIncludedIndex`. */
 function isUnderWay(
   { role, currentTerm, snapshot }: FullNode,
   installing: Installing | undefined,
@@ -135,20 +140,23 @@ function receive(node: FullNode, message: InstallSnapshot): Change<FullNode, Ful
   if (lastIncludedIndex <= node.commitIndex) {
     return { set: { ...heard, receiving: null }, effects: [timer, answer(0, true)] }
   }
-  const goesOn = node.receiving?.term === term && node.receiving.lastIncludedIndex === lastIncludedIndex
-  const before = goesOn ? node.receiving.data : ""
+
+  const isSameSnapshot = node.receiving?.term === term && node.receiving.lastIncludedIndex === lastIncludedIndex
+  const before = isSameSnapshot ? node.receiving.data : ""
   if (offset !== before.length) return { set: heard, effects: [timer, answer(before.length, false)] }
+
   const data = before + message.data
   if (!done) {
     const receiving = { term, lastIncludedIndex, data }
     return { set: { ...heard, receiving }, effects: [timer, answer(data.length, false)] }
   }
+
   const { lastIncludedTerm, configuration } = message
   const snapshot: Snapshot = { lastIncludedIndex, lastIncludedTerm, configuration, data }
   return {
     set: {
       ...heard,
-      ...behind(node, snapshot),
+      ...withSnapshot(node, snapshot),
       receiving: null,
       commitIndex: lastIncludedIndex,
       lastApplied: lastIncludedIndex,
@@ -172,7 +180,7 @@ function answerTo(node: FullNode, part: InstallSnapshot, received: number, insta
  * Returns the snapshot and the log that follows it. Entries after the snapshot are kept if they are consistent with
  * it, because they may already have been acknowledged.
  */
-function behind({ log }: FullNode, snapshot: Snapshot): Pick<FullNode, "log" | "snapshot"> {
+function withSnapshot({ log }: FullNode, snapshot: Snapshot): Pick<FullNode, "log" | "snapshot"> {
   const { lastIncludedIndex: index, lastIncludedTerm: term } = snapshot
   const entries = termAt(log, index) === term ? entriesFrom(log, index + 1) : []
   return { log: { base: { index, term }, entries }, snapshot }

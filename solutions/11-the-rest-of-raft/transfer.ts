@@ -9,7 +9,7 @@ import type {
 } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { send, type Part } from "../../projects/11-the-rest-of-raft/given/parts.ts"
 
-/** Section 3.10 of the dissertation. */
+/** Section 3.10 of the dissertation: a leader brings a successor up to date, and then tells it to start an election. */
 export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> = {
   name: "transfer",
   guards: {
@@ -32,6 +32,7 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
      */
     TimeoutNow: (node) => {
       if (node.role === "leader") return undefined
+
       const { set, effects = [] } = campaign(node)
       return { ...(set && { set }), effects: effects.map(flagged) }
     },
@@ -48,6 +49,7 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
       const { role, transfer, matchIndex, log, id, currentTerm } = node
       if (role !== "leader" || transfer === null || transfer.told) return undefined
       if (matchIndex[transfer.to] !== lastIndex(log)) return undefined
+
       const message = { type: "TimeoutNow", from: id, to: transfer.to, term: currentTerm } as const
       return { set: { transfer: { ...transfer, told: true }, toldIn: currentTerm }, effects: [send(message)] }
     },

@@ -12,9 +12,17 @@ export function takeReads<C>(
 ): { readonly taken: readonly PendingRequest<C>[]; readonly reads: Reads<C> } {
   const taken: PendingRequest<C>[] = []
   const reads: Record<number, PendingRequest<C>[]> = {}
+
   for (const [name, requests] of Object.entries(all)) {
     const read = Number(name)
-    for (const pending of requests) (isWanted(pending, read) ? taken : (reads[read] ??= [])).push(pending)
+    for (const pending of requests) {
+      if (isWanted(pending, read)) {
+        taken.push(pending)
+      } else {
+        reads[read] ??= []
+        reads[read].push(pending)
+      }
+    }
   }
   return { taken, reads }
 }
@@ -22,6 +30,6 @@ export function takeReads<C>(
 /** The connections that the given requests arrived on. */
 export function connectionsOf<C>(requests: readonly PendingRequest<C>[]): Set<number | undefined> {
   const connections = new Set(requests.map(({ connection }) => connection))
-  connections.delete(undefined) // such a request has a connection to itself
+  connections.delete(undefined) // requests without a connection do not share one
   return connections
 }

@@ -28,6 +28,7 @@ export function latest(log: Log, upTo: Index, above: Index = log.base.index): Fo
   for (let index = upTo; index > Math.max(above, log.base.index); index--) {
     const command = entryAt(log, index)?.command
     if (command === undefined || !isConfiguration(command)) continue
+
     const { voters, oldVoters } = command
     return { index, configuration: { voters, oldVoters } }
   }

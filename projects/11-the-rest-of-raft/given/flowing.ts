@@ -29,6 +29,7 @@ export function refusalIn(event: Typed): Refusal | undefined {
 
 // ---- You can stop reading here. ----
 
+/** Whether an event is an AppendEntriesResponse without success. */
 export function isRefusal(event: Typed): event is FullAppendEntriesResponse {
   return event.type === "AppendEntriesResponse" && "success" in event && event.success === false
 }
@@ -38,6 +39,7 @@ export function withRefusedIndex(step: FullStep): FullStep {
   return (node, event) => {
     const stepped = step(node, event)
     if (event.type !== "AppendEntries" || event.term < node.currentTerm) return stepped
+
     const effects = stepped.effects.map((effect): FullEffect =>
       effect.type === "send" && isRefusal(effect.message)
         ? { ...effect, message: { ...effect.message, refusedIndex: event.prevLogIndex } }

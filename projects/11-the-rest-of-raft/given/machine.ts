@@ -23,7 +23,7 @@ export function write(state: MachineState): string {
   return JSON.stringify(state)
 }
 
-const written = z.looseObject({
+const stateShape = z.looseObject({
   store: z.unknown(),
   applied: z.number(),
   opened: z.number(),
@@ -31,12 +31,16 @@ const written = z.looseObject({
 })
 
 function isState(value: unknown): value is MachineState {
-  return written.safeParse(value).success
+  return stateShape.safeParse(value).success
 }
 
-/** @throws Error if `data` was not produced by `write`. An empty string represents the initial state. */
+/**
+ * Returns the state in a snapshot's `data`. An empty string represents the initial state.
+ * @throws Error if `data` was not produced by `write`
+ */
 export function read(data: string): MachineState {
   if (data === "") return machine.initial
+
   const state: unknown = JSON.parse(data)
   if (isState(state)) return state
   throw new Error(`invalid machine state: ${data.slice(0, 80)}`)
@@ -55,6 +59,7 @@ export function isRead(request: Request): boolean {
  */
 export function orderIn(request: Request): Order | null {
   if (request.type !== "plain" || request.command.name !== "RAFT") return null
+
   const [what, ...servers] = request.command.args
   if (what === "members") return { type: "changeMembership", voters: servers }
   return what === "transfer" ? { type: "transferLeadership", to: servers[0] ?? "" } : null
@@ -65,6 +70,7 @@ export function hasCommand(command: Json): command is Json & Extract<Request, { 
   return typeof command === "object" && command !== null && "command" in command
 }
 
+/** Returns a request as the `command` of a log entry. */
 export function toEntry(request: Request): Json {
   return "command" in request ? { ...request, command: { ...request.command } } : request
 }

@@ -10,7 +10,10 @@ export function firstSaved(voters: readonly ServerId[]): Saved {
   return { currentTerm: 0, votedFor: null, log: emptyLog, snapshot }
 }
 
-/** All entries that a snapshot replaces are committed and applied (section 7). */
+/**
+ * Returns a server that has just started from its saved state. All entries that a snapshot replaces are committed and
+ * applied (section 7).
+ */
 export function startNode(id: ServerId, saved: Saved): FullNode {
   const { lastIncludedIndex } = saved.snapshot
   const { index, configuration } = configurationAt(saved)

@@ -1,3 +1,5 @@
+/** Given. Small pieces that several chapters use. */
+
 import { lastIndex, lastTerm, appendNewCommand } from "#04-the-log"
 import type { Feature, Typed } from "../../03-planning/contract.ts"
 import type { FullEffect, FullMessage, FullNode } from "../contract.ts"
@@ -20,6 +22,7 @@ export const ownEntry: Part<never> = {
   },
 }
 
+/** Wraps a message in the effect that sends it. */
 export function send(message: FullMessage): FullEffect {
   return { type: "send", message }
 }

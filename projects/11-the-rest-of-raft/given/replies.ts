@@ -17,9 +17,13 @@ export function tell<C>(cluster: Cluster, node: RaftNode, answer: Answer<C, Resp
   }
 }
 
+/**
+ * The reply of a server that is not the leader: `MOVED` with the leader's address, or `CLUSTERDOWN` if none is known.
+ */
 export function redirect(cluster: Cluster, { id, currentTerm }: RaftNode, leader: ServerId | null): RespValue {
   const member = leader !== null && leader !== id ? cluster[leader] : undefined
   if (!member) return error(`CLUSTERDOWN no leader is known to ${id} in term ${String(currentTerm)}`)
+
   const { host, port } = member.client
   return error(`MOVED 0 ${host.includes(":") ? `[${host}]` : host}:${String(port)}`)
 }

@@ -1,11 +1,10 @@
-import { machine } from "#10-the-system"
-import type { Command, MachineState } from "../../10-the-system/contract.ts"
-
 /**
  * Given. Measures a store, whatever its structure. A state never changes, and a new state shares most of its parts with
  * the one before. So each function here looks only at what differs from the value that it measured last, and measuring
  * after a write costs less than the write.
  */
+import { machine } from "#10-the-system"
+import type { Command, MachineState } from "../../10-the-system/contract.ts"
 
 /** Returns the length of a value as JSON, in characters. */
 export const sizeOf = measure(
@@ -30,11 +29,14 @@ export function keysIn(store: unknown): number {
 export function isSlowSearch(state: MachineState, { name, args }: Command, maxState: number): boolean {
   const [pattern = ""] = args
   if (name.toUpperCase() !== "KEYS" || !pattern.includes("*")) return false
+
   const tries = pattern.length - pattern.indexOf("*") - 1
   if (tries * sizeOf(state.store) <= maxState) return false // this saves listing the keys
+
   const { result } = machine.apply(state, { type: "plain", command: { name, args: ["*"] } })
   const keys = result?.type === "array" ? result.items : []
-  return tries * keys.reduce((sum, key) => sum + (key.type === "bulk" ? key.value.length : 0), 0) > maxState
+  const totalKeyLength = keys.reduce((sum, key) => sum + (key.type === "bulk" ? key.value.length : 0), 0)
+  return tries * totalKeyLength > maxState
 }
 
 /**
@@ -46,16 +48,25 @@ function measure(
   ofPlain: (value: unknown) => number,
   ofContainer: (parts: number) => number,
 ): (value: unknown) => number {
-  const own = (value: unknown, parts: readonly unknown[] | null): number =>
-    parts ? ofContainer(parts.length) : value === undefined ? 0 : ofPlain(value)
+  /** The number for a value itself, without its parts. */
+  const own = (value: unknown, parts: readonly unknown[] | null): number => {
+    if (parts) return ofContainer(parts.length)
+    return value === undefined ? 0 : ofPlain(value)
+  }
+
+  /** How much larger the number for `after` is than that for `before`. Parts that they share are skipped. */
   const growth = (before: unknown, after: unknown): number => {
     const old = partsOf(before)
     const parts = partsOf(after)
+
     let sum = own(after, parts) - own(before, old)
     const count = Math.max(old?.length ?? 0, parts?.length ?? 0)
-    for (let i = 0; i < count; i++) if (old?.[i] !== parts?.[i]) sum += growth(old?.[i], parts?.[i])
+    for (let i = 0; i < count; i++) {
+      if (old?.[i] !== parts?.[i]) sum += growth(old?.[i], parts?.[i])
+    }
     return sum
   }
+
   let last: unknown
   let total = 0
   return (value) => {

@@ -1,3 +1,5 @@
+/** Given. Turns entries into JSON and bytes, with as little copying as possible. */
+
 import type { Entry } from "../../03-planning/contract.ts"
 
 const texts = new WeakMap<Entry, string>()
@@ -9,6 +11,7 @@ const texts = new WeakMap<Entry, string>()
 export function entryText(entry: Entry): string {
   const known = texts.get(entry)
   if (known !== undefined) return known
+
   const text = JSON.stringify(entry)
   texts.set(entry, text)
   return text
@@ -24,7 +27,10 @@ export function noteText(entry: Entry, text: string | undefined): void {
  * @param before  how many bytes to reserve at the start
  */
 export function bytesOf(texts: readonly string[], before = 0): Buffer {
-  const bytes = Buffer.alloc(texts.reduce((length, text) => length + Buffer.byteLength(text), before))
-  texts.reduce((at, text) => at + bytes.write(text, at), before)
+  const length = texts.reduce((sum, text) => sum + Buffer.byteLength(text), before)
+  const bytes = Buffer.alloc(length)
+
+  let offset = before
+  for (const text of texts) offset += bytes.write(text, offset)
   return bytes
 }

@@ -11,7 +11,7 @@ import type {
   Saved,
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Directory } from "../../../projects/11-the-rest-of-raft/given/internal/members/directory.ts"
-import { found } from "../../../projects/11-the-rest-of-raft/given/internal/members/founding.ts"
+import { tryToFound } from "../../../projects/11-the-rest-of-raft/given/internal/members/founding.ts"
 import { Gate, type Stamped } from "../../../projects/11-the-rest-of-raft/given/internal/members/gate.ts"
 import type { Identity } from "../../../projects/11-the-rest-of-raft/given/internal/members/identity.ts"
 
@@ -252,7 +252,7 @@ export class GateSimulation {
 
   #put(server: Server, input: FullInput<number>): void {
     const { folder, gate, directory } = server
-    const first = found(gate, directory, server.replica.node)
+    const first = tryToFound(gate, directory, server.replica.node)
     if (first) {
       folder.saved = first
       server.replica = this.#replicaOn(folder)

@@ -2,7 +2,7 @@
 import { beforeAll, expect, test } from "vitest"
 import type { Project } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Directory } from "../../../projects/11-the-rest-of-raft/given/internal/members/directory.ts"
-import { describeWait, found } from "../../../projects/11-the-rest-of-raft/given/internal/members/founding.ts"
+import { describeWait, tryToFound } from "../../../projects/11-the-rest-of-raft/given/internal/members/founding.ts"
 import { Gate, type Stamped } from "../../../projects/11-the-rest-of-raft/given/internal/members/gate.ts"
 import type { ClusterId } from "../../../projects/11-the-rest-of-raft/given/internal/members/identity.ts"
 import { withNames } from "../../../projects/11-the-rest-of-raft/given/internal/members/names.ts"
@@ -71,7 +71,7 @@ test("a cluster begins when all founders are in none, and until then they say fo
   const n1 = serverOf("n1", null)
   const n2 = serverOf("n2", null)
   const tryToBegin = ({ gate, directory, node }: typeof n1) =>
-    found(gate, directory, node)?.log.entries ?? describeWait(gate, directory, node)
+    tryToFound(gate, directory, node)?.log.entries ?? describeWait(gate, directory, node)
   expect(tryToBegin(n1)).toContain("n1 is waiting for n2, n3:")
   n1.hear("n2", null)
   n2.hear("n1", null)

@@ -15,9 +15,11 @@ export function initialNode(id: ServerId, servers: readonly ServerId[]): FullNod
   return startNode(id, firstSaved(servers.slice(0, 3)))
 }
 
+/** Handles one event. A proposal that spells out a request, such as `compact`, counts as that request. */
 export function step(node: FullNode, event: FullEvent): Stepped<FullNode, FullEffect> {
-  const meant = event.type === "propose" ? asked(node, event) : event
-  return (involvesReads(node, meant) ? withReads : withoutReads)(node, meant)
+  const parsed = event.type === "propose" ? parseRequest(node, event) : event
+  const chosenStep = involvesReads(node, parsed) ? withReads : withoutReads
+  return chosenStep(node, parsed)
 }
 
 /** Returns the state after a crash. The snapshot is also persistent. */
@@ -33,7 +35,7 @@ function involvesReads({ reading }: FullNode, { type }: FullEvent): boolean {
   return ["read", "Confirm", "ConfirmResponse"].includes(type) || reading.round > 0 || reading.waiting.length > 0
 }
 
-function asked({ lastApplied }: FullNode, event: Extract<FullEvent, { type: "propose" }>): FullEvent {
+function parseRequest({ lastApplied }: FullNode, event: Extract<FullEvent, { type: "propose" }>): FullEvent {
   const [word, ...rest] = typeof event.command === "string" ? event.command.split(" ") : []
   if (word === "members") return { type: "changeMembership", voters: rest }
   if (word === "read") return { type: "read", read: Number(rest[0] ?? 0) }

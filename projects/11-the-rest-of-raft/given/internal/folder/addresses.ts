@@ -1,12 +1,14 @@
 /**
- * Given. A folder serves only at its own addresses. The gate keeps a server on another cluster's folder away from the
- * other servers, but not from clients: if it is that cluster's only voter, it would answer their reads and acknowledge
- * their writes.
+ * Given. A server's folder records the addresses that the server listens on, and may be used only with those. This
+ * catches a server that was started on a folder of another cluster. Other servers would ignore it (see
+ * `../members/gate.ts`), but clients would not: if it is that cluster's only voter, it would answer their reads and
+ * acknowledge their writes.
  */
 import type { Address } from "../../../../10-the-system/contract.ts"
 import type { FullServerOptions } from "../../../contract.ts"
 import type { Identity } from "../members/identity.ts"
 
+/** The options that say where a server listens. */
 export type Place = Pick<FullServerOptions, "cluster" | "id" | "hasMoved">
 
 type Addresses = NonNullable<Identity["addresses"]>
@@ -20,6 +22,7 @@ export function withAddresses(identity: Identity, where: string, place: Place): 
   const { id, hasMoved = false } = place
   const addresses = addressesOf(place)
   if (!identity.addresses) return { ...identity, addresses }
+
   const before = describe(identity.addresses)
   const now = describe(addresses)
   if (before === now && hasMoved) {
@@ -29,9 +32,11 @@ export function withAddresses(identity: Identity, where: string, place: Place): 
   }
   if (before !== now && !hasMoved) {
     throw new Error(
-      `${where} belongs at ${before}, not at ${now}, so it may be from another cluster. Check --data and --cluster. If ${id} has really changed its address, start it once with --moved`,
+      `${where} belongs at ${before}, not at ${now}, so it may be from another cluster. ` +
+        `Check --data and --cluster. If ${id} has really changed its address, start it once with --moved`,
     )
   }
+
   return hasMoved ? { ...identity, addresses } : identity
 }
 

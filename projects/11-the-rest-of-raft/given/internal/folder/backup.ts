@@ -1,3 +1,7 @@
+/**
+ * Given. A backup is one file: a line with a checksum, then the state machine's state. It has no votes and no log, so
+ * it cannot be mistaken for a server's folder. Restoring it begins another cluster.
+ */
 import { lastIndex, lastTerm } from "#04-the-log"
 import { createHash } from "node:crypto"
 import { once } from "node:events"
@@ -12,11 +16,6 @@ import { newMember } from "../members/names.ts"
 import { firstSaved, startNode } from "../../node.ts"
 import { readOwnDisk, type Beginning } from "./own-disk.ts"
 
-/**
- * Given. A backup is one file: a line with a checksum, then the state machine's state. It has no votes and no log, so
- * it cannot be mistaken for a server's folder. Restoring it begins another cluster.
- */
-
 const heading = (data: string): string => `raft backup ${createHash("sha256").update(data).digest("hex")}\n`
 
 /**
@@ -27,20 +26,24 @@ export async function backUp(code: ServerCode, options: ServerOptions, file: str
   const { cluster, id, data, log = () => undefined } = options
   const taken = [file, draftOf(file)].find((path) => existsSync(path))
   if (taken !== undefined) throw new Error(`${taken} already exists: choose another name for the backup`)
+
   const saved = await readOwnDisk({ openStorage: code.openStorage, data, id, log })
   if (lastIndex(saved.log) === 0) {
     throw new Error(`${id} has no entries yet, so a backup would be empty. Back up the leader`)
   }
+
   // The server does not know which of its entries are committed. Any of them may have been acknowledged, so all are
   // applied.
   const node = { ...startNode(id, saved), commitIndex: lastIndex(saved.log) }
-  const means = { ...limits, step: code.stepWith([]), cluster, compactAt: Number.POSITIVE_INFINITY }
-  const { replica } = code.handleAll(means, code.startFullReplica(node), [{ type: "heartbeatTimeout" }])
+  const replicaOptions = { ...limits, step: code.stepWith([]), cluster, compactAt: Number.POSITIVE_INFINITY }
+  // Any input makes the replica apply what is committed.
+  const { replica } = code.handleAll(replicaOptions, code.startFullReplica(node), [{ type: "heartbeatTimeout" }])
+
   const state = write(replica.service.machine)
   replaceText(file, heading(state) + state)
-  log(
-    `${file} has ${id}'s state up to entry ${String(node.commitIndex)}, which is from term ${String(lastTerm(node.log))}`,
-  )
+
+  const term = lastTerm(node.log)
+  log(`${file} has ${id}'s state up to entry ${String(node.commitIndex)}, which is from term ${String(term)}`)
 }
 
 /**
@@ -51,17 +54,23 @@ export async function restoreFrom(file: string, { cluster, id }: ServerOptions):
   for (const [other, { client }] of Object.entries(cluster)) {
     if (other !== id && (await isListening(client))) {
       throw new Error(
-        `${other} is still running, so the cluster may still have writes that the backup lacks. If only ${id}'s folder is lost, do not restore. ${adviceFor(id)} To discard everything since the backup, stop all servers first: see "Backup and restore".`,
+        `${other} is still running, so the cluster may still have writes that the backup lacks. ` +
+          `If only ${id}'s folder is lost, do not restore. ${adviceFor(id)} ` +
+          `To discard everything since the backup, stop all servers first: see "Backup and restore".`,
       )
     }
   }
+
   const text = readText(file)
   const state = text.slice(text.indexOf("\n") + 1)
   if (!text.startsWith(heading(state))) throw new Error(`${file} is damaged, or was not written by --backup`)
+
   const machine = read(state)
-  // Clients may still use sessions that were opened after the backup. No such name may be given out again, and only the
-  // clock knows how much has happened since.
-  const data = write({ ...machine, sessions: {}, opened: Math.max(machine.opened, 1_000 * Date.now()) })
+  // Clients may still use sessions that were opened after the backup, so their numbers must not be given out again. The
+  // counter therefore jumps to the time in microseconds, which grows faster than sessions can be opened.
+  const opened = Math.max(machine.opened, 1_000 * Date.now())
+  const data = write({ ...machine, sessions: {}, opened })
+
   const member = newMember(id)
   const { snapshot } = firstSaved([member])
   const restored = {

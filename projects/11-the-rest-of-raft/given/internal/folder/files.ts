@@ -3,6 +3,7 @@ import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync
 import { dirname } from "node:path"
 import { withPathInErrors, syncFolder } from "../../../../10-the-system/given/internal/sync-folder.ts"
 
+/** Reads a whole file as UTF-8. */
 export function readText(file: string): string {
   return withPathInErrors(file, () => readFileSync(file, "utf8"))
 }
@@ -22,6 +23,7 @@ export function replaceText(file: string, text: string): void {
   } finally {
     closeSync(handle)
   }
+
   renameSync(draft, file)
   syncFolder(dirname(file))
 }

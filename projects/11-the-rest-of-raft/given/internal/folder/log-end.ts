@@ -12,13 +12,15 @@ import { withNames } from "../members/names.ts"
 
 export const logEndName = ".log-end"
 
-function endOf({ currentTerm, votedFor, log }: Saved): string {
+function describeEnd({ currentTerm, votedFor, log }: Saved): string {
   const entry = `entry ${String(lastIndex(log))} from term ${String(lastTerm(log))}`
-  return `${entry}, and ${votedFor === null ? "no vote" : `a vote for ${votedFor}`} in term ${String(currentTerm)}`
+  const vote = votedFor === null ? "no vote" : `a vote for ${votedFor}`
+  return `${entry}, and ${vote} in term ${String(currentTerm)}`
 }
 
+/** Writes the note into the folder `where`, and returns once it is on disk. */
 export function noteEnd(where: string, saved: Saved): void {
-  replaceText(join(where, logEndName), endOf(saved))
+  replaceText(join(where, logEndName), describeEnd(saved))
 }
 
 /**
@@ -28,13 +30,14 @@ export function noteEnd(where: string, saved: Saved): void {
 export function requireEnd(where: string, saved: Saved): void {
   const file = join(where, logEndName)
   if (!existsSync(file)) return
+
   const noted = readText(file)
-  const found = endOf(saved)
+  const found = describeEnd(saved)
   if (found !== noted) {
-    throw new Error(
-      `${where} has lost the end of its log. ${withNames(`When the server stopped, it had ${noted}. Now it has ${found}`)}`,
-    )
+    const difference = withNames(`When the server stopped, it had ${noted}. Now it has ${found}`)
+    throw new Error(`${where} has lost the end of its log. ${difference}`)
   }
+
   rmSync(file)
   syncFolder(where)
 }

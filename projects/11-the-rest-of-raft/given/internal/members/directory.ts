@@ -25,7 +25,7 @@ export class Directory {
 
   constructor(options: DirectoryOptions) {
     this.#options = options
-    this.#locate(options.gate.identity.member)
+    this.#addAddress(options.gate.identity.member)
   }
 
   get names(): readonly string[] {
@@ -53,23 +53,29 @@ export class Directory {
     const { member, cluster } = gate.identity
     const heard = [...this.#heard.values()].filter((stamp) => !areStrangers(cluster, stamp.cluster))
     const known = [member, ...heard.map(({ from }) => from), ...node().voters]
+
     const found = known.find((each) => each === word || nameOf(each) === word)
-    return found !== undefined && this.#locate(found) ? found : undefined
+    if (found === undefined) return undefined
+
+    const hasAddress = this.#addAddress(found)
+    return hasAddress ? found : undefined
   }
 
   /**
-   * Call this regularly. Followers send each other nothing else, and nobody sends anything to a server that is no
-   * member yet.
+   * Tells all other servers which member runs here. Call this regularly: followers send each other nothing else, and
+   * nobody sends anything to a server that is no member yet.
    */
   greet(): void {
     const { gate, node, send } = this.#options
     const { member, cluster } = gate.identity
     const { role, voters } = node()
+
     const from = nameOf(member)
     const stamp = { cluster, from: member, to: null }
     for (const to of this.names) {
       if (to !== from) send({ type: "Hello", from, to, stamp, voters: role === "leader" ? voters : [] })
     }
+
     for (const name of voters.map(nameOf).filter((each) => !this.names.includes(each))) {
       this.report(
         `${name} is a voter, but was not in the cluster file when ${from} started. Add it, and restart ${from}`,
@@ -82,7 +88,8 @@ export class Directory {
     const { member, cluster } = this.#options.gate.identity
     const { from, to, stamp } = packet
     this.#heard.set(from, stamp)
-    this.#locate(stamp.from)
+    this.#addAddress(stamp.from)
+
     if (areStrangers(cluster, stamp.cluster)) {
       this.report(describeStrangers(to, from))
     } else if (packet.type === "Hello" && packet.voters.length > 0 && !packet.voters.includes(member)) {
@@ -100,8 +107,9 @@ export class Directory {
    * Adds a member to `addresses`.
    * @returns whether its name is in the cluster file
    */
-  #locate(member: ServerId): boolean {
+  #addAddress(member: ServerId): boolean {
     if (Object.hasOwn(this.#addresses, member)) return true
+
     const [, address] = Object.entries(this.#options.clusterFile).find(([name]) => name === nameOf(member)) ?? []
     if (address) this.#addresses = { ...this.#addresses, [member]: address }
     return address !== undefined
@@ -109,12 +117,20 @@ export class Directory {
 }
 
 function describeNonVoter(name: string, voters: readonly string[]): string {
-  return voters.includes(name)
-    ? `${name} has no vote, because the voter ${name} has another folder. Check --data. If that folder is lost, send this to the leader: RAFT members ${voters.join(" ")}`
-    : `${name} is not a voter. To make it one, send this to the leader: RAFT members ${[...voters, name].join(" ")}`
+  if (!voters.includes(name)) {
+    return `${name} is not a voter. To make it one, send this to the leader: RAFT members ${[...voters, name].join(" ")}`
+  }
+  return (
+    `${name} has no vote, because the voter ${name} has another folder. Check --data. ` +
+    `If that folder is lost, send this to the leader: RAFT members ${voters.join(" ")}`
+  )
 }
 
 /** Only the operator knows which of the two clusters is the right one, so neither server stops. */
 function describeStrangers(name: string, other: string): string {
-  return `${name} and ${other} are from different clusters, so they ignore each other, but clients can reach both. Check the --data of both, and stop the one on the wrong folder. If that folder is from before a restore, move it out of the way, and start its server with --join`
+  return (
+    `${name} and ${other} are from different clusters, so they ignore each other, but clients can reach both. ` +
+    "Check the --data of both, and stop the one on the wrong folder. " +
+    "If that folder is from before a restore, move it out of the way, and start its server with --join"
+  )
 }

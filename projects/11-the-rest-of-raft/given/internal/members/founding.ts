@@ -16,10 +16,13 @@ import { nameOf } from "./names.ts"
  * Begins a cluster, if that is up to this server and the time has come.
  * @returns what it must save, and then start from
  */
-export function found(gate: Gate, directory: Directory, node: FullNode): Saved | null {
+export function tryToFound(gate: Gate, directory: Directory, node: FullNode): Saved | null {
   const { member, founders } = gate.identity
   if (!isWaiting(gate.identity, node) || firstOf(founders) !== nameOf(member)) return null
-  if (othersOf(gate.identity).some((name) => directory.lastHeardFrom(name)?.cluster !== null)) return null
+
+  const isInNoCluster = (name: string): boolean => directory.lastHeardFrom(name)?.cluster === null
+  if (!othersOf(gate.identity).every(isInNoCluster)) return null
+
   gate.enter({ founder: member })
   const voters = founders.flatMap((name) => directory.find(name) ?? [])
   const term = node.currentTerm + 1
@@ -30,17 +33,22 @@ export function found(gate: Gate, directory: Directory, node: FullNode): Saved |
 /** @returns for whom this server is waiting, or null unless it is a founder that waits */
 export function describeWait({ identity }: Gate, directory: Directory, node: FullNode): string | null {
   if (!isWaiting(identity, node)) return null
+
   const name = nameOf(identity.member)
-  const first = firstOf(identity.founders)
   const taken = othersOf(identity).find((other) => directory.lastHeardFrom(other)?.cluster)
   if (taken !== undefined) return `${name} is waiting for a leader, since ${taken} is in a cluster already`
+
   const silent = othersOf(identity).filter((other) => !directory.lastHeardFrom(other))
   if (silent.length > 0) {
     return `${name} is waiting for ${silent.join(", ")}: a new cluster begins when all its voters are running`
   }
-  return first === name
-    ? null
-    : `${name} is waiting for ${first} to begin the cluster. Check that ${first} was first started with --new and the same --voters`
+
+  const first = firstOf(identity.founders)
+  if (first === name) return null
+  return (
+    `${name} is waiting for ${first} to begin the cluster. ` +
+    `Check that ${first} was first started with --new and the same --voters`
+  )
 }
 
 /** A founder that has entered its own cluster, and crashed before it saved entry 1, is still waiting. */

@@ -55,6 +55,7 @@ export class Gate {
     const from = nameOf(message.from)
     const to = nameOf(message.to)
     if (to === from) return // the member that this one replaces is not running
+
     const stamp = { cluster: this.#identity.cluster, from: message.from, to: message.to }
     this.#options.send({ stamp, ...message, from, to }) // several times faster than with the spread first
   }
@@ -63,8 +64,11 @@ export class Gate {
   receive({ stamp, ...message }: Stamped): FullMessage | null {
     const { member, cluster } = this.#identity
     if (message.type === "Hello" || stamp.to !== member || areStrangers(cluster, stamp.cluster)) return null
+
+    // A member that is in no cluster yet joins that of the first leader that sends it a log.
     const bringsLog = message.type === "AppendEntries" || message.type === "InstallSnapshot"
     if (cluster === null && stamp.cluster !== null && bringsLog) this.enter(stamp.cluster)
+
     return { ...message, from: stamp.from, to: member }
   }
 }

@@ -10,7 +10,7 @@ export function namedEngine(engine: Closable): Closable {
   let last = { node: engine.node, named: namedNode(engine.node) }
   return {
     get node() {
-      // Every client's command asks for the node.
+      // The result is cached, because every client's command asks for the node.
       if (last.node !== engine.node) last = { node: engine.node, named: namedNode(engine.node) }
       return last.named
     },
@@ -43,6 +43,7 @@ function namedNode(node: RaftNode): RaftNode {
 
 function namedEntry(entry: Entry): Entry {
   if (!isConfiguration(entry.command)) return entry
+
   const { type, voters, oldVoters } = entry.command
   const format = (member: ServerId): string => formatMember(member, [...voters, ...oldVoters])
   return { ...entry, command: { type, voters: voters.map(format), oldVoters: oldVoters.map(format) } }

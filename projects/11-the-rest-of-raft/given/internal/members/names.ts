@@ -5,8 +5,10 @@
 import { randomBytes } from "node:crypto"
 import type { ServerId } from "../../../../03-planning/contract.ts"
 
+/** Makes an id that no member has had before. */
 export const newMember = (name: string): ServerId => `${name}@${randomBytes(4).toString("hex")}`
 
+/** Returns the part of an id before the `@`. */
 export const nameOf = (member: ServerId): string => member.slice(0, member.lastIndexOf("@"))
 
 /** Returns a name that occurs more than once, if there is one. */
@@ -19,6 +21,7 @@ export function formatMember(member: ServerId, among: readonly ServerId[]): stri
   return among.some((other) => other !== member && nameOf(other) === name) ? member : name
 }
 
+/** Finds ids in a text. */
 const anyMember = /[^\s"(]+@[0-9a-f]{8}\b/g
 
 /** Applies `formatMember` to the ids in a message. The replica writes its messages with the ids that it knows. */

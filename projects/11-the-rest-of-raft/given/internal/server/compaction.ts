@@ -10,13 +10,20 @@ const longestLog = 16 * 1024 * 1024
 const fewestEntries = 2_000
 const mostEntries = 20_000
 
+/** The size of an entry is estimated from this many of the latest ones. */
+const sampleSize = 8
+
 /**
  * Given. Returns the default for `compactAt`. A snapshot always contains the whole state, so compaction waits until the
  * log is as long as the snapshot. This way, the total cost of snapshots is at most twice the data that would be written
  * anyway (section 7).
  */
 export function worthCompacting({ snapshot, log }: Pick<FullNode, "snapshot" | "log">): number {
-  const last = log.entries.slice(-8)
-  const average = last.reduce((length, entry) => length + entryText(entry).length, 1) / Math.max(1, last.length)
-  return Math.ceil(Math.min(Math.max(fewestEntries, snapshot.data.length / average), longestLog / average, mostEntries))
+  const sample = log.entries.slice(-sampleSize)
+  const sampleLength = sample.reduce((length, entry) => length + entryText(entry).length, 1) // never 0
+  const entryLength = sampleLength / Math.max(1, sample.length)
+
+  const wanted = Math.max(fewestEntries, snapshot.data.length / entryLength)
+  const allowed = Math.min(longestLog / entryLength, mostEntries)
+  return Math.ceil(Math.min(wanted, allowed))
 }

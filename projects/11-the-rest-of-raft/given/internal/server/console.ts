@@ -18,19 +18,20 @@ export function fullCommands(engine: Operated, directory: Directory): ConsoleCom
   const order = (what: string, ...words: readonly string[]): Promise<string> | string => {
     const unknown = words.find((word) => directory.find(word) === undefined)
     if (unknown !== undefined) return `refused: ${describeUnknown(unknown, engine.node, directory)}`
+
     const members = words.flatMap((word) => directory.find(word) ?? [])
     // Only one member can run under a name, so a second one would be a voter that is always down.
     const twice = repeatedIn(members.map(nameOf))
     if (twice !== undefined) return `refused: ${twice} is listed twice. List each server once`
+
     const args = [what, ...members]
     return new Promise((resolve) => {
       engine.request({ type: "plain", command: { name: "RAFT", args } }, (reply) => {
-        const text = withNames("value" in reply ? reply.value : "")
-        // After UNKNOWN, the change may still happen.
-        resolve(reply.type === "error" && !text.startsWith("UNKNOWN") ? `refused: ${text.replace(/^ERR /, "")}` : text)
+        resolve(formatReply(reply))
       })
     })
   }
+
   return {
     members: {
       usage: "members [<server>...]",
@@ -47,15 +48,26 @@ export function fullCommands(engine: Operated, directory: Directory): ConsoleCom
       help: "how many entries the snapshot replaces, and its size",
       run: () => {
         const { lastIncludedIndex, lastIncludedTerm, data } = engine.node.snapshot
-        return `up to entry ${String(lastIncludedIndex)} of term ${String(lastIncludedTerm)}, ${String(data.length)} characters`
+        const lastEntry = `entry ${String(lastIncludedIndex)} of term ${String(lastIncludedTerm)}`
+        return `up to ${lastEntry}, ${String(data.length)} characters`
       },
     },
   }
 }
 
+function formatReply(reply: RespValue): string {
+  const text = withNames("value" in reply ? reply.value : "")
+  // After UNKNOWN, the change may still happen.
+  const isRefused = reply.type === "error" && !text.startsWith("UNKNOWN")
+  return isRefused ? `refused: ${text.replace(/^ERR /, "")}` : text
+}
+
 function describeUnknown(word: string, { id }: FullNode, directory: Directory): string {
   if (!directory.names.includes(word)) {
-    return `${word} is not in the cluster file, which listed ${directory.names.join(", ")} when ${nameOf(id)} started. After editing the file, restart every server`
+    return (
+      `${word} is not in the cluster file, which listed ${directory.names.join(", ")} when ${nameOf(id)} started. ` +
+      "After editing the file, restart every server"
+    )
   }
   return directory.lastHeardFrom(word)
     ? `${word} runs on a folder from another cluster. Check its --data`
@@ -66,8 +78,11 @@ function describeUnknown(word: string, { id }: FullNode, directory: Directory): 
 function formatMembers(node: FullNode, directory: Directory): string {
   const { voters, oldVoters, change } = node
   if (voters.length === 0) return "this server knows of no voters yet"
+
   const wanted = change?.voters ?? voters
-  const successors = wanted.flatMap((voter) => directory.find(nameOf(voter)) ?? []).filter((id) => !wanted.includes(id))
+  const running = wanted.flatMap((voter) => directory.find(nameOf(voter)) ?? [])
+  const successors = running.filter((id) => !wanted.includes(id))
+
   const among = [...voters, ...oldVoters, ...wanted, ...successors]
   const list = (members: readonly ServerId[]): string => members.map((id) => formatMember(id, among)).join(", ")
   const notes = successors.map((id) => `${nameOf(id)} now runs on another folder, as ${id}`)
