@@ -65,7 +65,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     // Packets are not encrypted, so an outsider can read the members' ids.
     const [from = "", to = ""] = [other, leader].map((id) => {
       const identity = readIdentity(join(cluster.data, id))
-      return identity && "member" in identity ? identity.member : ""
+      return identity && identity !== "outdated" ? identity.member : ""
     })
     const forged = { from: other, to: leader, term: 99, stamp: { cluster: null, from, to } }
     for (const message of [

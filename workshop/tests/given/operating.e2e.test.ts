@@ -141,32 +141,42 @@ test("backup and restore: every write is there, and no session's name is given o
   expect(await ask(cluster, ["KEYS", "*"])).toEqual(["*0\r\n"])
 })
 
-test(
-  "folders of release 2.0.0 are refused and left as they are, and the latest backup has every write",
-  long,
-  async () => {
-    const cluster = await withOneBehind()
-    for (const id of cluster.ids) await stop(cluster, id)
-    for (const id of cluster.ids) {
-      writeFileSync(pathIn(cluster, id, ".identity"), JSON.stringify({ id, folder: id, cluster: 0, peers: {} }))
-    }
-    const contents = () =>
-      readdirSync(pathIn(cluster, "n1"))
-        .filter((name) => !name.startsWith(".lock"))
-        .map((name) => readFileSync(pathIn(cluster, "n1", name)))
-    const before = contents()
-    expect(await refusal(cluster, "n1", "--new")).toContain("was made by release 2.0.0")
-    expect(contents()).toEqual(before)
-    await followRecipe(cluster, "Recovering from the remaining folders", async () => {
-      for (const id of cluster.ids) await backUp(cluster, id, pathIn(cluster, `${id}.backup`))
-    })
-    const [n2 = 0, n3 = 0] = ["n2", "n3"].map((id) => Number(/up to entry (\d+)/.exec(cluster.linesOf(id).join())?.[1]))
-    expect(n2).toBeGreaterThan(n3)
-    hideFiles(cluster, "n1")
-    cluster.start("n1", ["--restore", pathIn(cluster, "n2.backup")])
-    await expectAllWrites(cluster)
+test.for([
+  { release: 2, identity: { id: "n1", folder: "n1", cluster: 0, peers: {} } },
+  {
+    release: 3,
+    identity: { member: "n1@0000aaaa", cluster: { founder: "n1@0000aaaa", begunAt: 5 }, founders: ["n1"] },
   },
-)
+])("a folder of release $release is refused and left as it is", long, async ({ identity }) => {
+  const cluster = await startCluster(11, 1)
+  await write(cluster)
+  await stop(cluster, "n1")
+  writeFileSync(pathIn(cluster, "n1", ".identity"), JSON.stringify(identity))
+
+  const contents = () =>
+    readdirSync(pathIn(cluster, "n1"))
+      .filter((name) => !name.startsWith(".lock"))
+      .map((name) => readFileSync(pathIn(cluster, "n1", name)))
+  const before = contents()
+
+  for (const flags of [[], ["--new"], ["--join"], ["--backup", pathIn(cluster, "n1.backup")]]) {
+    expect(await refusal(cluster, "n1", ...flags)).toContain("was made before release 4")
+  }
+  expect(contents()).toEqual(before)
+})
+
+test("of the backups of all folders, the latest has every write", long, async () => {
+  const cluster = await withOneBehind()
+  for (const id of cluster.ids) await stop(cluster, id)
+  await followRecipe(cluster, "Recovering from the remaining folders", async () => {
+    for (const id of cluster.ids) await backUp(cluster, id, pathIn(cluster, `${id}.backup`))
+  })
+  const [n2 = 0, n3 = 0] = ["n2", "n3"].map((id) => Number(/up to entry (\d+)/.exec(cluster.linesOf(id).join())?.[1]))
+  expect(n2).toBeGreaterThan(n3)
+  hideFiles(cluster, "n1")
+  cluster.start("n1", ["--restore", pathIn(cluster, "n2.backup")])
+  await expectAllWrites(cluster)
+})
 
 test.for([
   [10, "n1.journal"],

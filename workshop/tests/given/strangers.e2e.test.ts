@@ -1,4 +1,4 @@
-import { readFileSync, renameSync, writeFileSync } from "node:fs"
+import { renameSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { makeTree } from "../../lib/trees.ts"
@@ -131,20 +131,14 @@ test("the folder of a trial restore is refused, and stops nobody if the operator
   await expectAllWrites(cluster)
 })
 
-test("a folder of release 3.0.0 adopts its addresses, and then refuses a change of either", long, async () => {
+test("a folder that has moved refuses a change of either of its new addresses", long, async () => {
   const old = await startCluster(11, 1)
   await write(old)
   await stop(old, "n1")
-  const file = join(old.options.folder, "n1", ".identity")
-  const member = /n1@\w+/.exec(readFileSync(file, "utf8"))?.[0]
-  writeFileSync(
-    file,
-    JSON.stringify({ member, cluster: { founder: member, begunAt: 5, isRestored: false }, founders: ["n1"] }),
-  )
   const own = await freePorts()
   const other = await freePorts()
   const cluster = withPorts(old, [own])
-  cluster.start("n1")
+  cluster.start("n1", ["--moved"])
   await expectAllWrites(cluster)
   await stop(cluster, "n1")
   for (const change of [{ raft: other.raft }, { client: other.client }]) {
