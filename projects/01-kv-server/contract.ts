@@ -1,7 +1,7 @@
 /** Types for project 1. */
 
 /** A client's command for the state machine. */
-// eslint-disable-next-line @typescript-eslint/consistent-type-definitions -- project 10 needs this to be assignable to `Json`, and an interface is not
+// eslint-disable-next-line @typescript-eslint/consistent-type-definitions -- an interface does not fit `Json`
 export type Command = {
   /** Case-insensitive: `get` means `GET`. */
   readonly name: ByteString
