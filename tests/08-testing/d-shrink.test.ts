@@ -6,7 +6,7 @@ import { Random } from "../../workshop/lib/random.ts"
 import { crash, deliver, drop, duplicate, heartbeat, propose, scheduleOf, timeout } from "./actions.ts"
 import { figure3, replay } from "../raft/reference.ts"
 import { noServer, stateProperty } from "./laws.ts"
-import { violating } from "./schedules.ts"
+import { findViolatingSchedule } from "./schedules.ts"
 import { project } from "./project.ts"
 import { correct, withBug, withBugs } from "./rafts.ts"
 import { toy } from "../raft/toy.ts"
@@ -34,17 +34,20 @@ const atMostTwo = stateProperty("two heartbeats at most", ({ nodes }) => {
  * Shrinks a schedule. The suite's own replay checks that the same property is broken, and that every action is needed.
  * @returns the shrunk schedule
  */
-function shrinks(raft: Raft, schedule: Schedule, properties: readonly Property[], what: string): Schedule {
+function expectShrinks(raft: Raft, schedule: Schedule, properties: readonly Property[], what: string): Schedule {
   const whole = replay(raft, schedule, properties)
   if (!whole.violation) throw new Error(`${what}: the schedule breaks nothing`)
   const { property } = whole.violation
+
   const small = project.shrink(raft, schedule, properties)
   const scenario = `${what}\n${formatSchedule(schedule, 12)}\nwhich breaks "${property}", shrunk to\n${formatSchedule(small)}`
   const again = replay(raft, small, properties)
   same(small.servers, schedule.servers, `${scenario}\nthe number of servers`)
   same(again.violation?.property ?? null, property, `${scenario}\nthe property that it breaks`)
+
   const { length } = again.schedule.actions
   same(length, small.actions.length, `${scenario}\nhow many actions ran, up to the violation`)
+
   for (const [i, action] of small.actions.entries()) {
     const without = { ...small, actions: small.actions.toSpliced(i, 1) }
     const isNeeded = replay(raft, without, properties).violation?.property !== property
@@ -54,9 +57,14 @@ function shrinks(raft: Raft, schedule: Schedule, properties: readonly Property[]
 }
 
 /** Shrinks a schedule that can be shrunk in only one way, and checks that the result is `left`. */
-function shrinksTo(left: readonly Action[], raft: Raft, schedule: Schedule, properties: readonly Property[]): void {
+function expectShrinksTo(
+  left: readonly Action[],
+  raft: Raft,
+  schedule: Schedule,
+  properties: readonly Property[],
+): void {
   const what = `a protocol that breaks: ${properties.map(({ name }) => name).join(", ")}`
-  const { actions } = shrinks(raft, schedule, properties, what)
+  const { actions } = expectShrinks(raft, schedule, properties, what)
   matches(actions, left, `${what}\n${formatSchedule(schedule)}\nthe remaining actions`)
 }
 
@@ -75,6 +83,26 @@ function proposals(commands: readonly Json[]): Schedule {
   return { servers: 2, actions: [...commands, "now"].map((command) => ({ type: "propose", server: "n1", command })) }
 }
 
+const oneTo = (n: number): readonly number[] => Array.from({ length: n }, (_, i) => i + 1)
+
+/** A condition on the commands that a schedule must keep: `a` or `b`, or `a` only with `b`. */
+interface Clause {
+  readonly a: number
+  readonly b: number
+  readonly relation: "or" | "only with"
+}
+
+function randomClause(random: Random, commands: number): Clause {
+  const a = 1 + random.below(commands)
+  const b = 1 + random.below(commands)
+  return { a, b, relation: random.below(3) === 0 ? "or" : "only with" }
+}
+
+function isSatisfied({ a, b, relation }: Clause, logged: ReadonlySet<Json>): boolean {
+  if (logged.has(b)) return true
+  return relation === "or" ? logged.has(a) : !logged.has(a)
+}
+
 group("8d", "Shrink", () => {
   check("8d.1", [27, 28], "actions unrelated to the violation are removed", () => {
     const idle = [
@@ -87,7 +115,7 @@ group("8d", "Shrink", () => {
       timeout("n2"),
       heartbeat("n1"),
     ]
-    shrinksTo([heartbeat("n1"), heartbeat("n1"), heartbeat("n1")], counters(9), scheduleOf(2, idle), [atMostTwo])
+    expectShrinksTo([heartbeat("n1"), heartbeat("n1"), heartbeat("n1")], counters(9), scheduleOf(2, idle), [atMostTwo])
   })
 
   check("8d.2", [28], "impossible actions and actions after the violation are removed", () => {
@@ -102,27 +130,27 @@ group("8d", "Shrink", () => {
       ...impossible,
       ...twice,
     ])
-    shrinksTo([...twice, heartbeat("n1")], counters(9), schedule, [atMostTwo])
+    expectShrinksTo([...twice, heartbeat("n1")], counters(9), schedule, [atMostTwo])
   })
 
   check("8d.3", [28], "a schedule in which every action is needed is left unchanged", () => {
     const all = [heartbeat("n2"), heartbeat("n2"), heartbeat("n2")]
-    shrinksTo(all, counters(9), scheduleOf(2, all), [atMostTwo])
+    expectShrinksTo(all, counters(9), scheduleOf(2, all), [atMostTwo])
+
     const one = noServer("no heartbeat at all", ({ commitIndex }) => commitIndex >= 1)
-    shrinksTo([heartbeat("n1")], counters(9), scheduleOf(1, [heartbeat("n1")]), [one])
+    expectShrinksTo([heartbeat("n1")], counters(9), scheduleOf(1, [heartbeat("n1")]), [one])
   })
 
   check("8d.4", [28], "an action is removed even if it becomes unnecessary only after others are removed", () => {
     const n = 12
     /** Command 1 can always be removed, command 2 only after command 1, and so on. */
-    const chain = puzzle((logged) =>
-      Array.from({ length: n - 1 }, (_, i) => i + 1).every((i) => !logged.has(i) || logged.has(i + 1)),
-    )
-    const up = Array.from({ length: n }, (_, i) => i + 1)
-    const scattered = up.map((_, i) => (i % 2 === 0 ? n - i / 2 : (i + 1) / 2))
+    const chain = puzzle((logged) => oneTo(n - 1).every((i) => !logged.has(i) || logged.has(i + 1)))
+    const up = oneTo(n)
+    const scattered = [12, 1, 11, 2, 10, 3, 9, 4, 8, 5, 7, 6]
+
     for (const commands of [up, up.toReversed(), scattered, scattered.toReversed()]) {
       const what = `servers that log commands; command k can be omitted only if all lower ones are omitted: ${commands.join(", ")}`
-      const small = shrinks(commandLoggers, proposals(commands), [chain], what)
+      const small = expectShrinks(commandLoggers, proposals(commands), [chain], what)
       same(small.actions.length, 1, `${what}\nthe number of remaining actions`)
     }
   })
@@ -131,18 +159,17 @@ group("8d", "Shrink", () => {
     forSeeds(850, 60, (seed) => {
       const random = new Random(seed)
       const n = 4 + random.below(12)
-      const clauses = Array.from(
-        { length: n },
-        () => [1 + random.below(n), 1 + random.below(n), random.below(3)] as const,
+      const clauses = Array.from({ length: n }, () => randomClause(random, n))
+      const property = puzzle((logged) => clauses.every((clause) => isSatisfied(clause, logged)))
+
+      const needs = clauses.map(({ a, b, relation }) => `${a} ${relation} ${b}`)
+      const commands = oneTo(n).toSorted(() => random.next() - 0.5)
+      expectShrinks(
+        commandLoggers,
+        proposals(commands),
+        [property],
+        `servers that log commands; needed: ${needs.join(", ")}`,
       )
-      const property = puzzle((logged) =>
-        clauses.every(([a, b, kind]) =>
-          kind === 0 ? logged.has(a) || logged.has(b) : !logged.has(a) || logged.has(b),
-        ),
-      )
-      const needs = clauses.map(([a, b, kind]) => `${a} ${kind === 0 ? "or" : "only with"} ${b}`)
-      const commands = Array.from({ length: n }, (_, i) => i + 1).toSorted(() => random.next() - 0.5)
-      shrinks(commandLoggers, proposals(commands), [property], `servers that log commands; needed: ${needs.join(", ")}`)
     })
   })
 
@@ -151,8 +178,9 @@ group("8d", "Shrink", () => {
       if (type === "heartbeatTimeout") return { set: { commitIndex: commitIndex + 1 } }
       return type === "electionTimeout" && commitIndex === 0 ? { set: { role: "leader" } } : undefined
     })
+
     const noLeader = noServer("no server leads", ({ role }) => role === "leader")
-    const beats = [
+    const actions = [
       heartbeat("n2"),
       timeout("n2"),
       heartbeat("n1"),
@@ -161,21 +189,22 @@ group("8d", "Shrink", () => {
       timeout("n2"),
       heartbeat("n1"),
     ]
+
     for (const properties of [
       [atMostTwo, noLeader],
       [noLeader, atMostTwo],
     ]) {
-      shrinksTo(
+      expectShrinksTo(
         [heartbeat("n1"), heartbeat("n1"), heartbeat("n1")],
         leadsBeforeHeartbeat,
-        scheduleOf(2, beats),
+        scheduleOf(2, actions),
         properties,
       )
     }
   })
 
   check("8d.7", [27, 28], "a schedule whose last step throws can be shrunk", () => {
-    const beats = [
+    const actions = [
       timeout("n1"),
       heartbeat("n2"),
       heartbeat("n1"),
@@ -185,21 +214,23 @@ group("8d", "Shrink", () => {
       heartbeat("n2"),
       timeout("n1"),
     ]
-    shrinksTo([heartbeat("n1"), heartbeat("n1"), timeout("n1")], brokenClocks, scheduleOf(2, beats), figure3)
+    expectShrinksTo([heartbeat("n1"), heartbeat("n1"), timeout("n1")], brokenClocks, scheduleOf(2, actions), figure3)
   })
 
   check("8d.8", [27, 28], "a duplicate that is needed for the violation is kept", () => {
-    const asked = toy(({ id, currentTerm, commitIndex }, { type }) => {
+    const countsRequests = toy(({ id, currentTerm, commitIndex }, { type }) => {
       if (type === "electionTimeout" && currentTerm === 0) {
         return { set: { currentTerm: 1 }, send: [requestVote(id, "n2", 1)] }
       }
       return type === "RequestVote" ? { set: { commitIndex: commitIndex + 1 } } : undefined
     })
+
     const message = requestVote("n1", "n2", 1)
-    const asks = [duplicate(message), crash("n3"), duplicate(message), deliver(message)]
-    const small = shrinks(
-      asked,
-      scheduleOf(3, [timeout("n1"), heartbeat("n2"), ...asks]),
+    const deliveries = [duplicate(message), crash("n3"), duplicate(message), deliver(message)]
+
+    const small = expectShrinks(
+      countsRequests,
+      scheduleOf(3, [timeout("n1"), heartbeat("n2"), ...deliveries]),
       [atMostTwo],
       "a message that arrives three times",
     )
@@ -216,20 +247,24 @@ group("8d", "Shrink", () => {
   })
 
   check("8d.10", [27, 28], "long schedules are fully shrunk", { expensive: true, timeFactor: 10 }, () => {
-    for (const { id, raft } of planted) shrinks(raft, violating(raft), figure3, `planted: ${id}; a random schedule`)
+    for (const { id, raft } of planted) {
+      expectShrinks(raft, findViolatingSchedule(raft), figure3, `planted: ${id}; a random schedule`)
+    }
   })
 
   check("8d.11", [27, 28], "a random schedule with the Figure 8 bug is shrunk", { timeFactor: 5, points: 2 }, () => {
-    const schedule = violating(figure8)
-    const small = shrinks(
+    const schedule = findViolatingSchedule(figure8)
+    const small = expectShrinks(
       figure8,
       schedule,
       figure3,
       "planted: commits an entry from an older term by counting replicas (Figure 8)",
     )
+
     const read = JSON.parse(JSON.stringify(schedule)) as Schedule
-    shrinks(figure8, read, figure3, "Figure 8, with the schedule read from a file")
-    const again = shrinks(figure8, small, figure3, "Figure 8, shrunk again")
+    expectShrinks(figure8, read, figure3, "Figure 8, with the schedule read from a file")
+
+    const again = expectShrinks(figure8, small, figure3, "Figure 8, shrunk again")
     const most = small.actions.length
     const got = again.actions.length
     holds(got <= most, "Figure 8, shrunk twice", `at most ${most} actions`, String(got))
@@ -238,7 +273,8 @@ group("8d", "Shrink", () => {
   check("8d.12", [27, 28], "`shrink` checks `properties` by default and leaves the given schedule unchanged", () => {
     const [first] = planted
     if (!first) return
-    const schedule = violating(first.raft, 2)
+
+    const schedule = findViolatingSchedule(first.raft, 2)
     const text = JSON.stringify(schedule)
     const small = project.shrink(first.raft, schedule)
     const label = `planted: ${first.id}\n${formatSchedule(schedule, 12)}\nshrunk to\n${formatSchedule(small)}`
@@ -247,6 +283,7 @@ group("8d", "Shrink", () => {
       project.shrink(first.raft, schedule, project.properties),
       `${label}\nthe result when \`properties\` is passed explicitly`,
     )
+
     const { violation } = replay(first.raft, small, project.properties)
     holds(violation !== null, `${label}\nthe property that it breaks`, "one of `properties`", "none")
     same(JSON.stringify(schedule), text, `${label}\nthe schedule passed to shrink`)

@@ -43,11 +43,11 @@ export const protocols = {
 }
 
 const bugs = ["commit-old-term", "vote-twice", "count-refusals", "commit-self-only", "vote-any-log"] as const
-const wrong = await withBugs(bugs)
+const buggyRafts = await withBugs(bugs)
 
 /** Our Raft with a planted bug. */
 export function planted(id: (typeof bugs)[number]): Protocol {
-  const bug = wrong.find((each) => each.id === id)
+  const bug = buggyRafts.find((loaded) => loaded.id === id)
   if (!bug) throw new Error(`${id} was not loaded`)
   return protocol(`planted: ${id}`, bug.raft)
 }

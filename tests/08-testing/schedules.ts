@@ -1,8 +1,7 @@
+/** Random schedules. They always come from the reference solution's search, never from the project under test. */
 import { deepFreeze } from "#suite"
 import type { Acted, Action, Raft, Schedule, World } from "../../projects/08-testing/contract.ts"
 import { figure3, search, tryOut, act, begin } from "../raft/reference.ts"
-
-/** Random schedules. They always come from the reference solution's search, never from the project under test. */
 
 interface Transition extends Acted {
   readonly before: World
@@ -22,7 +21,7 @@ export function* walk(raft: Raft, servers: number, seed: number, length: number)
 }
 
 /** A random schedule that ends with a violation of Figure 3. */
-export function violating(raft: Raft, seed = 1): Schedule {
+export function findViolatingSchedule(raft: Raft, seed = 1): Schedule {
   const { found } = search({ raft, servers: 3, seed, schedules: 10_000, properties: figure3 })
   if (!found) throw new Error("no random schedule breaks Figure 3")
   return found.schedule

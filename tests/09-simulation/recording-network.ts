@@ -1,31 +1,37 @@
 import { same, show } from "#suite"
 import type { Millis, Network, NetworkOptions } from "../../projects/09-simulation/contract.ts"
 import { project } from "./project.ts"
-import { always } from "./runs.ts"
+import { constant } from "./runs.ts"
 
 /** A network without faults, except for the given options. Messages take 5 ms. */
 export function network(options: Partial<NetworkOptions> = {}, seed = 1): Network {
   return project.createNetwork(
-    { latency: always(5), loss: 0, duplicate: 0, reorder: 0, ...options },
+    { latency: constant(5), loss: 0, duplicate: 0, reorder: 0, ...options },
     project.createRandom(seed),
   )
 }
 
-/** A network that notes its cuts, so that a failure can tell the whole story. */
-export class NotingNetwork {
+/**
+ * A network that records its cuts, for failure messages. For example, `expectSend("n1", "n2", [5, 5])` sends a message
+ * at time 0, which must arrive twice at time 5.
+ */
+export class RecordingNetwork {
   readonly #network: Network
   readonly #story: string[]
   #cuts = 0
 
   constructor(options: Partial<NetworkOptions> = {}) {
     this.#network = network(options)
-    this.#story = [`latency 5 ms${Object.keys(options).length > 0 ? `, but ${show(options)}` : ""}`]
+    const hasOptions = Object.keys(options).length > 0
+    this.#story = [hasOptions ? `latency 5 ms, but ${show(options)}` : "latency 5 ms"]
   }
 
-  /** @returns a function that undoes the cut */
+  /** Cuts the links in one direction, and returns a function that undoes the cut. */
   cut(from: readonly string[], to: readonly string[]): () => void {
-    const name = `cut ${++this.#cuts}`
+    this.#cuts++
+    const name = `cut ${this.#cuts}`
     this.#story.push(`${name}: from ${from.join(" and ")} to ${to.join(" and ")}`)
+
     const undo = this.#network.cut(from, to)
     return () => {
       this.#story.push(`undo ${name}`)
