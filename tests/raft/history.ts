@@ -1,7 +1,7 @@
 import { fail } from "#suite"
 import type { AppendEntriesResponse, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Violation } from "../../projects/08-testing/contract.ts"
-import { meanings } from "../../workshop/raft/link/meanings.ts"
+import { figure3Meanings } from "../../workshop/raft/link/meanings.ts"
 import { brokenLaw, emptyHistory, figure3, inspect, lastDifference, remember, type Stepped } from "./reference.ts"
 
 /**
@@ -58,7 +58,7 @@ export function obeyLaws(step: Stepped): void {
 }
 
 function requireNone(violation: Violation | null): void {
-  if (violation) broken(meanings.get(violation.property) ?? violation.property, violation.what)
+  if (violation) broken(figure3Meanings.get(violation.property) ?? violation.property, violation.what)
 }
 
 /** Fails the check, reporting that `what` breaks `property`. */

@@ -6,7 +6,7 @@ import { reference } from "../run/code-source.ts"
 import { withoutOperatorAdvice } from "../raft/cluster/learner-data.ts"
 import { Load, type Client, type Connect } from "../raft/cluster/load.ts"
 import { LocalCluster, serverNames, type ServerState } from "../raft/cluster/local-cluster.ts"
-import { Violation } from "../raft/cluster/violation.ts"
+import { ClusterViolation } from "../raft/cluster/violation.ts"
 import { linkClient } from "../raft/link/link.ts"
 import { pageFiles } from "../web/page-files.ts"
 import {
@@ -85,7 +85,8 @@ class LiveCluster {
     const stopped = new Promise<void>((resolve) => (this.#stop = resolve))
     this.#load.checkDuring(stopped).then(
       () => (this.#end = "passed"),
-      (error: unknown) => (this.#end = { violation: error instanceof Violation ? error.message : String(error) }),
+      (error: unknown) =>
+        (this.#end = { violation: error instanceof ClusterViolation ? error.message : String(error) }),
     )
   }
 

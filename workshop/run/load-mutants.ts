@@ -14,7 +14,7 @@ import { parseMutants, type Bug, type Swap, type Variant } from "../suite/mutant
 import { editsIn, reference, type Edits, type CodeSource } from "./code-source.ts"
 
 /** The name of the linked Raft with this mutant. */
-export function nameOf(stage: Stage, { id }: Bug | Variant): string {
+export function mutantName(stage: Stage, { id }: Bug | Variant): string {
   return `${stage.n}/${id}`
 }
 
@@ -114,7 +114,7 @@ export function mixtures(): readonly Mixture[] {
     for (const { stage, variants } of all) {
       const variant = variants.toReversed()[i]
       if (!variant) continue
-      choices.push(nameOf(stage, variant))
+      choices.push(mutantName(stage, variant))
       edits = { ...edits, ...codeSourceOf(stage, variant).edits }
     }
 

@@ -13,7 +13,7 @@ export interface CheckOutcome extends CheckInfo {
 }
 
 /** The result of running a suite, or part of it. */
-export interface Outcome {
+export interface SuiteOutcome {
   readonly stage: Stage
   readonly subject: string
   readonly checks: readonly CheckOutcome[]
@@ -24,22 +24,25 @@ export const isWrong = ({ failure }: CheckOutcome): boolean =>
   failure !== undefined && failure.kind !== "not-written" && !isUndecided(failure)
 
 /** Whether no check could run. */
-export const doesNotLoad = ({ checks }: Outcome): boolean =>
+export const doesNotLoad = ({ checks }: SuiteOutcome): boolean =>
   checks.length > 0 && checks.every(({ failure }) => failure?.kind === "load")
 
-export function splitOutcome({ stage, checks }: Outcome): CoreAndFurther<CheckOutcome & { readonly passed: boolean }> {
+export function splitOutcome({
+  stage,
+  checks,
+}: SuiteOutcome): CoreAndFurther<CheckOutcome & { readonly passed: boolean }> {
   const results = checks.map((check) => ({ ...check, passed: !check.failure }))
   return splitCore(readSpec(stage), results)
 }
 
 /** Whether every core check that ran has passed and no optional part is implemented incorrectly. */
-export const passes = (outcome: Outcome): boolean => failuresOf(outcome).length === 0
+export const passes = (outcome: SuiteOutcome): boolean => failuresOf(outcome).length === 0
 
 /**
  * The failures that make a run fail. Optional parts may be unwritten, and a student's core function may break its
  * optional rules.
  */
-export function failuresOf(outcome: Outcome): readonly CheckOutcome[] {
+export function failuresOf(outcome: SuiteOutcome): readonly CheckOutcome[] {
   const { core, further } = splitOutcome(outcome)
   return [
     ...core.filter(({ passed }) => !passed),
@@ -48,7 +51,7 @@ export function failuresOf(outcome: Outcome): readonly CheckOutcome[] {
 }
 
 /** False for a check of an optional rule in a core function: to write that function is not to begin the rule. */
-export function isDue({ stage, subject }: Outcome, { rules }: CheckOutcome): boolean {
+export function isDue({ stage, subject }: SuiteOutcome, { rules }: CheckOutcome): boolean {
   return subject === "ours" || !readSpec(stage).rules.some((rule) => rule.isInCore && rules.includes(rule.number))
 }
 
@@ -57,7 +60,7 @@ export function isDue({ stage, subject }: Outcome, { rules }: CheckOutcome): boo
  * the checks of later steps. Optional parts can be written in any order, so of those, one that has been begun comes
  * first.
  */
-export function nextToFix(outcome: Outcome): CheckOutcome | undefined {
+export function nextToFix(outcome: SuiteOutcome): CheckOutcome | undefined {
   const { core, further } = splitOutcome(outcome)
   const spec = readSpec(outcome.stage)
 
@@ -90,7 +93,7 @@ export const isFromKernel = ({ place }: Failure): boolean => /^\S*given\/kernel\
  * were broken.
  */
 export function brokenRules(
-  { stage, checks }: Pick<Outcome, "stage" | "checks">,
+  { stage, checks }: Pick<SuiteOutcome, "stage" | "checks">,
   check: CheckOutcome,
 ): readonly number[] {
   const { rules, failure } = check
@@ -111,7 +114,7 @@ export function brokenRules(
 }
 
 /** What a learner is told to do after a run. */
-export type Next =
+export type NextAction =
   | { readonly kind: "fix"; readonly check: CheckOutcome }
   /** The run was of some groups, and its first failure needs a step that comes after that of `first`. */
   | { readonly kind: "later"; readonly check: CheckOutcome; readonly first: CheckInfo }
@@ -123,7 +126,7 @@ export type Next =
  * @param only  the checks and groups that were asked for; empty for all
  * @param open  the core's checks that have not passed and were not in this run
  */
-export function whatIsNext(outcome: Outcome, only: readonly string[], open: readonly CheckInfo[]): Next {
+export function whatIsNext(outcome: SuiteOutcome, only: readonly string[], open: readonly CheckInfo[]): NextAction {
   const check = nextToFix(outcome)
   if (!check) return { kind: "nothing" }
   if (only.includes(check.id) || doesNotLoad(outcome)) return { kind: "fix", check }
@@ -155,7 +158,7 @@ function checkToJson({ id, title, points, failure, passesAlone }: CheckOutcome, 
 export type OutcomeJson = ReturnType<typeof toJson>
 
 /** The format of `--json`. In `tests`, `points` is what a check is worth, whether or not it passes. */
-export function toJson(outcome: Outcome) {
+export function toJson(outcome: SuiteOutcome) {
   const further = new Set(splitOutcome(outcome).further.map(({ id }) => id))
   const tests = outcome.checks.map((check) => checkToJson(check, further.has(check.id)))
 

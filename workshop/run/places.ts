@@ -3,14 +3,14 @@
  * is for, and the learner's function has the same name. This reads lines and not syntax, so that it works in every
  * language.
  */
-import { languageOf, ownFileOf, ownFiles, placeOf } from "../course/project-files.ts"
+import { languageOf, foreignSourceOf, ownFiles, workingFolderOf } from "../course/project-files.ts"
 import { groupOf } from "../course/core.ts"
 import { skeletonOf } from "../course/skeletons.ts"
 import { readSpec, rulesIn } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import { readFiles } from "../lib/files.ts"
 import { skeletonIn } from "./language.ts"
-import { brokenRules, type CheckOutcome, type Outcome } from "./outcome.ts"
+import { brokenRules, type CheckOutcome, type SuiteOutcome } from "./outcome.ts"
 
 interface Line {
   readonly file: string
@@ -21,7 +21,7 @@ interface Line {
 const isGiven = (file: string): boolean => /\/given\/|\/(contract|not-implemented)\.ts|\.md$/.test(file)
 
 function linesIn(stage: Stage, files: Iterable<readonly [string, string | Buffer]>): readonly Line[] {
-  const foreign = ownFileOf(stage)
+  const foreign = foreignSourceOf(stage)
   const lines: Line[] = []
 
   for (const [file, contents] of files) {
@@ -70,7 +70,7 @@ function tasksOf(stage: Stage): readonly Task[] {
 }
 
 /** The functions that a failure is most likely about. There are several if nothing tells them apart. */
-function suspectsOf(outcome: Outcome, check: CheckOutcome): readonly Task[] {
+function suspectsOf(outcome: SuiteOutcome, check: CheckOutcome): readonly Task[] {
   const { rules } = readSpec(outcome.stage)
   const broken = brokenRules(outcome, check)
   const inGroup = rules.filter(({ group }) => group === groupOf(check)).map(({ number }) => number)
@@ -101,7 +101,7 @@ function suspectsOf(outcome: Outcome, check: CheckOutcome): readonly Task[] {
  * Where the code threw, or the stub that it reached, or the function for the broken rule. Failing that, a file or the
  * folder.
  */
-export function placeToFix(outcome: Outcome, check: CheckOutcome): string {
+export function placeToFix(outcome: SuiteOutcome, check: CheckOutcome): string {
   const { stage } = outcome
   const { place = "", kind, functionName = "" } = check.failure ?? {}
 
@@ -120,7 +120,7 @@ export function placeToFix(outcome: Outcome, check: CheckOutcome): string {
     lines.find(({ text }) => kind === "not-written" && text.includes(stub)) ??
     lines.find((line) => name !== undefined && declaredIn(line) === name) ??
     lines.find(({ text }) => name !== undefined && new RegExp(`^\\s+${name}[:,(]`).test(text))
-  return line?.place ?? lines.find(({ file }) => file === task?.file)?.file ?? `${placeOf(stage)}/`
+  return line?.place ?? lines.find(({ file }) => file === task?.file)?.file ?? `${workingFolderOf(stage)}/`
 }
 
 /**

@@ -10,7 +10,7 @@ import { messageOf } from "../lib/text/style.ts"
 import { editsIn } from "../run/code-source.ts"
 import { applyEdits, parseMutants, type Edit } from "../suite/mutants.ts"
 
-export interface Change {
+export interface DiffChange {
   readonly id: string
   readonly stage: Stage
   /** The file that describes it, and the line of its heading. */
@@ -27,13 +27,13 @@ export interface Change {
 /** The diffs that change the skeletons. All others change our solutions, or a given file. */
 const onSkeletons = /(first-steps|smallest-core)\.diff$/
 
-export function allChanges(tree = root): readonly Change[] {
+export function allChanges(tree = root): readonly DiffChange[] {
   return filesIn("tests", tree)
     .filter((diff) => diff.endsWith(".diff"))
     .flatMap((diff) => changesIn(tree, diff))
 }
 
-function changesIn(tree: string, diff: string): readonly Change[] {
+function changesIn(tree: string, diff: string): readonly DiffChange[] {
   const ignoreWholeFile = () => ({ find: "", replace: "" })
   const parsed = parseMutants(readFileSync(join(tree, diff), "utf8"), diff, ignoreWholeFile)
 
@@ -50,7 +50,7 @@ function changesIn(tree: string, diff: string): readonly Change[] {
   })
 }
 
-function editsByPath(diff: string, stage: Stage, all: readonly Edit[]): Change["edits"] {
+function editsByPath(diff: string, stage: Stage, all: readonly Edit[]): DiffChange["edits"] {
   const folderOf = (file: string): string => {
     const kind = onSkeletons.test(diff) || file.startsWith("given/") ? "projects" : "solutions"
     return folder(kind, stage)

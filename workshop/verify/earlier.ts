@@ -2,7 +2,7 @@
 import { folder, type Stage } from "../course/stages.ts"
 import type { Edit, Variant } from "../suite/mutants.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
-import { nameOf, raftMutants } from "../run/load-mutants.ts"
+import { mutantName, raftMutants } from "../run/load-mutants.ts"
 
 /** The variants of projects 4 to 7, as variants of `stage`. */
 export function earlierVariants(stage: Stage): readonly Variant[] {
@@ -11,7 +11,7 @@ export function earlierVariants(stage: Stage): readonly Variant[] {
   return raftMutants().flatMap(({ stage: earlier, variants }) =>
     variants.map((variant) => ({
       ...variant,
-      id: nameOf(earlier, variant),
+      id: mutantName(earlier, variant),
       edit: variant.edit.map((edit) => fromOtherProject(earlier, edit)),
     })),
   )

@@ -1,6 +1,6 @@
 import { awaiting, fail, settings, type After } from "#suite"
 import { LocalCluster } from "../../../workshop/raft/cluster/local-cluster.ts"
-import { Violation } from "../../../workshop/raft/cluster/violation.ts"
+import { ClusterViolation } from "../../../workshop/raft/cluster/violation.ts"
 import { folder } from "../sockets/cluster.ts"
 import { NotImplemented } from "../../../projects/not-implemented.ts"
 
@@ -50,7 +50,7 @@ export async function eventually<T>(what: string, promise: Promise<T>, scenario?
   try {
     return await awaiting(what, promise)
   } catch (error) {
-    if (!(error instanceof Violation)) throw error
+    if (!(error instanceof ClusterViolation)) throw error
     const [summary = "", ...more] = error.message.split("\n")
     requireWritten(more)
     return fail("broken", summary, { scenario: [...(scenario === undefined ? [] : [scenario]), ...more].join("\n") })

@@ -5,7 +5,7 @@
 import { cpSync, existsSync } from "node:fs"
 import { join } from "node:path"
 import { writeFiles } from "../../lib/files.ts"
-import { languageOf, ownFileOf } from "../../course/project-files.ts"
+import { languageOf, foreignSourceOf } from "../../course/project-files.ts"
 import { memoize } from "../../lib/memoize.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
@@ -39,7 +39,7 @@ export function languageUsed(stage: Stage, tree: string, on: Whose): string | un
   const used = on === "mine" ? stages.slice(0, stage.n) : [stage]
   const last = used.findLast((each) => {
     const file = fileIn(languageOf(each, tree), each)
-    return file !== undefined && file === ownFileOf(each, tree) && existsSync(join(tree, file))
+    return file !== undefined && file === foreignSourceOf(each, tree) && existsSync(join(tree, file))
   })
   return last && languageOf(last, tree)
 }

@@ -6,7 +6,7 @@ import { bundleDefaults } from "../../run/compile/compile.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { bundleSuite, suiteName } from "../../run/bundle-suite.ts"
 import { allEntries, entryFor, linkedText, type EntryName } from "../../raft/link/link.ts"
-import { mixtures, codeSourceOf, fullStage, loadMutants, nameOf, raftMutants } from "../../run/load-mutants.ts"
+import { mixtures, codeSourceOf, fullStage, loadMutants, mutantName, raftMutants } from "../../run/load-mutants.ts"
 import { sealedPath } from "../../course/sealed/kit-info.ts"
 import { seal, type Texts } from "../../course/sealed/seal.ts"
 import { sourcesIn, type Files } from "../../lib/files.ts"
@@ -49,7 +49,7 @@ async function raftTexts(): Promise<Texts> {
   const forLab = loadMutants(fullStage).bugs.filter(({ unsafe }) => unsafe !== undefined)
   for (const { stage, bugs, variants } of [...raftMutants(), { stage: fullStage, bugs: forLab, variants: [] }]) {
     for (const mutant of [...bugs, ...variants]) {
-      texts[nameOf(stage, mutant)] = await link(codeSourceOf(stage, mutant), entryFor(stage))
+      texts[mutantName(stage, mutant)] = await link(codeSourceOf(stage, mutant), entryFor(stage))
     }
     // The edits are already applied in the linked Rafts.
     texts[stage.name] = JSON.stringify({ bugs, variants }, (key, value: unknown) => (key === "edit" ? [] : value))

@@ -6,7 +6,7 @@ import { chooseRaft, type Choice, type Chosen } from "../../raft/choose/choose.t
 import { linkTesting } from "../../raft/link/link.ts"
 import { reference } from "../../run/code-source.ts"
 import type { SessionOptions } from "../../run/test-session.ts"
-import { nextToFix, type Outcome } from "../../run/outcome.ts"
+import { nextToFix, type SuiteOutcome } from "../../run/outcome.ts"
 import { isDone, isStarted } from "../../run/progress.ts"
 import { laterProjects } from "../../run/stand-ins.ts"
 import { runWithin } from "../../suite/time-limit.ts"
@@ -23,7 +23,10 @@ const reproducible = /^[5-7]/
  * After a failed check, searches for a Figure 3 violation with the same cause. Returns instructions for viewing the
  * shortest one.
  */
-export async function counterexample(outcome: Outcome, { on, isLight }: SessionOptions): Promise<readonly string[]> {
+export async function counterexample(
+  outcome: SuiteOutcome,
+  { on, isLight }: SessionOptions,
+): Promise<readonly string[]> {
   const next = nextToFix(outcome)
   if (!next?.failure || !reproducible.test(next.id) || ["not-written", "hung", "load"].includes(next.failure.kind)) {
     return []

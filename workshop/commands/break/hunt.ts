@@ -18,7 +18,7 @@ import {
   runsToWin,
   runTrial,
   type Contest,
-  type Run,
+  type TicketRun,
   type Trial,
 } from "../../raft/simulation/hunt/trial.ts"
 import { chooseRaft, type Choice, type Chosen } from "../../raft/choose/choose.ts"
@@ -106,13 +106,13 @@ function asLearners<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) => Resu
  * Makes a run.
  * @param other  a Raft that is not the ticket's
  */
-function runnerFor(contest: Contest, other?: Chosen): (seed: number) => Run {
+function runnerFor(contest: Contest, other?: Chosen): (seed: number) => TicketRun {
   const line = progressLine()
   // In milliseconds of processor time. A run takes a fiftieth of the shorter limit, but much longer in Python.
   const [timeLimit, suspects] = other ? [10_000, ", in it or in the Raft"] : [2_000, ""]
   return (seed) => {
     line.show(() => `… seed ${seed}`)
-    const run = (): Run => runOnce(contest, seed)
+    const run = (): TicketRun => runOnce(contest, seed)
     const done = other?.program ? { value: run() } : runWithin(run, timeLimit) // a program has limits of its own
     line.clear()
     if (!done) throw new Foul(`the run with seed ${seed} did not end. Is there an infinite loop${suspects}?`)
@@ -181,7 +181,7 @@ async function onOtherRaft(name: TicketName, contest: Contest, chosen: Chosen, o
   return false
 }
 
-function printTrial(trial: Trial, shown: Run | undefined, command: string): void {
+function printTrial(trial: Trial, shown: TicketRun | undefined, command: string): void {
   if (shown) {
     const which = shown.violation ? "broke the Raft soonest" : "came furthest without breaking the Raft"
     print(`The run with seed ${shown.seed} ${which}.`)
@@ -192,7 +192,7 @@ function printTrial(trial: Trial, shown: Run | undefined, command: string): void
   print(wrapForTerminal(`\n${formatCounts(trial).join("\n")}`))
 }
 
-function printRun(run: Run, rows: number): void {
+function printRun(run: TicketRun, rows: number): void {
   print(dim(wrap(`${huntLegend} ▶: the attack has come this far.`, 0)))
   print(`${wrapForTerminal(formatHunt(run, rows))}\n`)
   const { violation, lacksMajority } = run

@@ -6,15 +6,15 @@ import { inClusterOf, type Choice, type Chosen } from "../../raft/choose/choose.
 import { reference, type CodeSource } from "../../run/code-source.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
 import { withRegularSnapshots } from "../../raft/program/more-actions.ts"
-import { formatPlan, longRunEvery, planRun, usualServers, type Asked } from "../../raft/simulation/plan.ts"
+import { formatPlan, longRunEvery, planRun, usualServers, type SimulationRequest } from "../../raft/simulation/plan.ts"
 import {
   isAboutProgress,
   judgeRun,
   parseEvent,
   trySeeds,
-  type Setting,
-  type Tried,
-  type Verdict,
+  type SimulationSetup,
+  type SeedSearchResult,
+  type SimulationVerdict,
 } from "../../raft/simulation/runs.ts"
 import { formatTimeline } from "../../raft/simulation/simulation-timeline.ts"
 import { onRecentEntries } from "../../raft/simulation/recent.ts"
@@ -37,7 +37,7 @@ import {
 } from "./effort.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
-export interface SimulateOptions extends Omit<ToolChoice, "servers">, Asked {
+export interface SimulateOptions extends Omit<ToolChoice, "servers">, SimulationRequest {
   readonly seed: number
   readonly trace: string | undefined
   readonly untilFailure?: boolean
@@ -46,7 +46,7 @@ export interface SimulateOptions extends Omit<ToolChoice, "servers">, Asked {
 
 const link = (source: CodeSource, { raft }: Chosen) => linkSimulation(source, raft)
 
-interface Tools extends Pick<Setting, "simulation" | "hunting"> {
+interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
   readonly testing: TestingWithLaws
   readonly areOurs: boolean
 }
@@ -96,7 +96,7 @@ function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools): b
   return found === null
 }
 
-function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort: Effort): Tried {
+function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort: Effort): SeedSearchResult {
   const { seed, untilFailure = false } = options
   const { program } = chosen
   const { testing } = tools
@@ -108,7 +108,7 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
     program ? withRegularSnapshots(chosen.raft) : chosen.raft,
     (watched, wanted) => {
       const recent = { properties: onRecentEntries(wanted.properties ?? testing.properties) }
-      const run = (next: number): Verdict => {
+      const run = (next: number): SimulationVerdict => {
         current = next
         line.show(() => `… seed ${next}`)
         const plan = planRun(options, next, untilFailure)
@@ -136,7 +136,7 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
  * The simulator also calls project 8's `restart`, which `Chosen.verify` does not see. Of its error, the name and the
  * text are left.
  */
-function requireWrittenTools({ result }: Verdict): void {
+function requireWrittenTools({ result }: SimulationVerdict): void {
   const [name, ...text] = result.violation?.what.split(": ") ?? []
   const thrown = Object.assign(new Error(text.join(": ")), { name })
   if (isUnwritten(thrown)) throw thrown
@@ -175,7 +175,7 @@ function describeHunts({ faults }: SimulateOptions): string {
 }
 
 /** The options that were given, with a space before each. */
-function formatAsked({ servers, seconds, faults }: Asked): string {
+function formatAsked({ servers, seconds, faults }: SimulationRequest): string {
   return Object.entries({ servers, seconds, faults })
     .map(([name, value]) => (value === undefined ? "" : ` --${name} ${value}`))
     .join("")
@@ -184,7 +184,7 @@ function formatAsked({ servers, seconds, faults }: Asked): string {
 const notJudged =
   "That may be a bug, or the simulator's timers may not suit this Raft, so it does not count as a failure."
 
-function formatEffort({ hunts, longRuns }: Tried, started: number): string {
+function formatEffort({ hunts, longRuns }: SeedSearchResult, started: number): string {
   const runs = [
     hunts > 0 && count(hunts, "hunt"),
     longRuns > 0 && count(longRuns, hunts > 0 ? "long run" : "simulation"),
@@ -192,7 +192,7 @@ function formatEffort({ hunts, longRuns }: Tried, started: number): string {
   return `${runs.filter((each) => each !== false).join(" and ")} in ${((performance.now() - started) / 1000).toFixed(1)} s`
 }
 
-function show(verdict: Verdict, trace: string | undefined): void {
+function show(verdict: SimulationVerdict, trace: string | undefined): void {
   const { result, hunted, wrong, slow, notLive } = verdict
   const { lines, hash } = verdict.trace()
   if (trace !== undefined) writeFileSync(trace, lines.map((line) => `${line}\n`).join(""))
@@ -209,7 +209,7 @@ function show(verdict: Verdict, trace: string | undefined): void {
 }
 
 /** A hunt is short enough to be told itself. For any other violation, a search may find a story. */
-function tell({ result, hunted }: Verdict, testing: TestingWithLaws, chosen: Chosen, choice: Choice): void {
+function tell({ result, hunted }: SimulationVerdict, testing: TestingWithLaws, chosen: Chosen, choice: Choice): void {
   if (!result.violation || (hunted && tellHunt(testing, chosen, hunted, choice))) return
   if (isAboutProgress(result.violation)) return // a search has no clock
   const scene = chosen.unusual === undefined ? searchForScene(testing, chosen, choice) : []

@@ -7,7 +7,7 @@ import { count, dim, wrap, wrapForTerminal } from "../../lib/text/style.ts"
 import { scheduleOf } from "../../raft/simulation/hunt/schedule.ts"
 import { inLabNotation, isDeterministic, saveSchedule } from "../../raft/scenes/saved-scenes.ts"
 import type { Choice, Chosen } from "../../raft/choose/choose.ts"
-import { meanings } from "../../raft/link/meanings.ts"
+import { figure3Meanings } from "../../raft/link/meanings.ts"
 import { printWarning } from "./effort.ts"
 
 type Subject = Pick<Chosen, "program" | "unusual"> & { readonly raft: Raft }
@@ -66,7 +66,7 @@ export function tellHunt(testing: Testing, subject: Subject, { happenings }: Hun
 
 /** What a reader needs who has not written project 8. */
 function describeStory(property: string, story: string): string {
-  const meaning = meanings.get(property)
+  const meaning = figure3Meanings.get(property)
   return [
     meaning !== undefined && `${property} is one of Raft's five safety properties: ${meaning.toLowerCase()}.`,
     "An action is one event of the counterexample; those that were not needed have been left out.",

@@ -5,9 +5,9 @@ import { folder, stages, type Stage, titleOf } from "../../course/stages.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, green, mark, wrap, formatSome } from "../../lib/text/style.ts"
 import type { Whose } from "../../course/whose.ts"
-import { doesNotLoad, failuresOf, nextToFix, type CheckOutcome, type Outcome, isWrong } from "../../run/outcome.ts"
+import { doesNotLoad, failuresOf, nextToFix, type CheckOutcome, type SuiteOutcome, isWrong } from "../../run/outcome.ts"
 import { projectsInUse } from "../../run/stand-ins.ts"
-import { Session } from "../../run/test-session.ts"
+import { TestSession } from "../../run/test-session.ts"
 import { formatSummary } from "../results/report.ts"
 import { formatFirstFailure } from "../results/failure.ts"
 import { formatNumbered } from "../../lib/text/list.ts"
@@ -50,14 +50,14 @@ export async function blame(stageText: string): Promise<boolean> {
   return false
 }
 
-async function run(stage: Stage, on: Whose, what: string): Promise<Outcome> {
+async function run(stage: Stage, on: Whose, what: string): Promise<SuiteOutcome> {
   const progress = progressLine()
   let done = 0
   const onCheck = (): void => {
     progress.show(() => `  … ${count(++done, "check")} so far`)
   }
   const outcome = await withCleanUp((after) =>
-    new Session(after, stage, { subject: "mine", on, isLight: false }).run(
+    new TestSession(after, stage, { subject: "mine", on, isLight: false }).run(
       { onCheck },
       { seed: null, only: [], isTrial: on === "ours" },
     ),
@@ -68,7 +68,7 @@ async function run(stage: Stage, on: Whose, what: string): Promise<Outcome> {
   return outcome
 }
 
-function describeOwnMistake(stage: Stage, outcome: Outcome): string {
+function describeOwnMistake(stage: Stage, outcome: SuiteOutcome): string {
   const what = doesNotLoad(outcome) ? "Its files do not load:" : "The first failing check:"
   const { n } = stage
   const whose = failuresOf(outcome).some(isWrong)

@@ -4,7 +4,7 @@ import { readSpec } from "../../course/spec.ts"
 import { savedResult } from "../../run/saved-results.ts"
 import { currentStage, isDone, isStarted } from "../../run/progress.ts"
 import { stages, type Stage } from "../../course/stages.ts"
-import { placeOf } from "../../course/project-files.ts"
+import { workingFolderOf } from "../../course/project-files.ts"
 import { languageFor } from "../../run/language.ts"
 import { formatChallengesWon } from "../results/challenges.ts"
 import { formatFirstStep } from "./start.ts"
@@ -86,7 +86,7 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   // After a run of some checks, their failure is still the next thing to mend.
   const isCurrent = result !== undefined && (result.fingerprint === "" ? !result.isEdited : !result.stale)
   if (!isCurrent || !result.next) return `Next: ${cyan(`npx workshop test ${n}`)} ${dim("shows your progress")}`
-  const { id, title, doesNotLoad, place = `${placeOf(stage)}/` } = result.next
+  const { id, title, doesNotLoad, place = `${workingFolderOf(stage)}/` } = result.next
   const task = doesNotLoad ? "make your files load" : `make this check pass: ${bold(clip(`${id} ${title}`, 90))}`
   return wrap(`Next: ${task}`, 6) + `\n      in ${place}\n      with ${cyan(`npx workshop test ${n} --watch`)}`
 }

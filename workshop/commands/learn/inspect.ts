@@ -3,12 +3,12 @@ import { languageOf } from "../../course/project-files.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bold, cyan } from "../../lib/text/style.ts"
 import { savedResult } from "../../run/saved-results.ts"
-import type { Session } from "../../run/test-session.ts"
+import type { TestSession } from "../../run/test-session.ts"
 
 /**
  * The one check that was asked for. By default, and within a group, it is the first one that failed in the last run.
  */
-export async function checkToInspect(session: Session, only: readonly string[]): Promise<string> {
+export async function checkToInspect(session: TestSession, only: readonly string[]): Promise<string> {
   const { stage, subject } = session
   const language = subject.kind === "projects" ? languageOf(stage, subject.tree) : undefined
   if (language !== undefined) {

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join, relative } from "node:path"
 import { writeFiles, filesIn, readFiles, type Files } from "../../lib/files.ts"
-import { languageOf, ownFileOf } from "../../course/project-files.ts"
+import { languageOf, foreignSourceOf } from "../../course/project-files.ts"
 import { removeResult } from "../../run/saved-results.ts"
 import type { Skeletons } from "../../course/skeletons.ts"
 import { folder, parseStage, type Stage } from "../../course/stages.ts"
@@ -20,7 +20,7 @@ const copiesOf = (stage: Stage): string => join(scratch, "kept", stage.name)
 /** `workshop reset`: restores a project's skeleton, or a copy that an earlier reset made of the student's files. */
 export async function reset(n: string, { yes, restore }: Consent & { readonly restore?: string }): Promise<boolean> {
   const stage = parseStage(n)
-  const place = ownFileOf(stage) ?? folder("projects", stage)
+  const place = foreignSourceOf(stage) ?? folder("projects", stage)
   if (restore !== undefined) {
     replaceProject(stage, readCopy(stage, restore))
     print(`Project ${stage.n} is as it was at ${restore}.`)

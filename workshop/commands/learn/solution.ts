@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process"
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { sourcesIn } from "../../lib/files.ts"
-import { ownFileOf } from "../../course/project-files.ts"
+import { foreignSourceOf } from "../../course/project-files.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import { folder, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -40,7 +40,7 @@ export async function diff(n: string, { yes }: Consent): Promise<boolean> {
 
 /** The paths to the student's code and our solution, in the same language if possible. */
 function counterparts(stage: Stage): readonly [own: string, ours: string] {
-  const own = ownFileOf(stage) ?? ""
+  const own = foreignSourceOf(stage) ?? ""
   const ours = own.replace("projects/", "solutions/")
   return own !== "" && existsSync(join(root, ours))
     ? [own, ours]

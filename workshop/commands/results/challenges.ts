@@ -5,7 +5,7 @@ import type { Stage } from "../../course/stages.ts"
 import { cyan, yellow } from "../../lib/text/style.ts"
 import type { Level } from "../../game/level.ts"
 import { levels } from "../../game/levels/index.ts"
-import type { Outcome } from "../../run/outcome.ts"
+import type { SuiteOutcome } from "../../run/outcome.ts"
 import { passingWork, wonLevels } from "../../run/saved-results.ts"
 
 const challengesOf = ({ n }: Stage): readonly Level[] => levels.filter(({ challenge }) => challenge?.project === n)
@@ -22,7 +22,7 @@ export function formatChallengesWon(stage: Stage): string {
  * After a run that leaves nothing to fix: a line for each challenge that is due and not won yet.
  * @param isWhole  whether the whole suite ran. A chapter's challenge is also due after a run of its group
  */
-export function formatOpenChallenges({ stage, checks }: Outcome, isWhole: boolean): readonly string[] {
+export function formatOpenChallenges({ stage, checks }: SuiteOutcome, isWhole: boolean): readonly string[] {
   if (kit?.suites === false) return [] // such a kit has no game
   const isDue = ({ challenge }: Level): boolean => {
     if (challenge?.chapter === undefined) return isWhole

@@ -1,6 +1,6 @@
 import { withoutOurFrames } from "../../lib/text/stack.ts"
-import { byId, type CheckOutcome, type Next, type Outcome } from "../../run/outcome.ts"
-import type { Listener, Part, Session } from "../../run/test-session.ts"
+import { byId, type CheckOutcome, type NextAction, type SuiteOutcome } from "../../run/outcome.ts"
+import type { RunListener, CheckSelection, TestSession } from "../../run/test-session.ts"
 import type { TypeProblem } from "../../run/type-check.ts"
 import type { CheckInfo } from "../../suite/protocol.ts"
 
@@ -16,8 +16,8 @@ const maxLines = 1_000
 
 /** Everything that is known so far about one run of a suite. The list and the summary are views of it. */
 export class RunRecord {
-  readonly session: Session
-  readonly part: Part
+  readonly session: TestSession
+  readonly part: CheckSelection
   /** The checks that passed before this run; `undefined` if there is nothing to compare with. */
   readonly passedBefore: ReadonlySet<string> | undefined
   /** The checks of this run, in the order in which they are listed. */
@@ -29,28 +29,28 @@ export class RunRecord {
   typeProblems: readonly TypeProblem[] = []
   isOver = false
 
-  constructor(session: Session, part: Part) {
+  constructor(session: TestSession, part: CheckSelection) {
     this.session = session
     this.part = part
     this.passedBefore = session.passed
   }
 
   /** The results so far. */
-  get outcome(): Outcome {
+  get outcome(): SuiteOutcome {
     const { stage, subject } = this.session
     return { stage, subject: subject.name, checks: [...this.decided.values()].toSorted(byId) }
   }
 
-  get next(): Next {
+  get next(): NextAction {
     return this.session.whatIsNext(this.outcome, this.part.only)
   }
 
   /** Runs the suite and the type checker. `listener` is told of each event after it has been recorded. */
-  async fill(listener: Listener = {}): Promise<void> {
+  async fill(listener: RunListener = {}): Promise<void> {
     let types: Promise<unknown> | undefined
     const checkTypes = (): Promise<unknown> =>
       (types ??= this.session.typeProblems().then((problems) => (this.typeProblems = problems)))
-    const recording: Listener = {
+    const recording: RunListener = {
       ...listener,
       onStart: (checks) => {
         this.checks = checks

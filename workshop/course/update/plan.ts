@@ -16,7 +16,7 @@ export interface FileVersion {
 /** The hashes of all versions of each file, by path. */
 type History = ReadonlyMap<string, ReadonlySet<string>>
 
-export interface Plan {
+export interface UpdatePlan {
   /** By path. `undefined` means that the file is removed. */
   readonly changes: ReadonlyMap<string, FileVersion | undefined>
   /** Files that both the course and this repository have changed, or added. */
@@ -31,7 +31,7 @@ export interface Plan {
  * @param course  the course's latest commit
  * @param isGenerated  selects the files that are replaced even if they were changed
  */
-export function planUpdate(repository: string, course: string, isGenerated: (path: string) => boolean): Plan {
+export function planUpdate(repository: string, course: string, isGenerated: (path: string) => boolean): UpdatePlan {
   const latest = withLanguages(repository, treeOf(repository, course))
   const history = versionsIn(repository, course)
   const committed = treeOf(repository, "HEAD")

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { git, reasonOf, tryGit } from "../../lib/git.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { planUpdate, type Plan } from "./plan.ts"
+import { planUpdate, type UpdatePlan } from "./plan.ts"
 
 /** The commands were right, but git cannot do its part. */
 export class CannotUpdate extends UsageError {
@@ -38,7 +38,7 @@ export function takeUpdate(
   repository: string,
   course: string,
   isGenerated: (path: string) => boolean = () => false,
-): Plan {
+): UpdatePlan {
   const plan = planUpdate(repository, course, isGenerated)
   if (plan.changes.size === 0) return plan
 

@@ -1,7 +1,7 @@
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { lastIndexOf, entryAt, type ClusterState } from "../../raft/scenes/replay.ts"
-import { cite, expectedAnswer, type Request } from "../../raft/scenes/replies.ts"
+import { cite, expectedAnswer, type RaftRequest } from "../../raft/scenes/replies.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { isYes } from "../../raft/scenes/scene.ts"
 import { describeAction, fieldsOf, isOpaque } from "./descriptions.ts"
@@ -13,7 +13,7 @@ export interface Guess {
 }
 
 /** Returns the request that an action delivers, and its receiver's state before delivery. */
-function requestIn(action: Action | null, { nodes }: ClusterState): readonly [Request, RaftNode] | null {
+function requestIn(action: Action | null, { nodes }: ClusterState): readonly [RaftRequest, RaftNode] | null {
   const message = action && "message" in action && action.type !== "drop" ? action.message : null
   const node = nodes.find(({ id }) => id === message?.to)
   if (message && isOpaque(message)) return null

@@ -1,4 +1,4 @@
-import { meanings } from "../../raft/link/meanings.ts"
+import { figure3Meanings } from "../../raft/link/meanings.ts"
 import { isProgramNode } from "../../raft/program/program-node.ts"
 import { firstViolation, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
 import { describeRead, freshReads, hasProject11 } from "../../raft/scenes/reads.ts"
@@ -80,7 +80,7 @@ export function differenceView(
 export function propertiesView(states: readonly ClusterState[], at: number): Markup {
   const step = firstViolation(states.slice(0, at + 1))
   const broken = violationOf(states[step])
-  const watched = new Map(meanings)
+  const watched = new Map(figure3Meanings)
   if (states[0]?.nodes.some(hasProject11)) watched.set(freshReads.name, freshReads.meaning)
   const kept = [...watched].filter(([name]) => name !== broken?.property)
   return html`<ul class="good">

@@ -7,7 +7,7 @@ import { loadTicket } from "../../raft/simulation/hunt/load-ticket.ts"
 import { ticketNames } from "../../raft/link/ticket.ts"
 import { judgeTicket, runOnce } from "../../raft/simulation/hunt/trial.ts"
 import { linkHunting, linkMutant, linkRaft, linkSimulation } from "../../raft/link/link.ts"
-import { planRun, type Asked } from "../../raft/simulation/plan.ts"
+import { planRun, type SimulationRequest } from "../../raft/simulation/plan.ts"
 import { judgeRun, trySeeds } from "../../raft/simulation/runs.ts"
 import { timed } from "./statistics.ts"
 
@@ -28,7 +28,7 @@ const stalling = `
   .trim()
   .split(/\s+/)
 
-interface Way extends Pick<Asked, "faults"> {
+interface Way extends Pick<SimulationRequest, "faults"> {
   readonly seeds: number
 }
 

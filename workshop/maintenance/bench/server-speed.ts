@@ -7,7 +7,7 @@ import { print } from "../../lib/text/output.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { pipeline, type Status } from "../../raft/cluster/status.ts"
-import { until } from "../../raft/cluster/violation.ts"
+import { pollUntil } from "../../raft/cluster/violation.ts"
 import { bundleReference } from "../../raft/link/find-code.ts"
 import { stop } from "../soak/recipes.ts"
 
@@ -68,13 +68,13 @@ function countBytes(cluster: LocalCluster): ReadonlyMap<string, number> {
 }
 
 function statusOf(cluster: LocalCluster, id: string): Promise<Status> {
-  return until(`${id}'s status`, async () => (await cluster.inspect([id]))[0]?.status)
+  return pollUntil(`${id}'s status`, async () => (await cluster.inspect([id]))[0]?.status)
 }
 
 /** Waits until a follower has applied what the leader has committed now. */
 async function catchUp(cluster: LocalCluster, follower: string, leader: string): Promise<void> {
   const { commitIndex } = await statusOf(cluster, leader)
-  await until(
+  await pollUntil(
     `${follower} to catch up`,
     async () => (await statusOf(cluster, follower)).lastApplied >= commitIndex || null,
   )

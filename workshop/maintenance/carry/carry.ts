@@ -11,7 +11,7 @@ import { memoize } from "../../lib/memoize.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { count, mark, wrap } from "../../lib/text/style.ts"
-import { allChanges, type Change } from "../../verify/changes.ts"
+import { allChanges, type DiffChange } from "../../verify/changes.ts"
 import { applyEdits, type Edit } from "../../suite/mutants.ts"
 import { hunksBetween } from "./hunks.ts"
 import { merge, type Versions } from "./merge.ts"
@@ -19,9 +19,9 @@ import { merge, type Versions } from "./merge.ts"
 type Texts = Pick<Versions, "before" | "after">
 
 export interface Carried {
-  readonly rewritten: readonly Change[]
+  readonly rewritten: readonly DiffChange[]
   /** The changes that need a person. They are left as they were. */
-  readonly stuck: readonly { readonly change: Change; readonly problem: string }[]
+  readonly stuck: readonly { readonly change: DiffChange; readonly problem: string }[]
 }
 
 /**
@@ -33,7 +33,7 @@ export async function carry(tree: string, earlier: (path: string) => string): Pr
     return { before: earlier(path), after: existsSync(join(tree, path)) ? readFileSync(join(tree, path), "utf8") : "" }
   })
   const left = new Map<string, Texts>()
-  const bodies = new Map<Change, readonly string[]>()
+  const bodies = new Map<DiffChange, readonly string[]>()
   const stuck: Carried["stuck"][number][] = []
   for (const change of allChanges(tree)) {
     const hunks: (readonly [file: string, lines: readonly string[]])[] = []
@@ -88,7 +88,7 @@ function tryEdits(text: string, edits: readonly Edit[]): string | undefined {
 }
 
 /** Keeps the heading, the comments, and the empty lines that follow. */
-function replaceBody(tree: string, { diff, line }: Change, body: readonly string[]): void {
+function replaceBody(tree: string, { diff, line }: DiffChange, body: readonly string[]): void {
   const lines = readFileSync(join(tree, diff), "utf8").split("\n")
   const next = lines.findIndex((text, i) => i >= line && /^[a-z0-9]/.test(text))
   const old = lines.slice(line, next === -1 ? undefined : next)

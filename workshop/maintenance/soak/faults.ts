@@ -2,7 +2,7 @@ import type { After } from "../../lib/clean-up.ts"
 import { createQueue } from "../../lib/concurrency.ts"
 import { freePorts, LocalCluster, type Ports } from "../../raft/cluster/local-cluster.ts"
 import { encodeCommand, send } from "../../raft/cluster/status.ts"
-import { until, Violation } from "../../raft/cluster/violation.ts"
+import { pollUntil, ClusterViolation } from "../../raft/cluster/violation.ts"
 import { hideFiles, rejoin, setMembers } from "./recipes.ts"
 
 interface Context {
@@ -61,12 +61,12 @@ export const faults = {
     await context.cluster.ready(id) // after a restart, the server may not have locked its files yet
     const said = await mustRefuse(id, context, `${id} is running`)
     // The second server has other ports, which project 11 would refuse even without a lock.
-    if (!said.includes("in use")) throw new Violation(`${id} is running, but its files are not locked:\n${said}`)
+    if (!said.includes("in use")) throw new ClusterViolation(`${id} is running, but its files are not locked:\n${said}`)
   }),
   /** A follower misses thousands of entries. */
   "long absence": async ({ cluster, victims, lasting }) => {
     // Not `cluster.leader`, which needs every server: another fault may just have stopped one.
-    const leader = await until("a leader", () => cluster.currentLeader())
+    const leader = await pollUntil("a leader", () => cluster.currentLeader())
     const away = victims.filter((id) => id !== leader)
     for (const id of away) cluster.kill(id)
     const writes = encodeCommand("SET", " odd", "1").repeat(5_000)
@@ -146,7 +146,7 @@ async function failDisk(id: string, signal: "SIGXFSZ" | "SIGIO", { cluster, last
   await trigger(cluster, id, signal)
   await cluster.exited(id)
   if (!cluster.linesOf(id).some((line) => line.startsWith("# stops: "))) {
-    throw new Violation(`${id} stopped after a disk failure without printing a reason`)
+    throw new ClusterViolation(`${id} stopped after a disk failure without printing a reason`)
   }
   await lasting
   cluster.start(id)
@@ -164,7 +164,7 @@ async function mustRefuse(id: string, { cluster, after }: Context, why: string):
   another.start(id, [])
   const hasRefused = async (): Promise<boolean> => (await another.exited(id)) === 1
   if (!(await another.ready(id).then(() => false, hasRefused))) {
-    throw new Violation(`${why}, but another server with this id started`)
+    throw new ClusterViolation(`${why}, but another server with this id started`)
   }
   return another.linesOf(id).join("\n")
 }

@@ -1,7 +1,7 @@
 import { setTimeout as wait } from "node:timers/promises"
 import { Random } from "../../lib/random.ts"
 import { pipeline } from "../../raft/cluster/status.ts"
-import { Violation } from "../../raft/cluster/violation.ts"
+import { ClusterViolation } from "../../raft/cluster/violation.ts"
 
 type Words = readonly string[]
 
@@ -59,7 +59,7 @@ export function checkPipeline(commands: readonly Words[], replies: readonly stri
     const expected = name === "INCR" ? value + 1 : name === "DEL" ? Math.min(value, 1) : value
     if (key === counter ? !(got >= total) : got !== expected) {
       const lines = replies.map((each, j) => `${commands[j]?.join(" ") ?? ""}: ${JSON.stringify(each)}`)
-      throw new Violation(`command ${i + 1} on a connection did not take effect in order:\n${lines.join("\n")}`)
+      throw new ClusterViolation(`command ${i + 1} on a connection did not take effect in order:\n${lines.join("\n")}`)
     }
     if (key === counter) total = got
     else value = name === "DEL" ? 0 : got

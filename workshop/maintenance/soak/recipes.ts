@@ -1,7 +1,7 @@
 import { mkdirSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import type { LocalCluster } from "../../raft/cluster/local-cluster.ts"
-import { until, Violation } from "../../raft/cluster/violation.ts"
+import { pollUntil, ClusterViolation } from "../../raft/cluster/violation.ts"
 
 /**
  * The recipes in docs/reference/operating.md, for project 11 servers. A test checks that they run the commands that the
@@ -16,7 +16,7 @@ export async function rejoin(cluster: LocalCluster, ids: readonly string[]): Pro
   }
   // Until the leader has heard from a new member, it takes the name for the old one, and sees nothing to change.
   for (const id of ids) {
-    await until(`${id} to be a voter again`, async () => {
+    await pollUntil(`${id} to be a voter again`, async () => {
       await setMembers(cluster, cluster.ids)
       return (await cluster.console(id, "members")) === cluster.ids.join(", ") || null
     })
@@ -27,7 +27,9 @@ export async function rejoin(cluster: LocalCluster, ids: readonly string[]): Pro
 export async function backUp(cluster: LocalCluster, id: string, file: string): Promise<void> {
   await stop(cluster, id)
   cluster.start(id, ["--backup", file])
-  if ((await cluster.exited(id)) !== 0) throw new Violation(`the backup failed:\n${cluster.linesOf(id).join("\n")}`)
+  if ((await cluster.exited(id)) !== 0) {
+    throw new ClusterViolation(`the backup failed:\n${cluster.linesOf(id).join("\n")}`)
+  }
 }
 
 /** "Backup and restore", the second part. */
@@ -54,7 +56,7 @@ export async function stop(cluster: LocalCluster, id: string): Promise<void> {
  * lost folder.
  */
 export async function setMembers(cluster: LocalCluster, wanted: readonly string[]): Promise<void> {
-  await until(`the members to be ${wanted.join(", ")}`, async () => {
+  await pollUntil(`the members to be ${wanted.join(", ")}`, async () => {
     const leader = await cluster.currentLeader()
     if (leader === undefined) return undefined
     const now = await cluster.console(leader, "members")

@@ -6,7 +6,7 @@ import { withCleanUp, type After } from "../../lib/clean-up.ts"
 import { reference } from "../../run/code-source.ts"
 import { clients, Load } from "../../raft/cluster/load.ts"
 import { LocalCluster, serverNames } from "../../raft/cluster/local-cluster.ts"
-import { Violation } from "../../raft/cluster/violation.ts"
+import { ClusterViolation } from "../../raft/cluster/violation.ts"
 import { linkClient } from "../../raft/link/link.ts"
 import { allFaults, faults } from "./faults.ts"
 import { Pipelines } from "./pipelines.ts"
@@ -79,7 +79,7 @@ async function serverCommand({ project, seed, folder, bug }: Soak): Promise<read
 }
 
 interface Outcome {
-  readonly violation: Violation | null
+  readonly violation: ClusterViolation | null
   readonly load: Load
   readonly pipelines: Pipelines
 }
@@ -141,7 +141,7 @@ export function runSoak(soak: Soak, say: (line: string) => void): Promise<Outcom
       await load.check()
       return { violation: null, load, pipelines }
     } catch (violation) {
-      if (!(violation instanceof Violation)) throw violation
+      if (!(violation instanceof ClusterViolation)) throw violation
       for (const id of ids) say(`Last output of ${id}:\n${cluster.linesOf(id).join("\n")}`)
       return { violation, load, pipelines }
     }

@@ -1,7 +1,7 @@
 /** Tells one finding from another, so that a search can look past those that it has already made. */
 
 import type { Project as Testing, Property, Raft, Violation } from "../../../projects/08-testing/contract.ts"
-import { meanings } from "../link/meanings.ts"
+import { figure3Meanings } from "../link/meanings.ts"
 import { failureRules } from "../program/rules.ts"
 import type { TestingWithLaws } from "../link/link.ts"
 import { placeIn } from "../link/wrap-raft.ts"
@@ -17,7 +17,7 @@ const ranks = { figure3: 0, otherHarmToData: 1, serverStops: 2, ruleBrokenWithou
 
 /** The worst violation has the lowest rank. */
 export function rankOf({ property }: Violation, { laws }: TestingWithLaws): number {
-  if (meanings.has(property)) return ranks.figure3
+  if (figure3Meanings.has(property)) return ranks.figure3
   if (laws.some(({ name }) => name === property)) return ranks.ruleBrokenWithoutHarm
   return isFailure(property) ? ranks.serverStops : ranks.otherHarmToData
 }
@@ -50,7 +50,7 @@ export function focusOn<R extends Raft>(
   raft: R,
 ): Focus<R> {
   const properties = [...tools.properties, ...tools.laws].map((property): Property => {
-    if (property.kind !== "always" || meanings.has(property.name)) return property
+    if (property.kind !== "always" || figure3Meanings.has(property.name)) return property
     return {
       ...property,
       broken: (moment) => {

@@ -4,7 +4,7 @@ import type { Address, Project, RespValue } from "../../../projects/10-the-syste
 import type { After } from "../../lib/clean-up.ts"
 import { Random } from "../../lib/random.ts"
 import { checkLinearizable, type Operation } from "../linearizability/index.ts"
-import { until, Violation } from "./violation.ts"
+import { pollUntil, ClusterViolation } from "./violation.ts"
 
 export type Connect = Project["connectCluster"]
 export type Client = ReturnType<Connect>
@@ -90,7 +90,7 @@ export class Load {
     const goal = this.answered + more
     while (this.answered < goal) {
       const last = this.answered
-      await until("any client to receive a reply", () => {
+      await pollUntil("any client to receive a reply", () => {
         if (this.#isOver) throw new Error("the clients have stopped")
         return this.answered > last || null
       })
@@ -141,7 +141,7 @@ export class Load {
 
     const verdict = checkLinearizable(history)
     if (!verdict.linearizable) {
-      throw new Violation(`operations on ${verdict.key} are not linearizable\n${verdict.explanation}`, history)
+      throw new ClusterViolation(`operations on ${verdict.key} are not linearizable\n${verdict.explanation}`, history)
     }
 
     this.checked += history.length
@@ -153,9 +153,9 @@ export class Load {
     const value = Number((await this.#read(counter)) ?? 0)
 
     const counted = `the counter is ${value}`
-    if (value < least) throw new Violation(`${counted}, but an INCR returned ${least}: some INCRs were lost`)
+    if (value < least) throw new ClusterViolation(`${counted}, but an INCR returned ${least}: some INCRs were lost`)
     if (value > this.#incrementsSent) {
-      throw new Violation(`${counted} after ${this.#incrementsSent} INCRs: some were applied twice`)
+      throw new ClusterViolation(`${counted} after ${this.#incrementsSent} INCRs: some were applied twice`)
     }
   }
 
@@ -165,7 +165,7 @@ export class Load {
       if (this.#isClosed) throw new Error("the clients are closed")
       return client && sendCommand(client, "GET", key)
     }
-    return textOf(await until(`a reply to GET ${key}`, poll, this.#patience))
+    return textOf(await pollUntil(`a reply to GET ${key}`, poll, this.#patience))
   }
 
   async #runClient(i: number, random: Random): Promise<void> {
@@ -194,7 +194,7 @@ export class Load {
     if (!reply) return
 
     const count = integerOf(reply)
-    if (this.#counts.has(count)) throw new Violation(`two INCRs returned ${count}: one of them was lost`)
+    if (this.#counts.has(count)) throw new ClusterViolation(`two INCRs returned ${count}: one of them was lost`)
     this.#counts.add(count)
     this.#largestCount = Math.max(this.#largestCount, count)
   }
@@ -240,7 +240,7 @@ async function sendCommand(client: Client, ...words: readonly string[]): Promise
   try {
     const reply = await client.command(...words)
     if (reply.type !== "error") return reply
-    throw new Violation(`${words.join(" ")} returned an error: ${reply.value}`)
+    throw new ClusterViolation(`${words.join(" ")} returned an error: ${reply.value}`)
   } catch (error) {
     if (error instanceof Error && (error.name === "OutcomeUnknown" || error.name === "NotDone")) return null
     throw error
@@ -250,10 +250,10 @@ async function sendCommand(client: Client, ...words: readonly string[]): Promise
 function textOf(reply: RespValue): string | null {
   if (reply.type === "bulk") return reply.value
   if (reply.type === "null") return null
-  throw new Violation(`GET returned ${JSON.stringify(reply)}`)
+  throw new ClusterViolation(`GET returned ${JSON.stringify(reply)}`)
 }
 
 function integerOf(reply: RespValue): number {
   if (reply.type === "integer") return Number(reply.value)
-  throw new Violation(`INCR or CAS returned ${JSON.stringify(reply)}`)
+  throw new ClusterViolation(`INCR or CAS returned ${JSON.stringify(reply)}`)
 }

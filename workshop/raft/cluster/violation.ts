@@ -2,7 +2,7 @@ import { setTimeout as wait } from "node:timers/promises"
 import type { Operation } from "../linearizability/index.ts"
 
 /** Thrown when servers do something that correct servers never do. */
-export class Violation extends Error {
+export class ClusterViolation extends Error {
   override readonly name = "Violation"
   readonly history: readonly Operation[]
 
@@ -21,7 +21,7 @@ const pollInterval = 25
  * @param timeout  in milliseconds. Time spent waiting for a CPU does not count, since the servers are also delayed
  * @throws Violation on a timeout
  */
-export async function until<T>(
+export async function pollUntil<T>(
   what: string,
   poll: () => Promise<T | null | undefined> | T | null | undefined,
   timeout = 60_000,
@@ -39,5 +39,5 @@ export async function until<T>(
     if (wokeOnTime) waited += now - began
   }
 
-  throw new Violation(`waited ${timeout / 1000} s for ${what}`)
+  throw new ClusterViolation(`waited ${timeout / 1000} s for ${what}`)
 }

@@ -6,8 +6,8 @@ import { formatList } from "../../lib/text/list.ts"
 import { entryAt, lastIndexOf, lastTermOf } from "./replay.ts"
 import type { AnyMessage } from "./scene.ts"
 
-export type Request = Extract<Message, { type: "RequestVote" | "AppendEntries" }>
-type RequestVote = Extract<Request, { type: "RequestVote" }>
+export type RaftRequest = Extract<Message, { type: "RequestVote" | "AppendEntries" }>
+type RequestVote = Extract<RaftRequest, { type: "RequestVote" }>
 
 export function entryName({ command }: Entry): string {
   if (typeof command === "string") return command
@@ -77,7 +77,7 @@ const describeLastTerms = ({ log }: RaftNode, { from, lastLogTerm }: RequestVote
   `its last entry is from term ${lastTermOf(log)}, and ${from}'s is from term ${lastLogTerm}`
 
 /** Returns the reply that Figure 2 requires for a request, and the reason. */
-export function expectedAnswer(request: Request, node: RaftNode): readonly [yes: boolean, why: string] {
+export function expectedAnswer(request: RaftRequest, node: RaftNode): readonly [yes: boolean, why: string] {
   const objection = objectionOf(node, request)
   if (objection && objection.to !== "log") return [false, `${objection.why} ${cite(sections[objection.to])}`]
 

@@ -76,7 +76,7 @@ export function faultsOf(
 export type Faults = keyof typeof faultRates | "nemesis"
 
 /** The options `--faults`, `--servers` and `--seconds`. */
-export interface Asked {
+export interface SimulationRequest {
   readonly faults: Faults | undefined
   readonly servers: number | undefined
   readonly seconds: number | undefined
@@ -101,7 +101,7 @@ export const longRunEvery = 40
  * The run that a seed stands for.
  * @param isOneOfMany  whether this is `--until-failure`, which varies what was not asked for
  */
-export function planRun(asked: Asked, seed: number, isOneOfMany: boolean): RunPlan {
+export function planRun(asked: SimulationRequest, seed: number, isOneOfMany: boolean): RunPlan {
   const isHunt = isOneOfMany && seed % longRunEvery !== longRunEvery / 2
   const faults = asked.faults ?? (isHunt ? "nemesis" : "some")
   if (faults !== "nemesis") return { faults, servers: asked.servers ?? usualServers, seconds: asked.seconds ?? 30 }

@@ -7,7 +7,7 @@ import type { Hunted, Hunting } from "../../../projects/09-simulation/given/hunt
 import { checkLinearizable } from "../linearizability/index.ts"
 import { faultRates, faultsOf, maxElections, whyNotLive, type RunPlan } from "./plan.ts"
 
-export interface Setting {
+export interface SimulationSetup {
   readonly simulation: Simulation
   readonly hunting: Hunting
   readonly raft: Raft
@@ -35,7 +35,7 @@ interface FinishedRun {
   readonly tooManyElections: string | null
 }
 
-export interface Verdict extends Omit<FinishedRun, "tooManyElections"> {
+export interface SimulationVerdict extends Omit<FinishedRun, "tooManyElections"> {
   readonly seed: number
   readonly plan: RunPlan
   /** One problem per line; empty if there are none. */
@@ -56,7 +56,7 @@ const aboutProgress = [
 export const isAboutProgress = ({ property }: { readonly property: string }): boolean =>
   aboutProgress.includes(property)
 
-export function judgeRun(setting: Setting, plan: RunPlan, seed: number): Verdict {
+export function judgeRun(setting: SimulationSetup, plan: RunPlan, seed: number): SimulationVerdict {
   const { tooManyElections, ...ran } =
     plan.faults === "nemesis" ? hunt(setting, plan, seed) : longRun(setting, plan, seed)
   const { violation } = ran.result
@@ -81,7 +81,7 @@ export function judgeRun(setting: Setting, plan: RunPlan, seed: number): Verdict
   return { ...run, wrong: problemsOf({ ...ran.result, violation: null }), slow }
 }
 
-function hunt({ hunting, raft, wanted }: Setting, { servers }: RunPlan, seed: number): FinishedRun {
+function hunt({ hunting, raft, wanted }: SimulationSetup, { servers }: RunPlan, seed: number): FinishedRun {
   const options = { seed, servers, raft, nemesis: hunting.allRounder, ...wanted }
   const hunted = hunting.hunt(options)
 
@@ -99,7 +99,7 @@ function hunt({ hunting, raft, wanted }: Setting, { servers }: RunPlan, seed: nu
 const linesPerTimeReport = 16
 
 function longRun(
-  { simulation, raft, wanted, onTime }: Setting,
+  { simulation, raft, wanted, onTime }: SimulationSetup,
   { servers, seconds, faults }: Exclude<RunPlan, { readonly faults: "nemesis" }>,
   seed: number,
 ): FinishedRun {
@@ -149,9 +149,9 @@ function problemsOf({ violation, history, statistics }: FinishedRun["result"]): 
   return [...broken, `The client history ${whether} linearizable for key ${verdict.key}:`, verdict.explanation]
 }
 
-export interface Tried {
-  readonly found: Verdict | null
-  readonly last: Verdict
+export interface SeedSearchResult {
+  readonly found: SimulationVerdict | null
+  readonly last: SimulationVerdict
   /** The seeds with which a program stopped making progress. */
   readonly slow: readonly number[]
   readonly hunts: number
@@ -162,7 +162,11 @@ export interface Tried {
  * Stops at the first seed that fails.
  * @param isLast  whether to stop after this seed anyway
  */
-export function trySeeds(run: (seed: number) => Verdict, first: number, isLast: (seed: number) => boolean): Tried {
+export function trySeeds(
+  run: (seed: number) => SimulationVerdict,
+  first: number,
+  isLast: (seed: number) => boolean,
+): SeedSearchResult {
   const slow: number[] = []
   let answered = 0
   let hunts = 0
@@ -187,7 +191,7 @@ export function trySeeds(run: (seed: number) => Verdict, first: number, isLast: 
 /**
  * Whether no client got a reply, in a run that may have been too short for one, or with a program that may be too slow.
  */
-function isIdleForGoodReason({ result, hunted, slow, notLive }: Verdict): boolean {
+function isIdleForGoodReason({ result, hunted, slow, notLive }: SimulationVerdict): boolean {
   if (result.statistics.operations.answered !== 0) return false
   if (hunted) return slow !== null || result.violation === null
   return result.violation === null && notLive !== null

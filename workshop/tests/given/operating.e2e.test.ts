@@ -18,7 +18,7 @@ import { isFree } from "../../lib/ports.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { pipeline, send } from "../../raft/cluster/status.ts"
-import { until } from "../../raft/cluster/violation.ts"
+import { pollUntil } from "../../raft/cluster/violation.ts"
 import { backUp, hideFiles, rejoin, restore, stop } from "../../maintenance/soak/recipes.ts"
 import {
   afterTest,
@@ -86,7 +86,7 @@ test(
     ])
     cluster.start("n2")
     await waitForLine(cluster, "n1", "RAFT members n1 n2 n3")
-    await until("n2 to show both ids", async () =>
+    await pollUntil("n2 to show both ids", async () =>
       (await cluster.console("n2", "members"))?.match(/^n1@\w+, n2, n3; n1 now runs on another folder, as n1@\w+$/),
     )
     await stop(cluster, "n1")
@@ -190,7 +190,7 @@ test.for([
   await write(cluster)
   await catchUp(cluster, id)
   cluster.kill(id)
-  await until(`${id} to be gone`, () => isFree(cluster.port(id)).then((free) => free || null))
+  await pollUntil(`${id} to be gone`, () => isFree(cluster.port(id)).then((free) => free || null))
   cpSync(pathIn(cluster, "old"), file)
   appendFileSync(file, "torn")
   cluster.start(id)
@@ -244,7 +244,7 @@ test.for([10, 11] as const)("project %i: a server that stops answers its waiting
   const closed = once(socket, "close")
   await cluster.console("n1", "pause")
   socket.write("PING\r\nSET k v\r\n") // one packet, so the PONG shows that the SET has arrived
-  await until("the PONG", () => replies.includes("PONG") || null)
+  await pollUntil("the PONG", () => replies.includes("PONG") || null)
   cluster.stop("n1")
   await closed
   expect(replies).toContain("-UNKNOWN this server is stopping")

@@ -5,7 +5,7 @@ import { root } from "../../lib/root.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { freePorts, LocalCluster, serverNames } from "../../raft/cluster/local-cluster.ts"
 import { pipeline } from "../../raft/cluster/status.ts"
-import { until } from "../../raft/cluster/violation.ts"
+import { pollUntil } from "../../raft/cluster/violation.ts"
 import { bundleReference } from "../../raft/link/find-code.ts"
 
 /** Helpers for tests that treat real servers as an operator would. */
@@ -33,7 +33,7 @@ export async function startCluster(project: 10 | 11, voters = 3, spare = 0): Pro
 
 /** Sends commands to the leader, again and again until none of them meets an election. */
 export function ask(cluster: LocalCluster, ...commands: readonly (readonly string[])[]): Promise<readonly string[]> {
-  return until("replies from a leader", async () => {
+  return pollUntil("replies from a leader", async () => {
     const leader = await cluster.currentLeader()
     return leader === undefined ? null : await undisturbed(cluster.port(leader), commands)
   })
@@ -65,7 +65,7 @@ export async function expectAllWrites(cluster: LocalCluster): Promise<void> {
 }
 
 export async function makeLeader(cluster: LocalCluster, id: string): Promise<void> {
-  await until(`${id} to lead`, async () => {
+  await pollUntil(`${id} to lead`, async () => {
     const leader = await cluster.currentLeader()
     if (leader !== undefined && leader !== id) await cluster.console(leader, "transfer", id)
     return leader === id || null
@@ -75,8 +75,8 @@ export async function makeLeader(cluster: LocalCluster, id: string): Promise<voi
 /** Waits until a server has applied everything that the leader has now. */
 export async function catchUp(cluster: LocalCluster, id: string): Promise<void> {
   const statusOf = async (server = "") => (await cluster.inspect([server]))[0]?.status
-  const { commitIndex } = await until("a leader", async () => statusOf(await cluster.currentLeader()))
-  await until(`${id} to catch up`, async () => ((await statusOf(id))?.lastApplied ?? -1) >= commitIndex || null)
+  const { commitIndex } = await pollUntil("a leader", async () => statusOf(await cluster.currentLeader()))
+  await pollUntil(`${id} to catch up`, async () => ((await statusOf(id))?.lastApplied ?? -1) >= commitIndex || null)
 }
 
 /**
@@ -96,7 +96,7 @@ export async function refusal(cluster: LocalCluster, id: string, ...flags: reado
 }
 
 export async function waitForLine(cluster: LocalCluster, id: string, text: string): Promise<string> {
-  return await until(`${id} to print "${text}"`, () => cluster.linesOf(id).find((line) => line.includes(text)))
+  return await pollUntil(`${id} to print "${text}"`, () => cluster.linesOf(id).find((line) => line.includes(text)))
 }
 
 /** Flips a bit in the last occurrence of `text` in a file. */

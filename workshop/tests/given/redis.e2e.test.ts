@@ -12,7 +12,7 @@ import { root } from "../../lib/root.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { pipeline } from "../../raft/cluster/status.ts"
-import { until } from "../../raft/cluster/violation.ts"
+import { pollUntil } from "../../raft/cluster/violation.ts"
 import { bundleReference } from "../../raft/link/find-code.ts"
 import { bundleProject } from "../../run/bundle.ts"
 import { reference as ours } from "../../run/code-source.ts"
@@ -93,7 +93,7 @@ async function startRedis(after: After): Promise<number> {
   const args = ["--port", String(port), "--bind", "127.0.0.1", "--save", ""]
   const redis = spawn("redis-server", args, { cwd: makeTree("redis"), stdio: "ignore" })
   after(() => redis.kill("SIGKILL"))
-  await until("Redis to start", async () => (await pipeline(port, [["PING"]]))[0])
+  await pollUntil("Redis to start", async () => (await pipeline(port, [["PING"]]))[0])
   return port
 }
 
@@ -146,7 +146,7 @@ test.for(Object.entries(servers))("%s replies as Redis does", { timeout: 600_000
     let port = await findPort()
     for (const commands of pipelines) {
       const expected = (await pipeline(redis, commands.map(forRedis))).map(asOurs)
-      const got = await until("replies from one leader", async () => {
+      const got = await pollUntil("replies from one leader", async () => {
         const replies = await undisturbed(port, commands)
         if (!replies) port = await findPort()
         return replies
@@ -174,7 +174,7 @@ test("servers in Python and in TypeScript apply the same entries in the same way
     ])
     const reads = values.map((_, i) => ["GET", `k${i}`])
     const redis = await startRedis(after)
-    const inPython = await until("replies from the Python server as the leader", async () => {
+    const inPython = await pollUntil("replies from the Python server as the leader", async () => {
       for (const id of ["n2", "n3"]) await typescript.console(id, "stepdown")
       return await undisturbed(other.port("n1"), [...writes, ...reads])
     })

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import { makeTree } from "../../lib/trees.ts"
 import { freePorts, LocalCluster, serverNames, type Ports } from "../../raft/cluster/local-cluster.ts"
-import { until } from "../../raft/cluster/violation.ts"
+import { pollUntil } from "../../raft/cluster/violation.ts"
 import { backUp, hideFiles, rejoin, setMembers, stop } from "../../maintenance/soak/recipes.ts"
 import {
   afterTest,
@@ -52,7 +52,7 @@ async function restart(
 async function letCampaign(cluster: LocalCluster, from: string, to: string): Promise<void> {
   let asked = 0
   cluster.connection(from, to).onData = (bytes) => (asked += Number(bytes.includes("PreVote")))
-  await until(`${from} to ask ${to} five times`, async () => asked >= 5 || (await cluster.currentLeader()))
+  await pollUntil(`${from} to ask ${to} five times`, async () => asked >= 5 || (await cluster.currentLeader()))
 }
 
 async function openCluster(): Promise<LocalCluster> {
@@ -65,7 +65,7 @@ test("a wiped server that is started with --new does not vote for one that has n
   await cluster.leader(["n1", "n2"])
   cluster.connection("n2", "n3").isCut = cluster.connection("n3", "n2").isCut = true
   cluster.start("n3", ["--join"])
-  await until("n2 to know that n3 is a voter", async () => {
+  await pollUntil("n2 to know that n3 is a voter", async () => {
     await makeLeader(cluster, "n1")
     if ((await cluster.console("n1", "members")) === "n1, n2") await cluster.console("n1", "members", ...cluster.ids)
     return (await cluster.console("n2", "members")) === "n1, n2, n3" || null
@@ -166,7 +166,7 @@ test(
       await setMembers(cluster, cluster.ids)
     })
     await catchUp(cluster, "n4")
-    await stop(cluster, await until("a leader", () => cluster.currentLeader()))
+    await stop(cluster, await pollUntil("a leader", () => cluster.currentLeader()))
     await expectAllWrites(cluster)
   },
 )

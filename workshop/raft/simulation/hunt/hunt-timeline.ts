@@ -7,12 +7,12 @@ import { cyan, red, yellow } from "../../../lib/text/style.ts"
 import { isSnapshotCall } from "../../program/program-node.ts"
 import { isAboutProgress } from "../runs.ts"
 import { formatCell, formatTable, legend, type Row, type Trouble, describeTrouble } from "../table.ts"
-import type { Run } from "./trial.ts"
+import type { TicketRun } from "./trial.ts"
 import { lastIndexOf, lastTermOf } from "../../scenes/replay.ts"
 
 export const huntLegend = `${legend} !: an attack.`
 
-type Shown = Hunted & Partial<Pick<Run, "reached">>
+type Shown = Hunted & Partial<Pick<TicketRun, "reached">>
 
 /**
  * Formats a hunt as a table, which `huntLegend` explains. It has a row for each election, vote and attack.

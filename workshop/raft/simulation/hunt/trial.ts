@@ -13,7 +13,7 @@ import type { Lead, Ticket } from "../../link/ticket.ts"
 export const runsPerTrial = 20
 export const runsToWin = 8
 
-export interface Run extends Hunted {
+export interface TicketRun extends Hunted {
   readonly seed: number
   /** The leads that this run reached, from the first on. */
   readonly reached: readonly { readonly lead: Lead; readonly at: Happening }[]
@@ -28,7 +28,7 @@ export interface Contest {
 }
 
 /** @throws Foul, or whatever the nemesis throws */
-export function runOnce({ hunting, ticket, raft, nemesis }: Contest, seed: number): Run {
+export function runOnce({ hunting, ticket, raft, nemesis }: Contest, seed: number): TicketRun {
   const hunted = hunting.hunt({ seed, servers: 3, raft, nemesis: withFairPlay(nemesis) })
 
   const reached = []
@@ -51,20 +51,20 @@ export interface Trial {
   /** How many ended without a majority. */
   readonly paralysed: number
   /** The run that broke the Raft soonest. */
-  readonly hit: Run | undefined
+  readonly hit: TicketRun | undefined
   /** Of the other runs, the first that came furthest. */
-  readonly nearMiss: Run | undefined
+  readonly nearMiss: TicketRun | undefined
 }
 
 /** Whether to make all runs, or only as many as it takes to know whether the ticket is won. */
 type Extent = "all runs" | "until decided"
 
 /** @param run  is called with the seeds from 1 on */
-export function runTrial({ leads }: Ticket, run: (seed: number) => Run, extent: Extent = "all runs"): Trial {
+export function runTrial({ leads }: Ticket, run: (seed: number) => TicketRun, extent: Extent = "all runs"): Trial {
   const runs: ReturnType<typeof summaryOf>[] = []
   const broken: number[] = []
-  let hit: Run | undefined
-  let nearMiss: Run | undefined
+  let hit: TicketRun | undefined
+  let nearMiss: TicketRun | undefined
 
   while (runs.length < runsPerTrial) {
     const next = run(runs.length + 1)
@@ -100,7 +100,7 @@ export function runTrial({ leads }: Ticket, run: (seed: number) => Run, extent: 
 }
 
 /** A run's happenings are large, so they are not kept. */
-const summaryOf = ({ happenings, reached, lacksMajority }: Run) => ({
+const summaryOf = ({ happenings, reached, lacksMajority }: TicketRun) => ({
   isIdle: happenings.every((happening) => happening.type !== "step" || happening.attacks.length === 0),
   reached: reached.length,
   lacksMajority,
@@ -112,7 +112,7 @@ export const isWon = ({ broken }: Trial): boolean => broken.length >= runsToWin
  * Makes a trial on the ticket's own Raft, and one run again: a nemesis that left things to luck would get a different
  * grade each time.
  */
-export function judgeTicket(ticket: Ticket, run: (seed: number) => Run, extent: Extent): Trial {
+export function judgeTicket(ticket: Ticket, run: (seed: number) => TicketRun, extent: Extent): Trial {
   const trial = runTrial(ticket, run, extent)
   const sample = trial.hit ?? trial.nearMiss
   if (sample) requireRepeatable(sample, run(sample.seed))
@@ -120,14 +120,14 @@ export function judgeTicket(ticket: Ticket, run: (seed: number) => Run, extent: 
 }
 
 /** A run's attacks and their times, as a string that can be compared. */
-function attacksOf({ happenings }: Run): string {
+function attacksOf({ happenings }: TicketRun): string {
   const steps = happenings.filter((happening) => happening.type === "step")
   const attacked = steps.filter(({ attacks }) => attacks.length > 0)
   return JSON.stringify(attacked.map(({ now, attacks }) => ({ now, attacks })))
 }
 
 /** @throws Foul */
-function requireRepeatable(first: Run, again: Run): void {
+function requireRepeatable(first: TicketRun, again: TicketRun): void {
   if (attacksOf(first) === attacksOf(again)) return
   throw new Foul(
     `it made different attacks in two runs with seed ${first.seed}. Use \`random\`, not \`Math.random\`, and keep its memory inside the function that creates it`,
