@@ -12,12 +12,13 @@ import { laterProjects } from "../../run/stand-ins.ts"
 import { runWithin } from "../../suite/time-limit.ts"
 
 /** The CPU time limit in milliseconds. It is short because the student did not ask for this search. */
-const timeLimit = 2_000
+const timeLimitMs = 2_000
 
 const usualSchedules = 2_000
+const schedulesForProgram = 50
 
-/** The checks whose failures a search can reproduce. */
-const reproducible = /^[5-7]/
+/** The ids of the checks whose failures a search can reproduce: those of projects 5 to 7. */
+const reproducibleId = /^[5-7]/
 
 /**
  * After a failed check, searches for a Figure 3 violation with the same cause. Returns instructions for viewing the
@@ -27,19 +28,30 @@ export async function counterexample(
   outcome: SuiteOutcome,
   { on, isLight }: SessionOptions,
 ): Promise<readonly string[]> {
-  const next = nextToFix(outcome)
-  if (!next?.failure || !reproducible.test(next.id) || ["not-written", "hung", "load"].includes(next.failure.kind)) {
-    return []
-  }
-  // The search runs all of the student's Raft, so it would find the faults of a project that these checks did not use.
-  const isUsed = (stage: Stage): boolean =>
-    stage === outcome.stage || (stage.n < outcome.stage.n && !laterProjects(outcome.stage).includes(stage))
-  if (stagesOf([3, 4, 5, 6, 7]).some((stage) => isStarted(stage) && !isDone(stage) && !isUsed(stage))) return []
+  if (!hasReproducibleFailure(outcome) || hasUnusedUnfinishedProject(outcome.stage)) return []
+
   console.log = () => undefined // the student's code now runs thousands of times in this process
+
   const choice = { subject: undefined, on: on === "ours" ? on : undefined, bug: undefined, servers: 3 }
   const chosen = await chooseRaft(choice)
   const testing = await linkTesting(reference)
   return searchForScene(testing, chosen, choice, isLight ? usualSchedules / 10 : usualSchedules)
+}
+
+function hasReproducibleFailure(outcome: SuiteOutcome): boolean {
+  const next = nextToFix(outcome)
+  if (!next?.failure || !reproducibleId.test(next.id)) return false
+  return !["not-written", "hung", "load"].includes(next.failure.kind)
+}
+
+/**
+ * A search runs all of the student's Raft, so it would also find the faults of projects that the checks did not use.
+ */
+function hasUnusedUnfinishedProject(tested: Stage): boolean {
+  const isUsed = (stage: Stage): boolean =>
+    stage === tested || (stage.n < tested.n && !laterProjects(tested).includes(stage))
+
+  return stagesOf([3, 4, 5, 6, 7]).some((stage) => isStarted(stage) && !isDone(stage) && !isUsed(stage))
 }
 
 /**
@@ -50,7 +62,7 @@ export function searchForScene(
   testing: Testing,
   { raft, unwritten }: Chosen,
   choice: Choice,
-  most = usualSchedules,
+  maxSchedules = usualSchedules,
 ): readonly string[] {
   const search = (schedules: number): readonly string[] => {
     const { found } = testing.search({ raft, servers: choice.servers, seed: 1, schedules })
@@ -58,6 +70,8 @@ export function searchForScene(
     if (!isDeterministic(testing, raft, found.schedule)) return []
     return saveSchedule(testing, raft, testing.shrink(raft, found.schedule), choice)
   }
-  if (choosesProgram(choice)) return search(50) // a program must not be interrupted in the middle of a call
-  return runWithin(() => search(most), timeLimit)?.value ?? []
+
+  // A program has no time limit, because it must not be interrupted in the middle of a call.
+  if (choosesProgram(choice)) return search(schedulesForProgram)
+  return runWithin(() => search(maxSchedules), timeLimitMs)?.value ?? []
 }

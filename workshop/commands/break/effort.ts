@@ -1,3 +1,4 @@
+/** What `search` and `simulate` have in common: how long they try, and what they say besides their verdict. */
 import type { Violation } from "../../../projects/08-testing/contract.ts"
 import { print } from "../../lib/text/output.ts"
 import { cyan, dim, wrap, yellow } from "../../lib/text/style.ts"
@@ -5,13 +6,9 @@ import { isUnusual, unusualSeed } from "../../raft/link/unusual.ts"
 import type { Choice, Chosen } from "../../raft/choose/choose.ts"
 import type { Program } from "../../raft/program/index.ts"
 
-/** What `search` and `simulate` have in common: how long they try, and what they say besides their verdict. */
-
-/** In milliseconds. */
-const usualTime = 60_000
+const defaultTimeLimitMs = 60_000
 
 export interface Effort {
-  /** The most tries. */
   readonly most: number
   /** Whether to stop although there are tries left. */
   isOver(): boolean
@@ -24,20 +21,22 @@ export function effortFor(
   usual: number,
 ): Effort {
   const isOurs = bug !== undefined || subject === "ours" // examples must have the same result on a busy machine
-  const end = performance.now() + usualTime
+
+  const deadline = performance.now() + defaultTimeLimitMs
   return {
     most: asked ?? usual,
-    isOver: () => asked === undefined && !isOurs && performance.now() > end,
+    isOver: () => asked === undefined && !isOurs && performance.now() > deadline,
   }
 }
 
 /**
- * If nothing was found, some more seeds are tried in unusual clusters. They come last, so that a story is plain
- * whenever it can be.
- * @returns the first of those seeds and their number, if any
+ * Announces that more seeds will be tried in unusual clusters, after a search that found nothing. These seeds come last
+ * because their counterexamples are harder to read.
+ * @returns the first of these seeds and their number, or `undefined` if there are none to try
  */
 export function announceUnusual({ canVary }: Chosen, seed: number, count: number) {
   if (!canVary || isUnusual(seed) || count < 1) return undefined
+
   print(dim(wrap("Now in unusual clusters: large numbers, long logs, other names, changing members…", 0)))
   return { seed: unusualSeed(seed), count: Math.floor(count) }
 }
@@ -59,9 +58,10 @@ export function printBrokenLaw({ property, what }: Violation, seed: number, prog
 /** For a program in which nothing was found: says what that does and does not mean. */
 export function printCoverage(program: Program | undefined): void {
   if (!program) return
+
   const { tested, untested, warnings } = program.coverage()
   print(`  ${wrap(`Tested: ${tested}.`, 2)}`)
   printWarning("Not tested:")
-  for (const each of untested) print(`  - ${wrap(each, 4)}`)
+  for (const feature of untested) print(`  - ${wrap(feature, 4)}`)
   warnings.forEach(printWarning)
 }

@@ -55,19 +55,25 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
   const name = ticketNames.find((each) => each === text.toUpperCase())
   if (!name) throw new UsageError(`unknown ticket "${text}": expected A, B or C`)
   requireSuites()
-  const contest = { ...(await loadTicket(name)), nemesis: await loadNemesis(name) }
-  const isOther = (options.subject ?? options.bug ?? options.on) !== undefined || formatProgramChoice(options) !== ""
-  const chosen = isOther ? await chooseRaft({ ...options, servers: 3 }) : undefined
+
+  const ticket = await loadTicket(name)
+  const contest = { ...ticket, nemesis: await loadNemesis(name) }
+  const usesOtherRaft =
+    (options.subject ?? options.bug ?? options.on) !== undefined || formatProgramChoice(options) !== ""
+  const chosen = usesOtherRaft ? await chooseRaft({ ...options, servers: 3 }) : undefined
+
   try {
-    print(
-      `${bold(`Hunt · ticket ${name}`)}\n${dim(wrap(`Raft: ${chosen?.what ?? "the one that the ticket is about"}`, 2))}\n`,
-    )
-    if (!chosen) return await onTicket(name, contest, options)
+    print(bold(`Hunt · ticket ${name}`))
+    print(dim(wrap(`Raft: ${chosen?.what ?? "the one that the ticket is about"}`, 2)) + "\n")
+    if (!chosen) return await attackTicketRaft(name, contest, options)
+
     const other = { ...contest, raft: chosen.raft, hunting: await linkHunting(chosen.raft) }
-    return await onOtherRaft(name, other, chosen, options)
+    return await attackOtherRaft(name, other, chosen, options)
   } catch (error) {
     if (!(error instanceof Foul)) throw withAdvice(error, options)
-    print(`${mark.fail} ${wrap(`${red(`nemesis${name}:`)} ${error.message}`, 2)}`)
+
+    const label = red(`nemesis${name}:`)
+    print(`${mark.fail} ` + wrap(`${label} ${error.message}`, 2))
     return false
   } finally {
     chosen?.program?.close()
@@ -82,120 +88,156 @@ async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
       `projects/09-simulation/index.ts does not export \`nemesis${name}\`: add it to the exports, from nemesis.ts`,
     )
   }
+
   return (random) => {
-    const nemesis = asLearners(create)(random)
-    return typeof nemesis === "function" ? asLearners(nemesis) : nemesis
+    const nemesis = withErrorsAsFouls(create)(random)
+    return typeof nemesis === "function" ? withErrorsAsFouls(nemesis) : nemesis
   }
 }
 
-function asLearners<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) => Result {
+function withErrorsAsFouls<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) => Result {
   const placed = withPlaces(call)
+
   return (arg) => {
     try {
       return placed(arg)
     } catch (error) {
       if (isUnwritten(error)) throw new UsageError(`${error.message}. It is in projects/09-simulation/nemesis.ts`)
-      throw new Foul(
-        `it threw ${String(error)}${isMutation(error) ? ". A nemesis cannot change what it sees: make a copy" : ""}`,
-      )
+
+      const advice = isMutation(error) ? ". A nemesis cannot change what it sees: make a copy" : ""
+      throw new Foul(`it threw ${String(error)}${advice}`)
     }
   }
 }
 
 /**
- * Makes a run.
+ * Returns a function that runs the hunt with one seed, within a time limit.
  * @param other  a Raft that is not the ticket's
  */
 function runnerFor(contest: Contest, other?: Chosen): (seed: number) => TicketRun {
   const line = progressLine()
   // In milliseconds of processor time. A run takes a fiftieth of the shorter limit, but much longer in Python.
-  const [timeLimit, suspects] = other ? [10_000, ", in it or in the Raft"] : [2_000, ""]
+  const timeLimit = other ? 10_000 : 2_000
+  const suspects = other ? ", in it or in the Raft" : ""
+
   return (seed) => {
     line.show(() => `… seed ${seed}`)
     const run = (): TicketRun => runOnce(contest, seed)
     const done = other?.program ? { value: run() } : runWithin(run, timeLimit) // a program has limits of its own
     line.clear()
+
     if (!done) throw new Foul(`the run with seed ${seed} did not end. Is there an infinite loop${suspects}?`)
     return done.value
   }
 }
 
-async function onTicket(name: TicketName, contest: Contest, options: HuntOptions): Promise<boolean> {
+async function attackTicketRaft(name: TicketName, contest: Contest, options: HuntOptions): Promise<boolean> {
   const { ticket, raft } = contest
   const run = runnerFor(contest)
-  if (options.seed !== undefined) {
-    const only = run(options.seed)
-    printRun(only, Infinity)
-    const next = ticket.leads[only.reached.length]
-    if (options.hint && next && !only.violation) printHint(next.hint)
-    return only.violation !== null
-  }
+  if (options.seed !== undefined) return reportSingleRun(run(options.seed), contest, options)
+
   const trial = judgeTicket(ticket, run, "all runs")
   printTrial(trial, isWon(trial) ? trial.hit : trial.nearMiss, `npx workshop hunt ${name}`)
   if (!isWon(trial) || !trial.hit) {
-    // A misspelled field or message type makes a nemesis miss its moment without a word.
-    const typeProblems = await checkTypes(stage, learnersCode)
-    if (typeProblems.length > 0) print(`\n${formatTypeProblems(typeProblems).join("\n")}`)
-    print(`\n${mark.fail} ${red(`Ticket ${name} is still open:`)} the Raft must break in ${runsToWin} runs.`)
-    if (options.hint) printHint(hintFor(trial))
-    else print(`${dim("For a hint:")} ${cyan(`npx workshop hunt ${name} --hint`)}`)
+    await printOpenTicket(name, trial, options)
     return false
   }
+
   const testing = await linkTesting(reference, { laws: [ticket.rule], watchedSteps: 0 })
   tellHunt(testing, { raft }, trial.hit, { subject: undefined, on: undefined, bug: ticket.bug, servers: 3 })
-  print(`\n${mark.pass} ${wrap(`${green(`Ticket ${name} is won.`)} ${ticket.cause}`, 2)}`)
-  print(`${dim("Does your Raft survive?")} ${cyan(`npx workshop hunt ${name} --subject mine`)}`)
+
+  const won = green(`Ticket ${name} is won.`)
+  const command = `npx workshop hunt ${name} --subject mine`
+  print(`\n${mark.pass} ` + wrap(`${won} ${ticket.cause}`, 2))
+  print(`${dim("Does your Raft survive?")} ${cyan(command)}`)
   return true
+}
+
+/** @returns whether the run broke the Raft */
+function reportSingleRun(run: TicketRun, { ticket }: Contest, options: HuntOptions): boolean {
+  printRun(run, Infinity)
+
+  const nextLead = ticket.leads[run.reached.length]
+  if (options.hint && nextLead && !run.violation) printHint(nextLead.hint)
+
+  return run.violation !== null
+}
+
+async function printOpenTicket(name: TicketName, trial: Trial, options: HuntOptions): Promise<void> {
+  // A misspelled field or message type makes a nemesis miss its moment without a word.
+  const typeProblems = await checkTypes(stage, learnersCode)
+  if (typeProblems.length > 0) print(`\n${formatTypeProblems(typeProblems).join("\n")}`)
+
+  const stillOpen = red(`Ticket ${name} is still open:`)
+  print(`\n${mark.fail} ${stillOpen} the Raft must break in ${runsToWin} runs.`)
+
+  const hintCommand = `npx workshop hunt ${name} --hint`
+  if (options.hint) printHint(hintFor(trial))
+  else print(`${dim("For a hint:")} ${cyan(hintCommand)}`)
 }
 
 function hintFor({ counts }: Trial): string {
   const missing = counts.find(({ isRare }) => isRare)
-  const last =
+  const fallback =
     "Everything happens that has to, but the harm seldom follows. Read the timeline from the last ▶ on: which step puts things right again? Prevent that step."
-  return missing?.lead.hint ?? last
+  return missing?.lead.hint ?? fallback
 }
 
 function printHint(hint: string): void {
   print(`${bold("Hint:")} ${wrap(hint, 6)}`)
 }
 
-async function onOtherRaft(name: TicketName, contest: Contest, chosen: Chosen, options: HuntOptions): Promise<boolean> {
+async function attackOtherRaft(
+  name: TicketName,
+  contest: Contest,
+  chosen: Chosen,
+  options: HuntOptions,
+): Promise<boolean> {
   const { raft, program, again } = chosen
   const run = runnerFor(contest, chosen)
   const trial = options.seed === undefined ? runTrial(contest.ticket, run) : undefined
   const best = trial?.hit ?? trial?.nearMiss ?? run(options.seed ?? 1)
   chosen.verify()
+
   if (trial) printTrial(trial, best, `npx workshop hunt ${name}${again}`)
   else printRun(best, Infinity)
+
   if (!best.violation) {
-    print(`\n${mark.pass} ${green(`This Raft survives your nemesis${trial ? `, in all ${runsPerTrial} runs` : ""}.`)}`)
+    const scope = trial ? `, in all ${runsPerTrial} runs` : ""
+    print(`\n${mark.pass} ` + green(`This Raft survives your nemesis${scope}.`))
     return true
   }
+
   if (program && isAboutProgress(best.violation)) {
     printWarning("That may be a bug, or the simulator's timers may not suit this Raft.")
   }
-  tellHunt(await linkTesting(reference, program?.laws), { raft, ...(program && { program }) }, best, {
-    ...options,
-    servers: 3,
-  })
+
+  const testing = await linkTesting(reference, program?.laws)
+  tellHunt(testing, program ? { raft, program } : { raft }, best, { ...options, servers: 3 })
   return false
 }
+
+const shortTimelineRows = 30
 
 function printTrial(trial: Trial, shown: TicketRun | undefined, command: string): void {
   if (shown) {
     const which = shown.violation ? "broke the Raft soonest" : "came furthest without breaking the Raft"
     print(`The run with seed ${shown.seed} ${which}.`)
-    printRun(shown, 30)
-    print(`${dim("For all of this run:")} ${cyan(`${command} --seed ${shown.seed}`)}`)
+    printRun(shown, shortTimelineRows)
+
+    const commandWithSeed = `${command} --seed ${shown.seed}`
+    print(`${dim("For all of this run:")} ${cyan(commandWithSeed)}`)
     if (!shown.violation && trial.broken.length > 0) print(dim(`Seeds that broke it: ${trial.broken.join(", ")}`))
   }
+
   print(wrapForTerminal(`\n${formatCounts(trial).join("\n")}`))
 }
 
 function printRun(run: TicketRun, rows: number): void {
   print(dim(wrap(`${huntLegend} ▶: the attack has come this far.`, 0)))
   print(`${wrapForTerminal(formatHunt(run, rows))}\n`)
+
   const { violation, lacksMajority } = run
-  if (violation) print(wrap(`${bold(`${violation.property}:`)} ${violation.what}.`, 2))
+  if (violation) print(wrap(`${bold(violation.property + ":")} ${violation.what}.`, 2))
   else print(lacksMajority ? "Most servers stayed down, so no progress was expected." : "The cluster recovered.")
 }

@@ -4,7 +4,7 @@ import { Option, type Command } from "commander"
 import { call, integer, onOption, programOptions, subjectOption, whose, withPageOptions } from "../options.ts"
 
 /** @param usual  the Raft that is used by default */
-const raftOptions = (command: Command, usual = "mine"): Command =>
+const withRaftOptions = (command: Command, usual = "mine"): Command =>
   command
     .addOption(subjectOption(`whose Raft to use: mine, ours, a folder, or n1=mine,n2=ours (default: ${usual})`))
     .addOption(onOption("which version of the earlier projects to use with your project 7 and tools"))
@@ -13,12 +13,12 @@ const raftOptions = (command: Command, usual = "mine"): Command =>
       "use our Raft with this planted bug instead; see projects/08-testing/CATALOGUE.md for the ids",
     )
 
-/** @param servers  the default number of servers, or what the help says about it */
-const toolOptions = (command: Command, servers: number | string): Command => {
-  const option = new Option("--servers <n>", `the number of servers${typeof servers === "string" ? servers : ""}`)
-  return raftOptions(
-    command.addOption(option.argParser(integer(1, 9)).default(typeof servers === "string" ? undefined : servers)),
-  ).addOption(whose("tools", "whose project 8 (or 9) tools to use (default: mine, once they pass their checks)"))
+const serversOption = (help = "the number of servers"): Option =>
+  new Option("--servers <n>", help).argParser(integer(1, 9))
+
+function withToolOptions(command: Command, servers: Option): Command {
+  const tools = whose("tools", "whose project 8 (or 9) tools to use (default: mine, once they pass their checks)")
+  return withRaftOptions(command.addOption(servers)).addOption(tools)
 }
 
 export function addBreakCommands(program: Command): void {
@@ -33,7 +33,7 @@ export function addBreakCommands(program: Command): void {
 }
 
 function addSearches(program: Command): void {
-  programOptions(toolOptions(program.command("search"), 3), "tools")
+  programOptions(withToolOptions(program.command("search"), serversOption().default(3)), "tools")
     .summary("try random orders of events on a Raft")
     .description("try random orders of events (schedules) on a Raft, and show a short one that makes it unsafe")
     .option("--seed <seed>", "the seed for the first schedule", integer(0), 1)
@@ -48,7 +48,7 @@ function addSearches(program: Command): void {
     )
     .action(call(async () => (await import("./search.ts")).search))
 
-  toolOptions(program.command("exhaust"), 3)
+  withToolOptions(program.command("exhaust"), serversOption().default(3))
     .summary("try every order of events, within bounds")
     .description("search a Raft implementation for violations using every possible schedule within the given bounds")
     .option("--terms <n>", "the highest term", integer(0, 100), 2)
@@ -60,10 +60,9 @@ function addSearches(program: Command): void {
 }
 
 function addSimulations(program: Command): void {
-  programOptions(
-    toolOptions(program.command("simulate"), " (default: 5; with --until-failure, hunts have 3 to 7)"),
-    "tools",
-  )
+  const servers = serversOption("the number of servers (default: 5; with --until-failure, hunts have 3 to 7)")
+
+  programOptions(withToolOptions(program.command("simulate"), servers), "tools")
     .summary("run a cluster and its clients under faults, in simulated time")
     .description(
       "simulate a cluster and its clients under faults, show a timeline, and check safety, liveness and linearizability",
@@ -89,7 +88,7 @@ function addSimulations(program: Command): void {
     )
     .action(call(async () => (await import("./simulate.ts")).simulate))
 
-  programOptions(raftOptions(program.command("hunt"), "the ticket's"))
+  programOptions(withRaftOptions(program.command("hunt"), "the ticket's"))
     .summary("attack the Raft of one of project 9's tickets")
     .description(
       "run your nemesis for one of project 9's tickets, and show what happens; with --subject, turn it on another Raft",

@@ -10,21 +10,28 @@ import { servePage, type PageChoice } from "../../web/serve-page.ts"
 
 /** `workshop play`: serves the game, and the lab in which a game can be opened. Runs until Ctrl-C. */
 export async function play(name: string | undefined, options: PageChoice): Promise<void> {
-  const level = name === undefined ? undefined : name === guide.id ? guide : findLevel(name)
-  if (name !== undefined && !level) {
-    throw new UsageError(`${name}: no such level. Expected a number or a name:\n${formatLevels()}`)
-  }
+  const level = name === undefined ? undefined : requireLevel(name)
   const page = level ? `${gamePage}#${level.id}` : gamePage
   if (kit?.suites === false) {
     throw new UsageError(
       `the game needs Rafts with planted bugs, and this kit has none: they are part of the suites, which your instructor keeps. Play it on your course's website for students, at lab/${page}. Your instructor has the site's address`,
     )
   }
-  await servePage(options.open, async (after) => ({
-    address: (await serveLab(after, options, { scene: newScene(3) }, await gameOnServer())) + page,
-    heading: `${bold("Break Raft")}${level ? ` · ${level.title}` : ""}`,
-  }))
+
+  await servePage(options.open, async (after) => {
+    const labAddress = await serveLab(after, options, { scene: newScene(3) }, await gameOnServer())
+    const subtitle = level ? ` · ${level.title}` : ""
+    return { address: labAddress + page, heading: bold("Break Raft") + subtitle }
+  })
 }
 
-const formatLevels = (): string =>
-  [`      ${guide.id}`, ...levels.map((level) => `  ${String(numberOf(level)).padStart(2)}  ${level.id}`)].join("\n")
+function requireLevel(name: string) {
+  const level = name === guide.id ? guide : findLevel(name)
+  if (!level) throw new UsageError(`${name}: no such level. Expected a number or a name:\n${formatLevels()}`)
+  return level
+}
+
+function formatLevels(): string {
+  const numbered = levels.map((level) => `  ${String(numberOf(level)).padStart(2)}  ${level.id}`)
+  return [`      ${guide.id}`, ...numbered].join("\n")
+}

@@ -6,6 +6,12 @@ import { isUnusual } from "../../raft/link/unusual.ts"
 import { kindOf } from "../../raft/choose/findings.ts"
 import type { Effort } from "./effort.ts"
 
+/** About how long one batch of schedules takes. */
+const batchMs = 200
+
+/** A rate that is measured over less time is mostly noise. */
+const minMsForRate = 50
+
 /** Tries one seed after another, and shows its progress. */
 export class RandomSearch {
   readonly effort: Effort
@@ -15,7 +21,7 @@ export class RandomSearch {
   /** The seed that is being tried. */
   current = 0
   schedules = 0
-  /** The cases that no schedule has had. */
+  /** The situations, such as "a leader is elected", that have not occurred in any schedule so far. */
   never: readonly string[] | undefined
   #actions = 0
   readonly #started = performance.now()
@@ -25,42 +31,70 @@ export class RandomSearch {
   }
 
   /**
-   * Yields the first violation of each kind. It searches in portions of about 200 ms, since project 8's `search` cannot
-   * be told to stop. The result does not depend on their sizes.
+   * Yields the first violation of each kind. It searches in batches, since project 8's `search` cannot be told to stop.
+   * The result does not depend on their sizes.
    */
   *findings(testing: Testing, options: SearchOptions, canVary: boolean): Generator<Found, undefined> {
-    for (let isDue = true; isDue || (this.schedules < this.effort.most && !this.effort.isOver());) {
-      const portion = Math.max(1, Math.floor((200 * this.schedules) / (performance.now() - this.#started + 1)))
-      const seed = (this.current = options.seed + this.schedules)
-      const { raft } = inClusterOf({ raft: options.raft, canVary }, options.servers, seed)
-      const { found, schedules, actions, never } = testing.search({
-        ...options,
-        raft,
-        seed,
-        schedules:
-          isUnusual(seed) || isUnusual(seed + portion) ? 1 : Math.min(portion, this.effort.most - this.schedules),
-        onProgress: (more) => {
-          this.current = seed + more.schedules
-          this.line.show(() => `… ${this.formatProgress(more)}`)
-        },
-      })
-      this.schedules += Math.max(1, schedules)
-      this.#actions += actions
-      this.never = never.filter((name) => this.never?.includes(name) ?? true)
-      isDue = !!found && !this.kinds.has(kindOf(found.violation))
-      if (!found || !isDue) continue
+    let isScheduleOwed = true // the first schedule, and one that is tried again, run even if the effort is used up
+
+    while (isScheduleOwed || this.#hasEffortLeft()) {
+      isScheduleOwed = false
+      const found = this.#searchBatch(testing, options, canVary)
+      if (!found || this.kinds.has(kindOf(found.violation))) continue
+
       this.kinds.add(kindOf(found.violation))
       this.line.clear()
       yield found
+
       this.schedules-- // that schedule is tried again, and may now get further
+      isScheduleOwed = true
     }
+
     this.line.clear()
   }
 
-  formatProgress(more = { schedules: 0, actions: 0 }): string {
+  formatProgress(batch = { schedules: 0, actions: 0 }): string {
     const ms = performance.now() - this.#started
-    const actions = this.#actions + more.actions
-    const rate = ms < 50 ? "" : `, ${Math.round((actions / ms) * 1000).toLocaleString("en-US")} per second`
-    return `${count(this.schedules + more.schedules, "schedule")} (${count(actions, "action")}, ${(ms / 1000).toFixed(1)} s${rate})`
+    const schedules = this.schedules + batch.schedules
+    const actions = this.#actions + batch.actions
+
+    const perSecond = Math.round((actions / ms) * 1000)
+    const rate = ms < minMsForRate ? "" : `, ${perSecond.toLocaleString("en-US")} per second`
+    return `${count(schedules, "schedule")} (${count(actions, "action")}, ${(ms / 1000).toFixed(1)} s${rate})`
+  }
+
+  #hasEffortLeft(): boolean {
+    return this.schedules < this.effort.most && !this.effort.isOver()
+  }
+
+  #searchBatch(testing: Testing, options: SearchOptions, canVary: boolean): Found | null {
+    const seed = options.seed + this.schedules
+    this.current = seed
+
+    const { raft } = inClusterOf({ raft: options.raft, canVary }, options.servers, seed)
+    const { found, schedules, actions, never } = testing.search({
+      ...options,
+      raft,
+      seed,
+      schedules: this.#batchSize(seed),
+      onProgress: (batch) => {
+        this.current = seed + batch.schedules
+        this.line.show(() => `… ${this.formatProgress(batch)}`)
+      },
+    })
+
+    this.schedules += Math.max(1, schedules)
+    this.#actions += actions
+    this.never = never.filter((name) => this.never?.includes(name) ?? true)
+    return found
+  }
+
+  #batchSize(firstSeed: number): number {
+    const elapsedMs = performance.now() - this.#started + 1
+    const size = Math.max(1, Math.floor((batchMs * this.schedules) / elapsedMs))
+
+    // Each unusual seed has a cluster of its own, so it cannot share a batch.
+    if (isUnusual(firstSeed) || isUnusual(firstSeed + size)) return 1
+    return Math.min(size, this.effort.most - this.schedules)
   }
 }

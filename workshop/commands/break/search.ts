@@ -1,4 +1,12 @@
-import type { Bounds, Found, Project as Testing, Searched, Violation } from "../../../projects/08-testing/contract.ts"
+import type {
+  Bounds,
+  Found,
+  Project as Testing,
+  Raft,
+  Searched,
+  SearchOptions,
+  Violation,
+} from "../../../projects/08-testing/contract.ts"
 import { isDeterministic } from "../../raft/scenes/saved-scenes.ts"
 import { inClusterOf, type Chosen } from "../../raft/choose/choose.ts"
 import { focusOn, kindOf, rankOf } from "../../raft/choose/findings.ts"
@@ -24,6 +32,11 @@ export interface ExhaustOptions extends ToolChoice, Bounds {
   readonly rounds?: boolean
 }
 
+const defaultSchedules = 20_000
+
+/** After a search that finds nothing, one more schedule runs in an unusual cluster for every so many. */
+const schedulesPerUnusual = 10
+
 const link = (source: CodeSource, { program }: Chosen) => linkTesting(source, program?.laws)
 
 /**
@@ -37,62 +50,85 @@ export async function search(options: RandomOptions): Promise<boolean> {
 }
 
 function searchWith(options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
-  const random = new RandomSearch(effortFor(options, options.schedules, 20_000))
-  const isFound = (options.keepGoing ? tellAll : tellFirst)(random, options, chosen, testing)
-  if (random.kinds.size > 0 && !options.keepGoing) return false // it has stopped at the harm, and not for lack of time
+  const random = new RandomSearch(effortFor(options, options.schedules, defaultSchedules))
+  const report = options.keepGoing ? reportAll : reportFirst
+  const isFound = report(random, options, chosen, testing)
+
+  const stoppedAtViolation = random.kinds.size > 0 && !options.keepGoing
+  if (stoppedAtViolation) return false
+
   const { schedules, effort, never = [] } = random
-  const isFine =
-    !isFound && printNoViolation(`${random.formatProgress()}: no violation.`, isUnusual(options.seed) ? [] : never)
-  if (isFine) printCoverage(chosen.program)
-  if (schedules < effort.most) {
-    printStoppedEarly(
-      formatCommand({ ...options, seed: options.seed + schedules, schedules: effort.most - schedules }, chosen),
-    )
+  let passed = false
+  if (!isFound) {
+    const untested = isUnusual(options.seed) ? [] : never
+    passed = printNoViolation(`${random.formatProgress()}: no violation.`, untested)
   }
-  const more = isFine ? announceUnusual(chosen, options.seed, schedules / 10) : undefined
-  if (more) return searchWith({ ...options, seed: more.seed, schedules: more.count }, chosen, testing)
+  if (passed) printCoverage(chosen.program)
+
+  if (schedules < effort.most) {
+    const remaining = { ...options, seed: options.seed + schedules, schedules: effort.most - schedules }
+    printStoppedEarly(formatCommand(remaining, chosen))
+  }
+
+  const unusual = passed ? announceUnusual(chosen, options.seed, schedules / schedulesPerUnusual) : undefined
+  if (unusual) return searchWith({ ...options, seed: unusual.seed, schedules: unusual.count }, chosen, testing)
+
   if (!isFound && chosen.advice !== undefined) printWarning(chosen.advice)
-  return isFine
+  return passed
 }
 
 function formatCommand({ servers, seed, schedules, keepGoing }: RandomOptions, { again }: Chosen): string {
-  const more = (schedules === undefined ? "" : ` --schedules ${schedules}`) + (keepGoing ? " --keep-going" : "")
-  return `npx workshop search --servers ${servers} --seed ${seed}${more}${again}`
+  let command = `npx workshop search --servers ${servers} --seed ${seed}`
+  if (schedules !== undefined) command += ` --schedules ${schedules}`
+  if (keepGoing) command += " --keep-going"
+  return command + again
 }
 
-/** Tells the first harm, or else the first broken rule. True if there is one. */
-function tellFirst(random: RandomSearch, options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
-  const { servers, seed } = options
+/** Returns the first violation of a safety property, or else the first broken law (a rule about a single step). */
+function findFirst(
+  random: RandomSearch,
+  { servers, seed }: RandomOptions,
+  chosen: Chosen,
+  testing: TestingWithLaws,
+): Found | null {
   let lawSeed = seed
-  const { found } = testing.storyFirst(
-    chosen.raft,
-    (raft, { properties }): Pick<Searched, "found"> => {
-      if (properties === testing.laws) {
-        const again = inClusterOf({ ...chosen, raft }, servers, lawSeed)
-        return testing.search({ raft: again.raft, servers, seed: lawSeed, schedules: 1, properties })
-      }
-      const [found = null] = random.findings(
-        testing,
-        { raft, servers, seed, properties: testing.properties },
-        chosen.canVary,
-      )
-      return { found }
-    },
-    (violation) => {
-      random.line.clear()
-      printBrokenLaw(violation, (lawSeed = random.current), chosen.program)
-      print(`  ${dim("The search goes on, to see whether that does harm…")}`)
-    },
-  )
+
+  function onBrokenLaw(violation: Violation): void {
+    lawSeed = random.current
+    random.line.clear()
+    printBrokenLaw(violation, lawSeed, chosen.program)
+    print(`  ${dim("The search goes on, to see whether that does harm…")}`)
+  }
+
+  function searchFor(raft: Raft, { properties }: Pick<SearchOptions, "properties">): Pick<Searched, "found"> {
+    if (properties === testing.laws) {
+      const cluster = inClusterOf({ ...chosen, raft }, servers, lawSeed)
+      return testing.search({ raft: cluster.raft, servers, seed: lawSeed, schedules: 1, properties })
+    }
+
+    const options = { raft, servers, seed, properties: testing.properties }
+    const [found = null] = random.findings(testing, options, chosen.canVary)
+    return { found }
+  }
+
+  return testing.storyFirst(chosen.raft, searchFor, onBrokenLaw).found
+}
+
+/** Prints a counterexample for the first violation. True if there is one. */
+function reportFirst(random: RandomSearch, options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
+  const { servers } = options
+  const found = findFirst(random, options, chosen, testing)
   const summary = random.formatProgress()
   chosen.verify()
   if (!found) return false
+
   const isLaw = testing.laws.some(({ name }) => name === found.violation.property)
   const where = isLaw
     ? `the broken rule with seed ${found.seed}, but no harm from it in ${summary}`
     : `in ${summary}, with seed ${found.seed}`
   print(wrapForTerminal(`${bold(red("Found"))} ${where}.`))
   printFound(inClusterOf(chosen, servers, found.seed), testing, found, options)
+
   const again = formatCommand({ ...options, seed: found.seed, schedules: isLaw ? 1 : undefined }, chosen)
   print(`${dim("To reproduce:")} ${cyan(again)}`)
   if (chosen.program) print(dim("There may be other findings. To see them all, search with --keep-going."))
@@ -100,13 +136,13 @@ function tellFirst(random: RandomSearch, options: RandomOptions, chosen: Chosen,
 }
 
 /**
- * `search --keep-going`: tells a story for each kind of violation, the worst first, and lists them. True if there is
- * one.
+ * `search --keep-going`: prints a counterexample for each kind of violation, the worst first, and lists them. True if
+ * there is one.
  */
-function tellAll(random: RandomSearch, options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
+function reportAll(random: RandomSearch, options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
   const { raft, properties } = focusOn((kind) => !random.kinds.has(kind), testing, chosen.raft)
-  const told: Violation[] = []
   const { servers, seed } = options
+
   const findings: Found[] = []
   for (const found of random.findings(testing, { raft, servers, seed, properties }, chosen.canVary)) {
     chosen.verify() // only the latest failure can be confirmed
@@ -114,20 +150,28 @@ function tellAll(random: RandomSearch, options: RandomOptions, chosen: Chosen, t
   }
   const summary = random.formatProgress()
   chosen.verify()
-  for (const found of findings.toSorted((a, b) => rankOf(a.violation, testing) - rankOf(b.violation, testing))) {
+
+  const worstFirst = findings.toSorted((a, b) => rankOf(a.violation, testing) - rankOf(b.violation, testing))
+  const reported: Violation[] = []
+  for (const found of worstFirst) {
     const focus = focusOn((kind) => kind === kindOf(found.violation), testing, chosen.raft)
-    const namesakes = told.filter(({ property }) => property === found.violation.property).length
-    print(`${bold(red(`Finding ${told.length + 1}`))}, with seed ${found.seed}.`)
+    const earlierCount = reported.filter(({ property }) => property === found.violation.property).length
     const subject = inClusterOf({ ...chosen, raft: focus.raft }, servers, found.seed)
-    told.push(printFound(subject, focus.testing, found, options, namesakes))
+
+    print(bold(red(`Finding ${reported.length + 1}`)) + `, with seed ${found.seed}.`)
+    const violation = printFound(subject, focus.testing, found, options, earlierCount)
+    reported.push(violation)
     print("")
   }
-  if (told.length === 0) return false
-  print(wrapForTerminal(`${bold(red(count(told.length, "finding")))} in ${summary}:`))
-  told.forEach(({ property, what }, i) => print(`${i + 1}. ${wrap(`${property}: ${what}`, 3)}`))
-  if (told.length > 1) print(dim("The worst is first. One bug can cause several findings."))
+  if (reported.length === 0) return false
+
+  print(wrapForTerminal(`${bold(red(count(reported.length, "finding")))} in ${summary}:`))
+  for (const [i, { property, what }] of reported.entries()) print(`${i + 1}. ` + wrap(`${property}: ${what}`, 3))
+  if (reported.length > 1) print(dim("The worst is first. One bug can cause several findings."))
   chosen.program?.coverage().warnings.forEach(printWarning)
-  print(`${dim("To reproduce:")} ${cyan(formatCommand({ ...options, schedules: random.schedules }, chosen))}`)
+
+  const command = formatCommand({ ...options, schedules: random.schedules }, chosen)
+  print(`${dim("To reproduce:")} ${cyan(command)}`)
   return true
 }
 
@@ -138,6 +182,7 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
     const { raft, advice } = chosen
     const line = progressLine()
     const started = performance.now()
+
     const result = testing.exhaust({
       raft,
       bounds: options,
@@ -147,6 +192,7 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
       },
     })
     line.clear()
+
     const seconds = (performance.now() - started) / 1000
     const what = `${count(result.states, "state")} up to depth ${result.depth}, in ${seconds.toFixed(1)} s`
     if (!result.found) {
@@ -155,6 +201,7 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
         : "There are more states, but no violation so far"
       return printNoViolation(`${what}. ${all}.`, result.never, advice)
     }
+
     chosen.verify()
     print(
       wrapForTerminal(
@@ -167,45 +214,53 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
 }
 
 /**
- * @param namesakes  see `printStory`
- * @returns the violation as the story has it
+ * @param earlierCount  how many counterexamples for the same property have been printed already
+ * @returns the violation in the shrunk schedule
  */
 function printFound(
   chosen: Chosen,
   testing: Testing,
   found: Omit<Found, "seed">,
   options: ToolChoice,
-  namesakes = 0,
+  earlierCount = 0,
 ): Violation {
   const { raft, program } = chosen
   const { property, what } = found.violation
-  if (!isDeterministic(testing, raft, found.schedule)) {
-    if (program) {
-      throw new UsageError(
-        `the adapter is at fault, not the Raft: it is not deterministic. This happened only once: ${what}`,
-      )
-    }
-    print(`\n${bold(`${property}:`)} ${what}\n`)
-    const why = "`step` does not always return the same result for the same input. It must depend only on its input."
-    print(wrap(`Replaying the same actions causes no violation: ${why}`, 0))
-    return found.violation
+  if (isDeterministic(testing, raft, found.schedule)) {
+    return printStory(testing, chosen, found.schedule, options, earlierCount) ?? found.violation
   }
-  return printStory(testing, chosen, found.schedule, options, namesakes) ?? found.violation
+
+  if (program) {
+    throw new UsageError(
+      `the adapter is at fault, not the Raft: it is not deterministic. This happened only once: ${what}`,
+    )
+  }
+
+  print(`\n${bold(property + ":")} ${what}\n`)
+  const why = "`step` does not always return the same result for the same input. It must depend only on its input."
+  print(wrap(`Replaying the same actions causes no violation: ${why}`, 0))
+  return found.violation
 }
 
 /** Without a leader nothing is committed, so finding no violation proves nothing. */
-const first = "a leader is elected"
+const leaderElected = "a leader is elected"
 
+/**
+ * @param never  the situations that did not occur in any schedule
+ * @returns whether the search tested anything
+ */
 function printNoViolation(text: string, never: readonly string[], advice?: string): boolean {
-  const isTested = !never.includes(first)
+  const isTested = !never.includes(leaderElected)
   print(`${isTested ? green("✔") : mark.fail} ${wrap(text, 2)}`)
+
   if (!isTested) {
     const why =
       "no leader was ever elected. Does any server become a candidate, and do the others reply? Or are the bounds too small for an election?"
-    print(`  ${wrap(`${red("But nothing was tested:")} ${why}`, 2)}`)
+    print("  " + wrap(`${red("But nothing was tested:")} ${why}`, 2))
   } else if (never.length > 0) {
     printWarning(`These cases never occurred, so they were not tested: ${never.join("; ")}.`)
   }
+
   if (advice !== undefined) printWarning(advice)
   return isTested
 }

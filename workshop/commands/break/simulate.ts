@@ -1,4 +1,5 @@
 import { writeFileSync } from "node:fs"
+import type { Raft, SearchOptions, Violation } from "../../../projects/08-testing/contract.ts"
 import type { Statistics } from "../../../projects/09-simulation/contract.ts"
 import { formatHunt, huntLegend } from "../../raft/simulation/hunt/hunt-timeline.ts"
 import { linkHunting, linkSimulation, linkTesting, type TestingWithLaws } from "../../raft/link/link.ts"
@@ -44,6 +45,15 @@ export interface SimulateOptions extends Omit<ToolChoice, "servers">, Simulation
   readonly seeds: number | undefined
 }
 
+const defaultSeeds = 1_000
+
+/** After hunts that find nothing, one more runs in an unusual cluster for every so many. */
+const huntsPerUnusual = 3
+
+const timelineRows = 30
+const maxListedElections = 8
+const labelWidth = 14
+
 const link = (source: CodeSource, { raft }: Chosen) => linkSimulation(source, raft)
 
 interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
@@ -53,9 +63,10 @@ interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
 
 /** `workshop simulate`: runs one simulation, or several until one fails. True if none fails. */
 export async function simulate(given: SimulateOptions): Promise<boolean> {
-  const options = settle(given)
+  const options = resolveOptions(given)
   const choice = { ...options, servers: options.servers ?? usualServers }
-  return withRaft(headingOf(options), parseStage("9"), choice, link, async (chosen, simulation, source) => {
+
+  return withRaft(formatHeading(options), parseStage("9"), choice, link, async (chosen, simulation, source) => {
     const testing = await linkTesting(reference, chosen.program?.laws)
     const hunting = await linkHunting(chosen.raft)
     if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)
@@ -64,77 +75,109 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
 }
 
 function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools): boolean {
-  const { seed, trace, untilFailure } = options
-  const { program } = chosen
-  const effort = effortFor(options, options.seeds, 1_000)
+  const { seed, untilFailure } = options
+  const effort = effortFor(options, options.seeds, defaultSeeds)
   const started = performance.now()
   const tried = runSeeds(options, chosen, tools, effort)
   chosen.verify()
+
   const { found, last, slow } = tried
   if (found) requireWrittenTools(found)
-  if (untilFailure && found === null) {
-    print(`${mark.pass} ${formatEffort(tried, started)}: no failures.`)
-    if (slow.length > 0) printWarning(`It stopped making progress with seed ${clip(slow.join(", "), 60)}. ${notJudged}`)
-    printCoverage(program)
-    const left = seed + effort.most - 1 - last.seed
-    const rest = `${formatAsked(options)}${chosen.again} --until-failure --seed ${last.seed + 1} --seeds ${left}`
-    if (left > 0) printStoppedEarly(`npx workshop simulate${rest}`)
-    const more = announceUnusual(chosen, seed, tried.hunts / 3)
-    return !more || simulateWith({ ...options, faults: "nemesis", seed: more.seed, seeds: more.count }, chosen, tools)
+  if (!untilFailure || found) {
+    if (untilFailure) print(`${red(bold("Found"))} with seed ${last.seed}, after ${formatEffort(tried, started)}.\n`)
+    reportLastRun(tried, options, chosen, tools)
+    return found === null
   }
-  if (untilFailure) print(`${red(bold("Found"))} with seed ${last.seed}, after ${formatEffort(tried, started)}.\n`)
+
+  print(`${mark.pass} ${formatEffort(tried, started)}: no failures.`)
+  if (slow.length > 0) printWarning(`It stopped making progress with seed ${clip(slow.join(", "), 60)}. ${notJudged}`)
+  printCoverage(chosen.program)
+
+  const seedsLeft = seed + effort.most - 1 - last.seed
+  if (seedsLeft > 0) {
+    const command = `npx workshop simulate${formatGivenOptions(options)}${chosen.again}`
+    printStoppedEarly(`${command} --until-failure --seed ${last.seed + 1} --seeds ${seedsLeft}`)
+  }
+
+  const unusual = announceUnusual(chosen, seed, tried.hunts / huntsPerUnusual)
+  if (!unusual) return true
+  return simulateWith({ ...options, faults: "nemesis", seed: unusual.seed, seeds: unusual.count }, chosen, tools)
+}
+
+function reportLastRun(
+  { found, last }: SeedSearchResult,
+  options: SimulateOptions,
+  chosen: Chosen,
+  tools: Tools,
+): void {
   const subject = inClusterOf(chosen, last.plan.servers, last.seed)
   if (subject.unusual !== undefined) printWarning(subject.unusual)
-  show(last, trace)
-  print(
-    `${dim("To reproduce:")} ${cyan(`npx workshop simulate ${formatPlan(last.plan)}${chosen.again} --seed ${last.seed}`)}`,
-  )
-  if (last.result.history.length === 0 && !found) printWarning("No client sent a request: is the simulation too short?")
-  if (found) tell(found, tools.testing, subject, { ...options, servers: found.plan.servers })
-  else printCoverage(program)
-  if (!found && program) printWarning("This was a single run. `search` finds many bugs that it misses.")
-  return found === null
+  printRun(last, options.trace)
+  printVerdict(last)
+
+  const command = `npx workshop simulate ${formatPlan(last.plan)}${chosen.again} --seed ${last.seed}`
+  print(`${dim("To reproduce:")} ${cyan(command)}`)
+
+  if (found) {
+    printCounterexample(found, tools.testing, subject, { ...options, servers: found.plan.servers })
+    return
+  }
+
+  if (last.result.history.length === 0) printWarning("No client sent a request: is the simulation too short?")
+  printCoverage(chosen.program)
+  if (chosen.program) printWarning("This was a single run. `search` finds many bugs that it misses.")
 }
+
+/** The properties that a run checks. */
+type Wanted = Pick<SearchOptions, "properties">
 
 function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort: Effort): SeedSearchResult {
   const { seed, untilFailure = false } = options
   const { program } = chosen
   const { testing } = tools
   const line = progressLine()
+
   let current = seed
   let lawSeed = seed
   const onTime = (time: () => number) => line.show(() => `… seed ${current}: ${(time() / 1000).toFixed(0)} s simulated`)
-  const tried = testing.storyFirst(
-    program ? withRegularSnapshots(chosen.raft) : chosen.raft,
-    (watched, wanted) => {
-      const recent = { properties: onRecentEntries(wanted.properties ?? testing.properties) }
-      const run = (next: number): SimulationVerdict => {
-        current = next
-        line.show(() => `… seed ${next}`)
-        const plan = planRun(options, next, untilFailure)
-        const { raft, unusual } = inClusterOf({ ...chosen, raft: watched }, plan.servers, next)
-        const setting = { ...tools, raft, isProgram: program !== undefined, isUnusual: unusual !== undefined, onTime }
-        return judgeRun(
-          { ...setting, wanted: tools.areOurs && plan.faults !== "nemesis" ? recent : wanted },
-          plan,
-          next,
-        )
-      }
-      if (!untilFailure || wanted.properties === testing.laws) return trySeeds(run, lawSeed, () => true)
-      return trySeeds(run, seed, (last) => last === seed + effort.most - 1 || effort.isOver())
-    },
-    (violation) => {
-      line.clear()
-      printBrokenLaw(violation, (lawSeed = current), program)
-    },
-  )
+
+  function runSeed(next: number, watched: Raft, wanted: Wanted, recent: Wanted): SimulationVerdict {
+    current = next
+    line.show(() => `… seed ${next}`)
+
+    const plan = planRun(options, next, untilFailure)
+    const { raft, unusual } = inClusterOf({ ...chosen, raft: watched }, plan.servers, next)
+    const setting = { ...tools, raft, isProgram: program !== undefined, isUnusual: unusual !== undefined, onTime }
+    const checksOnlyRecentEntries = tools.areOurs && plan.faults !== "nemesis"
+    return judgeRun({ ...setting, wanted: checksOnlyRecentEntries ? recent : wanted }, plan, next)
+  }
+
+  function searchFor(watched: Raft, wanted: Wanted): SeedSearchResult {
+    const recent = { properties: onRecentEntries(wanted.properties ?? testing.properties) }
+    const run = (next: number) => runSeed(next, watched, wanted, recent)
+
+    const isSingleRun = !untilFailure || wanted.properties === testing.laws
+    if (isSingleRun) return trySeeds(run, lawSeed, () => true)
+
+    const finalSeed = seed + effort.most - 1
+    return trySeeds(run, seed, (last) => last === finalSeed || effort.isOver())
+  }
+
+  function onBrokenLaw(violation: Violation): void {
+    lawSeed = current
+    line.clear()
+    printBrokenLaw(violation, lawSeed, program)
+  }
+
+  const raft = program ? withRegularSnapshots(chosen.raft) : chosen.raft
+  const tried = testing.storyFirst(raft, searchFor, onBrokenLaw)
   line.clear()
   return tried
 }
 
 /**
- * The simulator also calls project 8's `restart`, which `Chosen.verify` does not see. Of its error, the name and the
- * text are left.
+ * Throws if the violation only says that project 8's `restart` is not written, which `Chosen.verify` cannot see. The
+ * violation keeps just the error's name and message, so the error is rebuilt from those.
  */
 function requireWrittenTools({ result }: SimulationVerdict): void {
   const [name, ...text] = result.violation?.what.split(": ") ?? []
@@ -143,25 +186,28 @@ function requireWrittenTools({ result }: SimulationVerdict): void {
 }
 
 /** @throws UsageError */
-function settle(options: SimulateOptions): SimulateOptions {
+function resolveOptions(options: SimulateOptions): SimulateOptions {
   const { trace, faults, seconds, servers, subject } = options
   if (trace !== undefined) requireWritable("--trace", trace)
   if (faults === "nemesis" && seconds !== undefined) {
     throw new UsageError("--seconds cannot be used with --faults nemesis: a hunt ends when the cluster has recovered")
   }
+
   // Servers that are named one by one must all take part.
-  return { ...options, servers: servers ?? (subject?.includes("=") === true ? usualServers : undefined) }
+  const namesServers = subject?.includes("=") === true
+  return { ...options, servers: servers ?? (namesServers ? usualServers : undefined) }
 }
 
 const hasHunts = ({ faults, untilFailure }: SimulateOptions): boolean =>
   faults === "nemesis" || (faults === undefined && untilFailure === true)
 
-function headingOf(options: SimulateOptions): string {
+function formatHeading(options: SimulateOptions): string {
   const { servers, untilFailure, faults } = options
   const plan = planRun(options, options.seed, false)
   if (!hasHunts(options) && plan.faults !== "nemesis") {
     return `Simulation · ${plan.servers} servers · ${plan.seconds} s · faults: ${plan.faults}`
   }
+
   const size = servers === undefined && untilFailure ? "3 to 7" : plan.servers
   return `Simulation · ${size} servers · faults: ${faults ?? "nemesis and some"}`
 }
@@ -175,7 +221,7 @@ function describeHunts({ faults }: SimulateOptions): string {
 }
 
 /** The options that were given, with a space before each. */
-function formatAsked({ servers, seconds, faults }: SimulationRequest): string {
+function formatGivenOptions({ servers, seconds, faults }: SimulationRequest): string {
   return Object.entries({ servers, seconds, faults })
     .map(([name, value]) => (value === undefined ? "" : ` --${name} ${value}`))
     .join("")
@@ -185,33 +231,56 @@ const notJudged =
   "That may be a bug, or the simulator's timers may not suit this Raft, so it does not count as a failure."
 
 function formatEffort({ hunts, longRuns }: SeedSearchResult, started: number): string {
-  const runs = [
-    hunts > 0 && count(hunts, "hunt"),
-    longRuns > 0 && count(longRuns, hunts > 0 ? "long run" : "simulation"),
-  ]
-  return `${runs.filter((each) => each !== false).join(" and ")} in ${((performance.now() - started) / 1000).toFixed(1)} s`
+  const runs: string[] = []
+  if (hunts > 0) runs.push(count(hunts, "hunt"))
+  if (longRuns > 0) runs.push(count(longRuns, hunts > 0 ? "long run" : "simulation"))
+
+  const seconds = (performance.now() - started) / 1000
+  return `${runs.join(" and ")} in ${seconds.toFixed(1)} s`
 }
 
-function show(verdict: SimulationVerdict, trace: string | undefined): void {
-  const { result, hunted, wrong, slow, notLive } = verdict
+function printRun(verdict: SimulationVerdict, trace: string | undefined): void {
+  const { result, hunted } = verdict
   const { lines, hash } = verdict.trace()
   if (trace !== undefined) writeFileSync(trace, lines.map((line) => `${line}\n`).join(""))
+
   print(dim(wrap(hunted ? huntLegend : legend, 0)))
-  print(wrapForTerminal(hunted ? formatHunt(hunted, 30) : formatTimeline(lines.map(parseEvent))) + "\n")
+  const timeline = hunted ? formatHunt(hunted, timelineRows) : formatTimeline(lines.map(parseEvent))
+  print(wrapForTerminal(timeline) + "\n")
+
   print(formatStatistics(result.statistics, hash))
-  if (trace !== undefined) print(`${dim("trace".padEnd(14))}${trace}: the hash is the SHA-256 of this file`)
-  const live =
-    notLive === null ? "Safe, live and linearizable." : `Safe and linearizable. Liveness was not checked: ${notLive}.`
-  const well = slow === null ? live : "Safe and linearizable."
-  if (wrong.length === 0) print(`\n${mark.pass} ${green(well)}`)
-  else print("\n" + wrong.map((text, i) => (i === 0 ? `${mark.fail} ${red(text)}` : `  ${wrap(text, 2)}`)).join("\n"))
+  if (trace !== undefined) print(`${dim("trace".padEnd(labelWidth))}${trace}: the hash is the SHA-256 of this file`)
+}
+
+function printVerdict({ wrong, slow, notLive }: SimulationVerdict): void {
+  const [failure, ...details] = wrong
+  if (failure === undefined) {
+    const live =
+      notLive === null ? "Safe, live and linearizable." : `Safe and linearizable. Liveness was not checked: ${notLive}.`
+    print(`\n${mark.pass} ${green(slow === null ? live : "Safe and linearizable.")}`)
+  } else {
+    print(`\n${mark.fail} ${red(failure)}`)
+    for (const detail of details) print(`  ${wrap(detail, 2)}`)
+  }
+
   if (slow !== null) printWarning(`${slow} ${notJudged}`)
 }
 
-/** A hunt is short enough to be told itself. For any other violation, a search may find a story. */
-function tell({ result, hunted }: SimulationVerdict, testing: TestingWithLaws, chosen: Chosen, choice: Choice): void {
-  if (!result.violation || (hunted && tellHunt(testing, chosen, hunted, choice))) return
+/** A hunt is short enough to be shrunk to a counterexample. For any other run, a search may find one. */
+function printCounterexample(
+  { result, hunted }: SimulationVerdict,
+  testing: TestingWithLaws,
+  chosen: Chosen,
+  choice: Choice,
+): void {
+  if (!result.violation) return
+
+  if (hunted) {
+    const isPrinted = tellHunt(testing, chosen, hunted, choice)
+    if (isPrinted) return
+  }
   if (isAboutProgress(result.violation)) return // a search has no clock
+
   const scene = chosen.unusual === undefined ? searchForScene(testing, chosen, choice) : []
   if (scene.length > 0) print("A search also finds a violation, which may have another cause.")
   scene.forEach(print)
@@ -220,7 +289,9 @@ function tell({ result, hunted }: SimulationVerdict, testing: TestingWithLaws, c
 function formatStatistics(statistics: Statistics, hash: string): string {
   const { steps, messages, elections, unavailable, commits, messagesPerCommit, operations } = statistics
   const ms = (time: number) => `${time.toFixed(0)} ms`
-  const listed = elections.slice(0, 8).map(ms).join(", ") + (elections.length > 8 ? ", …" : "")
+  const ellipsis = elections.length > maxListedElections ? ", …" : ""
+  const listed = elections.slice(0, maxListedElections).map(ms).join(", ") + ellipsis
+
   const facts: readonly (readonly [string, string])[] = [
     ["steps", `${steps}; ${messages.sent} messages sent, ${messages.lost} lost`],
     ["leader found", elections.length === 0 ? "never" : `${count(elections.length, "time")}, after ${listed}`],
@@ -229,5 +300,5 @@ function formatStatistics(statistics: Statistics, hash: string): string {
     ["clients", `${operations.answered} requests answered, ${operations.gaveUp} abandoned`],
     ["hash", hash],
   ]
-  return facts.map(([name, what]) => `${dim(name.padEnd(14))}${wrap(what, 14)}`).join("\n")
+  return facts.map(([name, what]) => dim(name.padEnd(labelWidth)) + wrap(what, labelWidth)).join("\n")
 }

@@ -1,4 +1,7 @@
-/** Shrinks a failing schedule and tells it, for `search`, `exhaust`, `simulate` and `hunt`. */
+/**
+ * Shrinks a failing schedule and prints it as a story, action by action, for `search`, `exhaust`, `simulate` and
+ * `hunt`.
+ */
 
 import type { Project as Testing, Raft, Schedule, Violation } from "../../../projects/08-testing/contract.ts"
 import type { Hunted } from "../../../projects/09-simulation/given/hunt.ts"
@@ -15,7 +18,8 @@ type Subject = Pick<Chosen, "program" | "unusual"> & { readonly raft: Raft }
 /**
  * Prints the story and the command that opens it in the lab.
  * @param schedule   one that always breaks a property
- * @param namesakes  how many stories about that property this command has told already. Their scenes are not replaced
+ * @param earlierCount  how many stories about that property this command has told already. Their scenes are not
+ *   replaced
  * @returns the violation as the story has it
  */
 export function printStory(
@@ -23,56 +27,71 @@ export function printStory(
   { raft, program, unusual }: Subject,
   schedule: Schedule,
   choice: Choice,
-  namesakes = 0,
+  earlierCount = 0,
 ): Violation | null {
   const started = performance.now()
-  const line = progressLine()
-  let replays = 0
-  const initialNode: Raft["initialNode"] = (id, voters) => {
-    if (id === voters[0]) replays++
-    line.show(() => `… shrinking: ${count(replays, "shorter schedule")} tried`)
-    return raft.initialNode(id, voters)
-  }
-  const smallest = inLabNotation(testing, raft, testing.shrink({ ...raft, initialNode }, schedule)).schedule
-  line.clear()
+  const smallest = shrinkWithProgress(testing, raft, schedule)
   program?.verify()
   const took = ((performance.now() - started) / 1000).toFixed(2)
   print(`Shrunk from ${count(schedule.actions.length, "action")} to ${smallest.actions.length} in ${took} s.\n`)
+
   const story = testing.explain(raft, smallest)
   const { violation } = testing.replay(raft, smallest)
   const property = violation?.property ?? ""
   if (unusual !== undefined) printWarning(`${unusual} The lab cannot show this cluster.`)
   print(wrapForTerminal(story))
   print(`${dim(wrap(describeStory(property, story), 0))}\n`)
+
   program?.adviceFor(property, smallest.actions).forEach(printWarning)
-  if (unusual === undefined) saveSchedule(testing, raft, smallest, choice, namesakes).forEach(print)
+  if (unusual === undefined) saveSchedule(testing, raft, smallest, choice, earlierCount).forEach(print)
   return violation
 }
 
-/** Only an exchange of messages that never ends has more, and shrinking all of it would take minutes. */
+function shrinkWithProgress(testing: Testing, raft: Raft, schedule: Schedule): Schedule {
+  const line = progressLine()
+  let replays = 0
+
+  // `shrink` reports no progress, but each of its replays begins by creating the first server.
+  const initialNode: Raft["initialNode"] = (id, voters) => {
+    if (id === voters[0]) replays++
+    line.show(() => `… shrinking: ${count(replays, "shorter schedule")} tried`)
+    return raft.initialNode(id, voters)
+  }
+
+  const shrunk = testing.shrink({ ...raft, initialNode }, schedule)
+  const smallest = inLabNotation(testing, raft, shrunk).schedule
+  line.clear()
+  return smallest
+}
+
+/** A hunt is longer than this only if its messages never end, and shrinking all of them would take minutes. */
 const maxHappenings = 10_000
 
 /**
- * Tells a hunt without its clock.
- * @returns false if nothing is then broken, as with most failures to make progress
+ * Turns a hunt into a schedule, which has no clock, and prints its story.
+ * @returns false if the schedule breaks no property, as with most failures to make progress
  */
 export function tellHunt(testing: Testing, subject: Subject, { happenings }: Hunted, choice: Choice): boolean {
   const schedule = scheduleOf(testing, subject.raft, happenings.slice(0, maxHappenings))
   if (!isDeterministic(testing, subject.raft, schedule)) return false
+
   print("")
   printStory(testing, subject, schedule, choice)
   return true
 }
 
-/** What a reader needs who has not written project 8. */
+const committedEntry = /\[\d+\]/
+const compactedEntryInTable = /\|.*\((-?\d+|\?)\)/
+
+/** Explains a story's notation, for a reader who has not written project 8. */
 function describeStory(property: string, story: string): string {
   const meaning = figure3Meanings.get(property)
   return [
     meaning !== undefined && `${property} is one of Raft's five safety properties: ${meaning.toLowerCase()}.`,
     "An action is one event of the counterexample; those that were not needed have been left out.",
     "The tables show each log by the terms of its entries.",
-    /\[\d+\]/.test(story) && "Brackets mean that the server has committed the entry.",
-    /\|.*\((-?\d+|\?)\)/.test(story) &&
+    committedEntry.test(story) && "Brackets mean that the server has committed the entry.",
+    compactedEntryInTable.test(story) &&
       "Parentheses mean that a snapshot has replaced the entry; it keeps only the last term.",
     story.includes("(?)") && "A question mark means that the workshop cannot see which term the server has there.",
   ]

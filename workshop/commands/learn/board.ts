@@ -10,23 +10,34 @@ import { formatChallengesWon } from "../results/challenges.ts"
 import { formatFirstStep } from "./start.ts"
 import { bold, clip, cyan, dim, formatList, green, mark, wrap, yellow } from "../../lib/text/style.ts"
 
+/** The width of the board's left column. */
+const labelWidth = 25
+
 /** `workshop` without a command: shows the saved results and the next step. It does not run a suite. */
 export function board(): string {
   const current = currentStage()
-  const lines = stagesOnRoute().map((stage) => {
-    const started = isStarted(stage)
-    const sign = stage === current ? mark.next : isDone(stage) ? mark.pass : mark.todo
-    const number = String(stage.n).padStart(2)
-    const title = stage.title.padEnd(18)
-    const state = [formatState(stage, started), formatChallengesWon(stage)].filter(Boolean).join("  ")
-    return `${sign} ${number}  ${stage === current ? bold(title) : title} ${wrap(state, 25)}`.trimEnd()
-  })
+  const rows = stagesOnRoute().map((stage) => formatRow(stage, stage === current))
   const started = current !== undefined && isStarted(current)
   const title = bold("Raft, in eleven projects") + (chosenRoute() === "raft-first" ? dim(" · Raft first") : "")
-  const below = ["", formatNextStep(current, started), "", ...offers()]
-  const whole = ["", title, "", ...lines, ...below].join("\n")
+  const footer = ["", formatNextStep(current, started), "", ...formatSuggestions()]
+
+  const whole = ["", title, "", ...rows, ...footer].join("\n")
   const fits = !process.stdout.isTTY || whole.split("\n").length < (process.stdout.rows || Infinity)
-  return fits ? whole : ["", title, "", ...withoutUnstarted(lines, current), ...below].join("\n")
+  if (fits) return whole
+
+  return ["", title, "", ...withoutUnstarted(rows, current), ...footer].join("\n")
+}
+
+function formatRow(stage: Stage, isCurrent: boolean): string {
+  const number = String(stage.n).padStart(2)
+  const title = stage.title.padEnd(18)
+  const state = [formatState(stage, isStarted(stage)), formatChallengesWon(stage)].filter(Boolean).join("  ")
+  return `${signOf(stage, isCurrent)} ${number}  ${isCurrent ? bold(title) : title} ${wrap(state, labelWidth)}`.trimEnd()
+}
+
+function signOf(stage: Stage, isCurrent: boolean): string {
+  if (isCurrent) return mark.next
+  return isDone(stage) ? mark.pass : mark.todo
 }
 
 /**
@@ -39,35 +50,39 @@ function withoutUnstarted(lines: readonly string[], current: Stage | undefined):
   return later.length === 0 ? kept : [...kept, dim(`      not started: ${formatList(later)}`)]
 }
 
-/** They come after the next step, which needs none of them. "Raft first" is on offer until Raft is begun. */
-function offers(): readonly string[] {
+/**
+ * Suggests the introduction and the other route. "Raft first" is suggested until project 4 or a later one is started.
+ */
+function formatSuggestions(): readonly string[] {
   const started = stages.filter((stage) => isStarted(stage))
   const isNew = started.length === 0
   const isRaftFirst = chosenRoute() === "raft-first"
-  const all = [
-    [isNew, "New to Raft?", `${cyan("docs/learn/introduction.md")} ${dim("takes twenty minutes")}`],
-    [isNew && isRaftFirst, "Prefer the whole course?", cyan("npx workshop start --route whole")],
-    [
-      !isRaftFirst && started.every(({ n }) => n < 4),
-      "Want to build Raft first?",
-      cyan("npx workshop start --route raft-first"),
-    ],
-  ] as const
-  return all.filter(([applies]) => applies).map(([, question, answer]) => `${question.padEnd(25)} ${answer}`)
+  const hasBegunRaft = started.some(({ n }) => n >= 4)
+
+  const lines: string[] = []
+  const suggest = (question: string, answer: string) => lines.push(`${question.padEnd(labelWidth)} ${answer}`)
+
+  if (isNew) suggest("New to Raft?", `${cyan("docs/learn/introduction.md")} ${dim("takes twenty minutes")}`)
+  if (isNew && isRaftFirst) suggest("Prefer the whole course?", cyan("npx workshop start --route whole"))
+  if (!isRaftFirst && !hasBegunRaft) suggest("Want to build Raft first?", cyan("npx workshop start --route raft-first"))
+  return lines
 }
 
 function formatState(stage: Stage, started: boolean): string {
   const result = savedResult(stage)
   if (!started && (!result || result.stale)) return ""
   if (!result) return yellow("started, not tested yet")
+
   const on = result.on !== "mine" ? dim(" with our earlier projects") : ""
   const standing = splitCore(readSpec(stage), result.checks)
   if (isDone(stage) && !isComplete(standing.core)) return green("done") // its files are again those that passed
   if (isDone(stage)) {
     return green(formatProgress(standing)) + on + (result.stale ? dim(" (before your last changes)") : "")
   }
-  const isMixed = result.fingerprint === "" && !result.isEdited
-  const stale = !result.stale ? "" : yellow(isMixed ? " (some checks not run yet)" : " (changed since last run)")
+
+  const isPartialRun = result.fingerprint === "" && !result.isEdited
+  const whyStale = isPartialRun ? " (some checks not run yet)" : " (changed since last run)"
+  const stale = result.stale ? yellow(whyStale) : ""
   if (isComplete(standing.core)) return green(formatProgress(standing)) + on + stale
   if (!started && passedOf(result.checks) === 0) return ""
   return `${formatProgress(standing)}${on}${stale}`
@@ -77,16 +92,24 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   if (!stage) {
     return `${green("Every project in this version is done.")} Where to go from here: ${cyan("docs/learn/after.md")}`
   }
-  const n = String(stage.n)
-  const result = savedResult(stage)
-  if (!started && languageFor(stage)) {
-    return `Next: ${cyan(`npx workshop start ${n}`)} ${dim(`starts this project in ${languageFor(stage) ?? ""}`)}`
+
+  const { n } = stage
+  if (!started) {
+    const language = languageFor(stage)
+    if (language) return formatNextCommand(`npx workshop start ${n}`, `starts this project in ${language}`)
+    return bold(`Your first step in project ${n}`) + `\n\n${formatFirstStep(stage)}`
   }
-  if (!started) return `${bold(`Your first step in project ${n}`)}\n\n${formatFirstStep(stage)}`
+
+  const result = savedResult(stage)
   // After a run of some checks, their failure is still the next thing to mend.
   const isCurrent = result !== undefined && (result.fingerprint === "" ? !result.isEdited : !result.stale)
-  if (!isCurrent || !result.next) return `Next: ${cyan(`npx workshop test ${n}`)} ${dim("shows your progress")}`
+  if (!isCurrent || !result.next) return formatNextCommand(`npx workshop test ${n}`, "shows your progress")
+
   const { id, title, doesNotLoad, place = `${workingFolderOf(stage)}/` } = result.next
-  const task = doesNotLoad ? "make your files load" : `make this check pass: ${bold(clip(`${id} ${title}`, 90))}`
-  return wrap(`Next: ${task}`, 6) + `\n      in ${place}\n      with ${cyan(`npx workshop test ${n} --watch`)}`
+  const check = bold(clip(`${id} ${title}`, 90))
+  const task = doesNotLoad ? "make your files load" : `make this check pass: ${check}`
+  const command = cyan(`npx workshop test ${n} --watch`)
+  return wrap(`Next: ${task}`, 6) + `\n      in ${place}\n      with ${command}`
 }
+
+const formatNextCommand = (command: string, purpose: string): string => `Next: ${cyan(command)} ${dim(purpose)}`

@@ -14,22 +14,28 @@ export async function checkToInspect(session: TestSession, only: readonly string
   if (language !== undefined) {
     throw new UsageError(`--inspect debugs TypeScript, but this project is in ${language}: print, and run one check`)
   }
-  const asked = await session.checksIn(only)
-  const next = savedResult(stage)?.next?.id
-  const check = asked.find(({ id }) => id === next) ?? asked.find(({ id }) => !session.passed?.has(id)) ?? asked[0]
+
+  const selected = await session.checksIn(only)
+  const nextId = savedResult(stage)?.next?.id
+  const nextToFix = selected.find(({ id }) => id === nextId)
+  const check = nextToFix ?? selected.find(({ id }) => !session.passed?.has(id)) ?? selected[0]
   if (!check) throw new UsageError(`project ${stage.n} has no checks`)
   if (check.startsPrograms) {
     throw new UsageError(`--inspect: check ${check.id} runs your code in other processes; choose another with --check`)
   }
+
   return check.id
 }
 
+/** Chrome looks for Node's inspector on this port without being configured. */
+const defaultInspectorPort = "9229"
+
 export function describeInspector(url: string): string {
   const { host, port } = new URL(url)
-  const other = port === "9229" ? "" : `, add ${cyan(host)} under "Configure"`
+  const configure = port === defaultInspectorPort ? "" : `, add ${cyan(host)} under "Configure"`
   return [
     bold("Waiting for a debugger. It will stop at the first line of your code that runs."),
-    `  In Chrome or Edge: open ${cyan("chrome://inspect")}${other}, and click "inspect".`,
+    `  In Chrome or Edge: open ${cyan("chrome://inspect")}${configure}, and click "inspect".`,
     `  In VS Code: stop this with Ctrl-C, and press ${cyan("F5")} instead.`,
     `  Any other debugger: ${url}`,
   ].join("\n")

@@ -16,39 +16,50 @@ const timeLimit = 5_000
 
 /** `workshop test 8 --bug ID`: shows which of the student's own checks detect a planted bug. True if one does. */
 export async function tryChecks(stageText: string | undefined, id: string, on: Whose): Promise<boolean> {
-  const eight = parseStage("8")
-  if (stageText === undefined || parseStage(stageText) !== eight) {
+  const testingStage = parseStage("8")
+  if (stageText === undefined || parseStage(stageText) !== testingStage) {
     throw new UsageError("--bug is for project 8's checks: npx workshop test 8 --bug ID")
   }
+
   const { stage, bug } = findBug(id)
-  const testing = await linkTesting(chooseTools(eight, "mine", on === "ours" ? on : undefined).source)
+  const { source } = chooseTools(testingStage, "mine", on === "ours" ? on : undefined)
+  const testing = await linkTesting(source)
   if (filledInFor(testing).some(({ name }) => name === "checks")) {
     throw new UsageError("`checks` in project 8 is not written yet")
   }
-  const [ours, wrong] = [await linkRaft(reference), await linkMutant(stage, bug)].map(deepFreeze)
-  if (!ours || !wrong) throw new Error("a Raft is missing")
+
+  const correct = deepFreeze(await linkRaft(reference))
+  const buggy = deepFreeze(await linkMutant(stage, bug))
   print(`${bold("Your checks")} on our Raft, with a planted bug in project ${stage.n}: ${bug.what}\n`)
+
   let caught = 0
   for (const check of testing.checks) {
-    const alarm = errorOf(check, wrong)
-    const isFalse = alarm !== null && errorOf(check, ours) !== null
-    if (alarm !== null && !isFalse) caught++
-    const note = isFalse ? "also throws on a correct Raft implementation, so it does not count. " : ""
-    const sign = alarm === null ? dim("·") : isFalse ? mark.fail : mark.pass
-    print(`  ${sign} ${wrap(`${check.name}${alarm === null ? "" : `: ${note}${alarm}`}`, 4)}`)
+    const error = errorOf(check, buggy)
+    if (error === null) {
+      printCheck(dim("·"), check.name)
+    } else if (errorOf(check, correct) !== null) {
+      const note = "also throws on a correct Raft implementation, so it does not count."
+      printCheck(mark.fail, `${check.name}: ${note} ${error}`)
+    } else {
+      caught++
+      printCheck(mark.pass, `${check.name}: ${error}`)
+    }
   }
+
   const all = count(testing.checks.length, "check")
   print(caught > 0 ? green(`\n${caught} of ${all} detected it.`) : red(`\nNone of ${all} detected it.`))
   return caught > 0
 }
 
+const printCheck = (sign: string, text: string): void => print(`  ${sign} ${wrap(text, 4)}`)
+
 /** Runs a check on a Raft. Returns the error message, or null if it passes. */
 function errorOf(check: Check, raft: RaftUnderTest): string | null {
   try {
-    const end = runWithin(() => {
+    const finished = runWithin(() => {
       check.run(raft)
     }, timeLimit)
-    return end ? null : `it did not finish within ${timeLimit / 1000} s`
+    return finished ? null : `it did not finish within ${timeLimit / 1000} s`
   } catch (error) {
     return messageOf(error)
   }

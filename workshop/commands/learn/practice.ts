@@ -21,17 +21,20 @@ export async function practice(options: PracticeOptions): Promise<void> {
       "practice needs Rafts with planted bugs, and this kit has none: they are part of the suites, which your instructor keeps. Ask your instructor for a practice paper",
     )
   }
+
   const choice = { topics: parseTopics(options.topics), questions: options.questions }
   const rafts = await loadExamRafts()
   const paperFor = memoize((seed: number) => practicePaper(seed, choice, rafts))
   paperFor(options.seed) // reports a choice that is not possible before the page opens
+
   const render = (query: URLSearchParams): string => {
     const seed = query.get("seed") ?? String(options.seed)
     if (!/^\d{1,10}$/.test(seed)) throw new Error(`There is no practice paper “${seed}”. Expected a number.`)
     return formatPractice(Number(seed), paperFor(Number(seed)), Object.fromEntries(query), rafts)
   }
-  await servePage(options.open, async (after) => ({
-    address: `${(await serve(after, { place: options, files: new Map(), render })).address}?seed=${options.seed}`,
-    heading: bold(`Practice paper ${options.seed}`),
-  }))
+
+  await servePage(options.open, async (after) => {
+    const { address } = await serve(after, { place: options, files: new Map(), render })
+    return { address: `${address}?seed=${options.seed}`, heading: bold(`Practice paper ${options.seed}`) }
+  })
 }

@@ -13,21 +13,23 @@ import { confirm, type Consent } from "../../lib/text/ask.ts"
 import { skeletonIn } from "../../run/language.ts"
 
 /**
- * Has a folder for each time that a project was replaced. Paths below that folder are the same as in the repository.
+ * The folder for a project's backups. Each is a subfolder named after its time, with the same paths as the repository.
  */
-const copiesOf = (stage: Stage): string => join(scratch, "kept", stage.name)
+const backupFolderOf = (stage: Stage): string => join(scratch, "kept", stage.name)
 
 /** `workshop reset`: restores a project's skeleton, or a copy that an earlier reset made of the student's files. */
 export async function reset(n: string, { yes, restore }: Consent & { readonly restore?: string }): Promise<boolean> {
   const stage = parseStage(n)
   const place = foreignSourceOf(stage) ?? folder("projects", stage)
   if (restore !== undefined) {
-    replaceProject(stage, readCopy(stage, restore))
+    replaceProject(stage, readBackup(stage, restore))
     print(`Project ${stage.n} is as it was at ${restore}.`)
     return true
   }
+
   const question = `Restore the project ${n} skeleton? A copy of your ${place} will be kept.`
   if (!(await confirm(question, yes))) return false
+
   putSkeleton(stage, skeletonIn(languageOf(stage), stage))
   print(`${place} has been reset to the skeleton.`)
   return true
@@ -42,27 +44,33 @@ function replaceProject(stage: Stage, files: Files): void {
   const shipped = skeletonIn(languageOf(stage), stage)
   const overwritten = [...files.keys()].filter((file) => existsSync(join(root, file)))
   const old = [...new Set([...filesIn(folder("projects", stage)), ...overwritten])]
-  if (old.some((file) => readFileSync(join(root, file), "utf8") !== shipped[file])) keep(stage, old)
+
+  const hasOwnWork = old.some((file) => readFileSync(join(root, file), "utf8") !== shipped[file])
+  if (hasOwnWork) backUp(stage, old)
+
   // The folder itself stays: Windows cannot remove one in which a terminal is open.
   for (const file of old) rmSync(join(root, file))
   writeFiles(root, files)
   removeResult(stage)
 }
 
-function keep(stage: Stage, files: readonly string[]): void {
+function backUp(stage: Stage, files: readonly string[]): void {
+  // Such as 2026-12-03_18-00-00-000, which is a valid folder name everywhere.
   const time = new Date().toISOString().replace("T", "_").replace(/[:.]/g, "-").slice(0, -1)
-  const copy = join(copiesOf(stage), time)
+  const copy = join(backupFolderOf(stage), time)
   writeFiles(copy, readFiles(files))
+
   print(`Your work is saved in ${cyan(relative(process.cwd(), copy))}`)
-  print(`To get it back: ${cyan(`npx workshop reset ${stage.n} --restore ${time}`)}`)
+  print("To get it back: " + cyan(`npx workshop reset ${stage.n} --restore ${time}`))
 }
 
-function readCopy(stage: Stage, time: string): Files {
-  const times = existsSync(copiesOf(stage)) ? readdirSync(copiesOf(stage)) : []
+function readBackup(stage: Stage, time: string): Files {
+  const times = existsSync(backupFolderOf(stage)) ? readdirSync(backupFolderOf(stage)) : []
   if (!times.includes(time)) {
     const known = times.length === 0 ? "it has never been reset" : `there are copies from ${formatList(times)}`
     throw new UsageError(`--restore ${time}: no such copy of project ${stage.n}; ${known}`)
   }
-  const copy = join(copiesOf(stage), time)
+
+  const copy = join(backupFolderOf(stage), time)
   return readFiles(filesIn(".", copy), copy)
 }

@@ -14,8 +14,11 @@ import { namedStage } from "../../run/progress.ts"
 export async function solution(n: string, { yes }: Consent): Promise<boolean> {
   const stage = namedStage(n)
   requireReleased(stage)
-  if (!(await confirm(`Look at our solution for project ${n}? A hint may be enough.`, yes))) return false
-  const [, ours] = counterparts(stage)
+
+  const isConfirmed = await confirm(`Look at our solution for project ${n}? A hint may be enough.`, yes)
+  if (!isConfirmed) return false
+
+  const { ours } = pathsToCompare(stage)
   const files = ours === folder("solutions", stage) ? sourcesIn(ours) : [ours]
   process.stdout.write(
     [
@@ -30,29 +33,35 @@ export async function solution(n: string, { yes }: Consent): Promise<boolean> {
 export async function diff(n: string, { yes }: Consent): Promise<boolean> {
   const stage = namedStage(n)
   requireReleased(stage)
-  if (!(await confirm(`Compare your project ${n} with ours? This reveals the solution.`, yes))) return false
-  const folders = counterparts(stage)
-  const ours = ["--diff-filter=d"] // omits files that only the student has, such as the spec
-  const { error } = spawnSync("git", ["diff", "--no-index", ...ours, ...folders], { cwd: root, stdio: "inherit" })
-  if (error) throw new UsageError(`cannot run git (${error.message}); compare ${folders.join(" with ")} yourself`)
+
+  const isConfirmed = await confirm(`Compare your project ${n} with ours? This reveals the solution.`, yes)
+  if (!isConfirmed) return false
+
+  const { mine, ours } = pathsToCompare(stage)
+  const filter = "--diff-filter=d" // omits files that only the student has, such as the spec
+  const { error } = spawnSync("git", ["diff", "--no-index", filter, mine, ours], { cwd: root, stdio: "inherit" })
+  if (error) throw new UsageError(`cannot run git (${error.message}); compare ${mine} with ${ours} yourself`)
   return true
 }
 
 /** The paths to the student's code and our solution, in the same language if possible. */
-function counterparts(stage: Stage): readonly [own: string, ours: string] {
-  const own = foreignSourceOf(stage) ?? ""
-  const ours = own.replace("projects/", "solutions/")
-  return own !== "" && existsSync(join(root, ours))
-    ? [own, ours]
-    : [folder("projects", stage), folder("solutions", stage)]
+function pathsToCompare(stage: Stage): { readonly mine: string; readonly ours: string } {
+  const mine = foreignSourceOf(stage)
+  if (mine) {
+    const ours = mine.replace("projects/", "solutions/")
+    if (existsSync(join(root, ours))) return { mine, ours }
+  }
+
+  return { mine: folder("projects", stage), ours: folder("solutions", stage) }
 }
 
 /** In a kit, solutions are readable only once they are released. */
 function requireReleased(stage: Stage): void {
   if (!kit || kit.released.includes(stage.n)) return
+
   const n = String(stage.n)
-  const ways = `A hint may be enough: npx workshop hint ${n}. Later projects can use ours: --on ours`
+  const alternatives = `A hint may be enough: npx workshop hint ${n}. Later projects can use ours: --on ours`
   throw new UsageError(
-    `our solution to project ${n} is not released yet (npx workshop update gets new releases). ${ways}`,
+    `our solution to project ${n} is not released yet (npx workshop update gets new releases). ${alternatives}`,
   )
 }

@@ -10,44 +10,59 @@ import { count, cyan, formatList, mark, yellow } from "../../lib/text/style.ts"
 import { CannotUpdate, requireReadyToCommit, takeUpdate } from "../../course/update/update.ts"
 
 /** Where git remembers an address that was typed. */
-const setting = "workshop.course"
+const addressSetting = "workshop.course"
 
 /** `workshop update`: brings released solutions and corrections from the course's `main` into the current branch. */
 export function update(typed: string | undefined): void {
   requireReadyToCommit(root)
-  const known = typed === undefined ? (tryGit(root, ["config", setting]) ?? kit?.address) : absolute(typed)
+
+  const known = typed === undefined ? (tryGit(root, ["config", addressSetting]) ?? kit?.address) : absolute(typed)
   const address = addressToFetch(known)
   const course = fetchMain(address)
-  if (typed !== undefined) git(root, ["config", "--", setting, absolute(typed)])
+  if (typed !== undefined) git(root, ["config", "--", addressSetting, absolute(typed)])
+
   const { changes, kept, keptWork } = takeUpdate(root, course)
   // Earlier kits unpacked unreleased solutions here.
   rmSync(join(scratch, "reference"), { recursive: true, force: true })
   if (changes.size > 0) {
     print(`${mark.pass} ${count(changes.size, "file")} updated and committed. Your own work is unchanged.`)
   }
+
   const isNothingNew = changes.size + kept.length + keptWork.length === 0
   if (isNothingNew) print(`Nothing new in ${address}.`)
   if (isNothingNew && known === undefined) {
     print(`If that is your own copy, give the course's address once: ${cyan("npx workshop update ADDRESS")}`)
   }
-  const released = stagesOf(readKit(root)?.released ?? []).filter(({ n }) => kit?.released.includes(n) !== true)
+
+  const releasedNow = stagesOf(readKit(root)?.released ?? [])
+  const released = releasedNow.filter(({ n }) => !kit?.released.includes(n))
   if (released.length > 0) print(`Newly released: our solution to ${formatList(released)}, in solutions/.`)
+
   printKept(kept, course)
-  if (keptWork.length > 0) {
-    print(yellow("The course has a new skeleton for these files. Your work in them was kept:"))
-    for (const path of keptWork) print(`  ${path}`)
-    print(`To read a new skeleton: ${cyan(`git show ${course.slice(0, 12)}:FILE`)}`)
-  }
+  printKeptWork(keptWork, course)
   if (changes.has("package-lock.json")) print(`The packages have changed. Now run: ${cyan("npm ci")}`)
+}
+
+const abbreviate = (commit: string): string => commit.slice(0, 12)
+
+function printKeptWork(keptWork: readonly string[], course: string): void {
+  if (keptWork.length === 0) return
+
+  print(yellow("The course has a new skeleton for these files. Your work in them was kept:"))
+  for (const path of keptWork) print(`  ${path}`)
+  print("To read a new skeleton: " + cyan(`git show ${abbreviate(course)}:FILE`))
 }
 
 /** Lists the files that were not updated, and says how to replace them after all. */
 export function printKept(kept: readonly string[], course: string): void {
   if (kept.length === 0) return
+
   print(yellow("The course has corrected or added these files, but yours differ and were kept:"))
   for (const path of kept) print(`  ${path}`)
-  print(`To compare (an editor may only have reformatted it): ${cyan(`git diff -w ${course.slice(0, 12)} -- FILE`)}`)
-  print(`To replace one, and lose your changes to it: ${cyan(`git checkout ${course.slice(0, 12)} -- FILE`)}`)
+
+  const commit = abbreviate(course)
+  print("To compare (an editor may only have reformatted it): " + cyan(`git diff -w ${commit} -- FILE`))
+  print("To replace one, and lose your changes to it: " + cyan(`git checkout ${commit} -- FILE`))
 }
 
 const absolute = (address: string): string => (existsSync(address) ? resolve(address) : address)
@@ -58,14 +73,20 @@ const absolute = (address: string): string => (existsSync(address) ? resolve(add
  */
 function addressToFetch(course: string | undefined): string {
   const origin = tryGit(root, ["remote", "get-url", "origin"])
-  const placeOf = (address: string): string =>
-    address.replace(/^(\w+:\/\/)?([^/]*@)?|(\.git)?\/?$/g, "").replace(":", "/")
-  const address =
-    course === undefined || (origin !== undefined && placeOf(origin) === placeOf(course)) ? origin : course
-  if (address !== undefined) return address
+  if (course !== undefined) {
+    const isOrigin = origin !== undefined && hostAndPath(origin) === hostAndPath(course)
+    return isOrigin ? origin : course
+  }
+
+  if (origin !== undefined) return origin
   throw new UsageError("this repository does not know where the course is. Run: npx workshop update ADDRESS")
 }
 
+/** Both `git@example.org:ann/raft.git` and `https://example.org/ann/raft` give `example.org/ann/raft`. */
+const hostAndPath = (address: string): string =>
+  address.replace(/^(\w+:\/\/)?([^/]*@)?|(\.git)?\/?$/g, "").replace(":", "/")
+
+/** @returns the commit that was fetched */
 function fetchMain(address: string): string {
   print(`Fetching ${address} …`)
   try {
@@ -73,9 +94,12 @@ function fetchMain(address: string): string {
   } catch (error) {
     throw new CannotUpdate(`cannot fetch the branch main of ${address}: ${reasonOf(error)}. Nothing was changed`)
   }
+
   const has = (path: string): boolean => tryGit(root, ["cat-file", "-e", `FETCH_HEAD:${path}`]) !== undefined
-  if (!has("workshop/bin/workshop.js") || has("kit.json") !== (kit !== undefined)) {
+  const isSameKind = has("kit.json") === (kit !== undefined)
+  if (!has("workshop/bin/workshop.js") || !isSameKind) {
     throw new UsageError(`${address} is not the course that this repository comes from. Nothing was changed`)
   }
+
   return git(root, ["rev-parse", "FETCH_HEAD"])
 }

@@ -15,7 +15,8 @@ const isWon = ({ id }: Level): boolean => wonLevels().includes(id)
 /** For a project's row on the board. Empty if none is won. */
 export function formatChallengesWon(stage: Stage): string {
   const won = challengesOf(stage).filter(isWon).length
-  return won === 0 ? "" : yellow(won === 1 ? "★ challenge won" : `★ ${won} challenges won`)
+  if (won === 0) return ""
+  return yellow(won === 1 ? "★ challenge won" : `★ ${won} challenges won`)
 }
 
 /**
@@ -24,15 +25,19 @@ export function formatChallengesWon(stage: Stage): string {
  */
 export function formatOpenChallenges({ stage, checks }: SuiteOutcome, isWhole: boolean): readonly string[] {
   if (kit?.suites === false) return [] // such a kit has no game
+
   const isDue = ({ challenge }: Level): boolean => {
     if (challenge?.chapter === undefined) return isWhole
-    const group = `${stage.n}${"abcdefgh".charAt(challenge.chapter - 1)}`
-    return checks.some((check) => groupOf(check) === group) && passingWork(stage).some(({ name }) => name === group)
+
+    const group = `${stage.n}${"abcdefgh".charAt(challenge.chapter - 1)}` // chapter 3 of project 11 is group 11c
+    const hasRun = checks.some((check) => groupOf(check) === group)
+    return hasRun && passingWork(stage).some(({ name }) => name === group)
   }
+
   return challengesOf(stage)
     .filter((level) => !isWon(level) && isDue(level))
     .map(({ id, challenge }) => {
       const which = challenge?.chapter === undefined ? "" : ` for chapter ${challenge.chapter}`
-      return `Optional challenge${which}: ${cyan(`npx workshop play ${id}`)}`
+      return `Optional challenge${which}: ` + cyan(`npx workshop play ${id}`)
     })
 }

@@ -7,27 +7,30 @@ import { type CheckInfo, type Failure, isUndecided } from "../../suite/protocol.
 import type { RunRecord } from "./run-record.ts"
 import { untilWritten } from "./whose-code.ts"
 
+/** The column at which a check's title begins. */
+const titleIndent = 11
+
 /**
  * Formats the groups up to the first one that is not complete. A later call returns the same groups, and perhaps more.
  */
 export function formatGroups({ checks, decided, session, outcome, part }: RunRecord, from = 0): readonly string[] {
   if (doesNotLoad(outcome)) return [] // the summary says why
+
   const goesFurther = (check: CheckInfo): boolean => isFurther(readSpec(session.stage), check)
   const groups = inGroups(checks)
-  const listed = (group: readonly CheckInfo[]): readonly CheckOutcome[] =>
-    group.flatMap(({ id }) => decided.get(id) ?? [])
-  const open = groups.findIndex((group) => listed(group).length < group.length)
-  const complete = groups.slice(0, open === -1 ? undefined : open).map(listed)
+  const complete = leadingCompleteGroups(groups, decided)
+
   // Dozens of optional checks would hide the core's, and red ones would make a finished core look broken.
-  const isLeftForLater = (check: CheckOutcome): boolean =>
-    part.only.length === 0 &&
-    check.failure !== undefined &&
-    goesFurther(check) &&
-    !(isWrong(check) && isDue(outcome, check))
+  const isLeftForLater = (check: CheckOutcome): boolean => {
+    if (part.only.length > 0 || !check.failure || !goesFurther(check)) return false
+    return !isWrong(check) || !isDue(outcome, check)
+  }
   const wrong = complete.flat().filter((check) => isWrong(check) && !isLeftForLater(check))
+
   return complete.slice(from).map((group) => {
     const isOptional = group.every(goesFurther)
     const heading = `${bold(group[0]?.group ?? "")}${isOptional ? " (further)" : ""}`
+
     if (groups.length > 1 && group.every(({ failure }) => failure?.kind === "not-written")) {
       const what = isOptional ? `optional: ${untilWritten(session.stage)}` : "not written yet"
       return `${heading}\n  ${mark.todo} ${count(group.length, "check")}: ${what}`
@@ -35,11 +38,24 @@ export function formatGroups({ checks, decided, session, outcome, part }: RunRec
     if (groups.length > 1 && heading.includes("(given)") && group.every(({ failure }) => !failure)) {
       return `${heading}\n  ${mark.pass} ${count(group.length, "check")}`
     }
+
     const lines = group
       .filter((check) => !isLeftForLater(check))
       .map((check) => formatLine(check, !isOptional && goesFurther(check) ? " (further)" : "", wrong))
     return [heading, ...lines, ...formatLeftForLater(group.filter(isLeftForLater))].join("\n")
   })
+}
+
+function leadingCompleteGroups(groups: readonly (readonly CheckInfo[])[], decided: RunRecord["decided"]) {
+  const complete: CheckOutcome[][] = []
+
+  for (const group of groups) {
+    const outcomes = group.map(({ id }) => decided.get(id))
+    if (!outcomes.every((outcome) => outcome !== undefined)) break
+    complete.push(outcomes)
+  }
+
+  return complete
 }
 
 function formatLeftForLater(checks: readonly CheckOutcome[]): readonly string[] {
@@ -62,13 +78,19 @@ function inGroups(checks: readonly CheckInfo[]): readonly (readonly CheckInfo[])
 
 /** @param wrong  the failed checks. Only the first one that fails for a reason shows it */
 function formatLine({ id, title, failure }: CheckOutcome, note: string, wrong: readonly CheckOutcome[]): string {
-  const line = (sign: string, more = ""): string => `  ${sign} ${id.padEnd(7)}${wrap(title + note + more, 11)}`
+  const line = (sign: string, suffix = ""): string =>
+    `  ${sign} ${id.padEnd(7)}${wrap(title + note + suffix, titleIndent)}`
+
   if (!failure) return line(mark.pass)
   if (failure.kind === "not-written") return line(mark.todo)
   if (isUndecided(failure)) return line(mark.todo, dim(" (undecided: stopped early, after another check's timeout)"))
+
   const first = wrong.find((other) => other.failure && reasonOf(other.failure) === reasonOf(failure))
   if (first && first.id !== id) return line(mark.fail, dim(` (same as ${first.id})`))
-  return `${line(mark.fail)}\n${dim(" ".repeat(11) + wrap(clip(formatOneLine(failure), 3 * columns() - 38), 11))}`
+
+  const maxLength = 3 * (columns() - titleIndent) - 5 // three lines, less what wrapping wastes
+  const reason = wrap(clip(formatOneLine(failure), maxLength), titleIndent)
+  return `${line(mark.fail)}\n${dim(" ".repeat(titleIndent) + reason)}`
 }
 
 /** The end of the line may be cut off, so the summary comes first. */

@@ -14,6 +14,8 @@ export interface Printed {
 /** The lines that are kept for a check, unless it is the only one. */
 const maxLines = 1_000
 
+const inspectorMessage = /^(Debugger |For help, see|Waiting for the debugger|Starting inspector)/
+
 /** Everything that is known so far about one run of a suite. The list and the summary are views of it. */
 export class RunRecord {
   readonly session: TestSession
@@ -28,6 +30,7 @@ export class RunRecord {
   readonly printed = new Map<string, Printed>()
   typeProblems: readonly TypeProblem[] = []
   isOver = false
+  #typeCheck: Promise<void> | undefined
 
   constructor(session: TestSession, part: CheckSelection) {
     this.session = session
@@ -47,9 +50,6 @@ export class RunRecord {
 
   /** Runs the suite and the type checker. `listener` is told of each event after it has been recorded. */
   async fill(listener: RunListener = {}): Promise<void> {
-    let types: Promise<unknown> | undefined
-    const checkTypes = (): Promise<unknown> =>
-      (types ??= this.session.typeProblems().then((problems) => (this.typeProblems = problems)))
     const recording: RunListener = {
       ...listener,
       onStart: (checks) => {
@@ -60,30 +60,42 @@ export class RunRecord {
         this.printed.delete(check.id) // it may be a second try
       },
       onOutput: (text, id) => {
-        const theirs = withoutOurFrames(text)
-        if (this.part.inspect && /^(Debugger |For help, see|Waiting for the debugger|Starting inspector)/.test(text)) {
-          return // from Node
-        }
-        this.#keep(theirs, id)
-        listener.onOutput?.(theirs, id)
+        if (this.part.inspect && inspectorMessage.test(text)) return
+
+        const output = withoutOurFrames(text)
+        this.#recordOutput(output, id)
+        listener.onOutput?.(output, id)
       },
       onLeftOut: (lines, id) => {
         this.#printedIn(id).leftOut += lines
       },
       onCheck: (check, milliseconds) => {
-        for (const each of this.running.keys()) if (each.id === check.id) this.running.delete(each)
+        for (const running of this.running.keys()) {
+          if (running.id === check.id) this.running.delete(running)
+        }
         this.decided.set(check.id, check)
         listener.onCheck?.(check, milliseconds)
-        checkTypes().catch(() => undefined) // not earlier, since it would delay the first result; awaited below
+
+        // Starting earlier would delay the first result. An error is thrown below, where the type check is awaited.
+        this.#checkTypesOnce().catch(() => undefined)
       },
     }
+
     const { checks } = await this.session.run(recording, this.part)
     for (const check of checks) this.decided.set(check.id, check) // now with `passesAlone`
-    await checkTypes()
+
+    await this.#checkTypesOnce()
     this.isOver = true
   }
 
-  #keep(text: string, id: string): void {
+  #checkTypesOnce(): Promise<void> {
+    this.#typeCheck ??= this.session.typeProblems().then((problems) => {
+      this.typeProblems = problems
+    })
+    return this.#typeCheck
+  }
+
+  #recordOutput(text: string, id: string): void {
     const printed = this.#printedIn(id)
     for (const line of text.replace(/\r?\n$/, "").split(/\r?\n/)) {
       if (this.checks.length === 1 || printed.lines.length < maxLines) printed.lines.push(line)

@@ -42,30 +42,34 @@ type TypeErrors = "all" | "press f" | "add --types"
 export function summaryBlocks(record: RunRecord, maxPrinted: number, types: TypeErrors): readonly Block[] {
   const { outcome } = record
   const first = firstFailure(record)
-  const loads = !doesNotLoad(outcome)
-  const sections = [
-    loads ? changeBlocks(record) : [],
-    [...(first ? failureBlocks(first, outcome) : []), ...printedBlocks(record, first, maxPrinted)],
-    loads ? [...aloneBlocks(record), ...typeBlocks(record, types)] : [],
-  ]
-  const shown = sections.filter((blocks) => blocks.length > 0).flatMap((blocks) => [...blocks, gap])
-  return [...shown, ...(loads ? [block([record.isOver ? formatProgressBar(record) : formatRunning(record)])] : [])]
+  const failure = first ? failureBlocks(first, outcome) : []
+  const failureSection = withGap([...failure, ...printedBlocks(record, first, maxPrinted)])
+  if (doesNotLoad(outcome)) return failureSection
+
+  const warnings = [...sharedStateBlocks(record), ...typeBlocks(record, types)]
+  const progress = record.isOver ? formatProgressBar(record) : formatRunning(record)
+  return [...withGap(changeBlocks(record)), ...failureSection, ...withGap(warnings), block([progress])]
 }
+
+const withGap = (section: readonly Block[]): readonly Block[] => (section.length > 0 ? [...section, gap] : [])
 
 function changeBlocks({ outcome, passedBefore }: RunRecord): readonly Block[] {
   if (!passedBefore) return []
+
   const mended = outcome.checks.filter(({ id, failure }) => !failure && !passedBefore.has(id))
   const broken = outcome.checks.filter(({ id, failure }) => failure && !isUndecided(failure) && passedBefore.has(id))
-  const describe = (checks: readonly CheckOutcome[], one: string, many: string): string => {
-    const [{ id, title } = { id: "", title: "" }] = checks
-    const text = checks.length === 1 ? `${id} ${one}: ${title}` : `${formatSome(checks.map(({ id }) => id))} ${many}`
-    return clip(text, columns() - 2)
-  }
-  const lines = [
-    ...(mended.length > 0 ? [`${mark.pass} ${green(describe(mended, "passes now", "pass now"))}`] : []),
-    ...(broken.length > 0 ? [`${mark.fail} ${red(describe(broken, "no longer passes", "no longer pass"))}`] : []),
-  ]
+
+  const lines: string[] = []
+  if (mended.length > 0) lines.push(`${mark.pass} ${green(describeChecks(mended, "passes now", "pass now"))}`)
+  if (broken.length > 0) lines.push(`${mark.fail} ${red(describeChecks(broken, "no longer passes", "no longer pass"))}`)
   return lines.length > 0 ? [block(lines)] : []
+}
+
+function describeChecks(checks: readonly CheckOutcome[], singular: string, plural: string): string {
+  const [first] = checks
+  const ids = formatSome(checks.map(({ id }) => id))
+  const text = first && checks.length === 1 ? `${first.id} ${singular}: ${first.title}` : `${ids} ${plural}`
+  return clip(text, columns() - 2)
 }
 
 const sizeOf = ({ lines, leftOut }: Printed): number => lines.length + leftOut
@@ -74,43 +78,52 @@ const sizeOf = ({ lines, leftOut }: Printed): number => lines.length + leftOut
 function printedBlocks(
   { checks, printed, outcome }: RunRecord,
   first: CheckOutcome | undefined,
-  most: number,
+  maxLines: number,
 ): readonly Block[] {
   const { id = "" } = [first, ...checks].find((check) => check && printed.has(check.id)) ?? {}
-  const own = printed.get(id)
-  if (!own || most === 0) return []
-  // The same compile errors.
-  const others = doesNotLoad(outcome) ? [] : [...printed.values()].filter((each) => each !== own)
+  const output = printed.get(id)
+  if (!output || maxLines === 0) return []
+
+  // If the files do not load, all other checks have only printed the same compile errors.
+  const others = doesNotLoad(outcome) ? [] : [...printed.values()].filter((each) => each !== output)
   const elsewhere = others.reduce((sum, each) => sum + sizeOf(each), 0)
+
   // The last lines are closest to the failure. If they were not kept, or come from a compiler, the first ones are best.
-  const end = own.leftOut === 0 && !doesNotLoad(outcome) ? "last" : "first"
-  const some = <T,>(all: readonly T[], size: number): readonly T[] =>
-    end === "last" ? all.slice(Math.max(0, all.length - size)) : all.slice(0, size)
-  const rows = own.lines.flatMap((line, number) => linesOf(line, columns() - 4).map((text) => ({ text, number })))
+  const end = output.leftOut === 0 && !doesNotLoad(outcome) ? "last" : "first"
+  const rows = output.lines.flatMap((line, number) => linesOf(line, columns() - 4).map((text) => ({ text, number })))
+
   const shortenedTo = (size: number): readonly string[] => {
-    const shown = some(rows, size - 1)
+    const room = size - 1 // one line is for the heading
+    const shown = end === "last" ? rows.slice(Math.max(0, rows.length - room)) : rows.slice(0, room)
     const lines = new Set(shown.map(({ number }) => number)).size
-    const notes = [
-      ...(lines < sizeOf(own) ? [`${end} ${lines} of ${count(sizeOf(own), "line")}`] : []),
-      ...(elsewhere > 0 ? [`${elsewhere.toLocaleString("en-US")} more elsewhere`] : []),
-    ]
-    const heading = `│ printed in ${id}${notes.length === 0 ? "" : ` (${notes.join("; ")})`}:`
+
+    const notes: string[] = []
+    if (lines < sizeOf(output)) notes.push(`${end} ${lines} of ${count(sizeOf(output), "line")}`)
+    if (elsewhere > 0) notes.push(`${elsewhere.toLocaleString("en-US")} more elsewhere`)
+
+    const suffix = notes.length === 0 ? "" : ` (${notes.join("; ")})`
+    const heading = `│ printed in ${id}${suffix}:`
     return [dim(heading), ...shown.map(({ text }) => `${dim("│")}   ${text}`)]
   }
-  return [{ size: 1 + Math.min(rows.length, most), least: 3, weight: 2, shortenedTo }]
+
+  return [{ size: 1 + Math.min(rows.length, maxLines), least: 3, weight: 2, shortenedTo }]
 }
 
-function aloneBlocks(record: RunRecord): readonly Block[] {
+/** Warns about checks that fail in the suite but pass alone. */
+function sharedStateBlocks(record: RunRecord): readonly Block[] {
   const { stage, subject, checks } = record.outcome
   const shown = firstFailure(record)?.id
   const ids = checks.filter(({ passesAlone }) => passesAlone).map(({ id }) => id)
   if (ids.length === 0) return []
-  const which = formatSome(ids.toSorted((a, b) => Number(b === shown) - Number(a === shown)))
-  const found = subject === "mine" ? [stage, ...projectsInUse(stage)].flatMap(stateInModules) : []
-  const names = found.slice(0, 2).map(({ name, place }) => `\`${name}\` at ${place}`)
+
+  const shownFirst = ids.toSorted((a, b) => Number(b === shown) - Number(a === shown))
+  const variables = subject === "mine" ? [stage, ...projectsInUse(stage)].flatMap(stateInModules) : []
+  const names = variables.slice(0, 2).map(({ name, place }) => `\`${name}\` at ${place}`)
+  const ending = names.length > 0 ? `: see ${names.join(" and ")}` : "."
+
   const text =
-    `${which} ${ids.length === 1 ? "fails here, but passes" : "fail here, but pass"} alone. ` +
-    `Your module seems to keep state between checks, in a variable outside any function${names.length > 0 ? `: see ${names.join(" and ")}` : "."}`
+    `${formatSome(shownFirst)} ${ids.length === 1 ? "fails here, but passes" : "fail here, but pass"} alone. ` +
+    `Your module seems to keep state between checks, in a variable outside any function${ending}`
   return [block(`${yellow("!")} ${wrap(text, 2)}`.split("\n"))]
 }
 
@@ -120,6 +133,7 @@ function typeBlocks(record: RunRecord, types: TypeErrors): readonly Block[] {
   const { failure } = firstFailure(record) ?? {}
   if (typeProblems.length === 0) return []
   if (types === "all") return [block(formatTypeProblems(typeProblems))]
+
   const causes = typeProblems.filter((problem) => failure && explains(problem, failure)).slice(0, 2)
   const note = causes.length > 0 ? ". This may be the cause:" : "; the checks run all the same"
   const title = `${yellow("!")} ${count(typeProblems.length, "type error")} (${types} for a list)${note}`
@@ -139,22 +153,34 @@ function formatBar(share: number, width: number): string {
   return cyan("━".repeat(full)) + dim("─".repeat(width - full))
 }
 
+const maxBarWidth = 30
+
 function formatProgressBar({ outcome, part }: RunRecord): string {
   const all = outcome.checks.map((check) => ({ ...check, passed: !check.failure }))
   const isWhole = part.only.length === 0
   const counted = isWhole ? splitOutcome(outcome).core : all
   const text = isWhole ? formatSummary(outcome) : formatShare(all)
-  const width = Math.max(0, Math.min(30, columns() - text.length - 1))
-  return `${formatBar(passedOf(counted) / Math.max(1, counted.length), width)} ${bold(text)}`
+
+  const width = Math.max(0, Math.min(maxBarWidth, columns() - text.length - 1))
+  const share = passedOf(counted) / Math.max(1, counted.length)
+  return `${formatBar(share, width)} ${bold(text)}`
 }
 
 /** One line that shows that the run goes on, and which check takes its time. */
 export function formatRunning({ checks, decided, running }: RunRecord): string {
   if (checks.length === 0) return dim("starting …")
-  const [[check, since] = []] = running
-  const seconds = Math.floor((performance.now() - (since ?? 0)) / 1000)
-  const which = check ? ` · running ${check.id}${seconds > 0 ? ` for ${seconds} s` : ""}: ${check.title}` : ""
+
   const failed = [...decided.values()].filter(isWrong).length
-  const done = `${decided.size} of ${checks.length} run${failed > 0 ? `, ${failed} failed` : ""}`
-  return dim(clip(done + which, columns() - 1))
+  let text = `${decided.size} of ${checks.length} run`
+  if (failed > 0) text += `, ${failed} failed`
+
+  const [oldest] = running
+  if (oldest) {
+    const [check, since] = oldest
+    const seconds = Math.floor((performance.now() - since) / 1000)
+    const duration = seconds > 0 ? ` for ${seconds} s` : ""
+    text += ` · running ${check.id}${duration}: ${check.title}`
+  }
+
+  return dim(clip(text, columns() - 1))
 }

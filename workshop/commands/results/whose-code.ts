@@ -12,23 +12,26 @@ import { describeBegun, toReplace } from "../../run/compile/fill-in.ts"
 import { StudentFiles, type Attempt } from "../../run/compile/student-files.ts"
 import { languageOf } from "../../course/project-files.ts"
 
-/** Wrapped lines: first the warnings, which have a mark, and then what is as it should be. */
+/** Returns wrapped lines: first the warnings, then the notes that need no action. */
 export async function describeWhoseCode(source: CodeSource, stage: Stage): Promise<readonly string[]> {
   const files = new StudentFiles(source.tree)
   const replaced = await begunButReplaced({ ...source, fillIn: stage.n }, stage, files)
   const stubbed = replaced.filter(({ state }) => state === "unfinished")
+
   const warnings = [
     describeMissing(stage),
     stubbed.length > 0 ? [`${describeBegun(stubbed)}.`] : [],
     describeUnfinished(stage),
   ].flat()
-  const notes = [describeLater(stage), describeHeldBack(replaced), await describeParts(stage, files)].flat()
+  const notes = [describeLater(stage), describeNotYetPassing(replaced), await describeParts(stage, files)].flat()
+
   return [...warnings.map((text) => `${yellow("!")} ${wrap(text, 2)}`), ...notes.map((text) => dim(wrap(text, 0)))]
 }
 
 function describeMissing(stage: Stage): readonly string[] {
   const missing = laterProjects(stage).filter((each) => !hasReference(each))
   if (missing.length === 0) return []
+
   const them = missing.length === 1 ? "it" : "them"
   return [
     `This project needs ${formatProjects(missing)}, and this kit does not have our code for ${them}. Finish ${them} first, or ask your instructor to release ours.`,
@@ -39,15 +42,18 @@ function describeMissing(stage: Stage): readonly string[] {
 function describeUnfinished(stage: Stage): readonly string[] {
   const unfinished = projectsInUse(stage).filter((each) => !isDone(each))
   if (unfinished.length === 0) return []
-  const [are, them] = unfinished.length === 1 ? ["is", "it"] : ["are", "them"]
+
+  const are = unfinished.length === 1 ? "is" : "are"
+  const them = unfinished.length === 1 ? "it" : "them"
   const uses = `This project uses your ${formatProjects(unfinished)}`
   if (kit?.suites === false) return [`${uses}.`]
+
   if (unfinished.every(wasDone)) {
-    return [
-      `You have edited ${formatProjects(unfinished)} since the last test: ${cyan(`npx workshop test ${unfinished[0]?.n ?? ""}`)}`,
-    ]
+    const retest = cyan(`npx workshop test ${unfinished[0]?.n ?? ""}`)
+    return [`You have edited ${formatProjects(unfinished)} since the last test: ${retest}`]
   }
   if (!unfinished.every(hasReference)) return [`${uses}, which ${are} not done yet.`]
+
   const command = cyan(`npx workshop test ${stage.n} --on ours`)
   return [
     `${uses}, which ${are} not done yet. Anything you have not written in ${them} is taken from our solution.\nTo use only our versions: ${command}`,
@@ -69,30 +75,40 @@ export const untilWritten = (stage: Stage): string =>
 
 type Replaced = Attempt & { readonly project: number }
 
-/** What the learner has begun in the projects that `stage` uses, and for which ours runs all the same. */
+/** The functions that the learner has begun in the projects that `stage` uses, but that are still replaced by ours. */
 async function begunButReplaced(source: CodeSource, stage: Stage, files: StudentFiles): Promise<readonly Replaced[]> {
   const started = projectsInUse(stage).filter((each) => isStarted(each))
-  const all = started.map(async (each) =>
-    toReplace(source, each, await files.attempts(each)).map((attempt) => ({ ...attempt, project: each.n })),
-  )
-  return (await Promise.all(all)).flat().filter(({ isBegun, stubs }) => isBegun && stubs.length > 0)
+  const replaced: Replaced[] = []
+
+  for (const project of started) {
+    const attempts = await files.attempts(project)
+    for (const attempt of toReplace(source, project, attempts)) {
+      if (attempt.isBegun && attempt.stubs.length > 0) replaced.push({ ...attempt, project: project.n })
+    }
+  }
+
+  return replaced
 }
 
-function describeHeldBack(replaced: readonly Replaced[]): readonly string[] {
+function describeNotYetPassing(replaced: readonly Replaced[]): readonly string[] {
   const finished = replaced.filter(({ state }) => state === "finished")
   const names = finished.map(({ name, project }) => `\`${name}\` (project ${project})`)
   return names.length === 0 ? [] : [`This project uses our ${formatList(names)} until yours passes its checks.`]
 }
 
-/** Only for a learner who has begun something that the checks of a core leave out. */
+/** If the learner has begun an optional part or a second chapter, says whose version of it the other checks use. */
 async function describeParts(stage: Stage, files: StudentFiles): Promise<readonly string[]> {
   if (languageOf(stage) !== undefined) return []
+
   const { isChoice } = readSpec(stage)
   const begun = (await files.attempts(stage)).filter(({ isOptional, isBegun }) => isOptional && isBegun)
   const parts = (await partsOf(stage)).filter((part) => begun.some(({ file }) => file === part.file))
-  if (new Set(parts.map(({ group }) => group)).size < (isChoice ? 2 : 1)) return []
-  const optional = `the optional ${formatList(begun.map(({ name }) => `\`${name}\``))}`
-  const [checks, others] = isChoice ? ["Each chapter's", "the other chapters"] : ["The core's", optional]
+  const begunGroups = new Set(parts.map(({ group }) => group))
+  if (begunGroups.size < (isChoice ? 2 : 1)) return []
+
+  const names = begun.map(({ name }) => `\`${name}\``)
+  const checks = isChoice ? "Each chapter's" : "The core's"
+  const others = isChoice ? "the other chapters" : `the optional ${formatList(names)}`
   return hasReference(stage)
     ? [`${checks} checks use our code for ${others}.`]
     : [`This kit does not have our code for ${others}, so a mistake there can also fail other checks.`]

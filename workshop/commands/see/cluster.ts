@@ -31,32 +31,39 @@ export interface ClusterOptions {
 
 const help = "kill <server|leader>   pause <server|leader>   start <server>   heal   help   quit"
 
-/** In milliseconds. */
-const pollInterval = 250
+const pollIntervalMs = 250
+
+/** How far a server's port for other servers is below its port for clients. */
+const raftPortOffset = 1_000
 
 /** `workshop cluster`: runs project 10 or 11 servers as processes on this machine, until `quit`. */
 export async function cluster(options: ClusterOptions): Promise<void> {
   const { project, subject, on } = options
   const stage = parseStage(project)
   const source = findCode(subject, stage, on)
+
   await withCleanUp(async (after) => {
     const ports = await choosePorts(options)
     const folder = join(scratch, `cluster-${project}-${options.port}`) // so that no two clusters share it
     const bundle = makeTree("program")
     const { server, filledIn } = await bundleServer(stage, source, bundle)
+
     const origin = new DataOrigin(folder)
     const code = `${ports.length} servers of ${hashCode(server, bundle, stage, source)}`
-    const isForeign = !options.fresh && existsSync(folder) && origin.read() !== code
-    const fresh = options.fresh || isForeign
+    const hasForeignData = !options.fresh && existsSync(folder) && origin.read() !== code
+    const fresh = options.fresh || hasForeignData
     if (fresh || !existsSync(folder)) origin.forget()
+
     const onLine = (id: string, line: string): void => {
       print(dim(`${id} ${withoutOperatorAdvice(line)}`))
     }
     const local = new LocalCluster({ ports, server, folder, fresh, onLine })
     after(() => local.close())
+
     print(bold(`Cluster · ${ports.length} servers from project ${project} · ${subject}${describeFilledIn(filledIn)}`))
     print(dim(`connect with: npx workshop cli -p ${options.port}\n${help}`))
-    if (isForeign) print("starting without data: the last cluster had other code or servers, or did not start")
+    if (hasForeignData) print("starting without data: the last cluster had other code or servers, or did not start")
+
     local.heal()
     after(() => process.stdin.destroy()) // an open stdin would keep the process alive
     await Promise.race([watch(local, () => origin.write(code)), runCommands(local)])
@@ -69,12 +76,14 @@ function hashCode(server: readonly string[], bundle: string, stage: Stage, { tre
   return hashFiles(isBundled ? readFiles(filesIn(".", bundle), bundle) : readFiles(projectFiles(stage, tree), tree))
 }
 
-/** Client ports start at `--port`. Server-to-server ports are 1,000 lower. */
+/** Client ports start at `--port`. */
 async function choosePorts({ servers, port }: ClusterOptions): Promise<readonly Ports[]> {
-  const ports = Array.from({ length: servers }, (_, i) => ({ client: port + i, raft: port + i - 1000 }))
-  for (const taken of ports.flatMap(({ client, raft }) => [client, raft])) {
-    if (!(await isFree(taken))) throw new UsageError(`port ${taken} is in use: choose another one with --port`)
+  const ports = Array.from({ length: servers }, (_, i) => ({ client: port + i, raft: port + i - raftPortOffset }))
+
+  for (const needed of ports.flatMap(({ client, raft }) => [client, raft])) {
+    if (!(await isFree(needed))) throw new UsageError(`port ${needed} is in use: choose another one with --port`)
   }
+
   return ports
 }
 
@@ -85,24 +94,30 @@ async function choosePorts({ servers, port }: ClusterOptions): Promise<readonly 
 async function watch(local: LocalCluster, onStarted: () => void): Promise<void> {
   const last = new Map<string, string>()
   const starting = new Set(local.ids)
+
   for (;;) {
-    for (const seen of await local.inspect()) {
-      if (seen.status && starting.delete(seen.id) && starting.size === 0) onStarted()
-      const state = describeState(seen)
-      if (state !== (last.get(seen.id) ?? silent)) print(`${seen.id}  port ${seen.port}  ${state}`)
-      last.set(seen.id, state)
+    for (const server of await local.inspect()) {
+      if (server.status && starting.has(server.id)) {
+        starting.delete(server.id)
+        if (starting.size === 0) onStarted()
+      }
+
+      const state = describeState(server)
+      if (state !== (last.get(server.id) ?? notResponding)) print(`${server.id}  port ${server.port}  ${state}`)
+      last.set(server.id, state)
     }
-    await wait(pollInterval)
+    await wait(pollIntervalMs)
   }
 }
 
 /** The initial state of each server. */
-const silent = "not responding"
+const notResponding = "not responding"
 
 function describeState({ id, health, status }: ServerState): string {
   if (health === "stopped") return "stopped. To run changed code, quit and start again (--fresh: without data)"
   if (health !== "running") return health
-  if (!status) return silent
+  if (!status) return notResponding
+
   const { role, currentTerm, leader } = status
   const state = `${role} in term ${currentTerm}`
   if (role === "leader") return green(state)
@@ -112,12 +127,13 @@ function describeState({ id, health, status }: ServerState): string {
 /** Reads commands, one per line, until `quit`. */
 async function runCommands(local: LocalCluster): Promise<void> {
   for await (const line of createInterface({ input: process.stdin })) {
-    const [name = "", whom = ""] = line.trim().split(/\s+/)
+    const [name = "", target = ""] = line.trim().split(/\s+/)
     if (name === "quit") return
+
     if (name === "heal") {
       local.heal()
     } else if (name === "kill" || name === "pause" || name === "start") {
-      const id = whom === "leader" ? await local.currentLeader() : whom
+      const id = target === "leader" ? await local.currentLeader() : target
       if (id === undefined) print("there is currently no leader")
       else if (!local.ids.includes(id)) print(`${line.trim()}: unknown server; available: ${local.ids.join(", ")}`)
       else if (name !== "start" && !["running", "paused"].includes(local.healthOf(id))) print(`${id} is not running`)

@@ -36,44 +36,63 @@ export async function lab(name: string | undefined, options: LabOptions): Promis
   })
 }
 
-async function serve(after: After, name: string | undefined, options: LabOptions) {
-  const { bug, subject, on, servers: count } = options
+interface Served {
+  readonly address: string
+  readonly title: string
+}
+
+async function serve(after: After, name: string | undefined, options: LabOptions): Promise<Served> {
+  const { bug, subject, servers: count } = options
   refuseOtherSubject(options)
-  const show = async (lab: Lab) => ({
-    address: await serveLab(after, options, lab, await gameOnServer()),
-    title: lab.scene.title,
-  })
+
   const program = openProgram(options)
   if (program) {
     after(() => program.close())
     const scene = name === undefined ? newScene(count) : findScene(name)
     program.raft.initialNode("n1", ["n1", "n2", "n3"]) // reports a broken adapter before the page opens
-    const own = { ...scene, raft: programInScenes, notes: scene.raft === programInScenes ? scene.notes : [] }
-    return await show({ scene: own, program })
+
+    const notes = scene.raft === programInScenes ? scene.notes : []
+    return await serveScene(after, options, { scene: { ...scene, raft: programInScenes, notes }, program })
   }
+
   if (options.cluster) {
     const { filledIn = "", ...system } = await bundleSystem(options)
     const address = await serveCluster(after, options, { ...system, count })
     return { address, title: `The live cluster${filledIn}` }
   }
+
   // Reports a wrong folder before the page opens.
   if (subject !== undefined && !isKnownRaft(subject)) {
     findSubject(subject, parseStage(name === "traffic-light" ? "2" : "7"))
   }
+
   if (name === "traffic-light") {
     const crossing = bug === undefined ? (subject ?? "mine") : findBug(bug, [parseStage("2")]).bug.id
     return { address: await serveCrossing(after, crossing, options), title: "The traffic light" }
   }
+
+  return await serveScene(after, options, chooseSceneAndRaft(name, options))
+}
+
+async function serveScene(after: After, options: LabOptions, lab: Lab): Promise<Served> {
+  const address = await serveLab(after, options, lab, await gameOnServer())
+  return { address, title: lab.scene.title }
+}
+
+function chooseSceneAndRaft(name: string | undefined, { bug, subject, on, servers: count }: LabOptions): Lab {
   const changed = bug === undefined ? undefined : findChangedRaft(bug).id
   const scene = name === undefined ? newScene(count) : findScene(name)
-  if (scene.raft === programInScenes && (bug ?? subject) === undefined) {
+  if (changed !== undefined) return { scene, on, raft: changed }
+  if (subject !== undefined) return { scene, on, raft: raftInScenes(subject) }
+
+  if (scene.raft === programInScenes) {
     throw new UsageError(
       `${name ?? ""}: this scene is for a Raft of your own design; add --program and its command, or --mit`,
     )
   }
+
   const isCourse = name !== undefined && Object.hasOwn(courseScenes(), name)
-  const defaultRaft = isCourse ? raftForLearner(scene) : scene.raft
-  return await show({ scene, on, raft: changed ?? (subject === undefined ? defaultRaft : raftInScenes(subject)) })
+  return { scene, on, raft: isCourse ? raftForLearner(scene) : scene.raft }
 }
 
 async function bundleSystem({
@@ -84,11 +103,13 @@ async function bundleSystem({
 }: LabOptions): Promise<System & { readonly filledIn?: string }> {
   const folder = makeTree("program")
   const servers = `project ${project} servers`
+
   if (bug !== undefined) {
     if (kit) throw new UsageError("--cluster --bug: not available in a kit")
     const server = await bundleReference(Number(project), bug, folder)
     return { server, what: `our ${servers} with the planted bug ${bug}` }
   }
+
   const stage = parseStage(project)
   return await loadForPage(subject, servers, stage, on, async (source, what) => {
     const { server, filledIn } = await bundleServer(stage, source, folder)

@@ -14,9 +14,9 @@ import {
   totalOf,
   type Result,
 } from "../../classroom/exam/results.ts"
-import { toSittings } from "../../classroom/exam/sittings.ts"
+import { toSittings, type Sittings } from "../../classroom/exam/sittings.ts"
 import { answersFile, hasUnreadAnswers, recordSources, requireEarlierSources } from "../../classroom/exam/sources.ts"
-import { addExamMarks, requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
+import { addExamMarks, requireGradesFolder, type ExamMarks } from "../../classroom/grade/grades-csv.ts"
 import { formatPerson, personOf } from "../../classroom/grade/person.ts"
 import { questionsFile } from "../../classroom/grade/private-files.ts"
 import { writeFiles } from "../../lib/files.ts"
@@ -26,8 +26,13 @@ import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, formatJson, formatList, mark as sign, oneLine } from "../../lib/text/style.ts"
 import { parseTopics } from "../../exam/paper.ts"
 import { pointsField, totalPoints } from "../../exam/questions.ts"
-import { loadExamRafts } from "../../exam/rafts.ts"
+import { loadExamRafts, type ExamRafts } from "../../exam/rafts.ts"
 import { namesOf, warn, warnAbout, warnAboutExamOnly } from "./grade-warnings.ts"
+
+/** A shorter seed could be guessed. */
+const minSeedLength = 12
+const maxListedRefusals = 5
+const maxListedSlips = 10
 
 interface MakeOptions {
   readonly out: string
@@ -47,37 +52,44 @@ export async function make(list: string, options: MakeOptions): Promise<void> {
   if (existsSync(out) && (!statSync(out).isDirectory() || readdirSync(out).length > 0)) {
     throw new UsageError(`--out ${out}: expected a new folder. If its papers were printed, you need it to mark them`)
   }
+
   const rafts = await loadExamRafts()
   const line = progressLine()
   const exam = makeExam(people, { title, seed, topics, questions, own }, rafts, (done) => {
     line.show(() => `${done}/${people.length} papers`)
   })
   line.clear()
+
+  const pages = pageCount(exam.papers[0])
   const files = [
-    [
-      "papers.html",
-      formatPapers(exam, rafts),
-      `print it from a browser: ${pageCount(exam.papers[0])} pages for each student`,
-    ],
-    ["key.html", formatKey(exam), "the answers and the rubric"],
-    [answersFile, formatAnswerTable(exam, false), "type the students' answers into it"],
-    ["key.csv", formatAnswerTable(exam, true), "the same table, with the key's answers"],
-    [examFile, formatJson(exam), "the seed and the questions: keep it, since marking needs it"],
-  ] as const
-  // The folder may be in a repository that students can read.
-  writeFiles(out, [[".gitignore", "*\n"], ...files.map(([name, text]) => [name, text] as const)])
+    {
+      name: "papers.html",
+      text: formatPapers(exam, rafts),
+      purpose: `print it from a browser: ${pages} pages for each student`,
+    },
+    { name: "key.html", text: formatKey(exam), purpose: "the answers and the rubric" },
+    { name: answersFile, text: formatAnswerTable(exam, false), purpose: "type the students' answers into it" },
+    { name: "key.csv", text: formatAnswerTable(exam, true), purpose: "the same table, with the key's answers" },
+    { name: examFile, text: formatJson(exam), purpose: "the seed and the questions: keep it, since marking needs it" },
+  ]
+  writeFiles(out, [[".gitignore", "*\n"]]) // the folder may be in a repository that students can read
+  for (const { name, text } of files) writeFiles(out, [[name, text]])
+
   const points = totalPoints(exam.papers[0].questions)
   print(
     `${sign.pass} ${count(people.length, "paper")} in ${bold(out)}, each with ${count(questions, "question")} and ${points} points`,
   )
-  for (const [name, , what] of files) print(`  ${name.padEnd(12)} ${dim(what)}`)
+  for (const { name, purpose } of files) print(`  ${name.padEnd(12)} ${dim(purpose)}`)
+
   if (options.private === undefined && existsSync(join(root, "private", questionsFile))) {
     warn(`private/${questionsFile} was not used; to use it, add --private private`)
   }
-  if (seed.length < 12) {
+  if (seed.length < minSeedLength) {
     warn("anybody who guesses this short seed can make the same papers. For a real exam, leave out --seed")
   }
-  print(`\nAfter the exam, run: ${cyan(`npx workshop exam mark ${/\s/.test(out) ? `"${out}"` : out}`)}`)
+
+  const quotedOut = /\s/.test(out) ? `"${out}"` : out
+  print("\nAfter the exam, run: " + cyan(`npx workshop exam mark ${quotedOut}`))
 }
 
 /**
@@ -91,53 +103,39 @@ export async function mark(
 ): Promise<boolean> {
   const exam = readExam(folder)
   requireGradesFolder("--grades", grades)
+
   const sources = paths.length > 0 ? paths : [join(folder, answersFile)]
   if (!replace) requireEarlierSources(folder, sources)
   if (hasUnreadAnswers(folder, sources, exam)) {
     warn(`${join(folder, answersFile)} has answers, but was not read: name it too`)
   }
+
   const entries = readEntries(sources, exam)
   const { byStudent, refused, notes } = toSittings(entries, exam)
   if (byStudent.size === 0) {
-    throw new UsageError(
-      [`${formatList(sources)}: found no answers to this exam, so nothing was changed`, ...refused.slice(0, 5)].join(
-        "\n  ",
-      ),
-    )
+    const problem = `${formatList(sources)}: found no answers to this exam, so nothing was changed`
+    throw new UsageError([problem, ...refused.slice(0, maxListedRefusals)].join("\n  "))
   }
+
   const rafts = await loadExamRafts()
-  const line = progressLine()
-  const results = exam.papers.flatMap((student, i) => {
-    line.show(() => `${i + 1}/${exam.papers.length} papers`)
-    const sitting = byStudent.get(student)
-    return sitting ? [markSitting(student, sitting, rafts)] : []
-  })
-  line.clear()
-  const marks = exam.papers.map((each) => ({
-    ...personOf(each),
-    mark: totalOf(results.find(({ person }) => person === each)),
-  }))
-  const [{ code, questions }] = exam.papers
-  const examOnly = addExamMarks(grades, {
-    name: basename(resolve(folder)),
-    id: code,
-    worth: totalPoints(questions),
-    marks,
-  })
+  const results = markPapers(exam, byStudent, rafts)
+  const examOnly = addExamMarks(grades, toExamMarks(basename(resolve(folder)), exam, results))
+
   rmSync(join(folder, feedbackFolder), { recursive: true, force: true })
   writeFiles(folder, resultFiles(exam, results, rafts))
   recordSources(folder, sources)
 
   const waiting = results.filter((result) => totalOf(result) === "not graded")
+  const absent = exam.papers.filter(
+    (student) => !byStudent.has(student) && !results.some(({ paper }) => paper === student),
+  )
+
   printResults(results, join(folder, "review.html"))
   warnAbout(
     namesOf(waiting.map(({ person }) => person)),
     `no total until a person fills in ${describeMissing(waiting)}`,
   )
-  warnAbout(
-    namesOf(exam.papers.filter((each) => !byStudent.has(each) && !results.some(({ paper }) => paper === each))),
-    "no answers, so no mark",
-  )
+  warnAbout(namesOf(absent), "no answers, so no mark")
   warnAbout(unusedFields(entries, exam), "no student has an answer to these; is a column missing?")
   warnAboutExamOnly(examOnly)
 
@@ -149,15 +147,40 @@ export async function mark(
   return waiting.length === 0 && refused.length === 0
 }
 
+function markPapers({ papers }: Exam, byStudent: Sittings["byStudent"], rafts: ExamRafts): readonly Result[] {
+  const line = progressLine()
+  const results: Result[] = []
+
+  for (const [i, student] of papers.entries()) {
+    line.show(() => `${i + 1}/${papers.length} papers`)
+    const sitting = byStudent.get(student)
+    if (sitting) results.push(markSitting(student, sitting, rafts))
+  }
+
+  line.clear()
+  return results
+}
+
+function toExamMarks(name: string, { papers }: Exam, results: readonly Result[]): ExamMarks {
+  const marks = papers.map((student) => {
+    const result = results.find(({ person }) => person === student)
+    return { ...personOf(student), mark: totalOf(result) }
+  })
+
+  const [{ code, questions }] = papers
+  return { name, id: code, worth: totalPoints(questions), marks }
+}
+
 function printResults(results: readonly Result[], review: string): void {
   const slips = results.flatMap((result) =>
     describeSlips(result).map((slip) => `${formatPerson(result.person)}, ${slip}`),
   )
   print(`${sign.pass} ${count(results.length, "paper")} marked`)
   if (slips.length === 0) return
+
   print(`\n${count(slips.length, "answer")} for a person to look at, in ${bold(review)}:`)
-  for (const slip of slips.slice(0, 10)) print(`  ${oneLine(slip)}`)
-  print(slips.length > 10 ? `  and ${slips.length - 10} more\n` : "")
+  for (const slip of slips.slice(0, maxListedSlips)) print(`  ${oneLine(slip)}`)
+  print(slips.length > maxListedSlips ? `  and ${slips.length - maxListedSlips} more\n` : "")
 }
 
 function describeMissing(waiting: readonly Result[]): string {

@@ -5,7 +5,14 @@ import type { Scheme } from "../../classroom/grade/marks.ts"
 import { formatPerson, hasMoodleId, type Person } from "../../classroom/grade/person.ts"
 import { addsChecks, type Private } from "../../classroom/grade/private.ts"
 import type { Class } from "../../classroom/grade/read-submission.ts"
-import { commonFailureOf, isGraded, type StageRecord, type StudentRecord } from "../../classroom/grade/record.ts"
+import {
+  commonFailureOf,
+  isGraded,
+  projectsIn,
+  type CheckRecord,
+  type StageRecord,
+  type StudentRecord,
+} from "../../classroom/grade/record.ts"
 import { isFurther } from "../../course/core.ts"
 import { specOf } from "../../course/spec.ts"
 import { stages, type Stage } from "../../course/stages.ts"
@@ -22,8 +29,9 @@ export function warnAbout(names: readonly string[], what: string): void {
 }
 
 export function warnAboutFiles(students: readonly StudentRecord[]): void {
-  const partly = students.filter(({ remarks }) => remarks.length > 0)
-  warnAbout(namesOf(partly), "some files were ignored, submitted twice or out of date; see the students' feedback")
+  const withRemarks = students.filter(({ remarks }) => remarks.length > 0)
+  warnAbout(namesOf(withRemarks), "some files were ignored, submitted twice or out of date; see the students' feedback")
+
   const unloadable = students.filter(({ stages }) => stages.filter(isGraded).some((each) => commonFailureOf(each)))
   warnAbout(namesOf(unloadable), "a project failed before any check could run; see the students' feedback")
 }
@@ -39,8 +47,10 @@ export function warnAboutOthers(
     namesOf(others),
     `not in ${path}, so they keep their earlier marks (to remove a student, delete their folder in records/)`,
   )
+
   const namesakes = students.filter(({ student }) => others.some((other) => other.student === student))
   warnAbout(namesOf(namesakes), "earlier results have the same name but not this id, so they are kept apart")
+
   const byName = students.filter((now) =>
     before.some((then) => then.place === now.place && then.id !== now.id && [then, now].some(hasMoodleId)),
   )
@@ -60,42 +70,60 @@ export function warnIfStale({ fetchError }: Class): void {
   }
 }
 
+/** A condition on a student's result for a project, and on the result that it replaces. */
+type ResultFilter = (record: StageRecord, earlier?: StageRecord) => boolean
+
+/** Returns a text such as `Ada in project 4, 5` for each student who has matching results. */
+function describeMatching(
+  students: readonly StudentRecord[],
+  before: readonly StudentRecord[],
+  matches: ResultFilter,
+): readonly string[] {
+  const descriptions: string[] = []
+
+  for (const student of students) {
+    const earlier = before.find(({ place }) => place === student.place)?.stages.filter(isGraded) ?? []
+    const earlierOf = (record: StageRecord) => earlier.find(({ stage }) => stage === record.stage)
+    const found = student.stages.filter(isGraded).filter((record) => matches(record, earlierOf(record)))
+    if (found.length === 0) continue
+
+    const projects = found.map(({ stage }) => stage).join(", ")
+    descriptions.push(`${formatPerson(student)} in project ${projects}`)
+  }
+
+  return descriptions
+}
+
 /** @param before  the records as they were before this run */
 export function warnAboutDeadlines(
   students: readonly StudentRecord[],
   before: readonly StudentRecord[],
   { due }: Scheme,
 ): void {
-  const where = (isSo: (record: StageRecord, earlier?: StageRecord) => boolean): readonly string[] =>
-    students.flatMap((student) => {
-      const earlier = before.find(({ place }) => place === student.place)?.stages.filter(isGraded) ?? []
-      const earlierOf = (record: StageRecord) => earlier.find(({ stage }) => stage === record.stage)
-      const found = student.stages.filter(isGraded).filter((record) => isSo(record, earlierOf(record)))
-      return found.length === 0
-        ? []
-        : [`${formatPerson(student)} in project ${found.map(({ stage }) => stage).join(", ")}`]
-    })
-  const unused = Object.keys(due).filter(
-    (n) => !students.some(({ stages }) => stages.some(({ stage }) => stage === Number(n))),
-  )
+  const studentsWhere = (matches: ResultFilter) => describeMatching(students, before, matches)
+
+  const unused = Object.keys(due).filter((n) => !projectsIn(students).includes(Number(n)))
   if (unused.length > 0) warn(`"due" has no effect for project ${formatList(unused)}: not in --stages`)
-  const timeless = where(({ due, version }) => due !== undefined && version?.submitted === null)
+
+  const timeless = studentsWhere(({ due, version }) => due !== undefined && version?.submitted === null)
   if (timeless.length > 0) {
     warn(
       `"due" has no effect for ${formatSome(timeless)}: the submission time is unknown. Only Gradescope and a list give it`,
     )
   }
-  warnAbout(
-    where(({ late }) => late > 0),
-    "late",
+
+  const penalized = studentsWhere(({ late }) => late > 0)
+  warnAbout(penalized, "late")
+
+  const extended = studentsWhere(({ due }) => due?.isExtended === true)
+  warnAbout(extended, "extensions")
+
+  const worse = studentsWhere(
+    ({ late, mark }, earlier) => earlier !== undefined && earlier.late < late && earlier.mark > mark,
   )
-  warnAbout(
-    where(({ due }) => due?.isExtended === true),
-    "extensions",
-  )
-  const worse = where(({ late, mark }, earlier) => earlier !== undefined && earlier.late < late && earlier.mark > mark)
   if (worse.length > 0) warn(`a higher late penalty has lowered the mark since the last run: ${formatList(worse)}`)
-  const pardoned = where(({ due }, earlier) => due === undefined && (earlier?.late ?? 0) > 0)
+
+  const pardoned = studentsWhere(({ due }, earlier) => due === undefined && (earlier?.late ?? 0) > 0)
   if (pardoned.length > 0) {
     warn(`this run has no deadline (--private), so an earlier late penalty is gone: ${formatList(pardoned)}`)
   }
@@ -110,25 +138,31 @@ export function printPrivate(students: readonly StudentRecord[], graded: readonl
     if (existsSync(join(root, "private"))) warn("the folder private/ was not used; to use it, add --private private")
     return
   }
-  const counts = graded
-    .filter((stage) => addsChecks(own, stage))
-    .map(({ n }) => {
-      const checks = students.flatMap(({ stages }) =>
-        stages
-          .filter(isGraded)
-          .filter(({ stage }) => stage === n)
-          .flatMap((each) => each.checks),
-      )
-      const ran = [...new Map(checks.filter(({ isPrivate }) => isPrivate).map((check) => [check.id, check])).values()]
-      const optional = ran.filter((check) => isFurther(specOf(n), check)).map(({ id }) => id)
-      if (optional.length > 0) {
-        warn(`these private checks cite an optional rule, so they count only for the bonus: ${formatList(optional)}`)
-      }
-      return { n, ran: ran.length }
-    })
-  const each = counts.map(({ n, ran }) => `${ran} in project ${n}`)
-  const total = counts.reduce((sum, { ran }) => sum + ran, 0)
-  print(`${count(total, "private check")} ran${each.length === 0 ? "" : `: ${formatList(each)}`}`)
+
+  const counts: string[] = []
+  let total = 0
+  for (const { n } of graded.filter((stage) => addsChecks(own, stage))) {
+    const ran = privateChecksIn(students, n)
+    counts.push(`${ran.length} in project ${n}`)
+    total += ran.length
+
+    const optional = ran.filter((check) => isFurther(specOf(n), check)).map(({ id }) => id)
+    if (optional.length > 0) {
+      warn(`these private checks cite an optional rule, so they count only for the bonus: ${formatList(optional)}`)
+    }
+  }
+
+  const breakdown = counts.length === 0 ? "" : `: ${formatList(counts)}`
+  print(`${count(total, "private check")} ran${breakdown}`)
+
   const omitted = stages.filter((stage) => addsChecks(own, stage) && !graded.includes(stage))
   if (omitted.length > 0) warn(`the private checks for project ${formatList(omitted)} did not run: not in --stages`)
+}
+
+/** The private checks that ran in a project, each listed once. */
+function privateChecksIn(students: readonly StudentRecord[], project: number): readonly CheckRecord[] {
+  const records = students.flatMap(({ stages }) => stages.filter(isGraded)).filter(({ stage }) => stage === project)
+  const checks = records.flatMap((record) => record.checks).filter(({ isPrivate }) => isPrivate)
+  const byId = new Map(checks.map((check) => [check.id, check]))
+  return [...byId.values()]
 }

@@ -5,7 +5,7 @@ import { setTimeout as wait } from "node:timers/promises"
 import { readIdentity, toClassroom50 } from "../../classroom/grade/classroom50.ts"
 import { formatTotal, partsOf, totalOf } from "../../classroom/grade/feedback.ts"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
-import { grade as run, type GradeProgress } from "../../classroom/grade/grading.ts"
+import { grade as gradeSubmissions, type GradeProgress } from "../../classroom/grade/grading.ts"
 import { requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
 import { checkExtensions } from "../../classroom/grade/lateness.ts"
 import { readScheme } from "../../classroom/grade/marks.ts"
@@ -68,7 +68,7 @@ interface GradeOptions {
   readonly classroom50?: string
 }
 
-const pollInterval = 10_000
+const pollIntervalMs = 10_000
 
 /**
  * `workshop grade`: runs the suites on a class's submissions and writes grades and feedback. With `--watch`, it runs
@@ -77,18 +77,30 @@ const pollInterval = 10_000
  */
 export async function grade(path: string, options: GradeOptions): Promise<boolean> {
   requireCage("grade")
-  let found = findSubmissions(path)
+  const found = findSubmissions(path)
+
   if (options.classroom50 !== undefined) return await gradeForClassroom50(path, options, found, options.classroom50)
-  if (options.watch !== true) return isAllGraded(await gradeAll(path, options, found))
-  for (let graded = ""; ; found = refetch(path) ?? found) {
+  if (options.watch) return await watchBranches(path, options, found)
+  return isAllGraded(await gradeAll(path, options, found))
+}
+
+/** Grades the class again whenever a branch has a new commit. */
+async function watchBranches(path: string, options: GradeOptions, initial: Class): Promise<never> {
+  let found = initial
+  let graded = ""
+
+  for (;;) {
     if (found.submissions.some(({ commit }) => commit === undefined)) {
       throw new UsageError(`--watch: ${path} is not a clone of a repository with a branch for each student`)
     }
+
     const commits = found.submissions.map(({ student, commit = "" }) => `${student} ${commit}`).join("\n")
     if (commits !== graded) await gradeAll(path, options, found)
     else warnIfStale(found)
     graded = commits
-    await wait(pollInterval)
+
+    await wait(pollIntervalMs)
+    found = refetch(path) ?? found
   }
 }
 
@@ -111,11 +123,14 @@ async function gradeForClassroom50(path: string, options: GradeOptions, found: C
   if (found.submissions.length !== 1) {
     throw new UsageError(`--classroom50: expected one submission, but ${path} has ${found.submissions.length}`)
   }
+
   rmSync(file, { force: true })
   const students = await gradeAll(path, options, found)
   if (!isAllGraded(students)) return false
+
   const records = students.flatMap(({ stages }) => stages.filter(isGraded))
-  writeAtomically(file, formatJson(toClassroom50(identity, records, readScheme(options.private), new Date())))
+  const result = toClassroom50(identity, records, readScheme(options.private), new Date())
+  writeAtomically(file, formatJson(result))
   return true
 }
 
@@ -123,68 +138,81 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   const { on, out, jobs = availableParallelism(), seconds, memory, watch = false } = options
   const stages = parseStages(options.stages)
   requireOutFolder(out, path)
-  const own = options.private === undefined ? nothingPrivate : openPrivate(options.private)
+
+  const privateFolder = options.private === undefined ? nothingPrivate : openPrivate(options.private)
   const scheme = readScheme(options.private)
   const submissions = withPlaces(out, found.submissions)
   const isInClass = ({ place }: StudentRecord): boolean => submissions.some((each) => each.place === place)
   const trusted = trustedAmong(submissions, options)
+
   warnAbout(found.left, "skipped because they contain no submission")
   for (const warning of [...(found.warnings ?? []), ...checkExtensions(found, scheme)]) warn(warning)
+
   const before = allRecords(out)
   const line = progressLine()
   const started = Date.now()
   const results: GradeProgress[] = []
-  const report = () => {
+
+  function updateReports() {
     const all = classRecords(out) // whoever misses a week stays in the reports
-    return { students: all.filter(isInClass), examOnly: writeReports(out, all, watch) }
+    const examOnly = writeReports(out, all, watch)
+    return { students: all.filter(isInClass), examOnly }
   }
-  const needTrust = await run(
-    { submissions, stages, on, out, jobs, scheme, seconds, memory, trusted, private: own },
-    (result) => {
-      results.push(result)
-      if (watch && result.known) return
-      printResult(line, `${results.length}/${submissions.length * stages.length}`, result)
-      if (watch) report() // for anyone watching the page
-    },
-  )
-  const { students, examOnly } = report()
+
+  function onProgress(result: GradeProgress): void {
+    results.push(result)
+    if (watch && result.known) return
+    printResult(line, `${results.length}/${submissions.length * stages.length}`, result)
+    if (watch) updateReports() // for anyone watching the page
+  }
+
+  const gradeOptions = { submissions, stages, on, out, jobs, scheme, seconds, memory, trusted, private: privateFolder }
+  const needTrust = await gradeSubmissions(gradeOptions, onProgress)
+  const { students, examOnly } = updateReports()
   line.clear()
+
   const projects = projectsIn(classRecords(out))
   if (projects.length > stages.length) print(`Totals of projects ${formatList(projects.map(String))}:`)
   printTotals(students)
-  const what = "these checks start the students' programs, so they are run and counted only with --trust"
+
   if (trusted.length < submissions.length) {
-    warnAbout(
-      needTrust.map(({ id }) => id),
-      what,
-    )
+    const ids = needTrust.map(({ id }) => id)
+    warnAbout(ids, "these checks start the students' programs, so they are run and counted only with --trust")
   }
-  printPrivate(students, stages, own)
+  printPrivate(students, stages, privateFolder)
   warnAboutFiles(students)
   warnAboutDeadlines(students, before, scheme)
   warnAboutOthers(students, before, path)
   warnAboutExamOnly(examOnly)
   warnIfStale(found)
   printNotGraded(students)
-  const unchanged = results.filter(({ known }) => known).length
-  const again = unchanged === 0 ? "" : `, ${unchanged} of them unchanged`
-  print(`\n${count(results.length, "result")} in ${((Date.now() - started) / 1000).toFixed(1)} s${again}`)
-  print(`${bold(join(out, "report.html"))}${watch ? ", wall.html (for the class)" : ""}, grades.csv, students/`)
+
+  printFooter(results, Date.now() - started, options)
   return students
+}
+
+function printFooter(results: readonly GradeProgress[], elapsedMs: number, { out, watch }: GradeOptions): void {
+  const unchanged = results.filter(({ known }) => known).length
+  const note = unchanged === 0 ? "" : `, ${unchanged} of them unchanged`
+  print(`\n${count(results.length, "result")} in ${(elapsedMs / 1000).toFixed(1)} s${note}`)
+  print(`${bold(join(out, "report.html"))}${watch ? ", wall.html (for the class)" : ""}, grades.csv, students/`)
 }
 
 /** Trust is for the code, so it includes a student's partners. */
 function trustedAmong(all: readonly Submission[], { trust = [] }: GradeOptions): readonly Submission[] {
   if (trust === true) return all
+
   const named = trust.flatMap((text) => {
     const found = findPeople(all, text)
     if (found.length === 1) return found
+
     const problem =
       found.length === 0
         ? `no such student; expected names, ids or emails separated by spaces: ${formatSome(namesOf(all))}`
         : `this could be ${formatSome(namesOf(found))}; use the id or the email`
     throw new UsageError(`--trust ${text}: ${problem}`)
   })
+
   return all.filter(({ folder }) => named.some((each) => each.folder === folder))
 }
 
@@ -210,17 +238,22 @@ function printResult(
 
 function printTotals(students: readonly StudentRecord[]): void {
   for (const student of students) {
-    const { mark: got, worth } = totalOf(student)
-    if (got === null) {
-      print(yellow(`  ! ${formatPerson(student)} ${formatTotal(student)}`))
-    } else {
-      // A bonus can make up for the points of a core check, but not for its failure.
-      const isDone = student.stages.filter(isGraded).every((each) => isComplete(partsOf(each).core))
-      const sign = got >= worth && isDone ? mark.pass : got === 0 ? mark.fail : mark.todo
-      print(`  ${sign} ${formatPerson(student)} ${dim(formatTotal(student))}`)
-    }
+    print(formatTotalLine(student))
     for (const line of describeLimits(student.stages)) print(`      ${wrap(line, 6)}`)
   }
+}
+
+function formatTotalLine(student: StudentRecord): string {
+  const { mark: earned, worth } = totalOf(student)
+  if (earned === null) return yellow(`  ! ${formatPerson(student)} ${formatTotal(student)}`)
+
+  // A bonus can make up for the points of a core check, but not for its failure.
+  const isDone = student.stages.filter(isGraded).every((each) => isComplete(partsOf(each).core))
+  let sign = mark.todo
+  if (earned >= worth && isDone) sign = mark.pass
+  else if (earned === 0) sign = mark.fail
+
+  return `  ${sign} ${formatPerson(student)} ${dim(formatTotal(student))}`
 }
 
 function printNotGraded(students: readonly StudentRecord[]): void {
@@ -228,8 +261,10 @@ function printNotGraded(students: readonly StudentRecord[]): void {
     notGradedIn(record).map((result) => ({ student: formatPerson(record), ...result })),
   )
   if (all.length === 0) return
+
   print(bold(yellow(`\nNot graded: ${count(all.length, "project")}. The next run that includes them tries again.`)))
   for (const { student, stage, notGraded } of all) print(`  ${student}, project ${stage}: ${notGraded}`)
+
   const names = new Set(all.filter(({ needsTrust }) => needsTrust).map(({ student }) => student))
   const words = [...names].map((name) => (/^[\w.-]+$/.test(name) ? name : `"${name}"`)).join(" ")
   if (names.size > 0) {

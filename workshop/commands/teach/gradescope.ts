@@ -19,9 +19,10 @@ const scripts = "workshop/classroom/grade/ready/gradescope"
  * autograder.
  */
 export function gradescope(file: string, options: { readonly private?: string }): void {
-  const usual = join(root, "private")
-  const folder = options.private ?? (existsSync(usual) ? usual : undefined)
-  const own = folder === undefined ? new Map<string, Buffer>() : readPrivate(folder)
+  const defaultFolder = join(root, "private")
+  const folder = options.private ?? (existsSync(defaultFolder) ? defaultFolder : undefined)
+  const privateFiles = folder === undefined ? new Map<string, Buffer>() : readPrivate(folder)
+
   const zip = archiveHead(file)
   for (const { entryName } of zip.getEntries().filter((each) => each.entryName.startsWith("private/"))) {
     zip.deleteFile(entryName)
@@ -29,16 +30,22 @@ export function gradescope(file: string, options: { readonly private?: string })
   for (const name of ["setup.sh", "run_autograder"]) {
     zip.addFile(name, readFileSync(join(root, scripts, name)), "", 0o755)
   }
-  for (const [path, content] of own) zip.addFile(`private/${path}`, content)
+  for (const [path, content] of privateFiles) zip.addFile(`private/${path}`, content)
   zip.writeZip(file)
-  const what = own.size === 0 ? "no private folder, so no deadlines" : `private/ with ${formatList([...own.keys()])}`
+
+  const what =
+    privateFiles.size === 0
+      ? "no private folder, so no deadlines"
+      : `private/ with ${formatList([...privateFiles.keys()])}`
   print(`${mark.pass} ${bold(file)}: your last commit, the two scripts, and ${what}`)
+
   const changed = git(root, ["diff", "--name-only", "HEAD", "--", ".", `:!${scripts}`, ":!private"])
   if (changed !== "") warn(`these changes are not committed, so they are left out: ${formatSome(changed.split("\n"))}`)
 }
 
 function archiveHead(file: string): AdmZip {
   requireWritable("gradescope", file)
+
   try {
     const output = realpathSync(file)
     git(root, ["archive", "--format=zip", `--output=${output}`, "HEAD"])
@@ -54,9 +61,11 @@ function archiveHead(file: string): AdmZip {
 function readPrivate(path: string): ReadonlyMap<string, Buffer> {
   const { folder, files } = openPrivate(path)
   readScheme(path)
+
   const outside = files.find((file) => pathFrom(folder, file).startsWith("../"))
   if (outside !== undefined) {
     throw new UsageError(`--private ${path}: a check needs ${outside}; move that file into the folder`)
   }
+
   return new Map(files.map((file) => [pathFrom(folder, file), readFileSync(file)]))
 }

@@ -10,8 +10,10 @@ import { addPractice } from "../learn/index.ts"
 export function addTeachCommands(program: Command): void {
   const exam = program.commandsGroup("Learn").command("exam").description("practise for an exam on paper")
   addPractice(exam)
+
   for (const name of ["verify", "kit", "grade", "gradescope", "together", "present"]) refuse(program, name)
   for (const name of ["make", "mark"]) refuse(exam, name)
+
   program
     .command("tutor")
     .description("say where the instructions for your coding assistant are")

@@ -37,33 +37,46 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
   const { without, withOurs = options.withReference, site, address, update = false } = options
   const out = resolve(folder)
   const released = withOurs === undefined ? [] : parseStages(withOurs)
-  const left = parseWithout(without)
-  const there = readKit(out)
-  if (!there) {
+  const omitted = parseWithout(without)
+  const existing = readKit(out)
+
+  if (!existing) {
     if (update) throw new UsageError(`--update: ${folder} is not a kit: it has no ${kitFile}`)
     requireEmptyFolder(out)
     return () => {
       if (site !== undefined) buildSite(resolve(site))
-      return make(out, { suites: !left.includes("tests"), references: !left.includes("solutions"), released, address })
+      return make(out, {
+        suites: !omitted.includes("tests"),
+        references: !omitted.includes("solutions"),
+        released,
+        address,
+      })
     }
   }
+
   if (without !== undefined || site !== undefined) {
     throw new UsageError(`${folder} is already a kit: --${site === undefined ? "without" : "site"} needs a new folder`)
   }
+
   if (update) {
-    const all = stagesOf([...there.released, ...released.map(({ n }) => n)])
-    const references = there.sealed.length > 0
-    return () =>
-      bringUpToDate(out, { suites: there.suites, references, released: all, address: address ?? there.address })
+    const contents = {
+      suites: existing.suites,
+      references: existing.sealed.length > 0,
+      released: stagesOf([...existing.released, ...released.map(({ n }) => n)]),
+      address: address ?? existing.address,
+    }
+    return () => bringUpToDate(out, contents)
   }
+
   if (released.length === 0 || address !== undefined) {
     throw new UsageError(
       `${folder} is already a kit. To add a solution, use --with-ours N. To update it or change its address, add --update`,
     )
   }
   return () => {
-    printRelease(folder, released, release(out, there, released))
-    if (there.sources !== hashSources()) {
+    const added = release(out, existing, released)
+    printRelease(folder, released, added)
+    if (existing.sources !== hashSources()) {
       print(yellow(`The rest of the kit is out of date. After you commit, run: npx workshop kit ${folder} --update`))
     }
   }
@@ -71,12 +84,14 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
 
 const askStudents = "ask students to run: npx workshop update"
 
-async function bringUpToDate(out: string, order: KitContents): Promise<void> {
+async function bringUpToDate(out: string, contents: KitContents): Promise<void> {
   print("Making the new version …")
-  const { changes, kept, version } = await updateKit(out, order)
+  const { changes, kept, version } = await updateKit(out, contents)
   if (changes.size === 0) print("The kit is up to date.")
   else print(`${mark.pass} ${count(changes.size, "file")} updated and committed. Push, and ${askStudents}`)
-  if ([...changes.keys()].some((path) => /^(docs|projects)\//.test(path))) {
+
+  const changesSite = [...changes.keys()].some((path) => /^(docs|projects)\//.test(path))
+  if (changesSite) {
     print(`If you host the website, build it again: ${cyan('npm run docs "--" --for students')}`)
   }
   printKept(kept, version)
@@ -89,43 +104,46 @@ function parseWithout(text: string | undefined): readonly string[] {
   throw new UsageError(`--without ${unknown}: expected "tests", "solutions" or "tests,solutions"`)
 }
 
-async function make(out: string, order: KitContents): Promise<void> {
-  const { size, problem } = await makeKit(out, order)
+async function make(out: string, contents: KitContents): Promise<void> {
+  const { size, problem } = await makeKit(out, contents)
   const facts = [
-    order.suites
+    contents.suites
       ? "the suites, sealed: students can run but not read them"
       : "no suites: you run them on students' submissions",
-    order.references
+    contents.references
       ? "our solutions, sealed, so that students can use them in later projects (--on ours)"
       : "no sealed solutions: --on ours works only with released solutions",
-    order.released.length === 0
+    contents.released.length === 0
       ? "no readable solutions"
-      : `our solution to ${formatProjects(order.released)}, for students to read`,
+      : `our solution to ${formatProjects(contents.released)}, for students to read`,
   ]
-  print(`${mark.pass} ${bold(out)} ${dim(`(${count(size, "file")})`)}`)
+
+  print(`${mark.pass} ${bold(out)} ` + dim(`(${count(size, "file")})`))
   for (const fact of facts) print(`  ${wrap(fact, 4)}`)
   if (problem === undefined) print("  a git history with one commit")
-  else print(`  ${yellow("!")} ${wrap(`no git history: ${problem}. Run git init, add and commit yourself`, 4)}`)
-  const place = relative(process.cwd(), out)
-  print(
-    `\nTo try it, run ${cyan("npm ci")} and then ${cyan("npm start")} in ${place.startsWith(join("..", "..")) ? out : place}`,
-  )
+  else print(`  ${yellow("!")} ` + wrap(`no git history: ${problem}. Run git init, add and commit yourself`, 4))
+
+  const relativeOut = relative(process.cwd(), out)
+  const isFarAway = relativeOut.startsWith(join("..", ".."))
+  print(`\nTo try it, run ${cyan("npm ci")} and then ${cyan("npm start")} in ${isFarAway ? out : relativeOut}`)
 }
 
 /** Builds a website with the student documentation. It can be served from any address. */
 function buildSite(out: string): void {
   requireEmptyFolder(out)
   print("Building the website …")
+
   const vitepress = join(root, "node_modules/vitepress/bin/vitepress.js") // on Windows, only a shell can start npm
   execFileSync(process.execPath, [vitepress, "build", "docs", "--for", "students"], { cwd: root, stdio: "pipe" })
   cpSync(join(scratch, "site-for-students"), out, { recursive: true })
   print(`${mark.pass} ${bold(out)} ${dim("(works with any web server)")}`)
 }
 
-function printRelease(folder: string, asked: readonly Stage[], fresh: readonly Stage[]): void {
-  const known = asked.filter((stage) => !fresh.includes(stage))
+function printRelease(folder: string, asked: readonly Stage[], added: readonly Stage[]): void {
+  const known = asked.filter((stage) => !added.includes(stage))
   if (known.length > 0) print(`Our solution to ${formatProjects(known)} was already there.`)
-  if (fresh.length === 0) return
-  print(green(`Our solution to ${formatProjects(fresh)} is now in ${folder}/solutions.`))
+  if (added.length === 0) return
+
+  print(green(`Our solution to ${formatProjects(added)} is now in ${folder}/solutions.`))
   print(`Nothing is committed yet. Add solutions/ and kit.json there, commit, push, and ${askStudents}`)
 }

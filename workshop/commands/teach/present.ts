@@ -13,21 +13,25 @@ export async function present(
   what: string,
   { open, save, ...place }: PageChoice & { readonly save?: string },
 ): Promise<void> {
-  const name = what.replace(/^(?:day ?)?0*(\d+)$/i, "day-$1")
+  const name = what.replace(/^(?:day ?)?0*(\d+)$/i, "day-$1") // "2", "02" and "Day 2" all mean day-2
   if (!deckNames().includes(name)) {
     throw new UsageError(`unknown slides "${what}"; available: ${formatList(deckNames())}`)
   }
+
   const slides = save === undefined ? await slideFiles() : await slideFiles([name], false)
   const files = new Map([...slides, ...(await staticLabFiles())])
   const page = `slides/${name}.html`
+
   if (save !== undefined) {
     writeFiles(save, files)
     print(`${bold(join(save, page))} ${dim("(without notes)")}`)
     return
   }
+
   await servePage(open, async (after) => {
     const address = (await serve(after, { files, place, preferredPort: 8030 })).address + page
     const keys = dim("S opens the speaker view, F enters full screen, ? shows all keys. To print:")
-    return { address, heading: `${bold("Slides")} · ${name}`, help: `${keys} ${cyan(`${address}?view=print`)}` }
+    const printAddress = `${address}?view=print`
+    return { address, heading: `${bold("Slides")} · ${name}`, help: `${keys} ${cyan(printAddress)}` }
   })
 }

@@ -8,6 +8,8 @@ import { print } from "../../lib/text/output.ts"
 import { bold, formatList, mark } from "../../lib/text/style.ts"
 import { requireCage } from "../../run/cage/cage.ts"
 
+const schedulesPerCluster = 1_000
+
 /**
  * `workshop together`: runs a class's servers in one cluster and writes a page showing which of them violated a
  * property.
@@ -15,15 +17,18 @@ import { requireCage } from "../../run/cage/cage.ts"
 export async function together(path: string): Promise<void> {
   requireCage("together")
   const { submissions } = findSubmissions(path)
+
   const clusters: Cluster[] = []
   const add = (cluster: Cluster): void => {
     clusters.push(cluster)
     print(`${mark[resultOf(cluster)]} ${bold(cluster.title)}: ${describeVerdict(cluster)}`)
   }
-  const { members, verdict } = await tryTogether(submissions, 1000, ({ student, verdict }) => {
+
+  const { members, verdict } = await tryTogether(submissions, schedulesPerCluster, ({ student, verdict }) => {
     add({ title: student, owners: [student, null, null], verdict })
   })
   if (members.length > 1) add({ title: `one cluster of ${formatList(members)}`, owners: members, verdict })
+
   mkdirSync(scratch, { recursive: true })
   const file = join(scratch, "together.html")
   writeFileSync(file, formatTogetherPage(clusters))

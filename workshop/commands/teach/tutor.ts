@@ -16,10 +16,13 @@ export function addTutorFiles(tree: string): boolean {
   const files = [...tutorFiles()]
   const missing = files.filter(([path]) => !existsSync(join(tree, path)))
   const present = files.filter((file) => !missing.includes(file))
+
   // A learner's own file is fine if it has our text too.
-  const different = present.filter(
-    ([path, text]) => !readFileSync(join(tree, path), "utf8").replaceAll("\r\n", "\n").includes(text.trim()),
-  )
+  const different = present.filter(([path, text]) => {
+    const existing = readFileSync(join(tree, path), "utf8").replaceAll("\r\n", "\n")
+    return !existing.includes(text.trim())
+  })
+
   for (const [path, text] of different) {
     const line = text.trim().includes("\n") ? "" : `, or add this line to it: ${cyan(text.trim())}`
     print(`${mark.fail} ${path} exists and has other text. Rename it${line}`)
@@ -28,10 +31,13 @@ export function addTutorFiles(tree: string): boolean {
     print(`Nothing was changed. Afterwards, run ${cyan("npx workshop tutor")} again.`)
     return false
   }
+
   writeFiles(tree, missing)
-  const names = (some: typeof files): string => formatList(some.map(([path]) => path))
-  print(`${mark.pass} ${missing.length === 0 ? "The instructions are already there" : `Wrote ${names(missing)}`}.`)
+
+  const formatPaths = (entries: typeof files): string => formatList(entries.map(([path]) => path))
+  const result = missing.length === 0 ? "The instructions are already there" : `Wrote ${formatPaths(missing)}`
+  print(`${mark.pass} ${result}.`)
   print("They ask a coding assistant to act as a tutor. Start a new session with it, so that it reads them.")
-  print(`To undo this, delete our text from ${names(files)}, or delete these files.`)
+  print(`To undo this, delete our text from ${formatPaths(files)}, or delete these files.`)
   return true
 }
