@@ -12,8 +12,11 @@ export const formatCsv = (rows: readonly Row[]): string =>
 
 /** Escapes a CSV cell, including text that a spreadsheet would run as a formula because of its first character. */
 function formatCell(value: string | number): string {
-  const text = typeof value === "string" && /^[=+\-@\t\r]/.test(value) ? `'${value}` : String(value)
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text
+  const looksLikeFormula = typeof value === "string" && /^[=+\-@\t\r]/.test(value)
+  const text = looksLikeFormula ? `'${value}` : String(value)
+
+  const needsQuotes = /[",\r\n]/.test(text)
+  return needsQuotes ? `"${text.replaceAll('"', '""')}"` : text
 }
 
 /**
@@ -22,26 +25,40 @@ function formatCell(value: string | number): string {
  */
 export function readText(file: string): string {
   if (!existsSync(file) || !statSync(file).isFile()) throw new UsageError(`${file}: no such file`)
+
   const bytes = readFileSync(file)
-  const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : isUtf8(bytes) ? "utf-8" : "windows-1252"
-  const text = new TextDecoder(encoding).decode(bytes)
+  const text = new TextDecoder(guessEncoding(bytes)).decode(bytes)
   if (text.includes("\0")) throw new UsageError(`${file}: expected text. Save a spreadsheet as CSV`)
   return text.replace(/\r\n?/g, "\n")
 }
+
+function guessEncoding(bytes: Buffer): string {
+  const hasUtf16ByteOrderMark = bytes[0] === 0xff && bytes[1] === 0xfe
+  if (hasUtf16ByteOrderMark) return "utf-16le"
+  return isUtf8(bytes) ? "utf-8" : "windows-1252"
+}
+
+/** Returns the separator that is most frequent in the first line, outside quotes. */
+function guessDelimiter(text: string): string {
+  const unquoted = text.replace(/"[^"]*"/g, "")
+  const [heading = ""] = unquoted.trimStart().split("\n")
+  const [delimiter = ","] = [",", ";", "\t"].toSorted((a, b) => heading.split(b).length - heading.split(a).length)
+  return delimiter
+}
+
+/** The apostrophe that `formatCell` puts before a formula. */
+const formulaEscape = /^'(?=[=+\-@])/
 
 /**
  * Commas, semicolons or tabs may separate the cells: the first line decides.
  * @throws UsageError
  */
 export function parseCsv(file: string, text: string): readonly (readonly string[])[] {
-  const [heading = ""] = text
-    .replace(/"[^"]*"/g, "")
-    .trimStart()
-    .split("\n")
-  const [delimiter = ","] = [",", ";", "\t"].toSorted((a, b) => heading.split(b).length - heading.split(a).length)
+  const delimiter = guessDelimiter(text)
+
   try {
     const rows = parse(text, { delimiter, relax_column_count: true, relax_quotes: true, skip_empty_lines: true })
-    return rows.map((row) => row.map((cell) => cell.replace(/^'(?=[=+\-@])/, "").trim()))
+    return rows.map((row) => row.map((cell) => cell.replace(formulaEscape, "").trim()))
   } catch (error) {
     throw new UsageError(`${file}: expected CSV: ${messageOf(error)}`)
   }

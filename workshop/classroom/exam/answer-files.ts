@@ -18,7 +18,7 @@ export interface Entry {
   readonly code: string
   /** Names, ids and email addresses. */
   readonly who: readonly string[]
-  /** Without empty ones. */
+  /** The answers that are not empty. */
   readonly answers: Answers
 }
 
@@ -29,13 +29,17 @@ export const neededFields = (questions: readonly Question[]): readonly string[] 
 /** The table to fill in. With `isKey`, it has the key's answers. */
 export function formatAnswerTable({ papers }: Exam, isKey: boolean): string {
   const { questions } = papers[0]
-  const fields = [...new Set([...neededFields(questions), ...questions.map((_, i) => pointsField(i + 1))])]
+  const pointsFields = questions.map((_, i) => pointsField(i + 1))
+  const fields = [...new Set([...neededFields(questions), ...pointsFields])]
+
   const rowOf = (paper: Paper): readonly string[] => {
     const answers = isKey ? paper.questions.flatMap(rightAnswers) : []
     return [paper.code, formatPerson(paper), ...fields.map((_, i) => answers[i] ?? "")]
   }
-  // Without this mark, Excel shows names with accents wrongly.
-  return `\ufeff${formatCsv([["paper", "student", ...fields], ...papers.map(rowOf)])}`
+
+  const byteOrderMark = "\ufeff" // without it, Excel shows names with accents wrongly
+  const heading = ["paper", "student", ...fields]
+  return byteOrderMark + formatCsv([heading, ...papers.map(rowOf)])
 }
 
 /**
@@ -45,19 +49,34 @@ export function formatAnswerTable({ papers }: Exam, isKey: boolean): string {
 export function readEntries(paths: readonly string[], exam: Exam): readonly Entry[] {
   return paths.flatMap(filesAt).flatMap((file) => {
     const text = readText(file)
-    return /^\.[ct]sv$/i.test(extname(file)) ? entriesInTable(file, text, exam) : [entryInText(file, text, exam)]
+    const isTable = /^\.[ct]sv$/i.test(extname(file))
+    return isTable ? entriesInTable(file, text, exam) : [entryInText(file, text, exam)]
   })
 }
 
+const hiddenOrSystemFile = /^\.|~$|^(Thumbs\.db|desktop\.ini)$/
+
 function filesAt(path: string): readonly string[] {
   if (!existsSync(path) || !statSync(path).isDirectory()) return [path]
-  const names = readdirSync(path).filter((name) => !/^\.|~$|^(Thumbs\.db|desktop\.ini)$/.test(name))
+
+  const names = readdirSync(path).filter((name) => !hiddenOrSystemFile.test(name))
   const other = names.find((name) => !/\.(txt|md|[ct]sv)$/i.test(name))
   if (other === undefined && names.length > 0) return names.toSorted().map((name) => join(path, name))
   throw new UsageError(`${path}: expected only .txt and .csv files with answers, but found ${other ?? "none"}`)
 }
 
 type Label = { readonly kind: "code" | "who" | "other" } | { readonly kind: "field"; readonly field: string }
+
+interface Cell {
+  readonly label: Label
+  text: string
+}
+
+/** Captures a question's number, the letter of its part, and the rest. */
+const questionLabel = /^(?:question|q)?\s*(\d+) ?([a-z])?\b(.*)$/is
+
+/** Captures the label and the text of a line such as `2a: n1 n3`, `Q5 points: 4` or `Name: Ada`. */
+const labelledLine = /^\s*((?:question|q)?\s*\d+ ?[a-z]?\)?(?: points)?|[a-z ]+):(.*)$/i
 
 /**
  * Reads a heading such as `2a`, `Question 2a: who can win?`, `5 points` or `Email`.
@@ -66,49 +85,63 @@ type Label = { readonly kind: "code" | "who" | "other" } | { readonly kind: "fie
 function parseLabel(text: string, place: string, { papers: [{ questions }] }: Exam): Label {
   if (/^(paper|code|paper code)$/i.test(text)) return { kind: "code" }
   if (Object.values(headings).some((each) => each.test(text))) return { kind: "who" }
-  const [, number, part = "", rest = ""] = /^(?:question|q)?\s*(\d+) ?([a-z])?\b(.*)$/is.exec(text) ?? []
+
+  const [, number, part = "", rest = ""] = questionLabel.exec(text) ?? []
   if (number === undefined) return { kind: "other" }
-  const field = /^\W*points\W*$/i.test(rest) && part === "" ? pointsField(Number(number)) : number + part.toLowerCase()
-  if (questions.some((each, i) => [...fieldsOf(each, i + 1), pointsField(i + 1)].includes(field))) {
-    return { kind: "field", field }
-  }
+
+  const isForPoints = part === "" && /^\W*points\W*$/i.test(rest)
+  const field = isForPoints ? pointsField(Number(number)) : number + part.toLowerCase()
+  const knownFields = questions.flatMap((question, i) => [...fieldsOf(question, i + 1), pointsField(i + 1)])
+  if (knownFields.includes(field)) return { kind: "field", field }
+
   throw new UsageError(
     `${place}: this exam has no answer "${oneLine(text)}"; expected ${formatList(neededFields(questions))}`,
   )
 }
 
-function toEntry(place: string, cells: readonly (readonly [Label, string])[]): Entry {
-  const filled = cells.map(([label, text]) => [label, text.trim()] as const).filter(([, text]) => text !== "")
-  const answers = filled.flatMap(([label, text]) => (label.kind === "field" ? [[label.field, text] as const] : []))
-  const twice = answers.find(([field], i) => answers.findIndex(([other]) => other === field) < i)
-  if (twice) throw new UsageError(`${place}: there are two answers for ${twice[0]}; keep one`)
-  return {
-    place,
-    code: filled.find(([{ kind }]) => kind === "code")?.[1].toUpperCase() ?? "",
-    who: filled.filter(([{ kind }]) => kind === "who").map(([, text]) => text),
-    answers: Object.fromEntries(answers),
+function toEntry(place: string, cells: readonly Cell[]): Entry {
+  let code = ""
+  const who: string[] = []
+  const answers: Record<string, string> = {}
+
+  for (const { label, text } of cells) {
+    const value = text.trim()
+    if (value === "") continue
+
+    if (label.kind === "code") {
+      code ||= value.toUpperCase()
+    } else if (label.kind === "who") {
+      who.push(value)
+    } else if (label.kind === "field") {
+      if (label.field in answers) throw new UsageError(`${place}: there are two answers for ${label.field}; keep one`)
+      answers[label.field] = value
+    }
   }
+
+  return { place, code, who, answers }
 }
 
 function entriesInTable(file: string, text: string, exam: Exam): readonly Entry[] {
   const [heading = [], ...rows] = parseCsv(file, text)
   const labels = heading.map((each) => parseLabel(each, file, exam))
-  if (!labels.some(({ kind }) => kind === "field") || !labels.some(({ kind }) => kind === "code" || kind === "who")) {
-    throw new UsageError(
-      `${file}: expected a first line with "paper", "student", "id" or "email", and with ${formatList(neededFields(exam.papers[0].questions))}`,
-    )
+
+  const hasAnswers = labels.some(({ kind }) => kind === "field")
+  const identifiesStudents = labels.some(({ kind }) => kind === "code" || kind === "who")
+  if (!hasAnswers || !identifiesStudents) {
+    const fields = formatList(neededFields(exam.papers[0].questions))
+    throw new UsageError(`${file}: expected a first line with "paper", "student", "id" or "email", and with ${fields}`)
   }
+
   return rows.map((row, i) => {
-    const place = `${file}, row ${i + 2}`
+    const place = `${file}, row ${i + 2}` // the heading is row 1
     if (row.slice(labels.length).some((cell) => cell !== "")) {
       throw new UsageError(
         `${place}: more cells than headings. Put quotes around an answer that has a comma or a semicolon`,
       )
     }
-    return toEntry(
-      place,
-      labels.map((label, column) => [label, row[column] ?? ""]),
-    )
+
+    const cells = labels.map((label, column) => ({ label, text: row[column] ?? "" }))
+    return toEntry(place, cells)
   })
 }
 
@@ -116,20 +149,24 @@ function entriesInTable(file: string, text: string, exam: Exam): readonly Entry[
  * Each answer begins with its label and a colon, and may go on for several lines. The file's name says whose they are.
  */
 function entryInText(file: string, text: string, exam: Exam): Entry {
-  const cells: [Label, string][] = []
+  const cells: Cell[] = []
+
   for (const line of text.split("\n")) {
-    const [, start, rest = ""] = /^\s*((?:question|q)?\s*\d+ ?[a-z]?\)?(?: points)?|[a-z ]+):(.*)$/i.exec(line) ?? []
+    const [, start, rest = ""] = labelledLine.exec(line) ?? []
     const label = start === undefined ? undefined : parseLabel(start.trim(), file, exam)
     const last = cells.at(-1)
+
     if (label && label.kind !== "other") {
-      cells.push([label, rest])
-    } else if (last?.[0].kind === "field") {
-      last[1] += `\n${line}`
+      cells.push({ label, text: rest })
+    } else if (last?.label.kind === "field") {
+      last.text += `\n${line}`
     } else if (line.trim() !== "") {
       throw new UsageError(`${file}: "${oneLine(line)}" belongs to no question; expected a line such as "2a: n1 n3"`)
     }
   }
+
   const { name } = parse(file)
   const isCode = exam.papers.some(({ code }) => code === name.toUpperCase())
-  return toEntry(file, [...cells, [{ kind: isCode ? "code" : "who" }, name]])
+  cells.push({ label: { kind: isCode ? "code" : "who" }, text: name })
+  return toEntry(file, cells)
 }

@@ -19,41 +19,63 @@ const lastName = /^(last name|family name|surname)$/i
  * @throws UsageError
  */
 export function readClassList(file: string): readonly Person[] {
-  const text = readText(file).replace(/^#.*$/gm, "")
-  const cellsOfHeading = (/.+/.exec(text)?.[0] ?? "").split(/[,;\t]/).map((cell) => cell.replaceAll('"', "").trim())
-  const isTable = [...Object.values(headings), lastName].some((each) => cellsOfHeading.some((cell) => each.test(cell)))
-  const people = isTable ? peopleInTable(file, text) : peopleInLines(file, text)
+  const text = readText(file).replace(/^#.*$/gm, "") // without comments
+  const people = hasHeading(text) ? peopleInTable(file, text) : peopleInLines(file, text)
   if (people.length === 0) throw new UsageError(`${file}: no students found; expected one on each line`)
-  const twice = people.find((each, i) => people.slice(0, i).some((other) => isSamePerson(each, other)))
-  if (twice) {
+
+  const duplicate = people.find((each, i) => people.slice(0, i).some((other) => isSamePerson(each, other)))
+  if (duplicate) {
     throw new UsageError(
-      `${file}: ${formatPerson(twice)} appears twice. For two students of one name, use a CSV file with the headings name,id,email`,
+      `${file}: ${formatPerson(duplicate)} appears twice. For two students of one name, use a CSV file with the headings name,id,email`,
     )
   }
+
   return people
 }
 
+function hasHeading(text: string): boolean {
+  const firstLine = /.+/.exec(text)?.[0] ?? ""
+  const cells = firstLine.split(/[,;\t]/).map((cell) => cell.replaceAll('"', "").trim())
+  const patterns = [...Object.values(headings), lastName]
+  return patterns.some((pattern) => cells.some((cell) => pattern.test(cell)))
+}
+
+/** A comma counts only before an id or an email address, since "Lovelace, Ada" is one name. */
+const severalColumns = /[\t;]|,.*[\d@]/
+
 function peopleInLines(file: string, text: string): readonly Person[] {
-  const names = text.split("\n").flatMap((line) => line.trim() || [])
-  const odd = names.find((name) => /[\t;]|,.*[\d@]/.test(name))
-  if (odd !== undefined) {
+  const names = text
+    .split("\n")
+    .map((line) => line.trim())
+    .filter((name) => name !== "")
+
+  const suspect = names.find((name) => severalColumns.test(name))
+  if (suspect !== undefined) {
     throw new UsageError(
-      `${file}: "${oneLine(odd)}" seems to have several columns. Add a first line that names them, such as name,id,email`,
+      `${file}: "${oneLine(suspect)}" seems to have several columns. Add a first line that names them, such as name,id,email`,
     )
   }
+
   return names.map((name) => ({ student: oneLine(name), id: null, email: null }))
 }
 
 function peopleInTable(file: string, text: string): readonly Person[] {
   const [heading = [], ...rows] = parseCsv(file, text)
-  return rows.flatMap((row) => {
-    const cell = (pattern: RegExp): string | null =>
-      oneLine(row[heading.findIndex((each) => pattern.test(each))] ?? "") || null
-    const id = cell(headings.id)
-    const email = cell(headings.email)
-    const inParts = [cell(firstName), cell(lastName)].filter((part) => part !== null).join(" ")
-    const student = cell(headings.name) ?? (inParts || (email ?? id))
-    // Canvas has a row of points below its heading.
-    return student === null || student === "Points Possible" ? [] : [{ student, id, email }]
-  })
+  return rows.map((row) => personInRow(heading, row)).filter((person) => person !== undefined)
+}
+
+function personInRow(heading: readonly string[], row: readonly string[]): Person | undefined {
+  function cell(pattern: RegExp): string | null {
+    const column = heading.findIndex((title) => pattern.test(title))
+    return oneLine(row[column] ?? "") || null
+  }
+
+  const id = cell(headings.id)
+  const email = cell(headings.email)
+  const joinedName = [cell(firstName), cell(lastName)].filter((part) => part !== null).join(" ")
+  const student = cell(headings.name) ?? (joinedName || (email ?? id))
+
+  // Canvas has a row of points below its heading.
+  if (student === null || student === "Points Possible") return undefined
+  return { student, id, email }
 }

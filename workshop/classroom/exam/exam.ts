@@ -22,7 +22,7 @@ export type Exam = Readonly<z.infer<typeof exam>>
 
 export const examFile = "exam.json"
 
-export interface Order extends Choice {
+export interface ExamOptions extends Choice {
   readonly title: string
   readonly seed: string
 }
@@ -30,31 +30,39 @@ export interface Order extends Choice {
 /** Students who are added to the end of the list do not change the others' papers. */
 export function makeExam(
   people: readonly Person[],
-  order: Order,
+  options: ExamOptions,
   rafts: ExamRafts,
   onPaper: (done: number) => void,
 ): Exam {
-  const { title, seed } = order
-  const questionsFor = paperMaker(seed, planExam(seed, order), rafts)
+  const { title, seed } = options
+  const questionsFor = paperMaker(seed, planExam(seed, options), rafts)
   const codes = new Set<string>()
-  const papers = people.map((each, i) => {
-    const questions = questionsFor(formatPerson(each))
+
+  const papers = people.map((student, i) => {
+    const questions = questionsFor(formatPerson(student))
     const code = newCode(questions, codes)
     onPaper(i + 1)
-    return { ...each, code, questions }
+    return { ...student, code, questions }
   })
+
   return exam.parse({ title, seed, papers })
 }
 
+/** Only consonants, so that a spreadsheet does not take a code for a number or a date. */
+const codeLetters = Array.from("BCDFGHJKLMNPRSTWXZ")
+const codeLength = 5
+
 /**
- * Consonants, which a spreadsheet does not take for a number or a date. They depend on the questions, so another exam
- * has other codes.
+ * Returns a code that is not in `taken`, and adds it there. It depends on the questions, so another exam has other
+ * codes.
  */
 function newCode(questions: readonly Question[], taken: Set<string>): string {
   const random = randomFor(JSON.stringify(questions))
+
   for (;;) {
-    const code = Array.from({ length: 5 }, () => random.pick(Array.from("BCDFGHJKLMNPRSTWXZ"))).join("")
+    const code = Array.from({ length: codeLength }, () => random.pick(codeLetters)).join("")
     if (taken.has(code)) continue
+
     taken.add(code)
     return code
   }
@@ -64,6 +72,7 @@ function newCode(questions: readonly Question[], taken: Set<string>): string {
 export function readExam(folder: string): Exam {
   const file = join(folder, examFile)
   if (!existsSync(file)) throw new UsageError(`${folder}: expected the folder that "exam make" wrote, with ${examFile}`)
+
   try {
     return exam.parse(JSON.parse(readFileSync(file, "utf8")))
   } catch (error) {

@@ -12,7 +12,7 @@ import { count } from "../../lib/text/style.ts"
 import { formatPerson } from "../grade/person.ts"
 import type { Exam, Paper } from "./exam.ts"
 
-const ruled: Blank = (_, lines) => html`${Array.from({ length: lines }, () => html`<div class="line"></div>`)}`
+const ruledLines: Blank = (_, lines) => html`${Array.from({ length: lines }, () => html`<div class="line"></div>`)}`
 
 export const formatPapers = ({ title, papers }: Exam, rafts: ExamRafts): string =>
   formatExamPage(
@@ -20,34 +20,53 @@ export const formatPapers = ({ title, papers }: Exam, rafts: ExamRafts): string 
     papers.flatMap((paper) => pagesOf(paper, title, rafts)),
   )
 
-/** The first page and two questions on each other. The count is even, so that no sheet has two students' pages. */
-export const pageCount = ({ questions }: Paper): number => 2 * Math.ceil((1 + Math.ceil(questions.length / 2)) / 2)
+const questionsPerPage = 2
+
+/** A cover page and the pages of questions, rounded up to an even number, so that no sheet has two students' pages. */
+export function pageCount({ questions }: Paper): number {
+  const pages = 1 + Math.ceil(questions.length / questionsPerPage)
+  return pages + (pages % 2)
+}
 
 function pagesOf(paper: Paper, title: string, rafts: ExamRafts): readonly Markup[] {
   const { code, questions } = paper
-  const views = questions.map((question, i) => questionView(question, i + 1, rafts, ruled))
-  const first = html`<h1>${title}</h1>
+  const views = questions.map((question, i) => questionView(question, i + 1, rafts, ruledLines))
+
+  const cover = html`<h1>${title}</h1>
     <p>
       This paper is for <b>${formatPerson(paper)}</b>. It has ${count(questions.length, "question")} and
       ${totalPoints(questions)} points. All papers are different, so check that this one is yours.
     </p>
     ${sheetView()}`
+
+  function contentOf(page: number): Markup | readonly Markup[] {
+    if (page === 0) return cover
+
+    const onPage = views.slice((page - 1) * questionsPerPage, page * questionsPerPage)
+    return onPage.length > 0 ? onPage : html`<p class="soft">This page is for your notes. It is not marked.</p>`
+  }
+
   return Array.from({ length: pageCount(paper) }, (_, i) => {
-    const two = views.slice(2 * i - 2, 2 * i)
     return html`<div class="page">
       <header>
         <span>${formatPerson(paper)}</span><span>Paper <b>${code}</b> · page ${i + 1} of ${pageCount(paper)}</span>
       </header>
-      ${i === 0 ? first : two.length > 0 ? two : html`<p class="soft">This page is for your notes. It is not marked.</p>`}
+      ${contentOf(i)}
     </div>`
   })
 }
 
+/** The changes that any paper asks about, each listed once. */
+function changesAskedIn(papers: Exam["papers"]) {
+  const questions = papers.flatMap((paper) => paper.questions)
+  const asked = questions.filter((question) => question.kind === "changes").flatMap(changesIn)
+  const byText = new Map(asked.map((change) => [change.text, change]))
+  return [...byText.values()]
+}
+
 export function formatKey({ title, papers }: Exam): string {
-  const asked = papers.flatMap(({ questions }) =>
-    questions.flatMap((each) => ("changes" in each ? changesIn(each) : [])),
-  )
-  const reasons = [...new Map(asked.map((change) => [change.text, change])).values()]
+  const reasons = changesAskedIn(papers)
+
   return formatExamPage(
     `${title}: the key`,
     html`<h1>${title}: the key</h1>
@@ -105,6 +124,7 @@ function answersRow(paper: Paper): Markup {
       ${rightAnswers(question).map((answer, part) => html`<b>${fields[part]}:</b> ${answer} &ensp;`)}
     </div>`
   })
+
   return html`<tr>
     <td>${formatPerson(paper)}</td>
     <td><code>${paper.code}</code></td>

@@ -42,60 +42,58 @@ export function totalOf(result: Result | undefined): number | "not graded" | "" 
 
 /** What a person should look at, with a line for each answer. */
 export const describeSlips = ({ marked }: Result): readonly string[] =>
-  marked.flatMap(({ number, slips }) => (slips.length === 0 ? [] : [`question ${number}: ${slips.join(" ")}`]))
+  marked.filter(({ slips }) => slips.length > 0).map(({ number, slips }) => `question ${number}: ${slips.join(" ")}`)
 
 export const feedbackFolder = "feedback"
 
 /** `marks.csv` and `review.html` for the teacher, and a page for each student. */
 export function resultFiles(exam: Exam, results: readonly Result[], rafts: ExamRafts): Files {
-  const taken = new Set<string>()
-  return new Map([
+  const files: Files = new Map([
     ["marks.csv", formatMarks(exam, results)],
     ["review.html", formatReview(exam, results, rafts)],
-    ...results.map(
-      (result) =>
-        [`${feedbackFolder}/${takeName(result.person, taken)}.html`, formatFeedback(exam, result, rafts)] as const,
-    ),
   ])
+
+  const taken = new Set<string>()
+  for (const result of results) {
+    const name = takeName(result.person, taken)
+    files.set(`${feedbackFolder}/${name}.html`, formatFeedback(exam, result, rafts))
+  }
+
+  return files
 }
 
 function formatMarks({ papers }: Exam, results: readonly Result[]): string {
   const { questions } = papers[0]
-  const head = [
-    "student",
-    "id",
-    "email",
-    "paper",
-    ...questions.map((_, i) => `question ${i + 1}`),
-    "total",
-    "of",
-    "look at",
-  ]
+  const questionColumns = questions.map((_, i) => `question ${i + 1}`)
+  const head = ["student", "id", "email", "paper", ...questionColumns, "total", "of", "look at"]
+
   const rows = papers.map((each) => {
     const result = results.find(({ person }) => person === each)
     const points = result?.marked.map(({ points }) => points ?? "not graded") ?? questions.map(() => "")
     const who = [each.student, each.id ?? "", each.email ?? "", result?.paper.code ?? ""]
-    return [...who, ...points, totalOf(result), totalPoints(questions), result ? describeSlips(result).join(" ") : ""]
+    const slips = result ? describeSlips(result).join(" ") : ""
+    return [...who, ...points, totalOf(result), totalPoints(questions), slips]
   })
+
   return formatCsv([head, ...rows])
 }
 
 function answeredView({ answers }: Result, marked: MarkedQuestion, rafts: ExamRafts): Markup {
   const { question, number } = marked
-  const written = (field: string): Markup =>
-    html`${(question.kind !== "explain" || field in answers) && html`<div class="written">${answers[field]}</div>`}`
-  return questionView(
-    question,
-    number,
-    rafts,
-    written,
-    html`${markedView(question, marked)} ${modelAnswerView(question)}`,
-  )
+
+  function writtenView(field: string): Markup {
+    const isOnlyOnPaper = question.kind === "explain" && !(field in answers)
+    return isOnlyOnPaper ? html`` : html`<div class="written">${answers[field]}</div>`
+  }
+
+  const marks = html`${markedView(question, marked)} ${modelAnswerView(question)}`
+  return questionView(question, number, rafts, writtenView, marks)
 }
 
 function formatFeedback({ title }: Exam, result: Result, rafts: ExamRafts): string {
   const { person, paper, marked } = result
   const total = totalOf(result)
+
   return formatExamPage(
     title,
     html`<h1>
@@ -111,22 +109,23 @@ function formatFeedback({ title }: Exam, result: Result, rafts: ExamRafts): stri
   )
 }
 
+function slipView(result: Result, marked: MarkedQuestion, rafts: ExamRafts): Markup {
+  return html`<div class="page">
+    <h2>${formatPerson(result.person)}, paper ${result.paper.code}, question ${marked.number}</h2>
+    <p class="bad">${marked.slips.join(" ")}</p>
+    <details>
+      <summary>The question, the answer and its marks</summary>
+      ${answeredView(result, marked, rafts)}
+    </details>
+  </div>`
+}
+
 function formatReview({ title }: Exam, results: readonly Result[], rafts: ExamRafts): string {
-  const cases = results.flatMap((result) =>
-    result.marked
-      .filter(({ slips }) => slips.length > 0)
-      .map(
-        (marked) =>
-          html`<div class="page">
-            <h2>${formatPerson(result.person)}, paper ${result.paper.code}, question ${marked.number}</h2>
-            <p class="bad">${marked.slips.join(" ")}</p>
-            <details>
-              <summary>The question, the answer and its marks</summary>
-              ${answeredView(result, marked, rafts)}
-            </details>
-          </div>`,
-      ),
-  )
+  const cases = results.flatMap((result) => {
+    const withSlips = result.marked.filter(({ slips }) => slips.length > 0)
+    return withSlips.map((marked) => slipView(result, marked, rafts))
+  })
+
   return formatExamPage(
     `${title}: answers to look at`,
     html`<h1>${title}: answers to look at</h1>

@@ -33,12 +33,14 @@ export function toSittings(entries: readonly Entry[], exam: Exam): Sittings {
   const byStudent = new Map<Paper, Sitting>()
   const refused: string[] = []
   const notes: string[] = []
+
   for (const entry of entries.filter(({ answers }) => Object.keys(answers).length > 0)) {
     const found = identify(entry, exam)
     if ("problem" in found) {
       refused.push(`${entry.place}: ${found.problem}`)
       continue
     }
+
     const { student, note } = found
     const before = byStudent.get(student)
     const paper = found.paper ?? before?.paper ?? student
@@ -46,60 +48,67 @@ export function toSittings(entries: readonly Entry[], exam: Exam): Sittings {
       refused.push(`${entry.place}: ${formatPerson(student)} already has answers for paper ${before.paper.code}`)
       continue
     }
-    const replaced = Object.keys(entry.answers).filter(
-      (each) => (before?.answers[each] ?? entry.answers[each]) !== entry.answers[each],
-    )
+
+    const replaced = replacedFields(before?.answers ?? {}, entry.answers)
     if (replaced.length > 0) {
+      const fields = formatList(replaced.map((field) => `"${field}"`))
       notes.push(
-        `${entry.place}: replaces what an earlier row or file has for ${formatPerson(student)} under ${formatList(replaced.map((each) => `"${each}"`))}`,
+        `${entry.place}: replaces what an earlier row or file has for ${formatPerson(student)} under ${fields}`,
       )
     }
     if (note !== undefined) notes.push(`${entry.place}: ${note}`)
+
     byStudent.set(student, { paper, answers: { ...before?.answers, ...entry.answers } })
   }
+
   return { byStudent, refused, notes }
 }
 
+const replacedFields = (earlier: Answers, later: Answers): readonly string[] =>
+  Object.keys(later).filter((field) => field in earlier && earlier[field] !== later[field])
+
+/** `student` is the paper that was made for the student, and `paper` is the one whose code the entry gives. */
 type Identified =
   { readonly student: Paper; readonly paper: Paper | undefined; readonly note?: string } | { readonly problem: string }
 
 function identify({ code, who }: Entry, { papers }: Exam): Identified {
   const paper = papers.find((each) => each.code === code)
   if (code !== "" && !paper) return { problem: `this exam has no paper "${oneLine(code)}"` }
+
   // A text that matches nobody tells nothing, since a form may ask for more than the list has.
   const matches = who.map((text) => findStudents(papers, text)).filter((found) => found.length > 0)
   const students = papers.filter((each) => matches.length > 0 && matches.every((found) => found.includes(each)))
   const [only, ...others] = students
   const quoted = formatList(who.map((text) => `"${oneLine(text)}"`))
+
   if (paper && (who.length === 0 || students.includes(paper))) return { student: paper, paper }
   if (paper && matches.length === 0) {
-    return {
-      student: paper,
-      paper,
-      note: `nobody is called ${quoted}, so this counts for ${formatPerson(paper)}, whose paper it is`,
-    }
+    const note = `nobody is called ${quoted}, so this counts for ${formatPerson(paper)}, whose paper it is`
+    return { student: paper, paper, note }
   }
+
   if (only && others.length === 0) {
-    return {
-      student: only,
-      paper,
-      ...(paper && { note: `${formatPerson(only)} sat the paper of ${formatPerson(paper)}` }),
-    }
+    if (!paper) return { student: only, paper }
+    return { student: only, paper, note: `${formatPerson(only)} sat the paper of ${formatPerson(paper)}` }
   }
+
   if (who.length === 0) return { problem: "no paper, name, id or email is given" }
   if (matches.length === 0) return { problem: `no student is called ${quoted}; give the paper's code` }
-  return {
-    problem: `${quoted} could be ${formatList([...new Set(matches.flat())].map(formatPerson))}; give only the id or the paper's code`,
-  }
+
+  const candidates = [...new Set(matches.flat())].map(formatPerson)
+  return { problem: `${quoted} could be ${formatList(candidates)}; give only the id or the paper's code` }
 }
 
-/** A spreadsheet takes the zeros off an id, and a typist the accents off a name. */
 function findStudents(papers: readonly Paper[], text: string): readonly Paper[] {
-  const plain = (words: string): string =>
-    fold(words)
-      .normalize("NFD")
-      .replace(/\p{M}|^0+/gu, "")
   const exact = findPeople(papers, text)
   if (exact.length > 0) return exact
-  return papers.filter(({ student, id }) => [student, id ?? student].some((each) => plain(each) === plain(text)))
+
+  const wanted = simplify(text)
+  return papers.filter(({ student, id }) => simplify(student) === wanted || (id !== null && simplify(id) === wanted))
 }
+
+/** Removes leading zeros, which a spreadsheet takes off an id, and accents, which a typist takes off a name. */
+const simplify = (words: string): string =>
+  fold(words)
+    .normalize("NFD")
+    .replace(/\p{M}|^0+/gu, "")

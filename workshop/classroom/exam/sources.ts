@@ -1,5 +1,6 @@
 /**
- * Each marking replaces the one before it. So a file of answers that is left out by mistake would take its marks away.
+ * Remembers which files of answers were marked. Each marking replaces the one before it, so a file that is left out by
+ * mistake would take its marks away.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { join, relative, resolve, sep } from "node:path"
@@ -23,6 +24,7 @@ export function recordSources(folder: string, sources: readonly string[]): void 
 export function requireEarlierSources(folder: string, sources: readonly string[]): void {
   const file = join(folder, sourcesFile)
   if (!existsSync(file)) return
+
   const earlier = z.array(z.string()).parse(JSON.parse(readFileSync(file, "utf8")))
   const missing = earlier.map((path) => resolve(folder, path)).filter((path) => !isAmong(sources, path))
   if (missing.length > 0) {

@@ -5,7 +5,7 @@ import type { Class } from "./read-submission.ts"
 import { git, reasonOf } from "../../lib/git.ts"
 import { messageOf } from "../../lib/text/style.ts"
 
-const ignored = ["HEAD", "main", "master"]
+const courseBranches = ["HEAD", "main", "master"]
 
 /**
  * Fetches a class's shared repository. Returns each branch as one student's submission, along with the names of
@@ -14,28 +14,35 @@ const ignored = ["HEAD", "main", "master"]
  * @param scratch  a folder for archives of the branches. Each commit is archived only once
  */
 export function submissionsInBranches(clone: string, scratch: string): Class {
-  const run = (...args: readonly string[]): string => {
+  const runGit = (...args: readonly string[]): string => {
     try {
       return git(clone, args)
     } catch (error) {
       throw new UsageError(`${clone}: ${messageOf(error).trim()}`)
     }
   }
-  const refs = "refs/remotes/origin"
-  const fetchError = run("remote").split("\n").includes("origin") ? fetchInto(clone) : undefined
-  const lines = run("for-each-ref", "--format=%(objectname) %(refname:lstrip=3)", refs).split("\n")
-  const branches = lines.flatMap((line) => {
-    const [commit = "", name = ""] = line.split(" ")
-    return name === "" || ignored.includes(name) ? [] : [{ commit, name }]
-  })
-  const begun = branches.filter(({ commit }) => run("ls-tree", "--name-only", commit, "projects") !== "")
-  const submissions = begun.map(({ commit, name }) => {
+
+  const hasOrigin = runGit("remote").split("\n").includes("origin")
+  const fetchError = hasOrigin ? fetchInto(clone) : undefined
+
+  const refs = runGit("for-each-ref", "--format=%(objectname) %(refname:lstrip=3)", "refs/remotes/origin").split("\n")
+  const branches = refs.map(parseRef).filter(({ name }) => name !== "" && !courseBranches.includes(name))
+  const withProjects = branches.filter(({ commit }) => runGit("ls-tree", "--name-only", commit, "projects") !== "")
+
+  const submissions = withProjects.map(({ commit, name }) => {
     const folder = join(scratch, `${commit}.tar`)
-    if (!existsSync(folder)) run("archive", "--format=tar", `--output=${folder}`, commit, "projects")
+    if (!existsSync(folder)) runGit("archive", "--format=tar", `--output=${folder}`, commit, "projects")
     return { student: name, id: name, email: null, folder, submitted: null, commit }
   })
   if (submissions.length === 0 && fetchError !== undefined) throw new UsageError(`${clone}: ${fetchError}`)
-  return { submissions, left: branches.filter((each) => !begun.includes(each)).map(({ name }) => name), fetchError }
+
+  const left = branches.filter((branch) => !withProjects.includes(branch)).map(({ name }) => name)
+  return { submissions, left, fetchError }
+}
+
+function parseRef(line: string): { readonly commit: string; readonly name: string } {
+  const [commit = "", name = ""] = line.split(" ")
+  return { commit, name }
 }
 
 /**

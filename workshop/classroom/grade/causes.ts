@@ -11,8 +11,8 @@ export const firstToMend = ({ checks }: StageRecord): CheckRecord | undefined =>
   checks.find(({ blame }) => blame?.isFirst) ?? checks.find(({ passed }) => !passed)
 
 /**
- * An error is known by where it comes from, and a wrong result by its rules. A private check stands alone, since `test`
- * cannot show it.
+ * Whether `check` seems to fail for the same reason as `first`. Errors are compared by where they come from, and wrong
+ * results by their rules. A private check is never grouped with a public one, since `test` cannot show it.
  */
 function isExplainedBy(first: CheckRecord, check: CheckRecord): boolean {
   if (check.isPrivate !== first.isPrivate) return false
@@ -21,12 +21,19 @@ function isExplainedBy(first: CheckRecord, check: CheckRecord): boolean {
   return brokenBy(check).some((rule) => brokenBy(first).includes(rule))
 }
 
-/** The first thing to mend comes first. Code that is not written is no cause. */
+/** A check that cites more rules would seem to explain every other failure. */
+const maxRulesOfSpecificCheck = 3
+
+/** Groups the failed checks, with the one to mend first at the start. Checks of unwritten code are left out. */
 export function causesOf(record: StageRecord): readonly Cause[] {
   const next = firstToMend(record)
-  // A check that cites many rules would seem to explain everything.
-  const rank = (check: CheckRecord): number =>
-    check === next ? 0 : check.unsafe ? 1 : brokenBy(check).length <= 3 ? 2 : 3
+
+  function rank(check: CheckRecord): number {
+    if (check === next) return 0
+    if (check.unsafe) return 1
+    return brokenBy(check).length <= maxRulesOfSpecificCheck ? 2 : 3
+  }
+
   const failed = record.checks.filter(({ passed, unwritten }) => !passed && !unwritten)
   const causes: Cause[] = []
   for (const check of failed.toSorted((a, b) => rank(a) - rank(b))) {
@@ -34,5 +41,6 @@ export function causesOf(record: StageRecord): readonly Cause[] {
     if (known) known.push(check)
     else causes.push([check])
   }
+
   return causes
 }

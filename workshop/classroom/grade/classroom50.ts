@@ -1,7 +1,9 @@
 /**
  * The `result.json` of Classroom 50:
- * https://github.com/foundation50/classroom50/wiki/Advanced-Autograding#the-resultjson-contract Its scores are whole
- * numbers and cannot exceed the maximum. So they are hundredths of a point, and the bonus is a test of its own.
+ * https://github.com/foundation50/classroom50/wiki/Advanced-Autograding#the-resultjson-contract
+ *
+ * Its scores are whole numbers and cannot exceed the maximum. So they are hundredths of a point, and the bonus is a
+ * test of its own.
  */
 import { isComplete } from "../../course/core.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -20,6 +22,7 @@ export function readIdentity(env: NodeJS.ProcessEnv) {
     if (value === "") throw new UsageError(`--classroom50: ${name} is not set; Classroom 50 sets it for an autograder`)
     return value
   }
+
   return {
     classroom: required("CLASSROOM"),
     assignment: required("ASSIGNMENT"),
@@ -39,6 +42,7 @@ export function toClassroom50(identity: Identity, records: readonly StageRecord[
   const tests = records.flatMap((record) => testsFor(record, scheme))
   const sum = (field: "score" | "max-score"): number => tests.reduce((total, test) => total + test[field], 0)
   const datetime = time.toISOString().replace(/\.\d+/, "")
+
   return {
     schema: "classroom50/result/v1",
     ...identity,
@@ -55,17 +59,19 @@ function testsFor(record: StageRecord, scheme: Scheme) {
   const worth = Math.round(100 * record.worth)
   const name = `Project ${headingOf(record.stage)}`
   const limit = formatLimit(record)
+
   const main = {
     "test-name": limit === undefined ? name : `${name}: ${limit}`,
     passed: isComplete(core),
     score: Math.min(mark, worth),
     "max-score": worth,
   }
-  const most = further.length === 0 ? 0 : Math.ceil(record.worth * scheme.further)
-  if (most === 0) return [main]
+
+  const maxBonus = further.length === 0 ? 0 : Math.ceil(record.worth * scheme.further)
+  if (maxBonus === 0) return [main]
+
   // The bonus is optional, so it never fails.
-  return [
-    main,
-    { "test-name": `${name}: bonus`, passed: true, score: Math.min(most, mark - main.score), "max-score": most },
-  ]
+  const score = Math.min(maxBonus, mark - main.score)
+  const bonus = { "test-name": `${name}: bonus`, passed: true, score, "max-score": maxBonus }
+  return [main, bonus]
 }

@@ -1,3 +1,4 @@
+/** Formats a student's feedback as Markdown. */
 import { splitCore, formatProgress, type CoreAndFurther } from "../../course/core.ts"
 import { specOf, type Rule } from "../../course/spec.ts"
 import { parseStage } from "../../course/stages.ts"
@@ -20,8 +21,14 @@ import { clip, formatSome } from "../../lib/text/style.ts"
 /** What the list of projects may use of a screen of 24 lines and 80 columns. */
 const screen = { lines: 22, columns: 78 }
 
-/** For each project: how many causes are told in full, and how many more get a line. */
-const most = { told: 3, listed: 5 }
+const maxAdviceLines = 4
+
+/** For each project: how many causes are explained in full, and how many more get one line. */
+const maxExplained = 3
+const maxListed = 5
+
+/** As in `test`: if a check cites more rules than this, its failure is not about all of them. */
+const maxQuotedRules = 3
 
 export function formatFeedback(student: StudentRecord): string {
   const projects = student.stages.map(
@@ -30,115 +37,148 @@ export function formatFeedback(student: StudentRecord): string {
   return [formatOverview(student), ...projects].join("\n")
 }
 
-const formatMark = (result: StageResult): string =>
-  `Project ${headingOf(result.stage)}: ${isGraded(result) ? `${result.mark} of ${result.worth}` : "not graded"}`
+function formatMark(result: StageResult): string {
+  const mark = isGraded(result) ? `${result.mark} of ${result.worth}` : "not graded"
+  return `Project ${headingOf(result.stage)}: ${mark}`
+}
 
 /** One screen with the marks and each project's first thing to mend, and then the remarks about files. */
 export function formatOverview(student: StudentRecord): string {
   const { stages, remarks } = student
-  const room = Math.min(4, Math.floor(screen.lines / stages.length) - 1)
-  const projects = stages.flatMap((result) => {
-    if (!isGraded(result)) return [`- **${formatMark(result)}**, which is not your fault.`]
-    const notes = [`**${formatMark(result)}**`, result.late > 0 && "late", formatLimit(result)].filter(Boolean)
-    const lines = linesOf(describeFirst(result), screen.columns)
-    const shown = [...lines.slice(0, room - 1), clip(lines.slice(room - 1).join(" "), screen.columns)].filter(Boolean)
-    return [`- ${clip(`${notes.join(", ")}.`, screen.columns)}`, ...shown.map((line) => `  ${line}`)]
-  })
-  const aboutFiles =
-    remarks.length === 0 ? [] : ["", "About your files:", "", ...remarks.map((remark) => `- ${remark}`)]
-  return [`# ${student.student}: ${formatTotal(student)}`, "", ...projects, ...aboutFiles, ""].join("\n")
+  const adviceLines = Math.min(maxAdviceLines, Math.floor(screen.lines / stages.length) - 1)
+  const projects = stages.flatMap((result) => formatOverviewItem(result, adviceLines))
+
+  const lines = [`# ${student.student}: ${formatTotal(student)}`, "", ...projects]
+  if (remarks.length > 0) lines.push("", "About your files:", "", ...remarks.map((remark) => `- ${remark}`))
+  return lines.join("\n") + "\n"
+}
+
+function formatOverviewItem(result: StageResult, adviceLines: number): readonly string[] {
+  if (!isGraded(result)) return [`- **${formatMark(result)}**, which is not your fault.`]
+
+  const notes = [`**${formatMark(result)}**`, result.late > 0 && "late", formatLimit(result)].filter(Boolean)
+  const heading = clip(`${notes.join(", ")}.`, screen.columns)
+
+  const lines = linesOf(describeFirst(result), screen.columns)
+  const lastLine = clip(lines.slice(adviceLines - 1).join(" "), screen.columns)
+  const shown = [...lines.slice(0, adviceLines - 1), lastLine].filter(Boolean)
+  return [`- ${heading}`, ...shown.map((line) => `  ${line}`)]
 }
 
 function describeFirst(record: StageRecord): string {
   const first = firstToMend(record)
   if (!first) return "Nothing to mend."
   if (record.checks.every(({ unwritten }) => unwritten)) return "Not started."
+
   const rules = brokenBy(first)
-  const message = (first.message ?? "").replace(/^scenario: .*\n/, "")
-  // This text is the submission's, so it must not become a link or HTML.
   if (commonFailureOf(record) !== undefined || rules.length === 0) {
-    return `Mend first: ${message.replace(/[<[\\]/g, "\\$&").replace(/\s+/g, " ")}`
+    const message = (first.message ?? "").replace(/^scenario: .*\n/, "")
+    // This text is the submission's, so it must not become a link or HTML.
+    const escaped = message.replace(/[<[\\]/g, "\\$&")
+    return `Mend first: ${escaped.replace(/\s+/g, " ")}`
   }
-  const what = !partsOf(record).core.includes(first) ? "Optional" : first.unwritten ? "Write next" : "Mend first"
-  const names = rulesOf(record.stage, first).map(({ text }) => text.split(/\.(?: |$)/)[0])
-  return `${what}: ${formatRules(rules)}${names.length > 3 ? "" : ` (${names.join("; ")})`}. Check ${first.id}: ${first.title}.`
+
+  const coreAdvice = first.unwritten ? "Write next" : "Mend first"
+  const advice = partsOf(record).core.includes(first) ? coreAdvice : "Optional"
+  const names = rulesOf(record.stage, first).map(({ text }) => firstSentence(text))
+  const inBrackets = names.length > maxQuotedRules ? "" : ` (${names.join("; ")})`
+  return `${advice}: ${formatRules(rules)}${inBrackets}. Check ${first.id}: ${first.title}.`
 }
 
-/** @param all  the student's results, since an error in an earlier project is told there */
+const firstSentence = (text: string): string => text.split(/\.(?: |$)/)[0] ?? ""
+
+/** @param all  the student's results, so that an error that an earlier project shares is not explained twice */
 export function formatStageFeedback(record: StageResult, all: readonly StageResult[] = []): string {
   if (!isGraded(record)) {
     return `This project has no mark yet, and that is not your fault:\n\n${quoted(record.notGraded)}\n`
   }
+
   const { points, maxPoints, late, commit, checks } = record
   const parts = partsOf(record)
-  const off = late === 0 ? "" : `, ${late}% late penalty`
-  const at = commit === null ? "" : ` Commit ${commit.slice(0, 12)}.`
-  const head = `Checks: ${formatProgress(parts)} (${points} of ${maxPoints} points${off}).${at}\n${describeLateness(record)}`
-  const obstacle = commonFailureOf(record)
+  const penalty = late === 0 ? "" : `, ${late}% late penalty`
+  const commitNote = commit === null ? "" : ` Commit ${commit.slice(0, 12)}.`
+  const score = `${points} of ${maxPoints} points${penalty}`
+  const head = `Checks: ${formatProgress(parts)} (${score}).${commitNote}\n${describeLateness(record)}`
+
+  const commonFailure = commonFailureOf(record)
   const earlier = all.filter(isGraded).filter(({ stage }) => stage < record.stage)
-  if (obstacle !== undefined) {
-    const same = earlier.find((each) => commonFailureOf(each) === obstacle)
-    return `${head}\nNo check could run${same ? `, for the same reason as in project ${same.stage}.` : `:\n\n${quoted(obstacle)}`}\n`
+  if (commonFailure !== undefined) {
+    const same = earlier.find((each) => commonFailureOf(each) === commonFailure)
+    if (same) return `${head}\nNo check could run, for the same reason as in project ${same.stage}.\n`
+    return `${head}\nNo check could run:\n\n${quoted(commonFailure)}\n`
   }
-  const more: string[] = []
+
+  const sections = [head, ...formatLimitFeedback(record), ...formatCauses(record, earlier)]
   const unwritten = checks.filter((check) => check.unwritten).length
-  if (unwritten === checks.length) more.push("Not started.\n")
-  else if (unwritten > 0) more.push(`Checks for code that is not written yet: ${unwritten}.\n`)
-  return [head, ...formatLimitFeedback(record), ...formatCauses(record, earlier), ...more].join("\n")
+  if (unwritten === checks.length) sections.push("Not started.\n")
+  else if (unwritten > 0) sections.push(`Checks for code that is not written yet: ${unwritten}.\n`)
+  return sections.join("\n")
 }
 
 /**
- * One mistake often breaks several rules. So after the first cause, only a danger or another line that throws is told
- * in full, and a failure that `test` cannot show.
+ * One mistake often breaks several rules, so only some causes are explained in full: the first, the first unsafe one,
+ * lines that throw, and failures that `test` cannot show. The others are listed.
  */
 function formatCauses(record: StageRecord, earlier: readonly StageRecord[]): readonly string[] {
   const causes = causesOf(record)
   const danger = causes.find((cause) => cause.some(({ unsafe }) => unsafe))
-  const main = causes.filter((cause, i) => i === 0 || cause === danger || lineOf(cause[0])).slice(0, most.told)
-  const told = causes.filter(
-    (cause) => main.includes(cause) || cause[0].isPrivate || cause[0].blame?.error === notPublic,
-  )
-  const rest = causes.filter((cause) => !told.includes(cause))
-  const sections = told.map((cause) => formatCause(record, cause, earlier))
-  if (rest.length === 0) return sections
-  const lines = rest.slice(0, most.listed).map(([first, ...others]) => {
-    const rules = brokenBy(first).length === 0 ? "" : ` (${formatRules(brokenBy(first))})`
-    return `- ${first.id}${rules}: ${first.title}${others.length === 0 ? "" : `. Also ${formatIds(others)}`}.\n`
-  })
-  if (rest.length > most.listed) lines.push(`- Also ${formatIds(rest.slice(most.listed).flat())}.\n`)
-  const advice = `These fail too, perhaps as a result. \`npx workshop test ${rest[0]?.[0].id ?? ""}\` runs one of them.\n`
+  const main = causes
+    .filter((cause, i) => i === 0 || cause === danger || throwingLineOf(cause[0]))
+    .slice(0, maxExplained)
+  const isHiddenFromTest = ([first]: Cause) => first.isPrivate || first.blame?.error === notPublic
+
+  const explained = causes.filter((cause) => main.includes(cause) || isHiddenFromTest(cause))
+  const sections = explained.map((cause) => formatCause(record, cause, earlier))
+
+  const rest = causes.filter((cause) => !explained.includes(cause))
+  const example = rest[0]?.[0]
+  if (!example) return sections
+
+  const lines = rest.slice(0, maxListed).map(formatCauseBriefly)
+  const unlisted = rest.slice(maxListed).flat()
+  if (unlisted.length > 0) lines.push(`- Also ${formatIds(unlisted)}.\n`)
+
+  const advice = `These fail too, perhaps as a result. \`npx workshop test ${example.id}\` runs one of them.\n`
   return [...sections, advice, lines.join("")]
+}
+
+function formatCauseBriefly([first, ...others]: Cause): string {
+  const rules = brokenBy(first).length === 0 ? "" : ` (${formatRules(brokenBy(first))})`
+  const also = others.length === 0 ? "" : `. Also ${formatIds(others)}`
+  return `- ${first.id}${rules}: ${first.title}${also}.\n`
 }
 
 function formatCause(record: StageRecord, [first, ...others]: Cause, earlier: readonly StageRecord[]): string {
   const heading = `### ${first.id} ${first.title}${partsOf(record).core.includes(first) ? "" : " (further)"}\n`
-  const line = lineOf(first)
-  const same = line && earlier.find(({ checks }) => checks.some((check) => lineOf(check) === line))
+
+  const line = throwingLineOf(first)
+  const same = line && earlier.find(({ checks }) => checks.some((check) => throwingLineOf(check) === line))
   const story = same
     ? [`The error comes from the same line as in project ${same.stage}:\n\n${quoted(line)}\n`]
     : [quoteRules(record.stage, first), `${quoted(first.message ?? "")}\n`]
+
   const also = others.length === 0 ? "" : `Probably for the same reason: ${formatIds(others)}.\n`
   return [heading, ...story, also].filter(Boolean).join("\n")
 }
 
-/** The line of the student's that threw, if one did. */
-const lineOf = ({ blame }: CheckRecord): string | undefined => /^projects\/.*:\d+$/.exec(blame?.error ?? "")?.[0]
+/** The line in the student's code that threw, as `file:line`, if one did. */
+const throwingLineOf = ({ blame }: CheckRecord): string | undefined =>
+  /^projects\/.*:\d+$/.exec(blame?.error ?? "")?.[0]
 
 const formatIds = (checks: readonly CheckRecord[]): string => formatSome(checks.map(({ id }) => id))
 
 const rulesOf = (stage: number, check: CheckRecord): readonly Rule[] =>
   specOf(stage).rules.filter(({ number }) => brokenBy(check).includes(number))
 
-/** As in `test`, up to three rules are quoted. A failure is not about all of a longer list. */
 function quoteRules(stage: number, check: CheckRecord): string {
   const found = rulesOf(stage, check)
-  if (found.length > 3) return `See ${formatRules(brokenBy(check))} in ${specOf(stage).path}.\n`
-  return found
-    .map(
-      ({ number, text, finePrint, path, line }) =>
-        `Rule ${number} (${path}:${line}): ${text}${finePrint && ` Fine print: ${finePrint}`}\n`,
-    )
-    .join("\n")
+  if (found.length > maxQuotedRules) return `See ${formatRules(brokenBy(check))} in ${specOf(stage).path}.\n`
+  return found.map(quoteRule).join("\n")
+}
+
+function quoteRule({ number, text, finePrint, path, line }: Rule): string {
+  const addition = finePrint === "" ? "" : ` Fine print: ${finePrint}`
+  return `Rule ${number} (${path}:${line}): ${text}${addition}\n`
 }
 
 /** Formats text as an indented code block, since it may contain code fences. */

@@ -18,29 +18,39 @@ import { isArchive, openArchive, unpackInto, withoutExtension, listFolder } from
  */
 export function findSubmissions(path: string): Class {
   if (!existsSync(path)) throw new UsageError(`${path}: no such file or folder`)
-  const folder = statSync(path).isDirectory() ? path : isArchive(path) ? unpacked(path) : undefined
-  const found = folder === undefined ? findInFile(path) : findInFolder(folder)
+
+  const found = findInPath(path)
   if (found.submissions.length === 0) {
     throw new UsageError(`${path}: no submissions found; expected a folder or an archive for each student`)
   }
+
   const twice = found.submissions.find((each, i, all) => all.slice(0, i).some((other) => isSamePerson(each, other)))
   if (twice !== undefined) {
     throw new UsageError(
       `${path}: ${formatPerson(twice)} appears twice; keep one, or give each student their own id and email in a list`,
     )
   }
+
   const byName = (a: Submission, b: Submission) =>
     formatPerson(a).localeCompare(formatPerson(b), "en", { numeric: true })
   return { ...found, submissions: found.submissions.toSorted(byName) }
 }
 
-const findInFile = (path: string): Class =>
-  basename(path) === autograderMetadata ? findInAutograder(path) : { submissions: readList(path), left: [] }
+function findInPath(path: string): Class {
+  if (statSync(path).isDirectory()) return findInFolder(path)
+  if (isArchive(path)) return findInFolder(unpacked(path))
+  if (basename(path) === autograderMetadata) return findInAutograder(path)
+  return { submissions: readList(path), left: [] }
+}
 
 let scratch: string | undefined
 
 /** A temporary folder that is removed when this process exits. */
-const scratchRoot = (): string => (scratch ??= makeTree("class"))
+function scratchRoot(): string {
+  scratch ??= makeTree("class")
+  return scratch
+}
+
 const scratchFolder = (): string => mkdtempSync(join(scratchRoot(), "some-"))
 
 function unpacked(file: string): string {
@@ -62,15 +72,18 @@ function findInFolder(path: string): Class {
   if (isRepository) {
     throw new UsageError(`${path}: this is a single submission; use its parent folder, ${resolve(path, "..")}`)
   }
+
   const entries = listFolder(Buffer.from(resolve(path))).filter(
     ([name]) => !name.startsWith(".") && name !== "__MACOSX",
   )
+
   // If there are several entries, a metadata file inside one of them belongs to a student.
-  const only = entries.length === 1 ? entries : []
-  const download = only.map(([name]) => join(path, name)).find(isDownload)
+  const loneEntry = entries.length === 1 ? entries.map(([name]) => join(path, name)) : []
+  const download = loneEntry.find(isDownload)
   if (download !== undefined) return findInFolder(unpacked(download))
-  const top = [path, ...only.map(([name]) => join(path, name))].find((each) => existsSync(join(each, exportMetadata)))
-  return top === undefined ? groupByStudent(entries) : findInExport(top)
+
+  const exportFolder = [path, ...loneEntry].find((folder) => existsSync(join(folder, exportMetadata)))
+  return exportFolder === undefined ? groupByStudent(entries) : findInExport(exportFolder)
 }
 
 /** The names that learning platforms give to submissions. Moodle's are the same with or without folders. */
@@ -81,16 +94,19 @@ const canvasName = /^(?<student>[^_]+)(?<late>_late)?_(?<id>\d+)_\d+_(?<file>.+\
 function parseName(name: string): { readonly student: string; readonly id: string | null; readonly file: string } {
   const moodle = moodleName.exec(name)?.groups
   const { student = withoutExtension(name), id, file = name } = moodle ?? canvasName.exec(name)?.groups ?? {}
-  return { student, id: id === undefined ? null : moodle ? moodleId(id) : id, file }
+  if (id === undefined) return { student, id: null, file }
+  return { student, id: moodle ? moodleId(id) : id, file }
 }
 
 /** Whether a file is a platform's archive of a whole class, and not one student's. */
 function isDownload(file: string): boolean {
   if (!/\.zip$/i.test(file) || parseName(basename(file)).id !== null) return false
+
   try {
     const paths = openArchive(file, () => true).map(({ path }) => path.split("/"))
     const isOfStudent = ([top = ""]: readonly string[]): boolean => parseName(top).id !== null
-    return paths.some(([, name]) => name === exportMetadata) || (paths.length > 0 && paths.every(isOfStudent))
+    const isFromGradescope = paths.some(([, name]) => name === exportMetadata)
+    return isFromGradescope || (paths.length > 0 && paths.every(isOfStudent))
   } catch {
     return false // whoever reads it as a submission says what is wrong with it
   }
@@ -101,33 +117,43 @@ function groupByStudent(entries: ReturnType<typeof listFolder>): Class {
   const people = new Map<string, { student: string; id: string | null; folder: string }>()
   const left: string[] = []
   const scratch = scratchFolder()
+
   for (const [name, path] of entries) {
-    const there = isUtf8(path) ? String(path) : linkTo(path)
-    const stat = existsSync(there) ? statSync(there) : undefined // follows links, since the instructor made this folder
+    const source = isUtf8(path) ? String(path) : linkTo(path)
+    const stat = existsSync(source) ? statSync(source) : undefined // follows links: the instructor made this folder
     const { student, id, file } = parseName(name)
     const key = `${student}\0${id ?? ""}`
+
+    if (stat?.isDirectory()) {
+      const isMoodleComment = /_onlinetext_?$/.test(name)
+      if (!isMoodleComment) people.set(key, { student, id, folder: source })
+      continue
+    }
+
+    const isSubmittedFile = stat?.isFile() && (id !== null || (isArchive(name) && !isDownload(source)))
+    if (!isSubmittedFile) {
+      left.push(oneLine(name))
+      continue
+    }
+
     const known = people.get(key)?.folder
     const folder = known?.startsWith(scratch) === true ? known : join(scratch, String(people.size))
-    if (stat?.isDirectory() === true) {
-      if (!/_onlinetext_?$/.test(name)) people.set(key, { student, id, folder: there })
-    } else if (stat?.isFile() === true && (id !== null || (isArchive(name) && !isDownload(there)))) {
-      people.set(key, { student, id, folder })
-      mkdirSync(folder, { recursive: true })
-      // `ada/` and `ada.zip`.
-      if (known !== undefined && known !== folder) cpSync(known, join(folder, "folder"), { recursive: true })
-      // Canvas adds a number to resubmitted files.
-      copyFileSync(there, join(folder, file.replace(/^(\w+)-\d+\.ts$/, "$1.ts")))
-    } else {
-      left.push(oneLine(name))
-    }
+    people.set(key, { student, id, folder })
+    mkdirSync(folder, { recursive: true })
+
+    // A student may have both a folder and a file, such as `ada/` and `ada.zip`.
+    if (known !== undefined && known !== folder) cpSync(known, join(folder, "folder"), { recursive: true })
+    // Canvas adds a number to resubmitted files.
+    copyFileSync(source, join(folder, file.replace(/^(\w+)-\d+\.ts$/, "$1.ts")))
   }
+
   const submissions = [...people.values()].map(({ student, id, folder }) => {
     return { student: oneLine(student), id, email: null, folder, submitted: null }
   })
   return { submissions, left, warnings: describeCanvasLate(entries.map(([name]) => name)) }
 }
 
-/** The times of the files in a download are not those of the submissions, so this mark is all that is known. */
+/** Canvas puts `_late` in a file's name. That is all that is known, since the files' times are not the submissions'. */
 function describeCanvasLate(names: readonly string[]): readonly string[] {
   const late = names.filter((name) => canvasName.exec(name)?.groups?.late !== undefined).map(parseName)
   const who = new Set(late.map(({ student, id }) => formatPerson({ student: oneLine(student), id, email: null })))
@@ -148,20 +174,26 @@ function linkTo(path: Buffer): string {
  */
 function readList(path: string): readonly Submission[] {
   const lines = readFileSync(path, "utf8").split("\n")
-  const all = lines.flatMap((line, i) =>
-    /^\s*(#|$)/.test(line) ? [] : [readLine(line, `${path}:${i + 1}`, dirname(path))],
-  )
+
+  const all: Submission[] = []
+  for (const [i, line] of lines.entries()) {
+    const isBlankOrComment = /^\s*(#|$)/.test(line)
+    if (!isBlankOrComment) all.push(parseListLine(line, `${path}:${i + 1}`, dirname(path)))
+  }
+
   return all.map((each) => {
     const partners = all.filter((other) => other !== each && other.folder === each.folder)
     return { ...each, partners: partners.map(personOf) }
   })
 }
 
-function readLine(line: string, place: string, base: string): Submission {
+function parseListLine(line: string, place: string, base: string): Submission {
   const [name = "", folder = "", when = "", id = "", email = ""] = line.split("\t").map((part) => part.trim())
   if (name === "" || folder === "") throw new UsageError(`${place}: expected a name, a tab, and a folder`)
+
   const where = resolve(base, folder)
   if (!existsSync(where)) throw new UsageError(`${place}: no such folder: ${where}`)
+
   const columns = "the columns are name, folder, time, id and email, and the last three may be empty"
   if (when !== "" && !time.safeParse(when).success) {
     throw new UsageError(`${place}: invalid time "${when}"; expected a time such as 2026-12-03T18:00:00Z (${columns})`)
@@ -169,6 +201,7 @@ function readLine(line: string, place: string, base: string): Submission {
   if (email !== "" && !/^\S+@\S+$/.test(email)) {
     throw new UsageError(`${place}: "${oneLine(email)}" is not an email address (${columns})`)
   }
+
   const person = { student: oneLine(name), id: oneLine(id) || null, email: oneLine(email) || null }
   return { ...person, folder: where, submitted: when === "" ? null : Date.parse(when) }
 }

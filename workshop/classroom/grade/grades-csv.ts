@@ -35,6 +35,7 @@ const examsIn = (out: string): readonly ExamMarks[] =>
 export function requireGradesFolder(option: string, out: string): void {
   if (!existsSync(out)) return
   if (!statSync(out).isDirectory()) throw new UsageError(`${option} ${out}: not a folder`)
+
   const names = readdirSync(out)
   if (names.length > 0 && placesIn(out).length === 0 && !names.includes(examsFolder)) {
     throw new UsageError(
@@ -54,69 +55,95 @@ export function addExamMarks(out: string, exam: ExamMarks): readonly Person[] {
       `${out} has the marks of another exam named "${exam.name}". Rename this exam's folder, or delete ${file}`,
     )
   }
+
   writeAtomically(file, formatJson(exam))
-  return writeGradesCsv(out, classRecords(out)).filter((each) =>
-    exam.marks.some(({ student }) => student === each.student),
-  )
+
+  const examOnly = writeGradesCsv(out, classRecords(out))
+  return examOnly.filter((person) => exam.marks.some(({ student }) => student === person.student))
+}
+
+/** An exam's marks, by the person whose row they are in. */
+interface ExamColumn {
+  readonly byPerson: ReadonlyMap<Person, ExamMarks["marks"][number]>
+  readonly worth: number
 }
 
 /** @returns the students who sat an exam, but match nobody with marks for projects */
 export function writeGradesCsv(out: string, students: readonly StudentRecord[]): readonly Person[] {
   const graded = projectsIn(students)
   const exams = examsIn(out)
-  const people: Person[] = [...students]
-  const columns = exams.map(({ marks, worth }) => {
-    const own = marksOf(people, marks)
-    const matched = new Set(own.values())
-    for (const each of marks.filter((each) => !matched.has(each))) {
-      people.push(each)
-      own.set(each, each)
-    }
-    return { own, worth }
-  })
+  const { people, columns } = matchExams(students, exams)
+
   const projectHead = ["commit", "submitted", ...graded.map((n) => `project ${n}`), "total", "of"]
   const head = ["student", "id", "email", ...projectHead, ...exams.flatMap(({ name }) => [name, `${name} of`])]
-  const rows = people.map((each, i) => {
+
+  const rows = people.map((person, i) => {
     const record = students[i]
     const projects = record ? projectCells(record, graded) : projectHead.map(() => "")
-    // A folder of submissions has only names, but the class list may have more.
-    const known = [each, ...columns.flatMap(({ own }) => own.get(each) ?? [])]
-    const [id = "", email = ""] = (["id", "email"] as const).map((key) => known.flatMap((one) => one[key] ?? [])[0])
-    return [
-      each.student,
-      id,
-      email,
-      ...projects,
-      ...columns.flatMap(({ own, worth }) => [own.get(each)?.mark ?? "", worth]),
-    ]
+    const examCells = columns.flatMap(({ byPerson, worth }) => [byPerson.get(person)?.mark ?? "", worth])
+    return [...identityCells(person, columns), ...projects, ...examCells]
   })
   writeAtomically(join(out, "grades.csv"), formatCsv([head, ...rows]))
-  const hasSat = (each: Person): boolean => columns.some(({ own }) => (own.get(each)?.mark ?? "") !== "")
-  return students.length === 0 ? [] : people.slice(students.length).filter(hasSat).map(personOf)
+
+  if (students.length === 0) return []
+  const hasSat = (person: Person): boolean => columns.some(({ byPerson }) => (byPerson.get(person)?.mark ?? "") !== "")
+  return people.slice(students.length).filter(hasSat).map(personOf)
+}
+
+/** Finds the row for each exam mark. `people` has the students, followed by those who appear only in an exam. */
+function matchExams(students: readonly Person[], exams: readonly ExamMarks[]) {
+  const people = [...students]
+  const columns: ExamColumn[] = []
+
+  for (const { marks, worth } of exams) {
+    const byPerson = marksOf(people, marks)
+    const matched = new Set(byPerson.values())
+    for (const newcomer of marks.filter((mark) => !matched.has(mark))) {
+      people.push(newcomer)
+      byPerson.set(newcomer, newcomer)
+    }
+    columns.push({ byPerson, worth })
+  }
+
+  return { people, columns }
+}
+
+/** The name, id and email. A folder of submissions has only names, but an exam's class list may have the rest. */
+function identityCells(person: Person, columns: readonly ExamColumn[]): Row {
+  let { id, email } = person
+  for (const { byPerson } of columns) {
+    id ??= byPerson.get(person)?.id ?? null
+    email ??= byPerson.get(person)?.email ?? null
+  }
+
+  return [person.student, id ?? "", email ?? ""]
 }
 
 /**
- * If two lists have no id in common, their ids are of different kinds, such as a university's and Moodle's, and tell
- * nothing.
+ * Matches marks to people. If the two lists have no id in common, their ids are of different kinds, such as a
+ * university's and Moodle's, and are ignored.
  */
 function marksOf<T extends Person>(people: readonly Person[], marks: readonly T[]): Map<Person, T> {
   const haveSameKind = people.some(({ id }) => id !== null && marks.some((each) => each.id === id))
   const comparable = people.map((each) => (haveSameKind ? each : { ...each, id: null }))
   const matched = matchRecords(comparable, marks)
-  return new Map(
-    people.flatMap((each, i) => {
-      const mark = matched.get(comparable[i] ?? each)
-      return mark ? [[each, mark] as const] : []
-    }),
-  )
+
+  const byPerson = new Map<Person, T>()
+  for (const [i, person] of people.entries()) {
+    const mark = matched.get(comparable[i] ?? person)
+    if (mark) byPerson.set(person, mark)
+  }
+  return byPerson
 }
 
 function projectCells(student: StudentRecord, graded: readonly number[]): Row {
   const { mark, worth } = totalOf(student)
   const marks = graded.map((n) => {
     const result = student.stages.find(({ stage }) => stage === n)
-    return result === undefined ? "" : isGraded(result) ? result.mark : "not graded"
+    if (result === undefined) return ""
+    return isGraded(result) ? result.mark : "not graded"
   })
+
   const when = student.submitted === null ? "" : new Date(student.submitted).toISOString()
   return [student.commit ?? "", when, ...marks, mark ?? "not graded", worth]
 }

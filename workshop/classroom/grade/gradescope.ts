@@ -16,7 +16,8 @@ export const exportMetadata = "submission_metadata.yml"
 const optionalText = z
   .union([z.string(), z.number().transform(String)])
   .nullish()
-  .transform((text) => (/^(~|null|)$/.test(text?.trim() ?? "") ? null : oneLine(text?.trim() ?? "")))
+  .transform((text) => text?.trim() ?? "")
+  .transform((text) => (["", "~", "null"].includes(text) ? null : oneLine(text)))
 
 /** Ruby's `2026-12-03 18:00:01.394923000 Z`. In YAML, a time without a zone is in UTC. */
 const rubyTime = z
@@ -73,14 +74,17 @@ function readMetadata<T>(file: string, schema: z.ZodType<T>, parseText: (text: s
 /** Finds the submissions in an export. Of a student who is in several, it takes the latest. */
 export function findInExport(path: string): Class {
   const entries = Object.entries(readMetadata(join(path, exportMetadata), exported, parseYaml))
-  const there = new Set(readdirSync(path).filter((name) => name !== exportMetadata && !name.startsWith(".")))
+  const folders = new Set(readdirSync(path).filter((name) => name !== exportMetadata && !name.startsWith(".")))
+
   const named = entries.map(([name, about]) => {
     const people = about[":submitters"].map((each) => toPerson(each[":name"], each[":sid"], each[":email"], name))
     return { name, people: people.length > 0 ? people : [toPerson(null, null, null, name)], about }
   })
+
   const everyone = named.flatMap(({ people }) => people)
-  const all = named.flatMap(({ name, people, about }) => {
-    if (!there.has(name)) return []
+  const present = named.filter(({ name }) => folders.has(name))
+  const all = present.flatMap(({ name, people, about }) => {
+    // Students who have nothing but the same name get made-up ids, so that they are kept apart.
     const distinct = people.map((each, i) => (isOnlyName(each, everyone) ? { ...each, id: `${name}.${i + 1}` } : each))
     return submissionsOf(distinct, {
       folder: join(path, name),
@@ -88,18 +92,15 @@ export function findInExport(path: string): Class {
       versions: about[":results"],
     })
   })
-  const missing = named.filter(({ name }) => !there.has(name))
   const { submissions, warnings } = latestOfEach(all)
-  return {
-    submissions,
-    left: [...there].filter((name) => !entries.some(([each]) => each === name)),
-    warnings: [
-      ...warnings,
-      ...missing.flatMap(({ name, people }) =>
-        people.map((each) => `${formatPerson(each)}: the export has no folder ${oneLine(name)}, so it is not graded`),
-      ),
-    ],
-  }
+
+  const missing = named.filter(({ name }) => !folders.has(name))
+  const aboutMissing = missing.flatMap(({ name, people }) =>
+    people.map((each) => `${formatPerson(each)}: the export has no folder ${oneLine(name)}, so it is not graded`),
+  )
+
+  const left = [...folders].filter((folder) => !named.some(({ name }) => name === folder))
+  return { submissions, left, warnings: [...warnings, ...aboutMissing] }
 }
 
 /** What an autograder is told: https://gradescope-autograders.readthedocs.io/en/latest/submission_metadata/ */
@@ -116,15 +117,18 @@ export function findInAutograder(file: string): Class {
   const { created_at, users, previous_submissions } = readMetadata(file, forAutograder, JSON.parse)
   const folder = resolve(dirname(file), "submission")
   if (!existsSync(folder)) throw new UsageError(`${file}: expected the student's files in ${folder}`)
+
   const people = users.map(({ name, sid, email }) => toPerson(name, sid, email, "submission"))
+  if (people.length === 0) people.push(toPerson(null, null, null, "submission"))
+
   const versions = previous_submissions.flatMap(({ results }) => results)
   const work = { folder, submitted: Date.parse(created_at), versions }
-  const submissions = submissionsOf(people.length > 0 ? people : [toPerson(null, null, null, "submission")], work)
+  const submissions = submissionsOf(people, work)
   return { submissions, left: [], isPartOfClass: true }
 }
 
-function toPerson(name: string | null, id: string | null, email: string | null, otherwise: string): Person {
-  return { student: name ?? email ?? oneLine(otherwise), id, email }
+function toPerson(name: string | null, id: string | null, email: string | null, fallbackName: string): Person {
+  return { student: name ?? email ?? oneLine(fallbackName), id, email }
 }
 
 /** Whether a student has only a name, and shares it with someone else. */
@@ -134,10 +138,13 @@ const isOnlyName = (person: Person, everyone: readonly Person[]): boolean =>
 function latestOfEach(all: readonly Submission[]): Required<Pick<Class, "submissions" | "warnings">> {
   const submissions: Submission[] = []
   const warnings = new Set<string>()
-  for (const each of all.toReversed().toSorted((a, b) => (b.submitted ?? 0) - (a.submitted ?? 0))) {
-    const later = submissions.find((other) => isSamePerson(other, each))
-    if (later === undefined) submissions.push(each)
+
+  const newestFirst = all.toReversed().toSorted((a, b) => (b.submitted ?? 0) - (a.submitted ?? 0))
+  for (const submission of newestFirst) {
+    const later = submissions.find((other) => isSamePerson(other, submission))
+    if (later === undefined) submissions.push(submission)
     else warnings.add(`${formatPerson(later)} is in several submissions; the latest counts: ${basename(later.folder)}`)
   }
+
   return { submissions, warnings: [...warnings] }
 }

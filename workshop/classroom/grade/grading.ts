@@ -1,3 +1,4 @@
+/** Grades a class: decides what has to run, and records each student's results and marks. */
 import { createHash } from "node:crypto"
 import { isInterrupted, withCleanUp } from "../../lib/clean-up.ts"
 import { inParallel } from "../../lib/concurrency.ts"
@@ -34,7 +35,7 @@ export interface GradeOptions extends Omit<JudgeOptions, "trust"> {
   readonly out: string
   readonly jobs: number
   readonly scheme: Scheme
-  /** Those of the submissions that run without a cage. */
+  /** The submissions that run outside the sandbox. */
   readonly trusted: readonly Submission[]
 }
 
@@ -55,25 +56,30 @@ export async function grade(
   onProgress: (progress: GradeProgress) => void,
 ): Promise<readonly CheckInfo[]> {
   const { submissions, stages, jobs, trusted } = options
+
   return await withCleanUp(async (after) => {
     if (trusted.length < submissions.length) after(await limitBundler())
     after(() => {
       if (isInterrupted()) process.stderr.write("\ninterrupted: run the same command again to continue\n")
     })
-    const judges = (own: Private, seedShift: number) =>
+
+    const createJudges = (own: Private, seedShift: number) =>
       memoize((trust: boolean) => {
         const judge = new SubmissionJudge({ ...options, private: own, config: { ...options.config, seedShift }, trust })
         after(() => judge.close())
         return judge
       })
-    const judgeFor = judges(options.private, options.scheme.seeds)
-    const publicJudgeFor = judges(nothingPrivate, 0)
+
+    const judgeFor = createJudges(options.private, options.scheme.seeds)
+    const publicJudgeFor = createJudges(nothingPrivate, 0)
+
     const trustsAll = trusted.length === submissions.length
     const all = await Promise.all(stages.map((stage) => judgeFor(trustsAll).checksOf(stage)))
     for (const stage of stages.filter((each) => options.private.checks(each).length > 0)) {
       await requireUsefulFiles(options.private, stage, await publicJudgeFor(trustsAll).checksOf(stage))
     }
-    const context: Context = { ...options, judgeFor, publicJudgeFor, version: versionOf(), runs: new Map() }
+
+    const context: Context = { ...options, judgeFor, publicJudgeFor, version: hashGrader(), runs: new Map() }
     await inParallel([...submissions], jobs, (submission) => gradeStudent(context, submission, onProgress))
     return all.flat().filter(({ startsPrograms }) => startsPrograms)
   })
@@ -98,44 +104,60 @@ async function gradeStudent(
   const { place, submitted, versions = [] } = submission
   const person = personOf(submission)
   const extended = withExtensions(scheme, extensionsOf(submission, submissions, scheme))
+
   // The marks are always recomputed, since the scheme may have changed.
-  const marked = (stage: Stage, run: Run, version: Version): StageRecord => {
-    const usual = scheme.due[stage.n]
-    const own = extended.due[stage.n]
-    const due = own === undefined ? undefined : { time: Date.parse(own), isExtended: own !== usual }
-    return { ...run, stage: stage.n, version, due, ...markOf(stage, run.checks, version.submitted, extended) }
-  }
+  const marked = (stage: Stage, run: Run, version: Version) => toStageRecord(stage, run, version, scheme, extended)
+
   const record = readRecord(out, place)
   const results = new Map(record?.stages.map((result) => [result.stage, result]))
+
   // An extension also applies to a project that this run omits.
   for (const result of record?.stages.filter(isGraded) ?? []) {
     if (result.version && scheme.due[result.stage] !== undefined) {
       results.set(result.stage, marked(parseStage(String(result.stage)), result, result.version))
     }
   }
-  let read: SubmittedFiles | undefined
+
+  let files: SubmittedFiles | undefined
   for (const stage of stages) {
     const before = results.get(stage.n)
     const earlier = before && isGraded(before) ? before : undefined
     // A record from before versions were kept has one time for all projects.
     const version = before?.version ?? (earlier && toVersion(record?.submitted ?? null, "", earlier.checks))
+
     let result: StageResult
     try {
-      read ??= readSubmission(submission, stages)
-      const run = await runUnlessKnown(context, submission, stage, read, earlier)
-      const known = [...(version ? [version] : []), ...versions.filter((each) => each.stage === stage.n)]
-      result = marked(stage, run, versionThatCounts(toVersion(submitted, read.digest, run.checks), known))
+      files ??= readSubmission(submission, stages)
+      const run = await runUnlessKnown(context, submission, stage, files, earlier)
+      const knownVersions: Version[] = versions.filter((known) => known.stage === stage.n)
+      if (version) knownVersions.unshift(version)
+
+      const current = toVersion(submitted, files.digest, run.checks)
+      result = marked(stage, run, versionThatCounts(current, knownVersions))
     } catch (error) {
       const notGraded = error instanceof NotGraded ? error.message : `the grader failed: ${messageOf(error)}`
       const needsTrust = error instanceof NeedsTrust
       result = { stage: stage.n, worth: worthOf(stage, scheme), notGraded, needsTrust, version }
     }
+
     const hasSecrets = usesSecrets(context, stage) && !scheme.showPrivate
-    const sorted = [...results.set(stage.n, { ...result, hasSecrets }).values()].toSorted((a, b) => a.stage - b.stage)
-    const { commit = null, remarks = [] } = read ?? {}
+    results.set(stage.n, { ...result, hasSecrets })
+
+    const sorted = [...results.values()].toSorted((a, b) => a.stage - b.stage)
+    const { commit = null, remarks = [] } = files ?? {}
     writeRecord(out, { ...person, place, commit, submitted, remarks, stages: sorted })
     onProgress({ person, result, known: isGraded(result) && result.key === earlier?.key })
   }
+}
+
+/** @param extended  `scheme` with the student's own deadlines */
+function toStageRecord(stage: Stage, run: Run, version: Version, scheme: Scheme, extended: Scheme): StageRecord {
+  const deadline = extended.due[stage.n]
+  const isExtended = deadline !== scheme.due[stage.n]
+  const due = deadline === undefined ? undefined : { time: Date.parse(deadline), isExtended }
+
+  const marks = markOf(stage, run.checks, version.submitted, extended)
+  return { ...run, stage: stage.n, version, due, ...marks }
 }
 
 const usesSecrets = (options: GradeOptions, stage: Stage): boolean =>
@@ -151,28 +173,35 @@ async function runUnlessKnown(
   earlier: StageRecord | undefined,
 ): Promise<Run> {
   const { version, private: own, on, seconds, memory, scheme, trusted, judgeFor, publicJudgeFor, runs } = context
+
   const keyFor = (trust: boolean): string => {
     const parts = [version, own.digest, on, seconds, memory, scheme.seeds, trust, digest, stage.name]
     return createHash("sha256").update(parts.join("\n")).digest("hex")
   }
+
   const trust = trusted.includes(submission)
   const key = keyFor(trust)
   if (earlier?.key === key) return earlier
+
   const start = async (): Promise<CheckRecord[]> => {
     const outcomes = await judgeFor(trust).judge(stage, files)
     if (!usesSecrets(context, stage)) return toCheckRecords(stage, outcomes)
     return await withPublicMessages(outcomes, publicJudgeFor(trust), stage, files)
   }
+
   const run = runs.get(key) ?? start()
   runs.set(key, run)
+
   try {
     return { key, commit, checks: await run }
   } catch (error) {
-    // From a run with --trust, perhaps in a container.
+    // Keep the result of an earlier run with --trust on the same files, which may have been made in a container.
     if (error instanceof NeedsTrust && earlier?.key === keyFor(true)) return earlier
     throw error
   }
 }
 
-const versionOf = (): string =>
-  hashFiles(readFiles(["package-lock.json", ...["tests", "solutions", "workshop"].flatMap((path) => filesIn(path))]))
+function hashGrader(): string {
+  const sources = ["tests", "solutions", "workshop"].flatMap((path) => filesIn(path))
+  return hashFiles(readFiles(["package-lock.json", ...sources]))
+}

@@ -6,6 +6,10 @@ import { describeLimits, formatLimit } from "./safety.ts"
 import { count } from "../../lib/text/style.ts"
 import { formatDocument, html, Markup } from "../../web/markup.ts"
 
+const hues = { red: 0, orange: 40, green: 130 }
+
+const maxCommonFailures = 5
+
 /** Formats the class report as a single file, with a row for each student and a column for each project. */
 export function formatReportPage(
   students: readonly StudentRecord[],
@@ -13,11 +17,13 @@ export function formatReportPage(
   isLive = false,
 ): string {
   const columns = graded.map((n) => ({ title: headingOf(n), records: recordsOf(students, n) }))
+
   const means = columns.map(({ records }) => {
     if (records.length === 0) return html`<td>–</td>`
     const sum = records.reduce((total, { points, maxPoints }) => total + points / maxPoints, 0)
     return formatCell(sum / records.length, `${records.length} graded`)
   })
+
   const rows = students.map((student) => {
     const name = html`<a href="#${anchor(student)}">${formatPerson(student)}</a>`
     return html`<tr>
@@ -26,6 +32,7 @@ export function formatReportPage(
       <td>${formatTotal(student)}</td>
     </tr>`
   })
+
   return formatPage(
     count(students.length, "student"),
     html`<p>
@@ -70,6 +77,7 @@ export function formatWallPage(students: readonly StudentRecord[], graded: reado
         ${formatCells(each, graded)}
       </tr>`,
   )
+
   const table = html`<table class="wall">
     <tr>
       <th></th>
@@ -84,7 +92,9 @@ const formatHeadings = (graded: readonly number[]): readonly Markup[] =>
   graded.map((n) => html`<th>${headingOf(n)}</th>`)
 
 export function formatPage(title: string, body: Markup, isLive = false): string {
-  const head = html`${isLive && html`<meta http-equiv="refresh" content="10" />`}${new Markup(`<style>${style}</style>`)}`
+  const refresh = isLive && html`<meta http-equiv="refresh" content="10" />`
+  const styleElement = new Markup(`<style>${style}</style>`)
+  const head = html`${refresh}${styleElement}`
   return formatDocument(`Raft workshop: ${title}`, head, [html`<h1>${title}</h1>`, body])
 }
 
@@ -96,6 +106,7 @@ function formatNotGraded(students: readonly StudentRecord[]): Markup {
     notGradedIn(each).map(({ stage, notGraded }) => `${formatPerson(each)}, project ${stage}: ${notGraded}`),
   )
   if (lines.length === 0) return html``
+
   const items = lines.map((line) => html`<li>${line}</li>`)
   return html`<div class="not-graded">
     <h2>Not graded</h2>
@@ -109,6 +120,7 @@ function formatNotGraded(students: readonly StudentRecord[]): Markup {
 function formatLimits(students: readonly StudentRecord[]): Markup {
   const lines = students.flatMap((each) => describeLimits(each.stages).map((line) => `${formatPerson(each)}: ${line}`))
   if (lines.length === 0) return html``
+
   return html`<h2>Marks limited for safety</h2>
     <ul>
       ${lines.map((line) => html`<li>${line}</li>`)}
@@ -121,35 +133,43 @@ function formatCells(student: StudentRecord, graded: readonly number[]): readonl
     if (!record) return html`<td>–</td>`
     if (!isGraded(record)) return html`<td class="not-graded">not graded</td>`
     if (record.checks.every(({ unwritten }) => unwritten)) return html`<td>not started</td>`
+
     const share = record.worth === 0 ? record.points / record.maxPoints : record.mark / record.worth
     const parts = partsOf(record)
     const limit = formatLimit(record)
-    const hue = record.checks.some(({ unsafe }) => unsafe) ? 0 : 40 // red or orange, however high the limit is
     if (limit !== undefined) {
+      const hue = record.checks.some(({ unsafe }) => unsafe) ? hues.red : hues.orange // however high the limit is
       return html`<td style="--hue:${hue}" title="${formatProgress(parts)}">
         ${Math.round(share * 100)}<small>${limit}</small>
       </td>`
     }
+
     return formatCell(share, formatProgress(parts), isComplete(parts.core))
   })
 }
 
 /** Formats a cell, coloured on a scale from red to green. The number conveys the same information without colour. */
 function formatCell(share: number, title: string, isDone = false): Markup {
-  const hue = String(Math.round(share * 130))
+  const hue = String(Math.round(share * hues.green))
   return html`<td style="--hue:${hue}" title="${title}">${isDone ? "✔ " : ""}${Math.round(share * 100)}</td>`
 }
 
 /** Lists the core checks that the most students fail. Checks for unwritten functions do not count. */
 function formatCommonFailures(title: string, records: readonly StageRecord[]): Markup {
-  const failures = records.flatMap((record) => {
-    if (commonFailureOf(record) !== undefined) return []
+  const counts = new Map<string, number>()
+  for (const record of records) {
+    if (commonFailureOf(record) !== undefined) continue
+
     const failed = partsOf(record).core.filter(({ passed, unwritten }) => !passed && !unwritten)
-    return failed.map((check) => `${check.id} ${check.title}`)
-  })
-  const counts = [...new Set(failures)].map((what) => [what, failures.filter((each) => each === what).length] as const)
-  const worst = counts.toSorted(([, a], [, b]) => b - a).slice(0, 5)
+    for (const check of failed) {
+      const label = `${check.id} ${check.title}`
+      counts.set(label, (counts.get(label) ?? 0) + 1)
+    }
+  }
+
+  const worst = [...counts].toSorted(([, a], [, b]) => b - a).slice(0, maxCommonFailures)
   if (worst.length === 0) return html``
+
   const items = worst.map(([what, n]) => html`<li>${what}: ${n} of ${records.length}</li>`)
   return html`<h3>Project ${title}</h3>
     <ul>

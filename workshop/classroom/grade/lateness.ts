@@ -6,7 +6,9 @@ import { findPeople, formatPerson } from "./person.ts"
 import type { Class, Submission } from "./read-submission.ts"
 import type { CheckRecord, StageRecord, Version } from "./record.ts"
 
-const day = 86_400_000
+const msPerMinute = 60_000
+const minutesPerDay = 24 * 60
+const msPerDay = minutesPerDay * msPerMinute
 
 /**
  * The extensions of a student and of their partners.
@@ -21,8 +23,8 @@ export function extensionsOf(submission: Submission, all: readonly Submission[],
 /** Returns the scheme with a student's own deadlines. The latest one counts. */
 export function withExtensions(scheme: Scheme, extensions: readonly Extension[]): Scheme {
   const deadlines = Object.entries(scheme.due).map(([n, usual = ""]) => {
-    const own = extensions.filter(({ projects }) => projects?.includes(Number(n)) ?? true)
-    const times = own.map(({ until, days = 0 }) => Date.parse(until ?? usual) + days * day)
+    const applicable = extensions.filter(({ projects }) => projects?.includes(Number(n)) ?? true)
+    const times = applicable.map(({ until, days = 0 }) => Date.parse(until ?? usual) + days * msPerDay)
     const latest = Math.max(...times)
     return [n, latest > Date.parse(usual) ? new Date(latest).toISOString() : usual] as const
   })
@@ -40,7 +42,9 @@ export function checkExtensions({ submissions, isPartOfClass = false }: Class, s
     if (new Set(found.map(({ folder }) => folder)).size > 1) {
       throw new UsageError(`${what} could be for ${formatSome(found.map(formatPerson))}; use the id or the email`)
     }
+
     if (!isPartOfClass) return found.length === 0 ? [`${what} has no effect: nobody has this id, email or name`] : []
+
     const isByName = found.some((each) => each.student.toLowerCase() === student.toLowerCase())
     return isByName ? [`${what} also applies to anyone else with this name; use the id or the email`] : []
   })
@@ -55,31 +59,41 @@ export function toVersion(submitted: number | null, digest: string, checks: read
  * earlier version, unless the student has since made it pass a check that failed then.
  */
 export function versionThatCounts(now: Version, earlier: readonly Version[]): Version {
-  const asGood = earlier.flatMap(({ submitted, digest, failed }) => {
-    if (submitted === null) return []
-    if (digest === now.digest) return [{ ...now, submitted }]
-    return failed.every((id) => now.failed.includes(id)) ? [{ submitted, digest, failed }] : []
-  })
-  return [now, ...asGood].toSorted((a, b) => (a.submitted ?? Infinity) - (b.submitted ?? Infinity))[0] ?? now
+  let earliest = now
+
+  for (const { submitted, digest, failed } of earlier) {
+    if (submitted === null || submitted >= (earliest.submitted ?? Infinity)) continue
+
+    const wasAsGood = failed.every((id) => now.failed.includes(id))
+    if (digest === now.digest) earliest = { ...now, submitted }
+    else if (wasAsGood) earliest = { submitted, digest, failed }
+  }
+
+  return earliest
 }
 
 /** A sentence about a project's deadline, or nothing if it has none. */
 export function describeLateness({ due, version, late }: StageRecord): string {
   if (due === undefined) return ""
+
   const deadline = `the deadline${due.isExtended ? " with your extension" : ""} was ${formatTime(due.time)}`
   const submitted = version?.submitted ?? null
   if (submitted === null) return `The time of your submission is not known, so there is no late penalty; ${deadline}.\n`
-  const minutes = Math.ceil((submitted - due.time) / 60_000)
-  const how = minutes <= 0 ? "on time" : `${formatDuration(minutes)} late`
-  const cost = minutes <= 0 ? "" : late === 0 ? " There is no penalty." : ` That costs ${late}% of the points.`
-  return `Submitted ${formatTime(submitted)}, ${how}: ${deadline}.${cost}\n`
+
+  const minutesLate = Math.ceil((submitted - due.time) / msPerMinute)
+  if (minutesLate <= 0) return `Submitted ${formatTime(submitted)}, on time: ${deadline}.\n`
+
+  const cost = late === 0 ? "There is no penalty." : `That costs ${late}% of the points.`
+  return `Submitted ${formatTime(submitted)}, ${formatDuration(minutesLate)} late: ${deadline}. ${cost}\n`
 }
 
+/** Such as `2026-12-03 18:00 UTC`. */
 const formatTime = (time: number): string => `${new Date(time).toISOString().slice(0, 16).replace("T", " ")} UTC`
 
 function formatDuration(minutes: number): string {
-  const parts = { day: Math.floor(minutes / 1440), hour: Math.floor(minutes / 60) % 24, minute: minutes % 60 }
+  const parts = { day: Math.floor(minutes / minutesPerDay), hour: Math.floor(minutes / 60) % 24, minute: minutes % 60 }
   return Object.entries(parts)
-    .flatMap(([unit, n]) => (n === 0 ? [] : [count(n, unit)]))
+    .filter(([, n]) => n > 0)
+    .map(([unit, n]) => count(n, unit))
     .join(" ")
 }

@@ -1,3 +1,4 @@
+/** The instructor's grading scheme, and how it turns the results of checks into a mark. */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
@@ -56,6 +57,7 @@ export type Scheme = z.infer<typeof schema>
 export function readScheme(folder = ""): Scheme {
   const file = join(folder, "grading.json")
   if (folder === "" || !existsSync(file)) return schema.parse({})
+
   try {
     return schema.superRefine(requireLaterDeadlines).parse(JSON.parse(readFileSync(file, "utf8")))
   } catch (error) {
@@ -70,7 +72,10 @@ function requireLaterDeadlines({ due, extensions }: Scheme, context: z.Refinemen
       const usual = due[n]
       return usual !== undefined && (until === undefined || Date.parse(until) > Date.parse(usual))
     }
-    if (projects?.every(isMoved) ?? Object.keys(due).some(isMoved)) continue
+
+    const hasEffect = projects ? projects.every(isMoved) : Object.keys(due).some(isMoved)
+    if (hasEffect) continue
+
     const message = 'this extension has no effect; expected an earlier deadline in "due" for its projects'
     context.addIssue({ code: "custom", path: ["extensions", i], message })
   }
@@ -148,25 +153,27 @@ export const worthOf = ({ n }: Stage, scheme: Scheme): number => scheme.worth[n]
 export function markOf(stage: Stage, checks: readonly CheckRecord[], submitted: number | null, scheme: Scheme): Marks {
   const worth = worthOf(stage, scheme)
   const late = latePenalty(scheme, stage.n, submitted)
+
   const { core, further } = splitCore(specOf(stage.n), withoutAccidents(checks))
   const maxPoints = pointsOf(core)
   const bonus = ((scheme.further / 100) * maxPoints * earned(further)) / (pointsOf(further) || 1)
   const limited = limitPoints(hundredths(earned(core) + bonus), maxPoints, checks, scheme.unsafe)
-  return {
-    ...limited,
-    maxPoints,
-    worth,
-    late,
-    mark: hundredths((worth * limited.points * (1 - late / 100)) / (maxPoints || 1)),
-  }
+
+  const mark = hundredths((worth * limited.points * (1 - late / 100)) / (maxPoints || 1))
+  return { ...limited, maxPoints, worth, late, mark }
 }
 
+const msPerDay = 86_400_000
+
+/** Returns the deduction, as a percentage. */
 function latePenalty({ due, late }: Scheme, n: number, submitted: number | null): number {
   const until = due[n]
   if (until === undefined || submitted === null) return 0
-  const days = Math.ceil((submitted - Date.parse(until)) / 86_400_000)
+
+  const days = Math.ceil((submitted - Date.parse(until)) / msPerDay)
   return days <= 0 ? 0 : Math.min(late.most, days * late.perDay)
 }
 
 const earned = (checks: readonly CheckRecord[]): number => pointsOf(checks.filter(({ passed }) => passed))
+
 export const hundredths = (value: number): number => Math.round(value * 100) / 100

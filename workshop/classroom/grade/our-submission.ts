@@ -1,5 +1,5 @@
 /**
- * Our own solutions, as a student would submit them. Grading them shows whether the machine, the cage and the suite
+ * Our own solutions, as a student would submit them. Grading them shows whether the machine, the sandbox and the suite
  * work.
  */
 import { cpSync, existsSync } from "node:fs"
@@ -18,14 +18,17 @@ import { readSubmission, type ProjectFiles } from "./read-submission.ts"
 export const ourSubmission = memoize((language: string | undefined): ProjectFiles => {
   const tree = makeTree("ours")
   const copy = (from: string, to: string): void => cpSync(join(root, from), join(tree, to), { recursive: true })
+
   for (const stage of stages) {
     if (fileIn(language, stage) === undefined) copy(folder("solutions", stage), folder("projects", stage))
     else writeFiles(tree, Object.entries(skeletonIn(language, stage)))
   }
+
   if (language !== undefined) {
     addShared(language, tree)
     copy(`solutions/${language}`, `projects/${language}`)
   }
+
   const { files } = readSubmission({ folder: tree }, stages)
   removeTree(tree)
   return files
@@ -37,9 +40,9 @@ export const ourSubmission = memoize((language: string | undefined): ProjectFile
  */
 export function languageUsed(stage: Stage, tree: string, on: Whose): string | undefined {
   const used = on === "mine" ? stages.slice(0, stage.n) : [stage]
-  const last = used.findLast((each) => {
-    const file = fileIn(languageOf(each, tree), each)
-    return file !== undefined && file === foreignSourceOf(each, tree) && existsSync(join(tree, file))
+  const last = used.findLast((project) => {
+    const file = fileIn(languageOf(project, tree), project)
+    return file !== undefined && file === foreignSourceOf(project, tree) && existsSync(join(tree, file))
   })
   return last && languageOf(last, tree)
 }

@@ -15,8 +15,8 @@ export const personOf = ({ student, id, email }: Person): Person => ({ student, 
 
 /** `Ada Lovelace (0017)`, which tells two students of one name apart. */
 export function formatPerson({ student, id, email }: Person): string {
-  const mark = id ?? email ?? student
-  return mark === student ? student : `${student} (${mark})`
+  const identifier = id ?? email ?? student
+  return identifier === student ? student : `${student} (${identifier})`
 }
 
 /**
@@ -27,6 +27,7 @@ export function compareIds(a: Person, b: Person): "same" | "different" | undefin
   const haveEmails = a.email !== null && b.email !== null
   if (haveEmails && fold(a.email) === fold(b.email)) return "same"
   if (a.id === null || b.id === null) return haveEmails ? "different" : undefined
+
   // On Gradescope, students may type their own ids, so two accounts can have the same one.
   return a.id === b.id && (!haveEmails || a.student === b.student) ? "same" : "different"
 }
@@ -40,13 +41,15 @@ export function isSamePerson(a: Person, b: Person): boolean {
  * The students that an instructor may mean by `text`: an id, an email address, a name, or what `formatPerson` returns.
  */
 export function findPeople<T extends Person>(people: readonly T[], text: string): readonly T[] {
-  const found = people.filter(
-    (each) =>
-      [text, moodleId(text)].some((id) => each.id === id) ||
-      (each.email !== null && fold(each.email) === fold(text)) ||
-      [each.student, formatPerson(each)].some((name) => name.normalize() === text.normalize()),
-  )
-  return found.length > 0 ? found : people.filter(({ student }) => fold(toFolderName(student)) === fold(text))
+  const hasId = ({ id }: Person) => id === text || id === moodleId(text)
+  const hasEmail = ({ email }: Person) => email !== null && fold(email) === fold(text)
+  const hasName = (candidate: Person) =>
+    [candidate.student, formatPerson(candidate)].some((name) => name.normalize() === text.normalize())
+
+  const found = people.filter((candidate) => hasId(candidate) || hasEmail(candidate) || hasName(candidate))
+  if (found.length > 0) return found
+
+  return people.filter(({ student }) => fold(toFolderName(student)) === fold(text))
 }
 
 /** The identifier in Moodle's grading worksheet, for the number in a file's name. */
@@ -58,12 +61,16 @@ export const hasMoodleId = ({ id }: Person): boolean => id?.startsWith(moodleId(
 /** Texts with the same result are the same file name on macOS or Windows. */
 export const fold = (text: string): string => text.normalize().toUpperCase().toLowerCase()
 
+/** A character has up to 4 bytes, and a folder's name up to 255. */
+const maxNameCharacters = 60
+const forbiddenInNames = /[/\\:*?"<>|\p{Cc}\p{Surrogate}]|^[. ]|[. ]$/gu
+const emptyOrReservedOnWindows = /^(con|prn|aux|nul|com\d|lpt\d|)(\.|$)/i
+
 /**
  * Replaces what Linux, macOS or Windows does not allow in a folder's name. Different texts can have the same result.
  */
 export function toFolderName(text: string): string {
-  // A character has up to 4 bytes, and a name up to 255.
-  const short = Array.from(text.normalize()).slice(0, 60).join("")
-  const allowed = short.replace(/[/\\:*?"<>|\p{Cc}\p{Surrogate}]|^[. ]|[. ]$/gu, "-")
-  return /^(con|prn|aux|nul|com\d|lpt\d|)(\.|$)/i.test(allowed) ? `_${allowed}` : allowed
+  const short = Array.from(text.normalize()).slice(0, maxNameCharacters).join("")
+  const allowed = short.replace(forbiddenInNames, "-")
+  return emptyOrReservedOnWindows.test(allowed) ? `_${allowed}` : allowed
 }

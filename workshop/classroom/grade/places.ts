@@ -1,3 +1,4 @@
+/** Gives each student a folder for their results (a "place"), and finds it again in later runs. */
 import { compareIds, fold, formatPerson, hasMoodleId, toFolderName, type Person } from "./person.ts"
 import { allRecords, placesIn } from "./record.ts"
 
@@ -13,6 +14,7 @@ export interface Placed {
 export function withPlaces<T extends Person>(out: string, people: readonly T[]): readonly (T & Placed)[] {
   const earlier = matchRecords(people, allRecords(out))
   const taken = new Set(placesIn(out).map(fold))
+
   return people.map((person) => {
     const known = earlier.get(person)
     if (!known) return { ...person, place: takeName(person, taken) }
@@ -25,12 +27,13 @@ export function takeName(person: Person, taken: Set<string>): string {
   const wanted = toFolderName(formatPerson(person))
   let name = wanted
   for (let n = 2; taken.has(fold(name)); n++) name = `${wanted} ${n}`
+
   taken.add(fold(name))
   return name
 }
 
 /** The ways to recognize a student, from the most certain to the least. */
-const ways: readonly ((person: Person, record: Person) => boolean)[] = [
+const matchers: readonly ((person: Person, record: Person) => boolean)[] = [
   (a, b) => a.student === b.student && a.id === b.id && a.email === b.email,
   (a, b) => compareIds(a, b) === "same",
   (a, b) => compareIds(a, b) === undefined && namesOf(a).includes(b.student.normalize()),
@@ -52,16 +55,20 @@ export function matchRecords<T extends Person>(
   records: readonly T[],
 ): ReadonlyMap<Person, T> {
   const matched = new Map<Person, T>()
-  for (const fits of ways) {
+
+  for (const fits of matchers) {
     const used = new Set(matched.values())
-    const open = people.filter((each) => !matched.has(each))
+    const unmatched = people.filter((each) => !matched.has(each))
     const free = records.filter((each) => !used.has(each))
-    for (const person of open) {
+
+    for (const person of unmatched) {
       const [record, ...others] = free.filter((each) => fits(person, each))
-      if (record && others.length === 0 && open.filter((each) => fits(each, record)).length === 1) {
-        matched.set(person, record)
-      }
+      if (!record || others.length > 0) continue
+
+      const claimants = unmatched.filter((candidate) => fits(candidate, record))
+      if (claimants.length === 1) matched.set(person, record)
     }
   }
+
   return matched
 }

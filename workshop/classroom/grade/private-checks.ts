@@ -1,3 +1,4 @@
+/** Validates the checks that an instructor adds to a suite. */
 import { groupOf, isFurther } from "../../course/core.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
@@ -9,21 +10,28 @@ import type { CheckInfo } from "../../suite/protocol.ts"
 
 /**
  * Loads each private file of a project on its own.
- * @param ours  the project's public checks
+ * @param publicChecks  the project's public checks
  * @throws UsageError if a file adds no check, or one that would distort the marks
  */
-export async function requireUsefulFiles(own: Private, stage: Stage, ours: readonly CheckInfo[]): Promise<void> {
+export async function requireUsefulFiles(
+  own: Private,
+  stage: Stage,
+  publicChecks: readonly CheckInfo[],
+): Promise<void> {
   const spec = readSpec(stage)
+
   for (const file of own.checks(stage)) {
-    const added = (await checksWith(own, file, stage)).filter(({ id }) => !ours.some((each) => each.id === id))
+    const loaded = await checksWith(own, file, stage)
+    const added = loaded.filter(({ id }) => !publicChecks.some((check) => check.id === id))
     const place = `--private ${own.folder}: ${pathFrom(own.folder, file)}`
     if (added.length === 0) {
       throw new UsageError(
         `${place} adds no check; expected group(…) and check(…) to run when it loads. A helper's name must not end in .test.ts`,
       )
     }
-    // Where the best chapter is the core, a group of its own would be a chapter that one check completes.
-    const isNewGroup = (check: CheckInfo): boolean => !ours.some((each) => groupOf(each) === groupOf(check))
+
+    // If any one chapter completes a project, a new group would count as a chapter that a single check completes.
+    const isNewGroup = (check: CheckInfo): boolean => !publicChecks.some((each) => groupOf(each) === groupOf(check))
     const stray = added.find((check) => spec.isChoice && !isFurther(spec, check) && isNewGroup(check))
     if (stray) {
       throw new UsageError(
@@ -36,6 +44,7 @@ export async function requireUsefulFiles(own: Private, stage: Stage, ours: reado
 async function checksWith({ folder }: Private, file: string, stage: Stage): Promise<readonly CheckInfo[]> {
   const only = { ...nothingPrivate, folder, checks: () => [file], hasBugs: false }
   const judge = new SubmissionJudge({ on: "mine", seconds: 0, memory: 0, trust: false, private: only })
+
   try {
     return await judge.checksOf(stage)
   } finally {

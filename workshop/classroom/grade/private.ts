@@ -33,7 +33,8 @@ const bugHunt: Stage = parseStage("8")
 export const addsChecks = ({ checks, hasBugs }: Private, stage: Stage): boolean =>
   checks(stage).length > 0 || (hasBugs && stage.n === bugHunt.n)
 
-const anyOf = (some: readonly Stage[]): string => some.map(({ name }) => name).join("|")
+const anyOf = (projects: readonly Stage[]): string => projects.map(({ name }) => name).join("|")
+
 const usable = new RegExp(
   `^(grading\\.json|checks/(${anyOf(stages)})/.*\\.test\\.ts|bugs/(${anyOf(raftStages)})\\.diff)$`,
 )
@@ -52,28 +53,34 @@ function readFolder(folder: string): Private {
   const all = filesBelow(folder)
   const inFolder = (file: string): string => join(folder, file)
   const realOf = (file: string): string => realpathSync(inFolder(file))
-  const named = all.filter((file) => usable.test(file))
-  const reached = withImports(named.map(inFolder))
-  const unused = all.find((file) => !reached.has(realOf(file)) && seemsMeantToCount(folder, file))
-  if (unused !== undefined || (named.length === 0 && !all.includes(questionsFile))) {
+
+  const entryFiles = all.filter((file) => usable.test(file))
+  const used = withImports(entryFiles.map(inFolder))
+
+  const unused = all.find((file) => !used.has(realOf(file)) && seemsMeantToCount(folder, file))
+  const isEmpty = entryFiles.length === 0 && !all.includes(questionsFile)
+  if (unused !== undefined || isEmpty) {
     const what = unused === undefined ? "no usable files" : `${unused} would not be used, and no check imports it`
     throw new Error(
       `${what}; expected grading.json, checks/NN-name/*.test.ts or bugs/NN-name.diff, with names such as 04-the-log`,
     )
   }
-  const bugs = named.filter((file) => file.startsWith("bugs/"))
+
+  const bugs = entryFiles.filter((file) => file.startsWith("bugs/"))
   requireBugs(folder, bugs)
+
   // A check may compute the name of a data file, so everything next to it counts.
-  const inside = all.filter((file) => file.startsWith("checks/") || reached.has(realOf(file)))
-  const outside = [...reached].filter((path) => !inside.some((file) => realOf(file) === path))
+  const inside = all.filter((file) => file.startsWith("checks/") || used.has(realOf(file)))
+  const outside = [...used].filter((path) => !inside.some((file) => realOf(file) === path))
   const files = [...inside.map(inFolder), ...outside]
-  const counting = files.map((path) => pathFrom(folder, path)).filter((file) => file !== "grading.json")
+  const hashed = files.map((path) => pathFrom(folder, path)).filter((file) => file !== "grading.json")
+
   return {
     folder,
-    checks: ({ name }) => named.filter((file) => file.startsWith(`checks/${name}/`)).map(inFolder),
+    checks: ({ name }) => entryFiles.filter((file) => file.startsWith(`checks/${name}/`)).map(inFolder),
     hasBugs: bugs.length > 0,
     files,
-    digest: counting.length === 0 ? nothingPrivate.digest : hashFiles(readFiles(counting, folder)),
+    digest: hashed.length === 0 ? nothingPrivate.digest : hashFiles(readFiles(hashed, folder)),
   }
 }
 
@@ -82,8 +89,10 @@ function requireBugs(folder: string, files: readonly string[]): void {
   const bugs = privateBugs(folder)
   const empty = files.find((file) => !bugs.some(({ stage }) => file === `bugs/${stage.name}.diff`))
   if (empty !== undefined) throw new Error(`${empty} has no planted bug`)
+
   for (const { stage, bug } of bugs) {
     if (loadMutants(stage).bugs.some((each) => each.id === bug.id)) throw new Error(`the id ${bug.id} is taken`)
+
     for (const [path, edits] of Object.entries(codeSourceOf(stage, bug).edits ?? {})) {
       applyEdits(readFileSync(join(root, path), "utf8"), edits, `${bug.id}, in ${path}`)
     }

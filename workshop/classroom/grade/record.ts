@@ -1,3 +1,4 @@
+/** A student's record, `records/NAME/result.json`: its format, and how it is made, read and written. */
 import { existsSync, readFileSync, readdirSync, rmSync } from "node:fs"
 import { homedir } from "node:os"
 import { join } from "node:path"
@@ -12,7 +13,7 @@ import type { Stage } from "../../course/stages.ts"
 import { brokenRules, nextToFix, passes, type CheckOutcome } from "../../run/outcome.ts"
 import { person } from "./person.ts"
 
-const maxLength = 2_000
+const maxMessageLength = 2_000
 const unprintable = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\ufffe\uffff]|\p{Surrogate}/gu
 
 const check = z.object({
@@ -114,25 +115,26 @@ export function projectsIn(students: readonly StudentRecord[]): readonly number[
 }
 
 export function toCheckRecord({ id, title, rules, points, failure }: CheckOutcome): CheckRecord {
-  const base = {
-    id,
-    title,
-    rules: [...rules],
-    points,
-    passed: failure === undefined,
-    ...(showsDanger(id, failure) && { unsafe: true as const }),
-  }
-  if (!failure) return base
-  return { ...base, message: formatFailure(failure), ...(failure.kind === "not-written" && { unwritten: true }) }
+  const record: CheckRecord = { id, title, rules: [...rules], points, passed: failure === undefined }
+
+  if (showsDanger(id, failure)) record.unsafe = true
+  if (failure) record.message = formatFailure(failure)
+  if (failure?.kind === "not-written") record.unwritten = true
+
+  return record
 }
 
 /** Records a whole run, with what `test` would say about it. */
 export function toCheckRecords(stage: Stage, checks: readonly CheckOutcome[]): CheckRecord[] {
   const outcome = { stage, subject: "mine", checks }
-  const atHome = { ...outcome, checks: checks.filter(({ failure }) => failure?.summary !== notPublic) }
-  const first = nextToFix(passes(atHome) ? outcome : atHome)
+
+  // A failure that the student can reproduce with `test` comes first.
+  const reproducible = { ...outcome, checks: checks.filter(({ failure }) => failure?.summary !== notPublic) }
+  const first = nextToFix(passes(reproducible) ? outcome : reproducible)
+
   return checks.map((check) => {
     if (!check.failure) return toCheckRecord(check)
+
     const blame = { rules: brokenRules(outcome, check), error: errorOf(check.failure), isFirst: check.id === first?.id }
     return { ...toCheckRecord(check), blame }
   })
@@ -165,17 +167,22 @@ function formatFailure(failure: Failure): string {
 
 /** Errors name files by their paths on the instructor's machine, which are not for students. */
 function withoutPaths(text: string): string {
-  const relative = [root, homedir()]
-    .filter((folder) => folder.length > 1)
-    .flatMap((folder) => [pathToFileURL(folder).href, folder])
-    .reduce((rest, folder) => rest.replaceAll(`${folder}/`, ""), text)
-  return relative.replace(/\.workshop\/trees\/[\w-]+\/?/g, "").replace(/\/[^\s'"]*workshop-cage-\w+/g, "TMPDIR")
+  const folders = [root, homedir()].filter((folder) => folder.length > 1)
+
+  let relative = text
+  for (const folder of folders) {
+    relative = relative.replaceAll(`${pathToFileURL(folder).href}/`, "").replaceAll(`${folder}/`, "")
+  }
+
+  const scratchTree = /\.workshop\/trees\/[\w-]+\/?/g
+  const sandboxFolder = /\/[^\s'"]*workshop-cage-\w+/g
+  return relative.replace(scratchTree, "").replace(sandboxFolder, "TMPDIR")
 }
 
 /** Replaces control characters and limits the length, since the text may come from the submission. */
 function printable(raw: string): string {
-  const text = withoutPaths(raw.slice(0, 2 * maxLength)).replace(unprintable, "\ufffd")
-  return text.length > maxLength ? `${text.slice(0, maxLength)}…` : text
+  const text = withoutPaths(raw.slice(0, 2 * maxMessageLength)).replace(unprintable, "\ufffd")
+  return text.length > maxMessageLength ? `${text.slice(0, maxMessageLength)}…` : text
 }
 
 /** The folder with the files that a student may get. */
@@ -208,7 +215,9 @@ export function placesIn(out: string): readonly string[] {
 }
 
 export const allRecords = (out: string): readonly StudentRecord[] =>
-  placesIn(out).flatMap((place) => readRecord(out, place) ?? [])
+  placesIn(out)
+    .map((place) => readRecord(out, place))
+    .filter((record) => record !== undefined)
 
 /**
  * All records, for the reports. A project that a student has missed counts as 0, and does not lower what they could
@@ -218,6 +227,7 @@ export function classRecords(out: string): readonly StudentRecord[] {
   const students = allRecords(out)
   const results = students.flatMap(({ stages }) => stages)
   const projects = projectsIn(students).flatMap((n) => results.find(({ stage }) => stage === n) ?? [])
+
   return students.map((student) => {
     const lacking = projects.filter(({ stage }) => !student.stages.some((own) => own.stage === stage))
     const remarks = [...student.remarks, ...lacking.map(({ stage }) => `Nothing was handed in for project ${stage}.`)]

@@ -15,15 +15,20 @@ import { formatJson } from "../../lib/text/style.ts"
  */
 export function writeReports(out: string, students: readonly StudentRecord[], isLive = false): readonly Person[] {
   const stages = projectsIn(students)
-  writeFileSync(join(out, "addresses.tsv"), students.map(({ place, email }) => `${place}\t${email ?? ""}\n`).join(""))
+  const addresses = students.map(({ place, email }) => `${place}\t${email ?? ""}\n`)
+  writeFileSync(join(out, "addresses.tsv"), addresses.join(""))
   writeFileSync(join(out, "report.html"), formatReportPage(students, stages, isLive))
   if (isLive) writeFileSync(join(out, "wall.html"), formatWallPage(students, stages))
+
   for (const student of students) {
     const folder = folderOf(out, student.place)
     mkdirSync(folder, { recursive: true })
-    writeFileSync(join(folder, "feedback.md"), formatFeedback(forStudent(student)))
-    writeFileSync(join(folder, "results.json"), formatJson(toGradescope(forStudent(student))))
+
+    const visible = forStudent(student)
+    writeFileSync(join(folder, "feedback.md"), formatFeedback(visible))
+    writeFileSync(join(folder, "results.json"), formatJson(toGradescope(visible)))
   }
+
   return writeGradesCsv(out, students)
 }
 
@@ -31,18 +36,19 @@ export function writeReports(out: string, students: readonly StudentRecord[], is
 function toGradescope(student: StudentRecord): unknown {
   const tests = student.stages.map((record) => ({
     name: headingOf(record.stage),
-    ...(isGraded(record) && { score: record.mark, max_score: record.worth }),
+    score: isGraded(record) ? record.mark : undefined,
+    max_score: isGraded(record) ? record.worth : undefined,
     output: formatStageFeedback(record, student.stages),
     output_format: "md",
     extra_data: { stage: record.stage, ...record.version }, // Gradescope gives this back with the next submission
   }))
-  // What `grade` prints is for the instructor.
+
   return {
     score: totalOf(student).mark ?? undefined,
     output: formatOverview(student),
     output_format: "md",
     visibility: "visible",
-    stdout_visibility: "hidden",
+    stdout_visibility: "hidden", // what `grade` prints is for the instructor
     tests,
   }
 }

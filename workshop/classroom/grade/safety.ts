@@ -6,8 +6,14 @@ import { isSafetyId, safetyChecks } from "../../course/safety.ts"
 import type { CheckRecord, Marks, StageRecord, StageResult } from "./record.ts"
 import { formatNumbered } from "../../lib/text/list.ts"
 
-const failedSafetyChecks = (checks: readonly CheckRecord[]) =>
-  checks.flatMap((check) => (!check.passed && isSafetyId(check.id) ? [{ ...check, ...safetyChecks[check.id] }] : []))
+/** Returns the safety checks that failed, each with its entry in `safetyChecks`. */
+function failedSafetyChecks(checks: readonly CheckRecord[]) {
+  const failed = []
+  for (const check of checks) {
+    if (!check.passed && isSafetyId(check.id)) failed.push({ ...check, ...safetyChecks[check.id] })
+  }
+  return failed
+}
 
 /**
  * Limits a project's points, bonus included, unless all its safety checks pass. Why one fails makes no difference.
@@ -21,9 +27,12 @@ export function limitPoints(
   percent: number,
 ): Pick<Marks, "points" | "limit"> {
   if (percent === 100 || failedSafetyChecks(checks).length === 0) return { points }
-  const most = Math.floor(maxPoints * percent) / 100
-  const isWorthSaying = points > most || checks.some(({ unsafe }) => unsafe)
-  return isWorthSaying ? { points: Math.min(points, most), limit: { percent, pointsWithout: points } } : { points }
+
+  const cap = Math.floor(maxPoints * percent) / 100
+  const isWorthSaying = points > cap || checks.some(({ unsafe }) => unsafe)
+  if (!isWorthSaying) return { points }
+
+  return { points: Math.min(points, cap), limit: { percent, pointsWithout: points } }
 }
 
 export const formatRules = (rules: readonly number[]): string => {
@@ -34,6 +43,7 @@ export const formatRules = (rules: readonly number[]): string => {
 /** `unsafe (rules 11 and 14)`, for a table or a line in the terminal. `undefined` if the mark has no limit. */
 export function formatLimit({ limit, checks }: StageRecord): string | undefined {
   if (!limit) return undefined
+
   const failed = failedSafetyChecks(checks)
   const unsafe = failed.filter((check) => check.unsafe)
   const rules = formatRules((unsafe.length > 0 ? unsafe : failed).flatMap((check) => check.rules))
@@ -44,44 +54,55 @@ export function formatLimit({ limit, checks }: StageRecord): string | undefined 
 export function describeLimits(results: readonly StageResult[]): readonly string[] {
   return results.flatMap((record) => {
     if ("notGraded" in record || !record.limit) return []
+
     const harm = failedSafetyChecks(record.checks).find(({ unsafe }) => unsafe)?.harm
     const line = `project ${record.stage} is ${formatLimit(record) ?? ""}, so it gets at most ${record.limit.percent}%.`
     return [harm === undefined ? line : `${line} ${harm}`]
   })
 }
 
-/** One mistake can fail every safety check, so most are only named. */
-function listSome<T extends Pick<CheckRecord, "id">>(checks: readonly T[], format: (check: T) => string): string {
-  const rest = checks.slice(2).map(({ id }) => id)
-  return [
-    ...checks.slice(0, 2).map(format),
-    ...(rest.length > 0 ? [`- Also ${formatNumbered("check", rest)}.`] : []),
-    "",
-  ].join("\n")
+/** One mistake can fail every safety check, so the ones after these are only named. */
+const maxDescribedChecks = 2
+
+function formatChecks<T extends Pick<CheckRecord, "id">>(checks: readonly T[], format: (check: T) => string): string {
+  const lines = checks.slice(0, maxDescribedChecks).map(format)
+  const otherIds = checks.slice(maxDescribedChecks).map(({ id }) => id)
+  if (otherIds.length > 0) lines.push(`- Also ${formatNumbered("check", otherIds)}.`)
+  return lines.map((line) => `${line}\n`).join("")
 }
 
 /** The part of a project's feedback that explains its limit. Empty if it has none. */
 export function formatLimitFeedback(record: StageRecord): readonly string[] {
   const { limit, checks, stage, maxPoints } = record
   if (!limit) return []
+
   const failed = failedSafetyChecks(checks)
   const unsafe = failed.filter((check) => check.unsafe)
   const most = `at most ${limit.percent}% of its points`
   const isCut = limit.pointsWithout > record.points
   const cost = isCut ? ` Without that limit, it would have ${limit.pointsWithout} of ${maxPoints}.` : ""
-  const item = ({ id, rules, title }: (typeof failed)[number]): string =>
+
+  const formatItem = ({ id, rules, title }: (typeof failed)[number]): string =>
     `- Check ${id} (${formatRules(rules)}) asks that ${title}.`
+
   if (unsafe.length === 0) {
     const why = "They found nothing unsafe, but these need code that is not written yet, or that does not work yet:"
     return [
       `**This project gets ${most} until it passes all its safety checks.**${cost} ${why}\n`,
-      listSome(failed, item),
+      formatChecks(failed, formatItem),
     ]
   }
-  const earlier = `If it was graded on your earlier projects, the mistake may be in one of them: try \`npx workshop blame ${stage}\`.\n`
-  return [
+
+  const paragraphs = [
     `**This project breaks a rule on which safety rests, so it gets ${most}.**${cost}\n`,
-    listSome(unsafe, (check) => `${item(check)} ${check.harm}`),
-    ...(stage > 4 ? [earlier] : []),
+    formatChecks(unsafe, (check) => `${formatItem(check)} ${check.harm}`),
   ]
+
+  const buildsOnEarlierRaft = stage > 4
+  if (buildsOnEarlierRaft) {
+    paragraphs.push(
+      `If it was graded on your earlier projects, the mistake may be in one of them: try \`npx workshop blame ${stage}\`.\n`,
+    )
+  }
+  return paragraphs
 }

@@ -5,7 +5,7 @@
  */
 import type { Stage } from "../../course/stages.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
-import type { FailureKind } from "../../suite/protocol.ts"
+import type { CheckInfo, FailureKind } from "../../suite/protocol.ts"
 import type { ProjectFiles } from "./read-submission.ts"
 import {
   isGraded,
@@ -20,7 +20,7 @@ import type { SubmissionJudge } from "./submission-judge.ts"
 
 /**
  * Records the results of a run with secrets.
- * @param publicJudge  one with the public checks and seeds
+ * @param publicJudge  a judge that has only the public checks and seeds
  */
 export async function withPublicMessages(
   outcomes: readonly CheckOutcome[],
@@ -30,22 +30,24 @@ export async function withPublicMessages(
 ): Promise<CheckRecord[]> {
   const publicIds = new Set((await publicJudge.checksOf(stage)).map(({ id }) => id))
   const failed = new Set(outcomes.filter(({ id, failure }) => failure && publicIds.has(id)).map(({ id }) => id))
-  const again =
-    failed.size === 0 ? [] : await publicJudge.judge(stage, files, (all) => all.filter(({ id }) => failed.has(id)))
-  const messages = new Map(again.map((check) => [check.id, toCheckRecord(check).message]))
+  const selectFailed = (all: readonly CheckInfo[]) => all.filter(({ id }) => failed.has(id))
+  const rerun = failed.size === 0 ? [] : await publicJudge.judge(stage, files, selectFailed)
+  const messages = new Map(rerun.map((check) => [check.id, toCheckRecord(check).message]))
+
   // A project that does not load fails every check in the same way.
   const isAllFailed = outcomes.every(({ failure }) => failure)
-  const common = isAllFailed && new Set(messages.values()).size === 1 ? [...messages.values()][0] : undefined
-  const publicOutcomes = outcomes.map(({ failure, ...check }) => ({
-    ...check,
-    failure:
-      failure && (again.find(({ id }) => id === check.id)?.failure ?? { kind: failure.kind, summary: notPublic }),
-  }))
+  const distinctMessages = [...new Set(messages.values())]
+  const common = isAllFailed && distinctMessages.length === 1 ? distinctMessages[0] : undefined
+
+  const publicOutcomes = outcomes.map((outcome) => withPublicFailure(outcome, rerun))
   const blamed = toCheckRecords(stage, publicOutcomes)
+
   return outcomes.map((outcome, i) => {
     const isPrivate = !publicIds.has(outcome.id)
-    const record = { ...toCheckRecord(outcome), ...(isPrivate && { isPrivate }) }
+    const record = toCheckRecord(outcome)
+    if (isPrivate) record.isPrivate = true
     if (!outcome.failure) return record
+
     const why = isPrivate
       ? "The details of this check are private. Read the rules again, and look for a case that your code misses."
       : "It passes with the public seeds, but failed in your instructor's run. Look for a rare case."
@@ -55,6 +57,14 @@ export async function withPublicMessages(
       publicMessage: messages.get(outcome.id) ?? common ?? `${describeKind(outcome.failure.kind)} ${why}`,
     }
   })
+}
+
+/** Replaces a failure by the one from the run without secrets. If that run has none, only the kind is kept. */
+function withPublicFailure(outcome: CheckOutcome, rerun: readonly CheckOutcome[]): CheckOutcome {
+  if (!outcome.failure) return outcome
+
+  const reproduced = rerun.find(({ id }) => id === outcome.id)?.failure
+  return { ...outcome, failure: reproduced ?? { kind: outcome.failure.kind, summary: notPublic } }
 }
 
 function describeKind(kind: FailureKind): string {
@@ -75,11 +85,12 @@ function withoutSecrets(result: StageResult): StageResult {
   if (!isGraded(result)) {
     return result.needsTrust ? result : { ...result, notGraded: "grading failed; your instructor can see why" }
   }
+
   if (result.hasSecrets !== true) return result
-  const checks = result.checks.map(({ message, publicMessage = "", ...check }) => ({
-    ...check,
-    ...(check.isPrivate && { title: "a private check by your instructor" }),
-    ...(message !== undefined && { message: publicMessage }),
-  }))
-  return { ...result, checks }
+  return { ...result, checks: result.checks.map(toPublicCheck) }
+}
+
+function toPublicCheck({ message, publicMessage = "", ...check }: CheckRecord): CheckRecord {
+  const title = check.isPrivate ? "a private check by your instructor" : check.title
+  return message === undefined ? { ...check, title } : { ...check, title, message: publicMessage }
 }

@@ -32,13 +32,13 @@ export interface JudgeOptions {
   /** In MiB. */
   readonly memory: number
   /**
-   * Whether submissions run without a cage, with all of the instructor's permissions. If so, checks can also start
+   * Whether submissions run outside the sandbox, with all of the instructor's permissions. If so, checks can also start
    * student programs.
    */
   readonly trust: boolean
 }
 
-/** The cage cannot run an interpreter or a compiler. */
+/** The sandbox cannot run an interpreter or a compiler. */
 export class NeedsTrust extends NotGraded {
   constructor(language: string) {
     super(`it uses ${language}, which the instructor grades separately`)
@@ -50,8 +50,8 @@ const suiteWasChanged: Failure = {
   summary: "result invalid: a check designed to fail has passed, so this project has tampered with the suite",
 }
 
-/** The failures that a fault in the machine, the cage or the suite could also cause. */
-const doubtful: readonly FailureKind[] = ["threw", "load", "hung", "stuck", "late", "crashed", "harness"]
+/** The failures that a fault in the machine, the sandbox or the suite could also cause. */
+const doubtfulKinds: readonly FailureKind[] = ["threw", "load", "hung", "stuck", "late", "crashed", "harness"]
 
 /** A submission can have a file where we need a folder, or the reverse, or a name that this file system refuses. */
 const badPathCodes = [
@@ -70,12 +70,12 @@ interface Run {
   readonly language?: string | undefined
 }
 
-/** Runs suites on submissions like `workshop test`, but in a cage: see ADR 24 and ADR 30. */
+/** Runs suites on submissions like `workshop test`, but in a sandbox (the "cage"): see ADR 24 and ADR 30. */
 export class SubmissionJudge {
   readonly #options: JudgeOptions
   readonly #runner: SuiteRunner
   /** The checks that our own solution has passed on this machine, with its language. */
-  readonly #working = new Set<string>()
+  readonly #passedByOurs = new Set<string>()
 
   constructor(options: JudgeOptions) {
     this.#options = options
@@ -89,6 +89,7 @@ export class SubmissionJudge {
    */
   async checksOf(stage: Stage): Promise<readonly CheckInfo[]> {
     const { folder } = this.#options.private
+
     try {
       const checks = await this.#runner.list(stage)
       const [problem] = folder === "" ? [] : ruleProblems(readSpec(stage), checks, [])
@@ -102,17 +103,19 @@ export class SubmissionJudge {
   }
 
   /**
-   * Runs a project's checks on one submission: either all of them or those selected by `some`.
+   * Runs a project's checks on one submission: either all of them or those selected by `select`.
    * @throws if there is no result that a mark could be based on. Whatever the submission does wrong is a failed check
    *   instead
    */
   async judge(
     stage: Stage,
     files: ProjectFiles,
-    some: RunOptions["select"] = (all) => all,
+    select: RunOptions["select"] = (all) => all,
   ): Promise<readonly CheckOutcome[]> {
-    const all = (await this.checksOf(stage)).filter(({ startsPrograms }) => this.#options.trust || !startsPrograms)
-    const run = await this.#run(stage, files, some(all))
+    const all = await this.checksOf(stage)
+    const allowed = all.filter(({ startsPrograms }) => this.#options.trust || !startsPrograms)
+
+    const run = await this.#run(stage, files, select(allowed))
     await this.#requireOursToPass(stage, run)
     return run.checks
   }
@@ -126,14 +129,20 @@ export class SubmissionJudge {
    */
   async #requireOursToPass(stage: Stage, { checks, language }: Run): Promise<void> {
     const keyOf = ({ id }: CheckInfo): string => `${id} ${language ?? ""}`
-    const failed = checks.filter(({ failure }) => failure && doubtful.includes(failure.kind))
-    const enough = failed.every(({ failure }) => failure?.kind === "load") ? failed.slice(0, 1) : failed
-    const open = enough.filter((check) => !this.#working.has(keyOf(check)))
-    if (open.length === 0) return
-    const ours = await this.#run(stage, ourSubmission(language), open)
-    for (const check of ours.checks) if (!check.failure) this.#working.add(keyOf(check))
+    const failed = checks.filter(({ failure }) => failure && doubtfulKinds.includes(failure.kind))
+    const doesNotLoad = failed.every(({ failure }) => failure?.kind === "load")
+    const sample = doesNotLoad ? failed.slice(0, 1) : failed // one check shows whether loading works
+    const unconfirmed = sample.filter((check) => !this.#passedByOurs.has(keyOf(check)))
+    if (unconfirmed.length === 0) return
+
+    const ours = await this.#run(stage, ourSubmission(language), unconfirmed)
+    for (const check of ours.checks) {
+      if (!check.failure) this.#passedByOurs.add(keyOf(check))
+    }
+
     const wrong = ours.checks.find(({ failure }) => failure)
     if (!wrong) return
+
     const whose = language === undefined ? "our own solution" : `our own solution in ${language}`
     throw new NotGraded(`${whose} fails check ${wrong.id} on the grading machine: ${wrong.failure?.summary ?? ""}`)
   }
@@ -142,6 +151,7 @@ export class SubmissionJudge {
     const failed = (failure: Failure): Run => ({ checks: all.map((check) => ({ ...check, failure })) })
     const module = `projects/${stage.name}/index.ts`
     if (!files.has(module)) return failed({ kind: "not-written", summary: `${module} is missing` })
+
     const { on, trust } = this.#options
     let subject: Subject
     try {
@@ -150,6 +160,7 @@ export class SubmissionJudge {
       if (!hasCode(error, badPathCodes)) throw error
       return failed({ kind: "load", summary: `your files cannot be unpacked: ${messageOf(error)}` })
     }
+
     try {
       const language = languageUsed(stage, subject.tree, on)
       const claimed = languageOf(stage, subject.tree)
@@ -157,7 +168,9 @@ export class SubmissionJudge {
         return failed({ kind: "load", summary: `this project says that it is in ${claimed}, but its file is missing` })
       }
       if (claimed !== undefined && !trust) throw new NeedsTrust(claimed)
+
       const checks = await this.#test(stage, subject, runnableChecks(stage, subject.tree, all))
+
       // A project in TypeScript needs trust only if it really imports an earlier one in another language.
       const isRefused = language !== undefined && checks[0]?.failure?.at?.startsWith(`projects/${language}/`) === true
       if (isRefused && !trust) throw new NeedsTrust(language)
@@ -171,7 +184,13 @@ export class SubmissionJudge {
     const { on, seconds, memory, config, trust, private: own } = this.#options
     const readable = own.folder === "" ? [] : [own.folder, ...own.files.filter((file) => !file.startsWith(own.folder))]
     const untrusted = !trust && stage.n < 10 // projects 10 and 11 are too large to reload for every check
+
     return withCleanUp(async (after) => {
+      const hardLimitSeconds = 2 * seconds + 60 // well above `seconds`, which normally ends the run
+      const sandbox = trust
+        ? {}
+        : { cage: openCage(after, { readable, memory, seconds: hardLimitSeconds, link: linkedFor }) }
+
       const results = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {
         config: { untrusted, thoroughness: thoroughnessFor(stage, subject.tree), ...config },
         select: () => [...all, mustFail],
@@ -179,14 +198,15 @@ export class SubmissionJudge {
         maps: true,
         retries: "all",
         seconds,
-        ...(!trust && { cage: openCage(after, { readable, memory, seconds: 2 * seconds + 60, link: linkedFor }) }),
+        ...sandbox,
       })
+
       const byId = new Map(results.map((check) => [check.id, check]))
       const isForged = byId.has(mustFail.id) && !byId.get(mustFail.id)?.failure
+      if (isForged) return all.map((check) => ({ ...check, failure: suiteWasChanged }))
+
       const notRun: Failure = { kind: "hung", summary: `not run: the project had used up its ${seconds} s` }
-      return all.map((check) =>
-        isForged ? { ...check, failure: suiteWasChanged } : (byId.get(check.id) ?? { ...check, failure: notRun }),
-      )
+      return all.map((check) => byId.get(check.id) ?? { ...check, failure: notRun })
     })
   }
 }

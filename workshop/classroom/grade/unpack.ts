@@ -20,6 +20,9 @@ export interface Unpacked {
   bytes: number
 }
 
+const maxEntries = 200_000
+const maxBytes = 2 ** 30
+
 /**
  * Limits the total size, since even small archives can expand enormously and all files from tar archives are held in
  * memory.
@@ -27,7 +30,7 @@ export interface Unpacked {
 function addToTotal(unpacked: Unpacked, entries: number, bytes: number): void {
   unpacked.entries += entries
   unpacked.bytes += bytes
-  if (unpacked.entries > 200_000 || unpacked.bytes > 2 ** 30) throw new Error("it is too large")
+  if (unpacked.entries > maxEntries || unpacked.bytes > maxBytes) throw new Error("it is too large")
 }
 
 const extension = /\.(zip|tar|tgz|tar\.gz)$/i
@@ -44,19 +47,23 @@ export function openArchive(
   wanted: (path: string) => boolean,
   unpacked: Unpacked = { entries: 0, bytes: 0 },
 ): readonly SubmittedFile[] {
-  addToTotal(unpacked, 0, 0) // even listing the contents of an archive takes time
+  addToTotal(unpacked, 0, 0) // throws if earlier archives have passed the limit: even listing this one takes time
   const files = /\.zip$/i.test(file) ? listZip(file, unpacked) : listTar(file, wanted, unpacked)
   return files.filter(({ path }) => wanted(path))
 }
+
+/** Unix programs store a file's type in the top four bits of its zip attributes: see `S_IFLNK` in stat(2). */
+const symbolicLinkType = 0o12
 
 function listZip(file: string, unpacked: Unpacked): readonly SubmittedFile[] {
   const decoder = { efs: true, encode: (text: string) => Buffer.from(text), decode: decodeName }
   const zip = new AdmZip(file, { decoder })
   addToTotal(unpacked, zip.getEntryCount(), 0)
+
   const entries = zip.getEntries().filter(({ isDirectory }) => !isDirectory)
   return entries.map((entry) => {
     const { attr, size, time } = entry.header
-    const isLink = attr >>> 28 === 0o12 // see stat(2): Unix programs store the mode here
+    const isLink = attr >>> 28 === symbolicLinkType
     const path = entry.entryName.replaceAll("\\", "/") // some Windows programs write backslashes
     return { path, size, time: time.getTime(), read: isLink ? null : () => entry.getData() }
   })
@@ -71,9 +78,10 @@ const letters = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×�
  */
 function decodeName(bytes: Uint8Array): string {
   if (isUtf8(bytes)) return new TextDecoder().decode(bytes)
-  const isOld = bytes.every((byte) => byte < 0x80 + letters.length)
+
+  const isDosCodePage = bytes.every((byte) => byte < 0x80 + letters.length)
   const text = new TextDecoder("windows-1252").decode(bytes)
-  return isOld ? [...bytes].map((byte, i) => letters[byte - 0x80] ?? text[i]).join("") : text
+  return isDosCodePage ? [...bytes].map((byte, i) => letters[byte - 0x80] ?? text[i]).join("") : text
 }
 
 /** Returns the decoded name and the path of each entry. Paths are bytes, since they may not be valid UTF-8. */
@@ -84,6 +92,7 @@ export function listFolder(folder: Buffer): readonly (readonly [name: string, pa
 
 function listTar(file: string, wanted: (path: string) => boolean, unpacked: Unpacked): readonly SubmittedFile[] {
   const found: SubmittedFile[] = []
+
   list({
     file,
     sync: true,
@@ -92,18 +101,22 @@ function listTar(file: string, wanted: (path: string) => boolean, unpacked: Unpa
       const { path, size, type, mtime } = entry
       addToTotal(unpacked, 1, size)
       if (type === "Directory" || !wanted(path)) return
+
       const pieces: Buffer[] = []
       const isOrdinary = type === "File" || type === "OldFile"
       if (isOrdinary) entry.on("data", (piece) => pieces.push(piece))
       found.push({ path, size, time: mtime?.getTime() ?? 0, read: isOrdinary ? () => Buffer.concat(pieces) : null })
     },
   })
+
   return found
 }
 
 /** Unpacks an archive into a folder, without ever writing outside it. */
 export function unpackInto(folder: string, file: string): void {
-  for (const { path, read } of openArchive(file, (path) => !relative(folder, join(folder, path)).startsWith(".."))) {
+  const staysInside = (path: string): boolean => !relative(folder, join(folder, path)).startsWith("..")
+
+  for (const { path, read } of openArchive(file, staysInside)) {
     if (read !== null) writeFiles(folder, [[path, read()]])
   }
 }

@@ -26,22 +26,19 @@ export function initRepository(out: string, files: Files, address: string | unde
  * @returns the commit
  */
 export function commitVersion(kit: string, folder: string, files: Files): string {
-  const last = git(kit, [
-    "log",
-    "-1",
-    "--format=%H",
-    "--topo-order",
-    ...Object.values(messages).map((text) => `--grep=^${text}$`),
-  ])
-  // If the instructor made the first commit.
+  const byMessage = Object.values(messages).map((text) => `--grep=^${text}$`)
+  const last = git(kit, ["log", "-1", "--format=%H", "--topo-order", ...byMessage])
+
+  // No commit has one of our messages if the instructor made the first one, which is then the parent.
   const first = git(kit, ["rev-list", "--max-parents=0", "HEAD"]).split("\n").at(-1) ?? ""
+
   const tree = treeFrom(kit, (index) => addAll(kit, folder, files, { index }))
   return commitTree(kit, tree, [last === "" ? first : last], messages.later)
 }
 
 /** Git is told which files are programs, since Windows does not record that. */
 function addAll(repository: string, folder: string, files: Files, options: { readonly index?: string }): void {
-  const programs = [...files].flatMap(([path, content]) => (isProgram(content) ? [path] : []))
+  const programs = [...files].filter(([, content]) => isProgram(content)).map(([path]) => path)
   git(repository, ["--work-tree", folder, "add", "--all"], options)
   git(repository, ["--work-tree", folder, "update-index", "--chmod=+x", "--", ...programs], options)
 }

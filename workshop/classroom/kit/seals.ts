@@ -1,3 +1,4 @@
+/** Builds a kit's sealed files: the suites, solutions and Rafts that students can run but not read. */
 import { reference, type CodeSource } from "../../run/code-source.ts"
 import { join } from "node:path"
 import { transform } from "esbuild"
@@ -16,8 +17,10 @@ import { root } from "../../lib/root.ts"
 export async function sealSuites(): Promise<Files> {
   const files: Files = new Map()
   for (const stage of stages) {
-    files.set(sealedPath.suite(stage), seal({ [suiteName]: await bundleSuite(stage, [], true) }))
+    const suite = await bundleSuite(stage, [], true)
+    files.set(sealedPath.suite(stage), seal({ [suiteName]: suite }))
   }
+
   return files.set(sealedPath.rafts, seal(await raftTexts()))
 }
 
@@ -38,22 +41,28 @@ async function referenceTexts(stage: Stage): Promise<Texts> {
   return texts
 }
 
+async function linkMinified(source: CodeSource, entry: EntryName): Promise<string> {
+  const text = await linkedText(source, entry) // usually cached, since the suites use the same Rafts
+  const { code } = await transform(text, { ...minified, format: "cjs", target: bundleDefaults.target })
+  return code
+}
+
 async function raftTexts(): Promise<Texts> {
   const texts: Record<string, string> = {}
-  // Most of these Rafts are already cached, since the suites use the same ones.
-  const link = async (source: CodeSource, entry: EntryName): Promise<string> =>
-    (await transform(await linkedText(source, entry), { ...minified, format: "cjs", target: bundleDefaults.target }))
-      .code
-  for (const entry of allEntries) texts[entry] = await link(reference, entry)
+  for (const entry of allEntries) texts[entry] = await linkMinified(reference, entry)
+
   // Of project 11's many bugs, a kit needs only those that the lab lists.
   const forLab = loadMutants(fullStage).bugs.filter(({ unsafe }) => unsafe !== undefined)
-  for (const { stage, bugs, variants } of [...raftMutants(), { stage: fullStage, bugs: forLab, variants: [] }]) {
+  const projects = [...raftMutants(), { stage: fullStage, bugs: forLab, variants: [] }]
+
+  for (const { stage, bugs, variants } of projects) {
     for (const mutant of [...bugs, ...variants]) {
-      texts[mutantName(stage, mutant)] = await link(codeSourceOf(stage, mutant), entryFor(stage))
+      texts[mutantName(stage, mutant)] = await linkMinified(codeSourceOf(stage, mutant), entryFor(stage))
     }
     // The edits are already applied in the linked Rafts.
     texts[stage.name] = JSON.stringify({ bugs, variants }, (key, value: unknown) => (key === "edit" ? [] : value))
   }
-  for (const { name, source } of mixtures()) texts[name] = await link(source, "raft")
+
+  for (const { name, source } of mixtures()) texts[name] = await linkMinified(source, "raft")
   return texts
 }

@@ -1,6 +1,6 @@
 /**
- * A kit takes `projects/` from the recorded skeletons, since an instructor's own work may be in that folder: see ADR
- * 39.
+ * Checks that a kit would be up to date. It takes `projects/` from the recorded skeletons, since an instructor's own
+ * work may be in that folder: see ADR 39.
  */
 import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
 import { readSkeletons, stubsIn, unrecorded } from "../../course/skeletons.ts"
@@ -18,12 +18,16 @@ const formatLines = (paths: readonly string[]): string => paths.map((path) => `\
  * @throws UsageError if a kit would lack a correction, or have a solution in place of a skeleton
  */
 export function requireRecorded(ignoresChanges: boolean): string | undefined {
-  const solved = stages.filter((stage) => stubsIn(Object.values(readSkeletons(folder("projects", stage))).join()) === 0)
+  const solved = stages.filter((stage) => {
+    const skeletons = Object.values(readSkeletons(folder("projects", stage)))
+    return stubsIn(skeletons.join()) === 0
+  })
   if (solved.length > 0) {
     throw new UsageError(
       `the recorded skeleton of project ${formatList(solved)} leaves nothing to write, so it seems to be a solution. Restore an earlier workshop/lib/skeletons.txt with git`,
     )
   }
+
   const { corrections, work } = unrecorded(root)
   if (corrections.length > 0 && !ignoresChanges) {
     throw new UsageError(`these files have changed, but students would get the old ones:${formatLines(corrections)}
@@ -32,6 +36,7 @@ For only some, run: npm run skeletons FILE …
 Then commit workshop/lib/skeletons.txt, and run this command again.
 To leave out the changes that remain, such as your own work, add --ignore-changes`)
   }
+
   if (corrections.length + work.length === 0) return undefined
   const why = corrections.length === 0 ? "seem to be your own work, so students do not get them" : "are left out"
   return `Your changes to these files ${why}:${formatLines([...corrections, ...work])}

@@ -1,3 +1,4 @@
+/** Builds the slides: a reveal.js page for each Markdown deck in `docs/teach/days/slides/`. */
 import { readdirSync, readFileSync } from "node:fs"
 import { basename, join, posix } from "node:path"
 import { build } from "esbuild"
@@ -30,6 +31,7 @@ export async function slideFiles(
     const text = linkToPages(readFileSync(join(decks, `${name}.md`), "utf8"), pageOf)
     files.set(`slides/${name}.html`, toPage(name, hasNotes ? text : withoutNotes(text)))
   }
+
   const { outputFiles } = await build({
     entryPoints: ["slides-page.ts", "slides.css"].map((file) => join(page, file)),
     outdir: "slides",
@@ -42,23 +44,24 @@ export async function slideFiles(
     write: false,
   })
   for (const { path, contents } of outputFiles) files.set(`slides/${basename(path)}`, contents)
+
   return files
 }
 
 /** Returns the Markdown name of the site's page for a file in the repository. */
 type PageOf = (path: string) => string | undefined
 
+/** Captures a link's label, its Markdown file and its anchor. */
+const linkToDocument = /\[([^[\]]*)\]\(([\w./-]+\.md)(#[\w-]*)?\)/g
+
 /**
  * Points links to documents at the site's pages. Where the slides are shown without the site, only the text remains.
  */
 function linkToPages(text: string, pageOf: PageOf): string {
-  return text.replace(
-    /\[([^[\]]*)\]\(([\w./-]+\.md)(#[\w-]*)?\)/g,
-    (_, label: string, file: string, anchor: string | undefined) => {
-      const page = pageOf(posix.join("docs/teach/days/slides", file))
-      return page === undefined ? label : `[${label}](../${page.replace(/\.md$/, ".html")}${anchor ?? ""})`
-    },
-  )
+  return text.replace(linkToDocument, (_, label: string, file: string, anchor: string | undefined) => {
+    const page = pageOf(posix.join("docs/teach/days/slides", file))
+    return page === undefined ? label : `[${label}](../${page.replace(/\.md$/, ".html")}${anchor ?? ""})`
+  })
 }
 
 const withoutNotes = (text: string): string =>
@@ -67,36 +70,50 @@ const withoutNotes = (text: string): string =>
     .map((slide) => slide.replace(/^Note:[^]*/m, ""))
     .join("\n---\n")
 
-/** The room for a picture beside a slide's text, in pixels, and the most that it is enlarged. */
+/** The room for a picture beside a slide's text, in pixels. */
 const roomWidth = 780
 const roomHeight = 520
-const largest = 1.75
+
+const scales = { handout: 0.8, flat: 1.5, max: 1.75 }
+
+/** Captures a picture's description, and its path below `docs/`. */
+const coursePicture = /!\[(.*)\]\((?:\.\.\/){3}(.*)\)/g
+const paragraphOfPictures = /^(?:!\[.*\]\(\.\.\/\.\.\/.*\)\n)+/gm
 
 /** Shows a paragraph of the course's pictures one after another, in the same place and at the same scale. */
-function stack(paragraph: string, isSheet: boolean): string {
-  const pictures = [...paragraph.matchAll(/!\[(.*)\]\((?:\.\.\/){3}(.*)\)/g)].map(([, alt = "", path = ""]) => {
+function stackPictures(paragraph: string, isHandout: boolean): string {
+  const pictures = [...paragraph.matchAll(coursePicture)].map(([, alt = "", path = ""]) => {
     const picture = inlinePicture(readFileSync(join(docs, path), "utf8"), alt)
     const [, width, height] = /viewBox="0 0 (\d+) (\d+)"/.exec(picture) ?? []
     return { picture, width: Number(width), height: Number(height) }
   })
+
   const isFlat = pictures.every(({ width, height }) => height < width / 3) // leaves room for text below it
-  const fits = pictures.flatMap(({ width, height }) => [roomWidth / width, roomHeight / height])
-  const scale = isSheet ? 0.8 : isFlat ? 1.5 : Math.min(largest, ...fits)
+  const fittingScales = pictures.flatMap(({ width, height }) => [roomWidth / width, roomHeight / height])
+  const scaleOnScreen = isFlat ? scales.flat : Math.min(scales.max, ...fittingScales)
+  const scale = isHandout ? scales.handout : scaleOnScreen
+
   const images = pictures.map(({ picture, width }, i) => {
     return `<div style="width:${Math.round(width * scale)}px" ${stepAttributes(i, pictures.length)}>${picture}</div>`
   })
-  return `<div class="pictures ${isSheet || isFlat ? "" : "beside"}">${images.join("")}</div>\n`
+  return `<div class="pictures ${isHandout || isFlat ? "" : "beside"}">${images.join("")}</div>\n`
 }
 
 /** Wraps the text in a reveal.js page, where the Markdown plugin renders it. */
 function toPage(name: string, text: string): string {
   const title = /^# (.*)$/m.exec(text)?.[1] ?? name
-  const isSheet = name === "handouts"
-  const markdown = text.replace(/^(?:!\[.*\]\(\.\.\/\.\.\/.*\)\n)+/gm, (paragraph) => stack(paragraph, isSheet))
+  const isHandout = name === "handouts"
+  const markdown = text.replace(paragraphOfPictures, (paragraph) => stackPictures(paragraph, isHandout))
+
   const source = html`<textarea data-template>${markdown}</textarea>`
   const body = html`<div class="reveal">
       <div class="slides"><section data-markdown data-separator-notes="^Note:">${source}</section></div>
     </div>
     <script src="slides-page.js"></script>`
-  return formatDocument(title, html`<link rel="stylesheet" href="slides.css" />`, body, isSheet ? "sheets" : "screens")
+  return formatDocument(
+    title,
+    html`<link rel="stylesheet" href="slides.css" />`,
+    body,
+    isHandout ? "sheets" : "screens",
+  )
 }

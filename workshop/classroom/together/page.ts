@@ -5,18 +5,21 @@ import { html } from "../../web/markup.ts"
 
 export interface Cluster extends Pick<Outcome, "verdict"> {
   readonly title: string
-  /** Whose n1, n2 and so on are: a student's, or `null` for ours. */
+  /** The owner of each server, from n1 on: a student's name, or `null` for our solution. */
   readonly owners: readonly (string | null)[]
 }
 
-export const resultOf = ({ verdict }: Cluster): "pass" | "todo" | "fail" =>
-  verdict === null ? "pass" : verdict === "not started" ? "todo" : "fail"
+export function resultOf({ verdict }: Cluster): "pass" | "todo" | "fail" {
+  if (verdict === null) return "pass"
+  return verdict === "not started" ? "todo" : "fail"
+}
 
 /** `n1 and n2 both led` becomes `ann's n1 and our n2 both led`. */
 function withOwners(text: string, { owners }: Cluster): string {
   return text.replace(/\bn(\d)\b/g, (id, n: string) => {
     const owner = owners[Number(n) - 1]
-    return owner === undefined ? id : `${owner === null ? "our" : `${owner}'s`} ${id}`
+    if (owner === undefined) return id
+    return owner === null ? `our ${id}` : `${owner}'s ${id}`
   })
 }
 
@@ -27,25 +30,32 @@ export function describeVerdict(cluster: Cluster): string {
 }
 
 /** Each result has a mark as well as a colour. The hues are those of the other pages. */
-const looks = { pass: ["✔", "--hue:130"], fail: ["✘", "--hue:0"], todo: ["·", ""] } as const
+const styles = {
+  pass: { sign: "✔", colour: "--hue:130" },
+  fail: { sign: "✘", colour: "--hue:0" },
+  todo: { sign: "·", colour: "" },
+}
 
 export function formatTogetherPage(clusters: readonly Cluster[]): string {
   const rows = clusters.map((cluster) => {
-    const [sign, colour] = looks[resultOf(cluster)]
+    const { sign, colour } = styles[resultOf(cluster)]
     return html`<tr>
       <th>${cluster.title}</th>
       <td style="${colour}">${sign} ${describeVerdict(cluster)}</td>
     </tr>`
   })
+
   const stories = clusters.flatMap((cluster) => {
     const { verdict, owners } = cluster
     if (typeof verdict !== "object" || verdict === null) return []
+
     const servers = withOwners(owners.map((_, i) => `n${i + 1}`).join(", "), cluster)
     return [
       html`<h2>${servers}</h2>
         <pre>${verdict.story}</pre>`,
     ]
   })
+
   return formatPage(
     "The class's cluster",
     html`<table class="wall sentences">

@@ -25,6 +25,8 @@ const lastStage = parseStage("7")
 /** The limits for one search: CPU time in seconds, memory in MiB. */
 const limits = { seconds: 60, memory: 1024 }
 
+const maxOutputBytes = 2 ** 26
+
 /** The maximum cluster size. More servers make the search slower. */
 const maxServers = 9
 
@@ -39,10 +41,12 @@ export async function tryTogether(
 ): Promise<{ readonly members: readonly string[]; readonly verdict: Outcome["verdict"] }> {
   return await withCleanUp(async (after) => {
     after(await limitBundler())
+
     const folder = makeTree("together")
     const program = join(folder, "trial.mjs")
     const { outputFiles } = await bundleText(reference, 'import "./workshop/classroom/together/trial.ts"', {})
     writeFileSync(program, outputFiles[0]?.text ?? "")
+
     const passed: { student: string; module: string }[] = []
     for (const [i, submission] of withoutPartners(submissions).entries()) {
       const student = describeAuthors(submission, submissions)
@@ -51,6 +55,7 @@ export async function tryTogether(
       onOutcome({ student, verdict })
       if (module !== null && verdict === null) passed.push({ student, module })
     }
+
     const members = passed.slice(0, maxServers)
     const modules = members.map(({ module }) => module)
     const verdict = members.length < 2 ? null : await runTrial(program, { modules, schedules })
@@ -58,7 +63,7 @@ export async function tryTogether(
   })
 }
 
-/** A pair has one server. */
+/** Keeps one submission of each group of partners, since they share a server. */
 const withoutPartners = (all: readonly Submission[]): readonly Submission[] =>
   all.filter(
     ({ folder, partners = [] }, i) => partners.length === 0 || all.findIndex((each) => each.folder === folder) === i,
@@ -68,6 +73,7 @@ const withoutPartners = (all: readonly Submission[]): readonly Submission[] =>
 function describeAuthors(submission: Submission, all: readonly Submission[]): string {
   const { folder, partners = [] } = submission
   const authors = partners.length === 0 ? [submission] : all.filter((each) => each.folder === folder)
+
   const names = authors.map((author) => {
     const namesakes = all.filter(({ student }) => student === author.student)
     return namesakes.length === 1 ? author.student : `${author.student} ${namesakes.indexOf(author) + 1}`
@@ -81,9 +87,11 @@ async function bundleRaft(
   folder: string,
 ): Promise<{ readonly module: string | null; readonly problem?: "not started" | "does not load" }> {
   const { files } = readSubmission(submission, parseStages("3-7"))
+
   return await withCleanUp(async (after) => {
     const subject = layOut("a submission", lastStage, files)
     after(() => removeTree(subject.tree))
+
     if (!isStarted(lastStage, subject.tree)) return { module: null, problem: "not started" } as const
     return await bundleProject(lastStage, codeSourceForTool(subject, lastStage, undefined), folder, { isFenced: true })
   }).catch(() => ({ module: null, problem: "does not load" }) as const)
@@ -93,9 +101,11 @@ function runTrial(program: string, trial: Trial): Promise<Outcome["verdict"]> {
   return withCleanUp(async (after) => {
     const cage = openCage(after, { readable: [dirname(program)], ...limits })
     const [command, args] = cagedCommand(cage, ["--no-warnings", program, JSON.stringify(trial)])
-    const options = { cwd: cage.folder, env: environment(cage), maxBuffer: 2 ** 26 }
+    const options = { cwd: cage.folder, env: environment(cage), maxBuffer: maxOutputBytes }
     const { stdout } = await promisify(execFile)(command, args, options)
+
     // A submission may have printed something first.
-    return JSON.parse(stdout.trimEnd().split("\n").at(-1) ?? "") as Verdict
+    const lastLine = stdout.trimEnd().split("\n").at(-1) ?? ""
+    return JSON.parse(lastLine) as Verdict
   }).catch(() => "does not finish" as const)
 }

@@ -1,3 +1,7 @@
+/**
+ * A program that searches a cluster of students' servers for a violation. It runs in the sandbox and prints its verdict
+ * as JSON.
+ */
 import { writeSync } from "node:fs"
 import process from "node:process"
 import { initialNode } from "#03-planning"
@@ -6,8 +10,6 @@ import * as testing from "#08-testing"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { mixRafts, withFrozenInput } from "../../raft/link/wrap-raft.ts"
 import { lockDown } from "../../run/cage/lockdown.ts"
-
-/** A program that searches a cluster of students' servers for a violation. It runs in a cage and prints a `Verdict`. */
 
 export interface Trial {
   /** For each server, the bundle of a student's project 7, or `null` for the reference solution. */
@@ -18,15 +20,27 @@ export interface Trial {
 /** A violation and the shortest schedule that leads to it, or `null`. */
 export type Verdict = { readonly property: string; readonly what: string; readonly story: string } | null
 
-const { modules, schedules } = JSON.parse(process.argv[2] ?? "") as Trial
 const ours: Raft = { initialNode, step }
+
+async function loadRaft(path: string | null): Promise<Raft> {
+  const { step }: Raft = path === null ? ours : await import(path)
+  return withFrozenInput({ initialNode, step })
+}
+
+function findViolation(rafts: readonly Raft[], schedules: number): Verdict {
+  const raft = mixRafts((id) => rafts[Number(id.slice("n".length)) - 1] ?? ours)
+  const { found } = testing.search({ raft, servers: rafts.length, seed: 1, schedules })
+  if (!found) return null
+
+  const shortest = testing.shrink(raft, found.schedule)
+  const { violation } = testing.replay(raft, shortest)
+  return violation && { ...violation, story: testing.explain(raft, shortest) }
+}
+
+const { modules, schedules } = JSON.parse(process.argv[2] ?? "") as Trial
 lockDown(process.cwd())
-const loaded = await Promise.all(modules.map(async (path) => (path === null ? ours : ((await import(path)) as Raft))))
-const rafts = loaded.map(({ step }) => withFrozenInput({ initialNode, step }))
-const raft = mixRafts((id) => rafts[Number(id.slice(1)) - 1] ?? ours)
-const { found } = testing.search({ raft, servers: rafts.length, seed: 1, schedules })
-const shortest = found && testing.shrink(raft, found.schedule)
-const violation = shortest && testing.replay(raft, shortest).violation
-const verdict: Verdict = shortest && violation && { ...violation, story: testing.explain(raft, shortest) }
+
+const rafts = await Promise.all(modules.map(loadRaft))
+const verdict = findViolation(rafts, schedules)
 writeSync(1, `\n${JSON.stringify(verdict)}\n`)
 process.exit()

@@ -3,7 +3,10 @@ import Markdown from "reveal.js/plugin/markdown"
 import Notes from "reveal.js/plugin/notes"
 import { drawFigures } from "./figures.ts"
 
-const isSheet = document.documentElement.classList.contains("sheets") // printed on A4
+const isHandout = document.documentElement.classList.contains("sheets") // printed on A4
+
+/** In pixels: an A4 page, or a screen of 16 by 9. */
+const size = isHandout ? { width: 794, height: 1123 } : { width: 1280, height: 720 }
 
 /** Our additions to Markdown. This plugin runs after Markdown is parsed and before slides are shown. */
 const extensions: RevealPlugin = {
@@ -11,11 +14,14 @@ const extensions: RevealPlugin = {
   init: () => {
     const slides = document.querySelector(".slides")
     if (!slides) return
+
     drawFigures(slides)
     for (const slide of slides.querySelectorAll<HTMLElement>("section")) {
       showScene(slide)
+
       const notes = slide.querySelector("aside.notes")
       if (!notes) continue
+
       // "Note: 5 min." is the planned time, used by the timer in the speaker view.
       const minutes = /^\s*(\d+) min/.exec(notes.textContent)?.[1]
       slide.dataset.timing = String(60 * Number(minutes ?? 0))
@@ -42,6 +48,7 @@ const command = /^\$ ((?:\\\n|'[^']*'|.)*)/gm
 /** Adds a copy button to each command in the speaker view, which receives the notes as HTML. */
 function addCopyButtons(code: Element): void {
   code.setAttribute("style", "white-space: pre-wrap") // wrap long commands
+
   const copy = "navigator.clipboard.writeText(this.value); this.textContent = 'copied'"
   code.innerHTML = code.innerHTML.replace(command, (line, text: string) => {
     return `<button value="${text.replaceAll('"', "&quot;")}" onclick="${copy}">copy</button> ${line}`
@@ -50,15 +57,14 @@ function addCopyButtons(code: Element): void {
 
 void new Reveal({
   plugins: [Markdown, extensions, Notes],
-  width: isSheet ? 794 : 1280,
-  height: isSheet ? 1123 : 720,
+  ...size,
   margin: 0,
   center: false,
   hash: true,
-  controls: !isSheet,
+  controls: !isHandout,
   controlsTutorial: false,
-  slideNumber: !isSheet && "c/t",
-  progress: !isSheet,
+  slideNumber: !isHandout && "c/t",
+  progress: !isHandout,
   transition: "none",
   defaultTiming: 120,
 }).initialize()
