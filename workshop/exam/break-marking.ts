@@ -21,6 +21,7 @@ export function markBreak(question: BreakQuestion, answer: string, rafts: ExamRa
   const written = readMoves(answer)
   const marked = markMoves(question, written, rafts)
   if (written.isPlain || marked.points === pointsFor.break || marked.slips.length > 0) return marked
+
   return { ...marked, slips: [describeDoubt(answer, formatMoves(written.moves) || "no move")] }
 }
 
@@ -35,10 +36,12 @@ function markMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves,
   if (!wins(puzzle, start, parseMoves(question.solution))) {
     throw new Error("the key's own answer does not win: the papers were made by another version of the workshop")
   }
+
   const all = playUntilDecided(puzzle, start, moves.slice(0, unreadable?.at))
   const remarks = all.map((played) => ({ move: formatMove(played.move), text: describeMove(played, flaw, rafts) }))
   const legal = all.filter(({ failure }) => failure === null)
   const end = legal.at(-1)?.after ?? start
+
   const harm = harmIn(end, flaw.goal)
   const { limit = Infinity } = question
   if (harm && legal.length > limit) {
@@ -47,26 +50,35 @@ function markMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves,
   }
   if (harm) return { points: pointsFor.break, remarks: [...remarks, { text: `Right. ${harm.sentence}` }], slips: [] }
 
-  const par = flaw.plan.length
-  const rest = legal.length === 0 ? undefined : solve(puzzle, end, { depth: par - 1 })
-  const points = rest?.kind === "win" ? par - rest.moves.length : 0
+  const shortestWin = flaw.plan.length
+  const rest = legal.length === 0 ? undefined : solve(puzzle, end, { depth: shortestWin - 1 })
+  const points = rest?.kind === "win" ? shortestWin - rest.moves.length : 0
+
   const failed = all.length > legal.length ? remarks.at(-1) : undefined
-  const stop = failed
+  const stopReason = failed
     ? `Move ${all.length}, “${failed.move}”, cannot be made.`
     : unreadable && `Move ${all.length + 1}, “${unreadable.text}”, is not on the sheet of moves.`
-  const outcome = stop ?? (moves.length === 0 ? "No answer." : "These moves do not reach the goal.")
-  const nearness =
-    points === 0
-      ? `${stop ? "Before that, you were" : "You are"} no nearer to the goal than at the start.`
-      : `${stop ? "Before that, the goal was" : "It is"} ${count(par - points, "move")} away; at the start, it was ${par}.`
+
+  let outcome = stopReason ?? (moves.length === 0 ? "No answer." : "These moves do not reach the goal.")
+  if (legal.length > 0) outcome += ` ${describeNearness(points, shortestWin, stopReason !== null)}`
+
+  const marked = { points, remarks: [...remarks, { text: outcome }], slips: [] }
+  if (stopReason === null) return marked
+
   const advice = failed ? describeRepair(puzzle, start, moves, legal.length) : describeIfWins(puzzle, start, moves)
-  const length =
-    advice && moves.length > limit ? `As written, it has ${moves.length} moves, and the limit is ${limit}.` : undefined
-  return {
-    points,
-    remarks: [...remarks, { text: legal.length === 0 ? outcome : `${outcome} ${nearness}` }],
-    slips: stop ? [[stop, failed?.text, advice, length].filter((each) => each !== undefined).join(" ")] : [],
+  const slip = [stopReason, failed?.text, advice].filter((sentence) => sentence !== undefined)
+  if (advice && moves.length > limit) slip.push(`As written, it has ${moves.length} moves, and the limit is ${limit}.`)
+  return { ...marked, slips: [slip.join(" ")] }
+}
+
+/** @param wasStopped  whether marking stopped at a move that cannot be made or read */
+function describeNearness(movesGained: number, shortestWin: number, wasStopped: boolean): string {
+  if (movesGained === 0) {
+    return `${wasStopped ? "Before that, you were" : "You are"} no nearer to the goal than at the start.`
   }
+
+  const distance = count(shortestWin - movesGained, "move")
+  return `${wasStopped ? "Before that, the goal was" : "It is"} ${distance} away; at the start, it was ${shortestWin}.`
 }
 
 function describeMove(played: Played, { goal }: Flaw, { real }: ExamRafts): string {
@@ -74,13 +86,17 @@ function describeMove(played: Played, { goal }: Flaw, { real }: ExamRafts): stri
   return [...sentencesIn(story).map(({ text }) => text), ...describeKept(played)].join(" ")
 }
 
-/** The game tells only what changes, and a follower that should replace an entry may change nothing. */
+/**
+ * Mentions conflicting entries that a follower has kept. The game's own story omits them, since it tells only changes.
+ */
 function describeKept({ move, after, failure }: Played): readonly string[] {
   if (move.kind !== "copy" || failure) return []
+
   const leader = nodeIn(after, move.server)
   const follower = nodeIn(after, move.other)
   const kept = follower.log.entries.filter(({ term }, i) => term !== (leader.log.entries[i]?.term ?? term))
   if (leader.role !== "leader" || kept.length === 0) return []
+
   return [`${follower.id} has confirmed ${leader.id}'s log, but keeps its own ${entryNames(kept)}.`]
 }
 
@@ -95,6 +111,7 @@ function describeRepair(puzzle: Puzzle, start: Position, moves: readonly Move[],
   const without = describeIfWins(puzzle, start, moves.toSpliced(at, 1))
   const move = moves[at]
   if (without !== undefined || !move) return without
+
   const similar = serversIn(move).flatMap((id) =>
     serverIds.flatMap((other) => parseMoves(formatMove(move).replace(id, other))),
   )

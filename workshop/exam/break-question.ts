@@ -18,21 +18,26 @@ import type { ExamRafts } from "./rafts.ts"
 export function puzzleOf(flaw: Flaw, rafts: ExamRafts): Puzzle {
   return {
     raft: rafts.withFlaw(flaw),
-    movesIn: flaw.goal === "two leaders" ? towardsTwoLeaders : towardsLostWrite,
+    movesIn: flaw.goal === "two leaders" ? movesTowardsTwoLeaders : movesTowardsLostWrite,
     isWon: (position) => harmIn(position, flaw.goal) !== null,
   }
 }
 
-// A search spends most of its time on the last moves, and few of those can lead to a win. These two leave out the
-// others.
+// A search spends most of its time on the last moves, and few of those can lead to a win. The next two functions return
+// only the moves that can.
 
 /** `elect` always takes a new term, so the second leader must collect its votes one by one. The first is its own. */
-function towardsTwoLeaders(position: Position, left: number): readonly Move[] {
-  const missing = Math.min(
-    ...position.nodes.map((node) => majorityOf(node) - (node.role === "candidate" ? node.votesGranted.length : 0)),
+function movesTowardsTwoLeaders(position: Position, movesLeft: number): readonly Move[] {
+  const votesMissing = position.nodes.map(
+    (node) => majorityOf(node) - (node.role === "candidate" ? node.votesGranted.length : 0),
   )
-  if (left < missing) return []
-  return offeredMoves(position, left === missing ? ["timeout", "ask"] : ["elect", "copy", "restart", "timeout", "ask"])
+  const missing = Math.min(...votesMissing)
+
+  if (movesLeft < missing) return []
+  return offeredMoves(
+    position,
+    movesLeft === missing ? ["timeout", "ask"] : ["elect", "copy", "restart", "timeout", "ask"],
+  )
 }
 
 /**
@@ -40,17 +45,20 @@ function towardsTwoLeaders(position: Position, left: number): readonly Move[] {
  * election just before it is never needed: the two can be swapped, or a restart does as well. Nor is an election in
  * single steps, or a follower's restart.
  */
-function towardsLostWrite(position: Position, left: number): readonly Move[] {
+function movesTowardsLostWrite(position: Position, movesLeft: number): readonly Move[] {
   const leaders = leadersIn(position).map(({ id }) => id)
   const lacking = position.nodes.filter((node) => position.saved.some((write) => !has(node, write))).map(({ id }) => id)
-  const mayElect = left > 2 || lacking.length > 0
-  return offeredMoves(position, [...(mayElect ? (["elect"] as const) : []), "write", "copy", "restart"]).filter(
-    (move) => {
-      if (move.kind === "elect") return left > 2 || lacking.includes(move.server)
-      if (move.kind === "restart") return left > 1 && leaders.includes(move.server)
-      return left > 1 || leaders.length > 1
-    },
+  const mayElect = movesLeft > 2 || lacking.length > 0
+
+  const offered = offeredMoves(
+    position,
+    mayElect ? ["elect", "write", "copy", "restart"] : ["write", "copy", "restart"],
   )
+  return offered.filter((move) => {
+    if (move.kind === "elect") return movesLeft > 2 || lacking.includes(move.server)
+    if (move.kind === "restart") return movesLeft > 1 && leaders.includes(move.server)
+    return movesLeft > 1 || leaders.length > 1
+  })
 }
 
 /** The position on the paper. */
@@ -61,11 +69,13 @@ export function positionOn({ flaw, start }: BreakQuestion, rafts: ExamRafts): Po
 /** Plays moves until they win, or one fails. */
 export function playUntilDecided({ raft, isWon }: Puzzle, start: Position, moves: readonly Move[]): readonly Played[] {
   const all: Played[] = []
+
   for (const move of moves) {
     const played = play(raft, all.at(-1)?.after ?? start, move)
     all.push(played)
     if (played.failure || isWon(played.after)) break
   }
+
   return all
 }
 
@@ -75,8 +85,8 @@ export function wins(puzzle: Puzzle, start: Position, moves: readonly Move[]): b
 }
 
 /**
- * Enough for a needless write and copy, but not for making all logs equal, after which the same moves win on every
- * paper.
+ * How many moves an answer may have beyond the shortest win. That is enough for a needless write and copy, but not for
+ * making all logs equal, after which the same moves win on every paper.
  */
 const spareMoves = 2
 
@@ -92,23 +102,32 @@ export function makeBreakQuestion(
 ): BreakQuestion {
   const { plan } = flaw
   const puzzle = puzzleOf(flaw, rafts)
+
   const byPlan: Puzzle = {
     ...puzzle,
-    movesIn: (position, left) => puzzle.movesIn(position, left).filter(({ kind }) => kind === plan.at(-left)),
+    movesIn: (position, movesLeft) =>
+      puzzle.movesIn(position, movesLeft).filter(({ kind }) => kind === plan.at(-movesLeft)),
   }
+
   const others = neighbours.map((each) => ({ start: positionOn(each, rafts), moves: parseMoves(each.solution) }))
+
   for (;;) {
     const history = randomHistory(rafts.real, flaw.opening, random)
     if (!history || !hasDifferentLogs(history.position)) continue
+
     const question = { kind: "break", flaw: flaw.id, start: formatMoves(history.moves), solution: "" } as const
     const start = positionOn(question, rafts)
+
     // The flaw must not have left its mark on the logs already.
     if (!isSame(logsIn(start), logsIn(history.position)) || !isSame(start.saved, history.position.saved)) continue
     if (others.some(({ moves }) => wins(puzzle, start, moves))) continue
+
     const found = solve(byPlan, start, { depth: plan.length })
     if (found.kind !== "win" || isEasyToGuess(puzzle, start, found.moves)) continue
     if (others.some((other) => wins(puzzle, other.start, found.moves))) continue
-    if (solve(puzzle, start, { depth: plan.length - 1 }).kind === "none") {
+
+    const isShortest = solve(puzzle, start, { depth: plan.length - 1 }).kind === "none"
+    if (isShortest) {
       return { ...question, solution: formatMoves(found.moves), limit: plan.length + spareMoves }
     }
   }
@@ -116,7 +135,9 @@ export function makeBreakQuestion(
 
 const logsIn = ({ nodes }: Position): readonly string[] => nodes.map(({ log }) => JSON.stringify(log))
 
-const hasDifferentLogs = (position: Position): boolean => new Set(logsIn(position)).size >= 3
+const minDistinctLogs = 3
+
+const hasDifferentLogs = (position: Position): boolean => new Set(logsIn(position)).size >= minDistinctLogs
 
 /**
  * A student who knows the plan, but picks the servers blindly or copies them from a neighbour, must fail nine times out

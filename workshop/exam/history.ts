@@ -1,4 +1,6 @@
-/** Random play on correct Raft. Every position of a Raft to break comes from it, so each one can really occur. */
+/**
+ * Plays random moves on a correct Raft. The positions in "Break this Raft" are made this way, so each can really occur.
+ */
 import type { Random } from "../lib/random.ts"
 import { toolOf, type Move, type Tool } from "../game/moves.ts"
 import { offeredMoves } from "../game/offers.ts"
@@ -10,6 +12,12 @@ export const serverIds: readonly string[] = ["n1", "n2", "n3", "n4", "n5"]
 
 /** The most entries that a history leaves in a log. */
 const longestLog = 4
+
+const minMoves = 10
+const maxExtraMoves = 14
+
+/** The more often a kind of move is listed, the more often it is drawn. */
+const weightedTools: readonly Tool[] = ["elect", "elect", "write", "write", "write", "copy", "copy", "copy", "restart"]
 
 interface History {
   readonly moves: readonly Move[]
@@ -23,16 +31,27 @@ interface History {
  */
 export function randomHistory(raft: GameRaft, opening: readonly Tool[], random: Random): History | null {
   let history: History = { moves: [], position: newPosition(raft, serverIds.length) }
-  for (let left = 10 + random.next() * 14; left > 0; left--) {
-    const tool = random.pick(["elect", "elect", "write", "write", "write", "copy", "copy", "copy", "restart"] as const)
-    const isUseful = (move: Move): boolean =>
-      move.kind !== "write" || nodeIn(history.position, move.server).log.entries.length < longestLog
+
+  const isUseful = (move: Move): boolean =>
+    move.kind !== "write" || nodeIn(history.position, move.server).log.entries.length < longestLog
+
+  const length = minMoves + random.next() * maxExtraMoves
+  for (let i = 0; i < length; i++) {
+    const tool = random.pick(weightedTools)
     history = withRandomMove(raft, history, tool, random, isUseful) ?? history
   }
+
   for (const { id } of history.position.nodes) {
     history = withMove(raft, history, { kind: "restart", server: id }) ?? history
   }
-  return opening.reduce<History | null>((before, tool) => before && withRandomMove(raft, before, tool, random), history)
+
+  for (const tool of opening) {
+    const longer = withRandomMove(raft, history, tool, random)
+    if (!longer) return null
+    history = longer
+  }
+
+  return history
 }
 
 /** @returns `null` if no move of that kind is possible */

@@ -10,7 +10,7 @@ export function markLogs({ logs }: LogsQuestion, winners: string, safe: string):
     markList("a", winners, {
       all: serverIds,
       right: winnersIn(logs),
-      namesIn: (word) => (/^(n?\d)+$/.test(word) ? (word.match(/\d/g) ?? []).map((digit) => `n${digit}`) : [word]),
+      namesIn: serversInWord,
       describe: (id) => describeChances(logs, id),
     }),
     markList("b", safe, {
@@ -21,6 +21,7 @@ export function markLogs({ logs }: LogsQuestion, winners: string, safe: string):
       describe: (name) => describeFate(logs, name),
     }),
   ]
+
   return {
     points: parts.reduce((sum, { points }) => sum + (points ?? 0), 0),
     remarks: parts.flatMap(({ remarks }) => remarks),
@@ -28,7 +29,16 @@ export function markLogs({ logs }: LogsQuestion, winners: string, safe: string):
   }
 }
 
-interface List {
+/** Servers may be written without spaces or without the letter: "n1n3" and "13" both name n1 and n3. */
+function serversInWord(word: string): readonly string[] {
+  if (!/^(n?\d)+$/.test(word)) return [word]
+
+  const digits = word.match(/\d/g) ?? []
+  return digits.map((digit) => `n${digit}`)
+}
+
+/** The key for an answer that is a list of names. */
+interface ListKey {
   readonly all: readonly string[]
   readonly right: readonly string[]
   readonly namesIn: (word: string) => readonly string[]
@@ -40,7 +50,12 @@ interface List {
 const plainList = /^[([{]?[\p{L}\p{N}\s,;&]*[)\]}]?\.?$/u
 
 /** The right list earns half of the question's points. One with a single name too many or too few earns one point. */
-function markList(part: string, answer: string, { all, right, namesIn, describe }: List): Marked {
+function pointsForList(mistakes: number, named: readonly string[]): number {
+  if (mistakes === 0) return pointsFor.logs / 2
+  return mistakes === 1 && named.length > 0 ? 1 : 0
+}
+
+function markList(part: string, answer: string, { all, right, namesIn, describe }: ListKey): Marked {
   const text = withoutRemarks(answer).toLowerCase().trim()
   const words = text.match(/[\p{L}\p{N}]+/gu) ?? []
   const named = words.filter((word) => !/^(and|only|none|nobody|nothing)$/.test(word)).flatMap(namesIn)
@@ -48,12 +63,15 @@ function markList(part: string, answer: string, { all, right, namesIn, describe 
     const slip = `${part}) “${answer.trim()}” cannot be read: expected some of ${formatList(all)}.`
     return { points: 0, remarks: [{ text: slip }], slips: [slip] }
   }
+
   const wrong = all.filter((name) => named.includes(name) !== right.includes(name))
-  const points = wrong.length === 0 ? pointsFor.logs / 2 : wrong.length === 1 && named.length > 0 ? 1 : 0
+  const points = pointsForList(wrong.length, named)
   const verdict = wrong.length === 0 ? "Right." : `The answer is ${formatList(right)}.`
+
   const saysBoth = named.length > 0 && /none|nobody|nothing/.test(text)
   const isDoubtful = !plainList.test(text) || saysBoth || hasDoubtfulRemark(answer, wrong.length === 0)
   const doubts = isDoubtful ? [describeDoubt(answer, formatList(named) || "none")] : []
+
   return {
     points,
     remarks: [{ text: [`${part})`, ...doubts, verdict, ...wrong.map(describe)].join(" ") }],
@@ -66,6 +84,7 @@ function describeChances(logs: Logs, id: string): string {
   if (winnersIn(logs).includes(id)) {
     return `${id} can win: its log is at least as up to date as those of ${formatList(others)}.`
   }
+
   const refusing = serverIds.filter((voter) => voter !== id && !others.includes(voter))
   return `${id} cannot win: ${formatList(refusing)} have logs that are more up to date.`
 }

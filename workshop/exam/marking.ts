@@ -11,25 +11,29 @@ import {
   type Answers,
   type ChangesQuestion,
   type Marked,
+  type OwnChange,
   type Question,
 } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { describeDoubt, hasDoubtfulRemark, withoutRemarks } from "./written-answers.ts"
 
-/** @param number  the question's, from 1 */
+/** @param number  the question's number, from 1 */
 export function markQuestion(question: Question, number: number, answers: Answers, rafts: ExamRafts): Marked {
   const written = fieldsOf(question, number).map((field) => answers[field] ?? "")
   const marked = markByProgram(question, written, rafts)
+
   const byHand = (answers[pointsField(number)] ?? "").trim()
   if (byHand === "") return marked
+
   const points = Number(byHand.replace(",", "."))
-  const most = pointsFor[question.kind]
-  if (!/^\d+([.,]\d+)?$/.test(byHand) || points > most) {
-    return { ...marked, points: null, slips: [`“${byHand}” are not points: expected a number from 0 to ${most}.`] }
+  const maxPoints = pointsFor[question.kind]
+  if (!/^\d+([.,]\d+)?$/.test(byHand) || points > maxPoints) {
+    return { ...marked, points: null, slips: [`“${byHand}” are not points: expected a number from 0 to ${maxPoints}.`] }
   }
-  const note =
-    question.kind === "explain" ? [] : [{ text: "A person has looked at this answer, and given the points." }]
-  return { points, remarks: [...marked.remarks, ...note], slips: [] }
+
+  const remarks = [...marked.remarks]
+  if (question.kind !== "explain") remarks.push({ text: "A person has looked at this answer, and given the points." })
+  return { points, remarks, slips: [] }
 }
 
 function markByProgram(question: Question, written: readonly string[], rafts: ExamRafts): Marked {
@@ -48,25 +52,40 @@ function markByProgram(question: Question, written: readonly string[], rafts: Ex
 
 /** Guessing gets about one of the four right, so the first right answer earns nothing. */
 function markChanges(question: ChangesQuestion, written: readonly string[]): Marked {
-  const parts = changesIn(question).map(({ verdict, why }, i) => {
-    const part = "abcd".charAt(i)
-    const text = (written[i] ?? "").trim()
-    const word = withoutRemarks(text)
-      .toLowerCase()
-      .replace(/[^\p{L}]/gu, "")
-    const given = verdicts.find((each) => word === each || word === each[0])
-    const isPlain = /^[\p{L}\s.]*$/u.test(withoutRemarks(text)) || given === verdict
-    const isSlip = given ? !isPlain || hasDoubtfulRemark(text, given === verdict) : text !== ""
-    const slip = given ? describeDoubt(text, given) : `“${text}” cannot be read: expected unsafe, slow or harmless.`
-    const remark = `${part}) ${given === verdict ? "Right: it" : "It"} is ${verdict}. ${why}`
-    return { isRight: given === verdict, remark: { text: remark }, slips: isSlip ? [`${part}) ${slip}`] : [] }
-  })
+  const parts = changesIn(question).map((change, i) => markChange(change, "abcd".charAt(i), written[i] ?? ""))
   const right = parts.filter(({ isRight }) => isRight).length
+
   return {
     points: (pointsFor.changes * Math.max(0, right - 1)) / (parts.length - 1),
     remarks: parts.map(({ remark }) => remark),
     slips: parts.flatMap(({ slips }) => slips),
   }
+}
+
+function markChange({ verdict, why }: OwnChange, part: string, answer: string) {
+  const text = answer.trim()
+  const given = readVerdict(text)
+  const isRight = given === verdict
+
+  const slips: string[] = []
+  if (given) {
+    const hasOnlyWords = /^[\p{L}\s.]*$/u.test(withoutRemarks(text))
+    const isDoubtful = (!isRight && !hasOnlyWords) || hasDoubtfulRemark(text, isRight)
+    if (isDoubtful) slips.push(`${part}) ${describeDoubt(text, given)}`)
+  } else if (text !== "") {
+    slips.push(`${part}) “${text}” cannot be read: expected unsafe, slow or harmless.`)
+  }
+
+  const remark = { text: `${part}) ${isRight ? "Right: it" : "It"} is ${verdict}. ${why}` }
+  return { isRight, remark, slips }
+}
+
+/** A verdict may be written in full, or as its first letter. */
+function readVerdict(text: string) {
+  const word = withoutRemarks(text)
+    .toLowerCase()
+    .replace(/[^\p{L}]/gu, "")
+  return verdicts.find((verdict) => word === verdict || word === verdict[0])
 }
 
 /** What the key gives for each of a question's fields. An explanation has a rubric instead. */

@@ -52,11 +52,16 @@ export type Slot =
     }
   | ExplainQuestion
 
-/** A hash, so that one paper tells nothing about the seed, or about another paper. */
+/** Seeds a generator with a hash of the key, so that one paper tells nothing about the seed, or about another paper. */
 export const randomFor = (...key: readonly (string | number)[]): Random =>
   new Random(createHash("sha256").update(JSON.stringify(key)).digest().readInt32BE())
 
-/** A shorter exam has the beginning of this list. From four questions on, its last one is the explanation. */
+/** In an exam with at least this many questions, the last one is an explanation. */
+const minQuestionsForExplanation = 4
+
+const changesPerQuestion = 4
+
+/** The order of the questions before the explanation. A shorter exam has the beginning of this list. */
 const order = ["break", "logs", "changes", "break", "logs", "break", "changes", "break"] as const
 
 /** @throws UsageError if the topics do not have that many questions, or there is no room for the teacher's own */
@@ -64,41 +69,63 @@ export function planExam(seed: string, { topics, questions, own = {} }: Choice):
   const random = randomFor(seed, "plan")
   const onTopic = <T extends Item>(items: readonly T[]): readonly T[] =>
     items.filter(({ topic }) => topics.includes(topic))
-  const needsSection54 = topics.includes("consensus") || topics.includes("elections")
+
+  const flawsToAsk = alternateFlaws(random.shuffled(own.flaws ?? onTopic(flaws)))
+  const coversSafety = topics.includes("consensus") || topics.includes("elections") // section 5.4 of the paper
   const waiting: Record<(typeof order)[number], Slot[]> = {
-    break: inTurns(random.shuffled(own.flaws ?? onTopic(flaws))).map((flaw) => ({ kind: "break", flaw })),
-    logs: needsSection54 ? [{ kind: "logs" }, { kind: "logs" }] : [],
+    break: flawsToAsk.map((flaw) => ({ kind: "break", flaw })),
+    logs: coversSafety ? [{ kind: "logs" }, { kind: "logs" }] : [],
     changes: [0, 1].map((before) => ({ kind: "changes", own: own.changes ?? [], among: onTopic(changes), before })),
   }
-  const slots = order.flatMap((kind) => waiting[kind].shift() ?? [])
-  if (questions > slots.length + 1) {
-    throw new UsageError(
-      `--questions ${questions}: these topics${own.flaws ? " and your flaws" : ""} have at most ${slots.length + 1} questions`,
-    )
+
+  const slots: Slot[] = []
+  for (const kind of order) {
+    const slot = waiting[kind].shift()
+    if (slot) slots.push(slot)
   }
-  const needed = own.explanations ? 4 : own.changes ? slots.findIndex(({ kind }) => kind === "changes") + 1 : 1
-  if (questions < needed) {
-    throw new UsageError(
-      `--questions ${questions}: expected at least ${needed}, or your own ${own.explanations ? "explanations" : "changes"} would not be asked`,
-    )
-  }
-  if (questions < 4) return slots.slice(0, questions)
+
+  requirePossibleCount(questions, slots, own)
+  if (questions < minQuestionsForExplanation) return slots.slice(0, questions)
+
   const explanation = own.explanations ? random.pick(own.explanations) : random.pick(onTopic(explanations)).id
   return [...slots.slice(0, questions - 1), { kind: "explain", explanation }]
+}
+
+function requirePossibleCount(questions: number, slots: readonly Slot[], own: OwnQuestions): void {
+  const max = slots.length + 1 // with the explanation
+  if (questions > max) {
+    const source = own.flaws ? "these topics and your flaws" : "these topics"
+    throw new UsageError(`--questions ${questions}: ${source} have at most ${max} questions`)
+  }
+
+  let min = 1
+  if (own.explanations) min = minQuestionsForExplanation
+  else if (own.changes) min = slots.findIndex(({ kind }) => kind === "changes") + 1
+
+  if (questions < min) {
+    const omitted = own.explanations ? "explanations" : "changes"
+    throw new UsageError(
+      `--questions ${questions}: expected at least ${min}, or your own ${omitted} would not be asked`,
+    )
+  }
 }
 
 /**
  * Orders flaws so that wins in three and in four moves alternate, and each flaw is from another topic than the one
  * before, if possible.
  */
-function inTurns(left: readonly Flaw[], before?: Flaw): readonly Flaw[] {
-  const withPar = left.filter(({ plan }) => plan.length === (before?.plan.length === 3 ? 4 : 3))
-  const flaw = withPar.find(({ topic }) => topic !== before?.topic) ?? withPar[0] ?? left[0]
-  return flaw ? [flaw, ...inTurns(left.toSpliced(left.indexOf(flaw), 1), flaw)] : []
+function alternateFlaws(remaining: readonly Flaw[], previous?: Flaw): readonly Flaw[] {
+  const wantedLength = previous?.plan.length === 3 ? 4 : 3
+  const candidates = remaining.filter(({ plan }) => plan.length === wantedLength)
+  const flaw = candidates.find(({ topic }) => topic !== previous?.topic) ?? candidates[0] ?? remaining[0]
+  if (!flaw) return []
+
+  const others = remaining.toSpliced(remaining.indexOf(flaw), 1)
+  return [flaw, ...alternateFlaws(others, flaw)]
 }
 
 /** Students often sit in the order of the list. Within this distance, one's key never works on the other's paper. */
-const neighbours = 4
+const neighbourDistance = 4
 
 /**
  * Makes the papers of one exam. No two of them have the same position or the same logs.
@@ -111,27 +138,30 @@ export function paperMaker(
 ): (student: string) => readonly Question[] {
   const taken = new Set<string>()
   const breaks: BreakQuestion[] = []
-  const unseen = <Made extends Question>(make: () => Made): Made => {
+
+  const makeUnique = <Made extends Question>(make: () => Made): Made => {
     for (;;) {
       const question = make()
       const key = keyOf(question, rafts)
       if (taken.has(key)) continue
+
       taken.add(key)
       return question
     }
   }
+
   return (student) =>
     slots.map((slot, i) => {
       const random = randomFor(seed, student, i)
       switch (slot.kind) {
         case "break": {
-          const before = breaks.filter(({ flaw }) => flaw === slot.flaw.id).slice(-neighbours)
-          const question = unseen(() => makeBreakQuestion(slot.flaw, rafts, random, before))
+          const before = breaks.filter(({ flaw }) => flaw === slot.flaw.id).slice(-neighbourDistance)
+          const question = makeUnique(() => makeBreakQuestion(slot.flaw, rafts, random, before))
           breaks.push(question)
           return question
         }
         case "logs":
-          return unseen(() => makeLogsQuestion(random))
+          return makeUnique(() => makeLogsQuestion(random))
         case "changes":
           return { kind: "changes", changes: chooseChanges(slot, randomFor(seed, student, "changes"), random) }
         case "explain":
@@ -148,11 +178,15 @@ function keyOf(question: Question, rafts: ExamRafts): string {
 
 /**
  * The teacher's own changes come first, and then our plain and subtle ones in turns.
- * @param forPaper  the same for all questions of a paper, so that none comes twice
+ * @param forPaper  a generator with the same seed for all questions of a paper, so that no change is asked twice
  */
 function chooseChanges({ own, among, before }: Extract<Slot, { kind: "changes" }>, forPaper: Random, random: Random) {
   const all = forPaper.shuffled(among)
   const subtle = all.filter(({ isSubtle }) => isSubtle)
-  const ours = all.filter(({ isSubtle }) => !isSubtle).flatMap((plain, i) => [plain, ...subtle.slice(i, i + 1)])
-  return random.shuffled([...forPaper.shuffled(own), ...ours.map(({ id }) => id)].slice(4 * before, 4 * before + 4))
+  const plain = all.filter(({ isSubtle }) => !isSubtle)
+  const ours = plain.flatMap((change, i) => [change, ...subtle.slice(i, i + 1)])
+
+  const forWholePaper = [...forPaper.shuffled(own), ...ours.map(({ id }) => id)]
+  const start = before * changesPerQuestion
+  return random.shuffled(forWholePaper.slice(start, start + changesPerQuestion))
 }

@@ -15,6 +15,28 @@ export function practicePaper(number: number, choice: Choice, rafts: ExamRafts):
   return paperMaker(seed, planExam(seed, choice), rafts)("")
 }
 
+/** The "Check" button, and the marks once the question has an answer. */
+function checkView(question: Question, n: number, answers: Answers, rafts: ExamRafts): Markup | undefined {
+  if (question.kind === "explain") return undefined // only a person can mark it
+
+  const isAnswered = fieldsOf(question, n).some((field) => (answers[field] ?? "").trim() !== "")
+  const marked = isAnswered && markQuestion(question, n, answers, rafts)
+  const replay = marked && question.kind === "break" ? replayView(question, n, marked, rafts) : undefined
+
+  return html`<button id="check-${n}" class="next" formaction="#check-${n}">Check</button>
+    ${marked && markedView(question, marked, replay)}`
+}
+
+function hiddenAnswerView(question: Question): Markup | undefined {
+  const model = modelAnswerView(question)
+  if (!model) return undefined
+
+  return html`<details>
+    <summary>Show the answer</summary>
+    ${model}
+  </details>`
+}
+
 export function formatPractice(
   number: number,
   questions: readonly Question[],
@@ -31,24 +53,12 @@ export function formatPractice(
           aria-label="Answer to ${field}"
         >
 ${answers[field]}</textarea>`
-  const checkView = (question: Question, n: number): Markup => {
-    const isAnswered = fieldsOf(question, n).some((field) => (answers[field] ?? "").trim() !== "")
-    const marked = isAnswered && markQuestion(question, n, answers, rafts)
-    const replay = marked && question.kind === "break" ? replayView(question, n, marked, rafts) : undefined
-    const model = modelAnswerView(question)
-    return html`${
-      question.kind !== "explain" &&
-      html`<button id="check-${n}" class="next" formaction="#check-${n}">Check</button>
-        ${marked && markedView(question, marked, replay)}`
-    }
-    ${
-      model &&
-      html`<details>
-        <summary>Show the answer</summary>
-        ${model}
-      </details>`
-    }`
-  }
+
+  const views = questions.map((question, i) => {
+    const footer = html`${checkView(question, i + 1, answers, rafts)} ${hiddenAnswerView(question)}`
+    return questionView(question, i + 1, rafts, blank, footer)
+  })
+
   const title = `Practice paper ${number}`
   return formatExamPage(
     title,
@@ -63,7 +73,7 @@ ${answers[field]}</textarea>`
       </details>
       <form>
         <input type="hidden" name="seed" value="${number}" />
-        ${questions.map((question, i) => questionView(question, i + 1, rafts, blank, checkView(question, i + 1)))}
+        ${views}
       </form>
       <p><a href="?seed=${number + 1}">Another paper</a></p>`,
   )

@@ -24,16 +24,21 @@ const logsQuestion = z.object({
   logs: z.array(z.array(z.object({ term: z.int(), command: z.string() })).readonly()).readonly(),
 })
 
-const words = z.string().trim().min(1, "expected some text")
-const printed = (most: number) =>
-  words.max(most, `expected at most ${most} characters, so that it fits the page: shorten it`)
+const nonEmptyText = z.string().trim().min(1, "expected some text")
+
+const printedText = (maxLength: number) =>
+  nonEmptyText.max(maxLength, `expected at most ${maxLength} characters, so that it fits the page: shorten it`)
 
 // A paper has our changes and explanations by their ids. It has a teacher's own in full, so that marking needs no other
 // file.
-export const ownChange = z.strictObject({ text: printed(250), verdict: z.enum(verdicts), why: words })
+export const ownChange = z.strictObject({ text: printedText(250), verdict: z.enum(verdicts), why: nonEmptyText })
+
 export const ownExplanation = z.strictObject({
-  text: printed(400),
-  rubric: z.array(words).length(3, "expected three things that a good answer says, for 2 points each").readonly(),
+  text: printedText(400),
+  rubric: z
+    .array(nonEmptyText)
+    .length(3, "expected three things that a good answer says, for 2 points each")
+    .readonly(),
 })
 
 export type OwnChange = Readonly<z.infer<typeof ownChange>>
@@ -53,7 +58,7 @@ export type ChangesQuestion = Extract<Question, { kind: "changes" }>
 export type ExplainQuestion = Extract<Question, { kind: "explain" }>
 
 export const changesIn = (question: ChangesQuestion): readonly OwnChange[] =>
-  question.changes.map((each) => (typeof each === "string" ? findItem(changes, each) : each))
+  question.changes.map((change) => (typeof change === "string" ? findItem(changes, change) : change))
 
 export const explanationIn = ({ explanation }: ExplainQuestion): OwnExplanation =>
   typeof explanation === "string" ? findItem(explanations, explanation) : explanation
@@ -75,7 +80,7 @@ const parts: Readonly<Record<Question["kind"], readonly string[]>> = {
 
 /**
  * The places in which a student answers, such as `1`, or `2a` and `2b`.
- * @param number  the question's, from 1
+ * @param number  the question's number, from 1
  */
 export const fieldsOf = ({ kind }: Question, number: number): readonly string[] =>
   parts[kind].map((part) => `${number}${part}`)

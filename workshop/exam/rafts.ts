@@ -11,13 +11,17 @@ export interface ExamRafts {
 
 export async function loadExamRafts(): Promise<ExamRafts> {
   const load = async (name: string): Promise<GameRaft> => withEveryRefusalHeeded(evaluateRaft(await raftText(name)))
+
   const real = await load("solutions")
-  const flawed = new Map(await Promise.all(flaws.map(async (flaw) => [flaw, await load(flaw.raft)] as const)))
+  const entries = await Promise.all(flaws.map(async (flaw) => [flaw, await load(flaw.raft)] as const))
+  const flawed = new Map(entries)
+
   const withFlaw = (flaw: Flaw): GameRaft => {
     const raft = flawed.get(flaw)
     if (!raft) throw new RangeError(`${flaw.id} is not one of the exam's flaws`)
     return raft
   }
+
   return { real, withFlaw }
 }
 

@@ -10,16 +10,37 @@ export interface WrittenMoves {
 }
 
 /** A move ends at a semicolon, at a line break, or where the next one begins. */
-const between = /[;\n]|(?=\b(?:elect|write|restart|deliver)\b|\bn\d (?:copies|asks|times)\b)/
+const moveBoundary = /[;\n]|(?=\b(?:elect|write|restart|deliver)\b|\bn\d (?:copies|asks|times)\b)/
+
+/** The number of an item in a list, such as `1.` or `2)`. */
 const numbering = /(?<=^|[\s;,])\d+[.):]\s*(?=[a-z])/g
+
 /** What follows an arrow says what the move does. */
 const consequence = /(->|=>|→|⇒).*/
+
 /** Text in brackets, unless it only lists servers. */
 const comment = /\((?![n\d\s,]+\))[^)]*\)/g
+
+/** Words that do not change a move's meaning. A single letter is the name of a write. */
 const filler = /^(to|with|by|on|out|and|then|the|message|request|reply|[a-z])$/
-/** N is a server. Other forms are read too, but "n1 copies n2" may go either way, and "n2-n4" may include n3. */
-const plainMove =
-  /^((elect N|N wins) with( N)+|write( [a-z])?( to)? N|(N copies to|copy N to|N asks|restart)( N)+|N restarts|N times? ?out|deliver( the \w+)?)?$/
+
+/**
+ * The forms of a move that have only one meaning, with N for a server. Others are read too, but "n1 copies n2" may go
+ * either way, and "n2-n4" may include n3.
+ */
+const plainForms = [
+  /^(elect N|N wins) with( N)+$/,
+  /^write( [a-z])?( to)? N$/,
+  /^(N copies to|copy N to|N asks|restart)( N)+$/,
+  /^N restarts$/,
+  /^N times? ?out$/,
+  /^deliver( the \w+)?$/,
+]
+
+const hedge = /\?|\b(or|maybe|perhaps|possibly)\b/i
+
+/** A remark that consists of a server, an entry's letter or a verdict. */
+const answerInRemark = /[(>→⇒]\s*(and )?(n?\d|[a-z]|unsafe|slow|harmless)\s*(\)|$)/i
 
 /** Students add reasons in brackets or after an arrow, although the question does not ask for any. */
 export const withoutRemarks = (answer: string): string =>
@@ -30,8 +51,8 @@ export const withoutRemarks = (answer: string): string =>
  * second one.
  */
 export function hasDoubtfulRemark(answer: string, isRight: boolean): boolean {
-  const secondAnswer = /\?|\b(or|maybe|perhaps|possibly)\b|[(>→⇒]\s*(and )?(n?\d|[a-z]|unsafe|slow|harmless)\s*(\)|$)/i
-  return withoutRemarks(answer) !== answer && (!isRight || secondAnswer.test(answer))
+  if (withoutRemarks(answer) === answer) return false
+  return !isRight || hedge.test(answer) || answerInRemark.test(answer)
 }
 
 export const describeDoubt = (answer: string, reading: string): string =>
@@ -41,41 +62,53 @@ export function readMoves(answer: string): WrittenMoves {
   const text = answer.normalize("NFKC").toLowerCase()
   const moves: Move[] = []
   let unreadable: WrittenMoves["unreadable"] = null
+
   for (const part of partsOf(text.replace(comment, " "))) {
-    const some = movesIn(part.replace(consequence, ""))
-    if (some) moves.push(...some)
+    const parsed = movesIn(part.replace(consequence, ""))
+    if (parsed) moves.push(...parsed)
     else unreadable ??= { text: part.trim(), at: moves.length }
   }
-  return { moves, unreadable, isPlain: partsOf(text).every((part) => plainMove.test(shapeOf(part))) }
+
+  return { moves, unreadable, isPlain: partsOf(text).every(hasPlainForm) }
 }
 
-const partsOf = (text: string): readonly string[] => text.replace(numbering, ";").split(between)
+const partsOf = (text: string): readonly string[] => text.replace(numbering, ";").split(moveBoundary)
 
-const shapeOf = (part: string): string =>
-  part
+function hasPlainForm(part: string): boolean {
+  const form = part
     .replace(/\bn\d\b/g, "N")
     .replace(/(\b(and|then)\b|\.\s*$|[\s,])+/g, " ")
     .trim()
+  return form === "" || plainForms.some((pattern) => pattern.test(form))
+}
 
+/** @returns `null` if the text cannot be read */
 function movesIn(text: string): readonly Move[] | null {
   const words = (text.match(/[\p{L}\p{N}]+/gu) ?? []).filter((word) => !filler.test(word))
-  const isServer = (word: string): boolean => /^n\d$/.test(word)
-  const [first = "", ...others] = words.filter(isServer)
-  const verb = words.filter((word) => !isServer(word)).join(" ")
-  if (words.length === 0) return /[a-z]/.test(text.replace(/\b(and|then)\b/g, "")) ? null : []
-  const exact = (): string => {
-    // A student may name the candidate among its voters, or write two moves as one: "n1 copies to n2 and n3".
-    if (/^(elect|wins)$/.test(verb)) return `elect ${first} with ${others.filter((id) => id !== first).join(" ")}`
-    if (/^cop(y|ies)$/.test(verb) && others.length > 0) return others.map((id) => `${first} copies to ${id}`).join(";")
-    if (/^asks?$/.test(verb) && others.length > 0) return others.map((id) => `${first} asks ${id}`).join(";")
-    if (/^restarts?$/.test(verb)) return [first, ...others].map((id) => `restart ${id}`).join(";")
-    if (/^writes?$/.test(verb) && others.length === 0) return `write to ${first}`
-    if (/^times?(outs?)?$/.test(verb) && others.length === 0) return `${first} times out`
-    return verb === "deliver" ? verb : text
+  if (words.length === 0) {
+    const hasText = /[a-z]/.test(text.replace(/\b(and|then)\b/g, ""))
+    return hasText ? null : []
   }
+
   try {
-    return parseMoves(exact())
+    return parseMoves(toExactForm(words) ?? text)
   } catch {
     return null
   }
+}
+
+/** Rewrites a move's words as `parseMoves` expects them. Returns `undefined` if they are no known move. */
+function toExactForm(words: readonly string[]): string | undefined {
+  const isServer = (word: string): boolean => /^n\d$/.test(word)
+  const [first = "", ...others] = words.filter(isServer)
+  const verb = words.filter((word) => !isServer(word)).join(" ")
+
+  // A student may name the candidate among its voters, or write two moves as one: "n1 copies to n2 and n3".
+  if (/^(elect|wins)$/.test(verb)) return `elect ${first} with ${others.filter((id) => id !== first).join(" ")}`
+  if (/^cop(y|ies)$/.test(verb) && others.length > 0) return others.map((id) => `${first} copies to ${id}`).join(";")
+  if (/^asks?$/.test(verb) && others.length > 0) return others.map((id) => `${first} asks ${id}`).join(";")
+  if (/^restarts?$/.test(verb)) return [first, ...others].map((id) => `restart ${id}`).join(";")
+  if (/^writes?$/.test(verb) && others.length === 0) return `write to ${first}`
+  if (/^times?(outs?)?$/.test(verb) && others.length === 0) return `${first} times out`
+  return verb === "deliver" ? verb : undefined
 }

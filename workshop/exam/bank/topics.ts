@@ -5,7 +5,7 @@ export type Topic = (typeof topics)[number]
 
 /** Something that a question is made from. */
 export interface Item {
-  /** It stays for good, since the papers that teachers have printed refer to it. */
+  /** An id never changes, since the papers that teachers have printed refer to it. */
   readonly id: string
   readonly topic: Topic
 }

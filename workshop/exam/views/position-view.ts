@@ -11,8 +11,10 @@ import type { Markup } from "../../web/markup.ts"
 import { entryAt } from "../../raft/scenes/replay.ts"
 import { serverIds } from "../history.ts"
 
+const minColumns = 4
+
 /**
- * No box is filled: what is safe is for the student to work out.
+ * Draws the logs. No entry is shown as committed: what is safe is for the student to work out.
  * @param states  what to show beside each log
  */
 export function logsView(logs: readonly (readonly Entry[])[], states: readonly Omit<Row, "id">[] = []): Markup {
@@ -21,8 +23,10 @@ export function logsView(logs: readonly (readonly Entry[])[], states: readonly O
     id: serverIds[i] ?? "",
     log: { base: 0, entries: log.map(shownEntry), commitIndex: 0 },
   }))
-  const room = Math.max(4, ...logs.map(({ length }) => length))
-  return boardView(rows, { columns: columnsFor(rows, { room, left: states.length === 0 ? labelX + 4 : logX }) })
+
+  const room = Math.max(minColumns, ...logs.map(({ length }) => length))
+  const left = states.length === 0 ? labelX + 4 : logX // without states, the logs take their place
+  return boardView(rows, { columns: columnsFor(rows, { room, left }) })
 }
 
 export const startView = ({ nodes }: Position): Markup =>
@@ -34,20 +38,20 @@ export const startView = ({ nodes }: Position): Markup =>
 /** What the board does not show, and a lost write depends on. */
 export function describePast(position: Position): string {
   const saved = writesIn(position.saved.map(({ entry }) => entry))
-  const promise = saved.length === 0 ? "Nothing has been saved yet." : `Saved so far: ${formatList(saved)}.`
+  const aboutSaved = saved.length === 0 ? "Nothing has been saved yet." : `Saved so far: ${formatList(saved)}.`
+
   const leaders = leadersIn(position).map(describeConfirmed)
-  return [
-    promise,
-    ...(leaders.length === 0 ? ["All servers have just restarted."] : leaders),
-    describeHeld(position),
-  ].join(" ")
+  if (leaders.length === 0) leaders.push("All servers have just restarted.")
+
+  return [aboutSaved, ...leaders, describeHeld(position)].join(" ")
 }
 
 function describeConfirmed({ id, matchIndex }: RaftNode): string {
   const confirmed = Object.entries(matchIndex).filter(([, index]) => index > 0)
   if (confirmed.length === 0) return `${id} has got no confirmation since its election.`
-  const each = confirmed.map(([follower, index]) => `from ${follower}, up to entry ${index}`)
-  return `Since its election, ${id} has got a confirmation only ${formatList(each)}.`
+
+  const confirmations = confirmed.map(([follower, index]) => `from ${follower}, up to entry ${index}`)
+  return `Since its election, ${id} has got a confirmation only ${formatList(confirmations)}.`
 }
 
 function describeHeld(position: Position): string {
@@ -56,6 +60,7 @@ function describeHeld(position: Position): string {
     return `A reply from ${held.from} to ${held.to} is on its way. It confirms ${held.to}'s log as it is in the picture.`
   }
   if (held?.type !== "AppendEntries") return "No message is on its way."
+
   const previous = entryAt(nodeIn(position, held.from).log, held.prevLogIndex)
   const place = previous ? `after ${entryName(previous)}` : "at the start of the log"
   return `An earlier request from ${held.from} to ${held.to}, in term ${held.term}, is on its way. It says: “Put ${entryNames(held.entries)} ${place}.”`

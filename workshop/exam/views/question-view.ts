@@ -23,6 +23,9 @@ import { describePast, logsView, startView } from "./position-view.ts"
 /** Makes the place for an answer of so many lines. */
 export type Blank = (field: string, lines: number) => Markup
 
+const linesForMoves = 7
+const linesForExplanation = 11
+
 export const titles: Readonly<Record<Question["kind"], string>> = {
   break: "Break this Raft",
   logs: "Who can win, and what is safe?",
@@ -40,6 +43,7 @@ export function questionView(
 ): Markup {
   const fields = fieldsOf(question, number)
   const blankFor = (part: number, lines = 1): Markup => blank(fields[part] ?? "", lines)
+
   return html`<section class="question" id="q${number}">
     <h2>${number}. ${titles[question.kind]} <small>${count(pointsFor[question.kind], "point")}</small></h2>
     ${bodyView(question, rafts, blankFor)} ${after}
@@ -59,7 +63,7 @@ function bodyView(question: Question, rafts: ExamRafts, blank: PartBlank): Marku
     case "explain":
       return html`<p>${explanationIn(question).text}</p>
         <p class="soft">About six sentences are enough. You may draw logs.</p>
-        ${blank(0, 11)}`
+        ${blank(0, linesForExplanation)}`
   }
 }
 
@@ -75,11 +79,12 @@ function breakView(question: BreakQuestion, rafts: ExamRafts, blank: PartBlank):
   const { limit } = question
   const more =
     limit === undefined ? ", and you may use more" : `. A win in more than ${limit} earns ${pointsForLongWin} points`
+
   return html`<p><b>The flaw.</b> ${text}</p>
     <p><b>Your goal.</b> ${goalTexts[goal]}</p>
     <div class="beside">
       ${startView(position)}
-      <div><b>Your moves${limit !== undefined && `: at most ${limit}`}</b> ${blank(0, 7)}</div>
+      <div><b>Your moves${limit !== undefined && `: at most ${limit}`}</b> ${blank(0, linesForMoves)}</div>
     </div>
     ${goal === "lost write" && html`<p>${describePast(position)}</p>`}
     <p class="soft">
@@ -139,9 +144,15 @@ export const rubricView = (question: ExplainQuestion): Markup =>
 export function markedView(question: Question, { points, remarks }: Marked, replay?: Markup): Markup {
   const most = pointsFor[question.kind]
   const shown = remarks.filter(({ move }) => !replay || move === undefined)
+  const paragraphs = shown.map(({ move, text }) => {
+    const code = move !== undefined && html`<code>${move}</code>`
+    return html`<p>${code} ${text}</p>`
+  })
+  const heading = points === null ? "Not marked yet" : `${points} of ${most} points`
+
   return html`<div class="marked ${points === most ? "full" : ""}">
-    <h3>${points === null ? "Not marked yet" : `${points} of ${most} points`}</h3>
-    ${shown.map(({ move, text }) => html`<p>${move !== undefined && html`<code>${move}</code>`} ${text}</p>`)} ${replay}
+    <h3>${heading}</h3>
+    ${paragraphs} ${replay}
   </div>`
 }
 

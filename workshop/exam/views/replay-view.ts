@@ -12,15 +12,18 @@ import { playUntilDecided, positionOn, puzzleOf } from "../break-question.ts"
 import type { BreakQuestion, Marked } from "../questions.ts"
 import type { ExamRafts } from "../rafts.ts"
 
-/** @param number  the question's */
+/** @param number  the question's number */
 export function replayView(question: BreakQuestion, number: number, { remarks }: Marked, rafts: ExamRafts): Markup {
   const flaw = findItem(flaws, question.flaw)
   const start = positionOn(question, rafts)
   const moves = remarks.flatMap(({ move = "" }) => parseMoves(move))
-  const steps = playUntilDecided(puzzleOf(flaw, rafts), start, moves).map(({ before, after, failure }, i) => {
+  const played = playUntilDecided(puzzleOf(flaw, rafts), start, moves)
+
+  const steps = played.map(({ before, after, failure }, i) => {
     const position = failure ? before : after
     const marks = harmIn(position, flaw.goal)?.marks ?? []
     const id = `move-${number}-${i + 1}`
+
     // With `form=""`, the choice is not sent with the answers.
     return html`<input
         type="radio"
@@ -39,5 +42,6 @@ export function replayView(question: BreakQuestion, number: number, { remarks }:
         </div>
       </div>`
   })
+
   return html`<div class="replay" role="group" aria-label="Your moves, one by one">${steps}</div>`
 }

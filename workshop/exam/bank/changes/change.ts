@@ -19,13 +19,20 @@ export interface Change extends Item {
 
 type Wording = Pick<Change, "id" | "text" | "why">
 
-/** Two for each verdict, so that no verdict is a better guess than another. */
-type Level = Readonly<Record<Verdict, readonly [Wording, Wording]>>
+/** Two changes for each verdict, so that no verdict is a better guess than another. */
+type WordingsByVerdict = Readonly<Record<Verdict, readonly [Wording, Wording]>>
 
-export function changesOn(topic: Item["topic"], plain: Level, subtle: Level): readonly Change[] {
-  return [plain, subtle].flatMap((level) =>
-    verdicts.flatMap((verdict) =>
-      level[verdict].map((each) => ({ ...each, topic, verdict, isSubtle: level === subtle })),
-    ),
-  )
+export function changesOn(
+  topic: Item["topic"],
+  plain: WordingsByVerdict,
+  subtle: WordingsByVerdict,
+): readonly Change[] {
+  return [...toChanges(plain, { topic, isSubtle: false }), ...toChanges(subtle, { topic, isSubtle: true })]
+}
+
+function toChanges(
+  wordings: WordingsByVerdict,
+  { topic, isSubtle }: Pick<Change, "topic" | "isSubtle">,
+): readonly Change[] {
+  return verdicts.flatMap((verdict) => wordings[verdict].map((wording) => ({ ...wording, topic, verdict, isSubtle })))
 }

@@ -1,5 +1,6 @@
 import { changesOn } from "./change.ts"
 
+/** Changes to the rules for the log, for a student to judge: first the plain ones, then the subtle ones. */
 export const log = changesOn(
   "log",
   {
