@@ -19,8 +19,10 @@ const benchmarks: Readonly<Record<string, () => Promise<void>>> = {
 
 const names = process.argv.slice(2)
 const unknown = names.find((name) => !Object.hasOwn(benchmarks, name))
+
 if (unknown === undefined) {
-  for (const name of names.length > 0 ? names : Object.keys(benchmarks)) await benchmarks[name]?.()
+  const chosen = names.length > 0 ? names : Object.keys(benchmarks)
+  for (const name of chosen) await benchmarks[name]?.()
 } else {
   process.stderr.write(`unknown benchmark ${unknown}; available: ${Object.keys(benchmarks).join(", ")}\n`)
   process.exitCode = 2

@@ -15,7 +15,7 @@ import { timed } from "./statistics.ts"
  * The planted bugs that may keep a cluster with fixed members from electing, committing, answering or catching up. They
  * were chosen by their descriptions, so some may only slow it down.
  */
-const stalling = `
+const stallingBugs = `
   prev-term-current leader-commit-zero heartbeat-skips-level rep-paused-forever next-past-end rep-heartbeat-empty
   rep-news-only-once rep-ack-prev rep-ack-count rep-stuck rep-nack-to-zero refusal-undone guess-stops-at-commit
   rep-chatter refuses-from-fifty rep-last-thousand refuses-below-commit commit-without-self commit-all
@@ -28,12 +28,12 @@ const stalling = `
   .trim()
   .split(/\s+/)
 
-interface Way extends Pick<SimulationRequest, "faults"> {
+interface Strategy extends Pick<SimulationRequest, "faults"> {
   readonly seeds: number
 }
 
-const hunts: Way = { faults: undefined, seeds: 300 }
-const atRandom: Way = { faults: "some", seeds: 20 }
+const hunts: Strategy = { faults: undefined, seeds: 300 }
+const atRandom: Strategy = { faults: "some", seeds: 20 }
 
 /**
  * Measures how many planted bugs `simulate --until-failure` finds, and compares that with faults at random. Takes ten
@@ -41,44 +41,56 @@ const atRandom: Way = { faults: "some", seeds: 20 }
  */
 export async function measureHunts(): Promise<void> {
   const unsafe = raftMutants().flatMap(({ bugs }) => bugs.filter((bug) => bug.unsafe !== undefined).map(({ id }) => id))
+
   const seconds = await measure("unsafe bugs", unsafe, hunts)
-  await measure("bugs that stop progress", stalling, hunts)
-  const ratio = seconds / (await measure("unsafe bugs", unsafe, atRandom))
+  await measure("bugs that stop progress", stallingBugs, hunts)
+  const secondsAtRandom = await measure("unsafe bugs", unsafe, atRandom)
+
+  const ratio = seconds / secondsAtRandom
   print(`simulate: for the unsafe bugs, hunts take ${ratio.toFixed(2)} of the time of faults at random`)
 }
 
 /**
- * A step that only breaks a law does not count: the run must show the harm.
+ * Prints how many of the bugs a strategy finds. A step that only breaks a rule does not count: the run must show the
+ * harm.
  * @returns the CPU time, in seconds
  */
-async function measure(what: string, ids: readonly string[], { faults, seeds }: Way): Promise<number> {
+async function measure(what: string, ids: readonly string[], { faults, seeds }: Strategy): Promise<number> {
   const line = progressLine()
-  const missed = new Array<string>()
+  const missed: string[] = []
+
   // All bugs share one simulator. Otherwise, this would mostly measure how long Node takes to optimize each copy.
   let { consensus } = await linkRaft(reference)
   const serve: typeof consensus.serve = (...args) => consensus.serve(...args)
   const served = { consensus: { ...consensus, serve } }
   const simulation = await linkSimulation(reference, served)
   const hunting = await linkHunting(served)
+
   let total = 0
   for (const id of ids) {
     line.show(() => `… ${id}`)
     const { stage, bug } = findBug(id)
     const raft = await linkMutant(stage, bug)
     consensus = raft.consensus
+
     const setting = { simulation, hunting, raft, isProgram: false, wanted: {} }
     const run = (seed: number) =>
       judgeRun(setting, planRun({ faults, servers: undefined, seconds: undefined }, seed, true), seed)
+
     const { result, seconds } = timed(() => trySeeds(run, 1, (seed) => seed === seeds))
     if (!result.found) missed.push(id)
     total += seconds
   }
   line.clear()
-  const command = `simulate --until-failure --seeds ${seeds}${faults === undefined ? "" : ` --faults ${faults}`}`
+
+  const faultsOption = faults === undefined ? "" : ` --faults ${faults}`
+  const command = `simulate --until-failure --seeds ${seeds}${faultsOption}`
   print(`${command}: finds ${ids.length - missed.length} of ${ids.length} ${what} in ${total.toFixed(0)} s`)
   if (missed.length > 0) print(`  missed: ${missed.join(", ")}`)
   return total
 }
+
+const idle: CreateNemesis = () => () => []
 
 /** Keeps the cluster as busy as a nemesis can. */
 const busy: CreateNemesis =
@@ -95,20 +107,20 @@ const busy: CreateNemesis =
 export async function measureTickets(): Promise<void> {
   const tickets = await Promise.all(ticketNames.map(loadTicket))
   const ours = await linkSimulation(reference, await linkRaft(reference))
-  for (const [what, nemesis] of [
-    ["a nemesis that does nothing", () => () => []],
-    ["our three", undefined],
-    ["one that doubles the work", busy],
-  ] as const) {
-    const { seconds } = timed(() =>
-      tickets.map((each) =>
-        judgeTicket(
-          each.ticket,
-          (seed) => runOnce({ ...each, nemesis: nemesis ?? ours[`nemesis${each.name}`] }, seed),
-          "until decided",
-        ),
-      ),
-    )
+
+  const cases = [
+    { what: "a nemesis that does nothing", nemesis: idle },
+    { what: "our three", nemesis: undefined },
+    { what: "one that doubles the work", nemesis: busy },
+  ]
+
+  for (const { what, nemesis } of cases) {
+    const { seconds } = timed(() => {
+      for (const loaded of tickets) {
+        const contest = { ...loaded, nemesis: nemesis ?? ours[`nemesis${loaded.name}`] }
+        judgeTicket(loaded.ticket, (seed) => runOnce(contest, seed), "until decided")
+      }
+    })
     print(`tickets: judging ${what}: ${seconds.toFixed(1)} s`)
   }
 }

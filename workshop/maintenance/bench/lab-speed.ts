@@ -16,10 +16,13 @@ export async function measureLab(): Promise<void> {
   await withCleanUp(async (after) => {
     const browser = await chromium.launch({ executablePath: browserPath, args: ["--no-sandbox"] })
     after(() => browser.close())
+
     const page = await browser.newPage()
     await page.goto(await serveLab(after, {}, { scene: await randomScene() }, await gameOnServer()))
     await page.getByText(`${length} of ${length}`).waitFor()
-    report("lab: stepping back in a scene of 1,000 actions", "ms", await page.evaluate<readonly number[]>(stepBack))
+
+    const times = await page.evaluate<readonly number[]>(stepBack)
+    report("lab: stepping back in a scene of 1,000 actions", "ms", times)
   })
 }
 
@@ -27,8 +30,10 @@ async function randomScene(): Promise<Scene> {
   const replayer = new SceneReplayer(await linkTesting(reference), await linkRaft(reference))
   const servers = 5
   const seed = 1
+
   const actions: string[] = []
   while (actions.length < length) actions.push(replayer.respond({ servers, actions, seed }).next)
+
   return { title: "A long scene", servers, raft: "solutions", actions, notes: [] }
 }
 

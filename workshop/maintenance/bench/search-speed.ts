@@ -11,28 +11,42 @@ const seeds = [1, 1_000_001, 2_000_001]
  * Figure 3. Only CPU time is counted, so other programs barely affect the results.
  */
 export async function measureSearch(): Promise<void> {
+  await measureRates()
+  await measureTimeToFindBugs()
+}
+
+async function measureRates(): Promise<void> {
   const { search, exhaust } = await linkTesting(reference)
   const correct = await linkRaft(reference)
+
   const searched = seeds.map((seed) => timed(() => search({ raft: correct, servers: 3, seed, schedules: 2_000 })))
   const rates = searched.map(({ result, seconds }) => result.actions / seconds)
   report("search: speed on a correct Raft", "steps/s", rates)
+
   const small = { servers: 3, terms: 2, entries: 1, messages: 3, crashes: 0 }
   const exhausted = seeds.map(() => timed(() => exhaust({ raft: correct, bounds: small, maxStates: 100_000 })))
   const states = exhausted.map(({ result, seconds }) => result.states / seconds)
   report("exhaust: speed on a correct Raft", "states/s", states)
+}
 
+async function measureTimeToFindBugs(): Promise<void> {
+  const { search, exhaust } = await linkTesting(reference)
   const unsafe = raftMutants().flatMap(({ stage, bugs }) =>
     bugs.flatMap((bug) => (bug.unsafe === undefined ? [] : [{ stage, bug, servers: bug.unsafe }])),
   )
+
   const times: Record<"search" | "exhaust", number[]> = { search: [], exhaust: [] }
   const rounds = { servers: 3, terms: 4, entries: 1, messages: 0, crashes: 0 } // with more servers it takes minutes
+
   for (const { stage, bug, servers } of unsafe) {
     const raft = await linkMutant(stage, bug)
     const runs = seeds.map((seed) => timed(() => search({ raft, servers, seed, schedules: 20_000, actions: 500 })))
     if (runs.every(({ result }) => result.found)) times.search.push(median(runs.map(({ seconds }) => seconds)))
+
     const { result, seconds } = timed(() => exhaust({ raft, bounds: rounds, mode: "rounds", maxStates: 10_000 }))
     if (result.found) times.exhaust.push(seconds)
   }
+
   for (const [name, values] of Object.entries(times)) {
     const found = `${values.length} of ${unsafe.length}`
     report(`${name}: time to find a planted bug (${found} found)`, "s", values)

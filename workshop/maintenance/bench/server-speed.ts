@@ -20,11 +20,13 @@ export async function measureServers(): Promise<void> {
     await withCleanUp(async (after) => {
       const cluster = await startCluster(after, project)
       for (const clients of [1, 16, 64]) {
-        const lines = await load(cluster.port(await cluster.leader()), clients, "set,get", 500 * clients)
+        const port = cluster.port(await cluster.leader())
+        const lines = await runBenchmark(port, { clients, commands: "set,get", count: 500 * clients })
         for (const line of lines) print(`project ${project}, clients: ${clients}, ${line}`)
       }
     })
   }
+
   for (const project of [10, 11]) await withCleanUp((after) => measureReturn(after, project))
 }
 
@@ -34,27 +36,31 @@ async function measureReturn(after: After, project: number): Promise<void> {
   const received = countBytes(cluster)
   const leader = await cluster.leader()
   const follower = cluster.ids.find((id) => id !== leader) ?? ""
+
   cluster.pause(follower)
   cluster.isolate([follower])
-  await fill(cluster.port(leader), 500, 4_000)
+  await fill(cluster.port(leader), { keys: 500, bytes: 4_000 })
   await wait(1_000) // the entries that wait for a connection are lost too
+
   cluster.isolate([])
   await wait(5_000) // heartbeats pile up, and the follower will refuse each
   cluster.start(follower)
   await catchUp(cluster, follower, leader)
+
   // Copies may still be on their way. A later write arrives behind them.
   const current = await cluster.leader()
   await pipeline(cluster.port(current), [["SET", "last", "1"]])
   await catchUp(cluster, follower, current)
+
   await stop(cluster, leader)
   const peak = 1_024 * Number(/maxRSS (\d+)/.exec(cluster.linesOf(leader).join())?.[1])
   const sent = received.get(follower) ?? 0
   print(
-    `project ${project}, a follower misses 2 MB and 6 s: sent to it: ${inMB(sent)}, the leader's peak memory: ${inMB(peak)}`,
+    `project ${project}, a follower misses 2 MB and 6 s: sent to it: ${formatMB(sent)}, the leader's peak memory: ${formatMB(peak)}`,
   )
 }
 
-const inMB = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`
+const formatMB = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`
 
 /** Keeps count of the bytes that each server is sent. Call it before the servers connect. */
 function countBytes(cluster: LocalCluster): ReadonlyMap<string, number> {
@@ -88,12 +94,14 @@ export async function measureSnapshots(): Promise<void> {
   await withCleanUp(async (after) => {
     const cluster = await startCluster(after, 11)
     const leader = await cluster.leader()
-    const [port, follower = ""] = [cluster.port(leader), ...cluster.ids.filter((id) => id !== leader)] as const
+    const port = cluster.port(leader)
+    const follower = cluster.ids.find((id) => id !== leader) ?? ""
     const { currentTerm } = await statusOf(cluster, leader)
+
     cluster.kill(follower)
-    await fill(port, 42_000, 500)
+    await fill(port, { keys: 42_000, bytes: 500 })
     // A log is compacted after 20,000 entries at the latest, so the snapshot has every key.
-    await load(port, 64, "set", 50_000)
+    await runBenchmark(port, { clients: 64, commands: "set", count: 50_000 })
 
     const start = performance.now()
     const bringBack = async (): Promise<void> => {
@@ -101,9 +109,13 @@ export async function measureSnapshots(): Promise<void> {
       await catchUp(cluster, follower, leader)
       print(`snapshots: a follower has 21 MB of values after ${((performance.now() - start) / 1000).toFixed(1)} s`)
     }
-    const [lines] = await Promise.all([load(port, 64, "set", 150_000), bringBack()])
+
+    const benchmark = runBenchmark(port, { clients: 64, commands: "set", count: 150_000 })
+    const [lines] = await Promise.all([benchmark, bringBack()])
     for (const line of lines) print(`snapshots: meanwhile, clients: 64, ${line}`)
-    print(`snapshots: elections: ${(await statusOf(cluster, leader)).currentTerm - currentTerm}`)
+
+    const statusAfter = await statusOf(cluster, leader)
+    print(`snapshots: elections: ${statusAfter.currentTerm - currentTerm}`)
   })
 }
 
@@ -116,31 +128,42 @@ async function startCluster(after: After, project: number, { isWatched = false }
   const folder = makeTree("bench")
   const server = await bundleReference(project, undefined, join(folder, "program"))
   const command = isWatched ? server.toSpliced(1, 0, printPeak) : server
+
   const cluster = await LocalCluster.open(after, command, join(folder, "data"), { canBeCut: isWatched })
   cluster.heal()
   return cluster
 }
 
-/** Writes that many different keys, each with a value of `bytes` bytes. */
-async function fill(port: number, keys: number, bytes: number): Promise<void> {
-  for (let first = 0; first < keys; first += 500) {
-    const commands = Array.from({ length: 500 }, (_, i) => ["SET", `large:${first + i}`, "x".repeat(bytes)])
-    const refusal = (await pipeline(port, commands)).find((reply) => reply !== "+OK\r\n")
+const keysPerPipeline = 500
+
+/** Writes `keys` different keys, each with a value of `bytes` bytes. */
+async function fill(port: number, { keys, bytes }: { readonly keys: number; readonly bytes: number }): Promise<void> {
+  for (let first = 0; first < keys; first += keysPerPipeline) {
+    const commands = Array.from({ length: keysPerPipeline }, (_, i) => ["SET", `large:${first + i}`, "x".repeat(bytes)])
+    const replies = await pipeline(port, commands)
+    const refusal = replies.find((reply) => reply !== "+OK\r\n")
     if (refusal !== undefined) throw new Error(`cannot fill the store: ${refusal}`)
   }
 }
 
-/**
- * @param commands  such as `set,get`; each is sent `count` times.
- * @returns a line for each, with its rate
- */
-async function load(port: number, clients: number, commands: string, count: number): Promise<readonly string[]> {
+interface Workload {
+  readonly clients: number
+  /** Such as `set,get`. */
+  readonly commands: string
+  /** How often each command is sent. */
+  readonly count: number
+}
+
+/** Runs `redis-benchmark`, and returns a line with the rate of each command. */
+async function runBenchmark(port: number, { clients, commands, count }: Workload): Promise<readonly string[]> {
   const options = { p: port, c: clients, t: commands, n: count, r: 1_000, d: 100 } // 1,000 keys, 100 bytes each
   const args = Object.entries(options).flatMap(([name, value]) => [`-${name}`, String(value)])
+
   const { stdout } = await promisify(execFile)("redis-benchmark", [...args, "-q"]).catch((cause: unknown) => {
     const isMissing = cause instanceof Error && "code" in cause && cause.code === "ENOENT"
     if (isMissing) throw new Error("redis-benchmark not found: install redis-tools", { cause })
     return { stdout: "" } // it exits at the first error reply
   })
+
   return stdout.match(/^\w+: .* requests per second.*$/gm) ?? ["interrupted by an election"]
 }

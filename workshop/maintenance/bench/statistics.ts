@@ -2,15 +2,17 @@ import { print } from "../../lib/text/output.ts"
 
 /** Returns the median. If the number of values is even, returns the larger of the two middle values. */
 export function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN
+  const sorted = values.toSorted((a, b) => a - b)
+  return sorted[Math.floor(values.length / 2)] ?? Number.NaN
 }
+
+/** More than three digits would only show noise. */
+const formatNumber = (n: number): string => n.toLocaleString("en-US", { maximumSignificantDigits: 3 })
 
 /** Prints the median and range of the given measurements. */
 export function report(what: string, unit: string, values: readonly number[]): void {
-  const [middle, least, most] = [median(values), Math.min(...values), Math.max(...values)].map(
-    (n) => n.toLocaleString("en-US", { maximumSignificantDigits: 3 }), // more digits would only show noise
-  )
-  print(`${what}: ${middle} ${unit} (${least} to ${most})`)
+  const range = `${formatNumber(Math.min(...values))} to ${formatNumber(Math.max(...values))}`
+  print(`${what}: ${formatNumber(median(values))} ${unit} (${range})`)
 }
 
 /** Measures the CPU time used by `work`, in seconds. */

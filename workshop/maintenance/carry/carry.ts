@@ -30,38 +30,57 @@ export interface Carried {
  */
 export async function carry(tree: string, earlier: (path: string) => string): Promise<Carried> {
   const textsOf = memoize((path: string): Texts => {
-    return { before: earlier(path), after: existsSync(join(tree, path)) ? readFileSync(join(tree, path), "utf8") : "" }
+    const file = join(tree, path)
+    return { before: earlier(path), after: existsSync(file) ? readFileSync(file, "utf8") : "" }
   })
-  const left = new Map<string, Texts>()
+
+  const accumulated = new Map<string, Texts>()
   const bodies = new Map<DiffChange, readonly string[]>()
   const stuck: Carried["stuck"][number][] = []
+
   for (const change of allChanges(tree)) {
-    const hunks: (readonly [file: string, lines: readonly string[]])[] = []
-    let isAffected = false
-    let problem: string | undefined = undefined
-    for (const [path, edits] of change.edits) {
-      const texts = (change.isCumulative ? left.get(path) : undefined) ?? textsOf(path)
-      const result = await carryEdits(texts, edits)
-      if ("problem" in result) {
-        problem ??= `${path}: ${result.problem}`
-      } else {
-        if (change.isCumulative) left.set(path, result)
-        isAffected ||= result.after !== tryEdits(texts.after, edits)
-        for (const lines of hunksBetween(texts.after, result.after)) hunks.push([edits[0]?.file ?? "index.ts", lines])
-      }
+    const { body, isAffected, problem } = await carryChange(change, textsOf, accumulated)
+    if (problem !== undefined) stuck.push({ change, problem })
+    else if (isAffected) bodies.set(change, body)
+  }
+
+  // From the bottom up, so that the line numbers stay valid.
+  const bottomUp = [...bodies].toSorted(([a], [b]) => b.line - a.line)
+  for (const [change, body] of bottomUp) replaceBody(tree, change, body)
+
+  return { rewritten: [...bodies.keys()], stuck }
+}
+
+/**
+ * Works out the new lines below a change's heading, and whether the old ones need replacing.
+ * @param accumulated  the files as the cumulative changes so far have left them. Such a change starts from these, and
+ *   updates them
+ */
+async function carryChange(change: DiffChange, textsOf: (path: string) => Texts, accumulated: Map<string, Texts>) {
+  const body: string[] = []
+  let isAffected = false
+  let problem: string | undefined
+
+  for (const [path, edits] of change.edits) {
+    const texts = (change.isCumulative ? accumulated.get(path) : undefined) ?? textsOf(path)
+    const result = await carryEdits(texts, edits)
+    if ("problem" in result) {
+      problem ??= `${path}: ${result.problem}`
+      continue
     }
-    if (problem !== undefined) {
-      stuck.push({ change, problem })
-    } else if (isAffected) {
-      bodies.set(
-        change,
-        hunks.flatMap(([file, lines], i) => (i === 0 && file === change.firstFile ? lines : [`@@ ${file}`, ...lines])),
-      )
+
+    if (change.isCumulative) accumulated.set(path, result)
+    if (result.after !== tryEdits(texts.after, edits)) isAffected = true
+
+    const file = edits[0]?.file ?? "index.ts"
+    for (const hunk of hunksBetween(texts.after, result.after)) {
+      const isNamedInHeading = body.length === 0 && file === change.firstFile
+      if (!isNamedInHeading) body.push(`@@ ${file}`)
+      body.push(...hunk)
     }
   }
-  // From the bottom up, so that the line numbers stay valid.
-  for (const [change, body] of [...bodies].toSorted(([a], [b]) => b.line - a.line)) replaceBody(tree, change, body)
-  return { rewritten: [...bodies.keys()], stuck }
+
+  return { body, isAffected, problem }
 }
 
 /** Returns both versions of a file with the edits made. */
@@ -70,11 +89,12 @@ async function carryEdits(
   edits: readonly Edit[],
 ): Promise<Texts | { readonly problem: string }> {
   const changed = tryEdits(before, edits)
-  const asItIs = tryEdits(after, edits)
   if (changed === undefined || before === after) {
-    // It is up to date.
-    return asItIs === undefined ? { problem: "it fits neither version" } : { before: asItIs, after: asItIs }
+    // There is nothing to merge, so the edits must fit the new version as they are.
+    const edited = tryEdits(after, edits)
+    return edited === undefined ? { problem: "it fits neither version" } : { before: edited, after: edited }
   }
+
   const merged = await merge({ before, changed, after })
   return "text" in merged ? { before: changed, after: merged.text } : merged
 }
@@ -90,10 +110,12 @@ function tryEdits(text: string, edits: readonly Edit[]): string | undefined {
 /** Keeps the heading, the comments, and the empty lines that follow. */
 function replaceBody(tree: string, { diff, line }: DiffChange, body: readonly string[]): void {
   const lines = readFileSync(join(tree, diff), "utf8").split("\n")
-  const next = lines.findIndex((text, i) => i >= line && /^[a-z0-9]/.test(text))
-  const old = lines.slice(line, next === -1 ? undefined : next)
-  const kept = (pattern: RegExp): readonly string[] => old.filter((text) => pattern.test(text))
-  lines.splice(line, old.length, ...kept(/^(#|<<) /), ...body, ...kept(/^$/))
+  const nextHeading = lines.findIndex((text, i) => i >= line && /^[a-z0-9]/.test(text))
+  const old = lines.slice(line, nextHeading === -1 ? undefined : nextHeading)
+
+  const commentsAndSwaps = old.filter((text) => /^(#|<<) /.test(text))
+  const emptyLines = old.filter((text) => text === "")
+  lines.splice(line, old.length, ...commentsAndSwaps, ...body, ...emptyLines)
   writeFileSync(join(tree, diff), lines.join("\n"))
 }
 
@@ -102,16 +124,22 @@ async function main([commit = "HEAD", ...more]: readonly string[]): Promise<numb
     process.stderr.write("usage: npm run carry [COMMIT]; expected the commit before your change, such as HEAD~1\n")
     return 2
   }
-  const { rewritten, stuck } = await carry(root, (path) => `${tryGit(root, ["show", `${commit}:${path}`]) ?? ""}\n`)
-  const projects = [...new Set(rewritten.map(({ stage }) => stage.n))].toSorted((a, b) => a - b)
+
+  const readAtCommit = (path: string): string => (tryGit(root, ["show", `${commit}:${path}`]) ?? "") + "\n"
+  const { rewritten, stuck } = await carry(root, readAtCommit)
+
   print(`${mark.pass} ${count(rewritten.length, "change")} rewritten.`)
   for (const { change, problem } of stuck) {
-    print(`${mark.fail} ${wrap(`${change.diff}:${change.line}: ${change.id} needs a person: ${problem}`, 2)}`)
+    print(`${mark.fail} ` + wrap(`${change.diff}:${change.line}: ${change.id} needs a person: ${problem}`, 2))
   }
   if (stuck.length > 0) print("If your change is committed already, name the commit before it: npm run carry HEAD~1")
+
+  const projects = [...new Set(rewritten.map(({ stage }) => stage.n))].toSorted((a, b) => a - b)
   if (projects.length > 0) {
-    print(`Read what git diff shows, and run: ${projects.map((n) => `npx workshop verify ${n}`).join(", ")}`)
+    const commands = projects.map((n) => `npx workshop verify ${n}`)
+    print(`Read what git diff shows, and run: ${commands.join(", ")}`)
   }
+
   return stuck.length === 0 ? 0 : 1
 }
 

@@ -5,27 +5,40 @@ import { diffIndices } from "node-diff3"
  * They are applied in order, and each has just enough context to match only once.
  */
 export function hunksBetween(from: string, to: string): readonly (readonly string[])[] {
-  const linesOf = (text: string): string[] => text.replace(/\n$/, "").split("\n")
   const current = linesOf(from)
-  return diffIndices(linesOf(from), linesOf(to)).map(
-    ({ buffer1Content: removed, buffer2: [at], buffer2Content: added }) => {
-      const text = current.join("\n") + "\n"
-      let start = at
-      let end = at + removed.length
-      const isUnique = (): boolean =>
-        start < end && text.split(current.slice(start, end).join("\n") + "\n").length === 2
-      while (!isUnique()) {
-        if (start > 0 && (at - start <= end - at - removed.length || end === current.length)) start--
-        else end++
-      }
-      const hunk = [
-        ...current.slice(start, at).map((line) => ` ${line}`),
-        ...removed.map((line) => `-${line}`),
-        ...added.map((line) => `+${line}`),
-        ...current.slice(at + removed.length, end).map((line) => ` ${line}`),
-      ]
-      current.splice(at, removed.length, ...added)
-      return hunk
-    },
-  )
+  const hunks: string[][] = []
+
+  for (const difference of diffIndices(linesOf(from), linesOf(to))) {
+    const { buffer1Content: removed, buffer2Content: added } = difference
+    const [at] = difference.buffer2 // the position in `to`, and so in `current`, which has the earlier hunks applied
+    const { start, end } = widenUntilUnique(current, at, at + removed.length)
+
+    hunks.push([
+      ...current.slice(start, at).map((line) => ` ${line}`),
+      ...removed.map((line) => `-${line}`),
+      ...added.map((line) => `+${line}`),
+      ...current.slice(at + removed.length, end).map((line) => ` ${line}`),
+    ])
+    current.splice(at, removed.length, ...added)
+  }
+
+  return hunks
+}
+
+const linesOf = (text: string): string[] => text.replace(/\n$/, "").split("\n")
+
+/** Widens a range of lines, upwards and downwards in turn, until its text occurs only once. The end is exclusive. */
+function widenUntilUnique(lines: readonly string[], from: number, to: number): { start: number; end: number } {
+  const text = lines.join("\n") + "\n"
+  const occursOnce = (part: readonly string[]): boolean => text.split(part.join("\n") + "\n").length === 2
+
+  let start = from
+  let end = to
+  while (start === end || !occursOnce(lines.slice(start, end))) {
+    const prefersAbove = from - start <= end - to || end === lines.length
+    if (start > 0 && prefersAbove) start--
+    else end++
+  }
+
+  return { start, end }
 }

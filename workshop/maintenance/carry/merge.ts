@@ -1,3 +1,4 @@
+/** A three-way merge of TypeScript files that also follows renames. */
 import { join } from "node:path"
 import { diff3Merge } from "node-diff3"
 import { format, resolveConfig } from "prettier"
@@ -20,6 +21,7 @@ export async function merge(versions: Versions): Promise<Merged> {
   const { after } = versions
   const { renames, before, known } = compare(versions.before)(after)
   const changed = applyRenames(versions.before, renames, versions.changed)
+
   // A longer name may make Prettier break a line. The merge is simplest if all three versions are broken alike.
   const text =
     mergeText({ before, changed, after }, "lines") ??
@@ -27,16 +29,20 @@ export async function merge(versions: Versions): Promise<Merged> {
     mergeText({ before, changed, after }, "words")
   if (text === undefined) return { problem: "it changes code that has been changed" }
   if (text === after) return { problem: "it no longer changes anything" }
-  const is = inspect(text)
-  const unknown = [...is.unknown].filter((name) => !known.has(name))
-  if (is.parses && unknown.length === 0) return { text }
-  const was = inspect(versions.changed)
-  if (was.parses && !is.parses) return { problem: "the merged file has a syntax error" }
-  const lost = unknown.find((name) => !was.unknown.has(name))
+
+  const merged = inspect(text)
+  const undeclared = [...merged.unknown].filter((name) => !known.has(name))
+  if (merged.parses && undeclared.length === 0) return { text }
+
+  // A planted bug may have a syntax error or an undeclared name on purpose, so only new ones count.
+  const original = inspect(versions.changed)
+  if (original.parses && !merged.parses) return { problem: "the merged file has a syntax error" }
+
+  const lost = undeclared.find((name) => !original.unknown.has(name))
   return lost === undefined ? { text } : { problem: `it uses \`${lost}\`, which is gone` }
 }
 
-/** What is the same for all changes of one file. `known` has the globals that the new version uses. */
+/** Compares two versions of a file, once for all its changes. `known` has the globals that the new version uses. */
 const compare = memoize((before: string) =>
   memoize((after: string) => {
     const renames = findRenames(before, after)
@@ -44,24 +50,29 @@ const compare = memoize((before: string) =>
   }),
 )
 
+/** Where a text is split. No character is lost, so the pieces can be joined again. */
 const pieces = { lines: /(?<=\n)/, words: /(?<=\w)(?=\W)|(?<=\W)(?=\S)/ }
 
 /** Merges lines. With `words`, lines that both sides have changed are then merged word by word. */
-function mergeText({ before, changed, after }: Versions, unit: keyof typeof pieces): string | undefined {
-  const mergeBy = (pattern: RegExp, ...texts: readonly string[]) => {
-    const [a = [], o = [], b = []] = texts.map((text) => text.split(pattern))
-    return diff3Merge(a, o, b)
-  }
-  const regions = mergeBy(pieces.lines, changed, before, after).flatMap((region) => {
+function mergeText(versions: Versions, unit: keyof typeof pieces): string | undefined {
+  const regions = mergePieces(versions, pieces.lines).flatMap((region) => {
     if (!region.conflict || unit === "lines") return [region]
+
     const { a, o, b } = region.conflict
-    return mergeBy(pieces.words, a.join(""), o.join(""), b.join(""))
+    return mergePieces({ changed: a.join(""), before: o.join(""), after: b.join("") }, pieces.words)
   })
-  return regions.some(({ conflict }) => conflict) ? undefined : regions.flatMap(({ ok = [] }) => ok).join("")
+
+  if (regions.some(({ conflict }) => conflict)) return undefined
+  return regions.flatMap(({ ok = [] }) => ok).join("")
 }
 
-/** A learner's mistake may not parse, and is then left as it is. */
+function mergePieces({ before, changed, after }: Versions, boundary: RegExp) {
+  return diff3Merge(changed.split(boundary), before.split(boundary), after.split(boundary))
+}
+
+/** Formats code. A planted bug may not parse, and is then left as it is. */
 async function prettify(text: string): Promise<string> {
   const filepath = join(root, "solutions/file.ts")
-  return await format(text, { ...(await resolveConfig(filepath)), filepath }).catch(() => text)
+  const config = await resolveConfig(filepath)
+  return await format(text, { ...config, filepath }).catch(() => text)
 }

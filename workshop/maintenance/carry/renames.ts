@@ -10,25 +10,41 @@ import ts from "typescript"
 /** The new names of a file's declarations, by their place among all that it declares. */
 export type Renames = ReadonlyMap<number, string>
 
+/** Compares the names that two versions declare. In each difference, `added` replaces `removed` from `start` on. */
+function diffNames(from: string, to: string) {
+  return diffIndices(namesIn(from), namesIn(to)).map(({ buffer1: [start], buffer1Content, buffer2Content }) => ({
+    start,
+    removed: buffer1Content,
+    added: buffer2Content,
+  }))
+}
+
 export function findRenames(before: string, after: string): Renames {
   const renames = new Map<number, string>()
-  for (const { buffer1, buffer2Content } of diffIndices(namesIn(before), namesIn(after))) {
-    if (buffer1[1] === buffer2Content.length) buffer2Content.forEach((name, i) => renames.set(buffer1[0] + i, name))
+
+  for (const { start, removed, added } of diffNames(before, after)) {
+    if (removed.length !== added.length) continue
+    for (const [i, name] of added.entries()) renames.set(start + i, name)
   }
+
   return renames
 }
 
 /** Applies the renames of `original` to a changed version of it, wherever that still has the declaration. */
 export function applyRenames(original: string, renames: Renames, changed: string): string {
-  const differences = diffIndices(namesIn(original), namesIn(changed))
+  const differences = diffNames(original, changed)
   let text = changed
+
   for (const [place, name] of renames) {
-    if (differences.some(({ buffer1: [start, length] }) => start <= place && place < start + length)) continue
-    const earlier = differences.filter(({ buffer1: [start] }) => start <= place)
-    const shift = earlier.reduce((sum, { buffer1, buffer2 }) => sum + buffer2[1] - buffer1[1], 0)
+    const earlier = differences.filter(({ start }) => start <= place)
+    const isRemoved = earlier.some(({ start, removed }) => place < start + removed.length)
+    if (isRemoved) continue
+
+    const shift = earlier.reduce((sum, { removed, added }) => sum + added.length - removed.length, 0)
     const declaration = declarationsIn(text)[place + shift]
     if (declaration) text = rename(text, declaration.getStart(), name)
   }
+
   return text
 }
 
@@ -49,14 +65,17 @@ const fileName = "file.ts"
 function rename(text: string, position: number, name: string): string {
   const options = { providePrefixAndSuffixTextForRename: true } // `{ term }` becomes `{ term: name }`
   const places = serviceFor(text).findRenameLocations(fileName, position, false, false, options) ?? []
-  return places
-    .toSorted((a, b) => b.textSpan.start - a.textSpan.start)
-    .reduce((renamed, { textSpan: { start, length }, prefixText = "", suffixText = "" }) => {
-      return renamed.slice(0, start) + prefixText + name + suffixText + renamed.slice(start + length)
-    }, text)
+  const lastFirst = places.toSorted((a, b) => b.textSpan.start - a.textSpan.start)
+
+  let renamed = text
+  for (const { textSpan, prefixText = "", suffixText = "" } of lastFirst) {
+    const { start, length } = textSpan
+    renamed = renamed.slice(0, start) + prefixText + name + suffixText + renamed.slice(start + length)
+  }
+  return renamed
 }
 
-/** Knows only this one file, which is enough to tell which declaration a name belongs to. */
+/** Creates a language service for a single file, which is enough to tell which declaration a name belongs to. */
 function serviceFor(text: string): ts.LanguageService {
   return ts.createLanguageService({
     getCompilationSettings: () => ({ noLib: true, noResolve: true, types: [], target: ts.ScriptTarget.Latest }),
@@ -75,21 +94,28 @@ const namesIn = (text: string): readonly string[] => declarationsIn(text).map((n
 /** The names of a file's variables, parameters, functions, classes, types, imports and private members, in order. */
 function declarationsIn(text: string): readonly (ts.Identifier | ts.PrivateIdentifier)[] {
   const names: (ts.Identifier | ts.PrivateIdentifier)[] = []
+
   const visit = (node: ts.Node): void => {
-    const isMember = ts.isClassElement(node)
-    const declares =
-      ts.isVariableDeclaration(node) ||
-      ts.isParameter(node) ||
-      ts.isBindingElement(node) ||
-      ts.isFunctionDeclaration(node) ||
-      ts.isClassDeclaration(node) ||
-      ts.isInterfaceDeclaration(node) ||
-      ts.isTypeAliasDeclaration(node) ||
-      ts.isImportSpecifier(node)
-    const name = declares || isMember ? node.name : undefined
-    if (name && (isMember ? ts.isPrivateIdentifier(name) : true) && ts.isMemberName(name)) names.push(name)
+    const name = nameDeclaredBy(node)
+    if (name) names.push(name)
     ts.forEachChild(node, visit)
   }
+
   visit(ts.createSourceFile(fileName, text, ts.ScriptTarget.Latest, true))
   return names
+}
+
+function nameDeclaredBy(node: ts.Node): ts.MemberName | undefined {
+  if (ts.isClassElement(node)) return node.name && ts.isPrivateIdentifier(node.name) ? node.name : undefined
+
+  const declares =
+    ts.isVariableDeclaration(node) ||
+    ts.isParameter(node) ||
+    ts.isBindingElement(node) ||
+    ts.isFunctionDeclaration(node) ||
+    ts.isClassDeclaration(node) ||
+    ts.isInterfaceDeclaration(node) ||
+    ts.isTypeAliasDeclaration(node) ||
+    ts.isImportSpecifier(node)
+  return declares && node.name && ts.isMemberName(node.name) ? node.name : undefined
 }

@@ -12,15 +12,18 @@ import { applyFrames } from "../../raft/scenes/replay.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import { drawPicture, styleSheet, type Replayed } from "./draw.ts"
-import { pathOf, seriesOf } from "./series.ts"
+import { pathOf, seriesOf, type Series } from "./series.ts"
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 
 /** Replays a scene on the reference, or on the reference with the scene's planted bug. */
 export async function replayOnReference({ raft, servers, actions }: Scene): Promise<Replayed> {
-  const { initial, frames } = (await loadRaft(raft)).replay({ servers, actions, seed: 0 })
+  const loaded = await loadRaft(raft)
+  const { initial, frames } = loaded.replay({ servers, actions, seed: 0 })
+
   const impossible = frames.findIndex(({ possible }) => !possible)
   if (impossible !== -1) throw new Error(`action ${impossible + 1} (${actions[impossible]}) cannot happen`)
+
   return { states: applyFrames(initial, frames, actions), hasBug: raft !== "solutions" && raft !== "solutions-11" }
 }
 
@@ -28,22 +31,30 @@ export async function replayOnReference({ raft, servers, actions }: Scene): Prom
 export async function currentPictures(): Promise<ReadonlyMap<string, string>> {
   const files = new Map<string, string>()
   for (const path of filesIn("docs/diagrams")) files.set(path, read(path).replace(/<style>[^]*<\/style>/, styleSheet))
+
   for (const [name, scene] of Object.entries(courseScenes())) {
-    const all = seriesOf(name)
-    if (all.length === 0) continue
+    const allSeries = seriesOf(name)
+    if (allSeries.length === 0) continue
+
     try {
-      const replayed = await replayOnReference(scene)
-      for (const series of all) {
-        for (const [file, picture] of Object.entries(series.draw)) {
-          if (files.has(pathOf(file))) throw new Error(`there is already a picture named ${file}`)
-          files.set(pathOf(file), drawPicture(replayed, series, picture))
-        }
-      }
+      await addPicturesOf(scene, allSeries, files)
     } catch (error) {
       throw new Error(`docs/scenes/${name}.json: ${messageOf(error)}`, { cause: error })
     }
   }
+
   return files
+}
+
+async function addPicturesOf(scene: Scene, allSeries: readonly Series[], files: Map<string, string>): Promise<void> {
+  const replayed = await replayOnReference(scene)
+
+  for (const series of allSeries) {
+    for (const [file, picture] of Object.entries(series.draw)) {
+      if (files.has(pathOf(file))) throw new Error(`there is already a picture named ${file}`)
+      files.set(pathOf(file), drawPicture(replayed, series, picture))
+    }
+  }
 }
 
 if (process.argv[1] === import.meta.filename) {

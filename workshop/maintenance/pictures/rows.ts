@@ -1,6 +1,6 @@
 /**
- * What a picture adds to the board: messages, and what a leader believes about a follower. Each has its middle at y =
- * 0.
+ * Draws what a picture adds to the board: messages, and what a leader believes about a follower.
+ * Each row has its middle at y = 0. Lengths are in pixels.
  */
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { AnyMessage } from "../../raft/scenes/scene.ts"
@@ -31,15 +31,21 @@ export const explained = (series: Series, { label, term }: ShownEntry): ShownEnt
 })
 
 /** An outline whose tip is at `tip`, and points down (1) or up (-1) at the entry that the receiver checks. */
-function bubble(x: number, width: number, tip: number, sign: number): string {
-  const r = 10
+function drawBubble(x: number, width: number, tip: number, sign: number): string {
+  const radius = 10
   const half = boxHeight / 2 + 6
   const near = sign * half
   const far = -sign * half
-  const turn = sign * r
+  const turn = sign * radius
+  const right = x + width
+
   const outline = [
-    `M${x + r} ${far}H${x + width - r}q${r} 0 ${r} ${turn}V${near - turn}q0 ${turn} ${-r} ${turn}`,
-    `H${tip + 7}l-7 ${sign * 8}l-7 ${-sign * 8}H${x + r}q${-r} 0 ${-r} ${-turn}V${far + turn}q0 ${-turn} ${r} ${-turn}z`,
+    `M${x + radius} ${far}`,
+    `H${right - radius}q${radius} 0 ${radius} ${turn}`, // the edge that is far from the receiver, and a corner
+    `V${near - turn}q0 ${turn} ${-radius} ${turn}`, // the right edge
+    `H${tip + 7}l-7 ${sign * 8}l-7 ${-sign * 8}`, // the near edge, up to and including the tip
+    `H${x + radius}q${-radius} 0 ${-radius} ${-turn}`, // the rest of the near edge
+    `V${far + turn}q0 ${-turn} ${radius} ${-turn}z`, // the left edge
   ]
   return path(outline.join(""), "envelope")
 }
@@ -47,19 +53,26 @@ function bubble(x: number, width: number, tip: number, sign: number): string {
 /** An AppendEntries is drawn in the logs' own columns, so that the reader can compare it with the log next to it. */
 function entriesRow(layout: Layout, message: Extract<AnyMessage, { type: "AppendEntries" }>, sign: number) {
   const { prevLogIndex, prevLogTerm, entries } = message
+  const hasPrevious = prevLogIndex > 0
   const first = Math.max(1, prevLogIndex)
-  const cells = Math.max(1, entries.length + Math.min(1, prevLogIndex))
-  const after = shows(layout, "terms") ? ["prev", `term ${prevLogTerm}`] : ["after", `entry ${prevLogIndex}`]
-  const previous = box(placeOf(layout, prevLogIndex), isNarrow(layout) ? [String(prevLogTerm)] : after, "dashed")
-  const { x, width } = placeOf(layout, first, first + cells - 1)
-  return [
-    bubble(x - 5, width + 10, middleOf(layout, first), sign),
-    prevLogIndex > 0 ? group(shows(layout, "terms") ? termColour(prevLogTerm) : "grey", previous) : "",
-    prevLogIndex + entries.length === 0 ? text(middleOf(layout, 1), 4, "mid s grey", "empty") : "",
-    ...entries.map((each, i) =>
-      drawEntry(explained(layout, shownEntry(each)), placeOf(layout, prevLogIndex + 1 + i), false),
-    ),
-  ].join("")
+  const last = Math.max(first, prevLogIndex + entries.length)
+  const { x, width } = placeOf(layout, first, last)
+  const parts = [drawBubble(x - 5, width + 10, middleOf(layout, first), sign)]
+
+  if (hasPrevious) {
+    const after = shows(layout, "terms") ? ["prev", `term ${prevLogTerm}`] : ["after", `entry ${prevLogIndex}`]
+    const previous = box(placeOf(layout, prevLogIndex), isNarrow(layout) ? [String(prevLogTerm)] : after, "dashed")
+    parts.push(group(shows(layout, "terms") ? termColour(prevLogTerm) : "grey", previous))
+  } else if (entries.length === 0) {
+    parts.push(text(middleOf(layout, 1), 4, "mid s grey", "empty"))
+  }
+
+  for (const [i, entry] of entries.entries()) {
+    const place = placeOf(layout, prevLogIndex + 1 + i)
+    parts.push(drawEntry(explained(layout, shownEntry(entry)), place, false))
+  }
+
+  return parts.join("")
 }
 
 function wordsOf(message: Exclude<AnyMessage, { type: "AppendEntries" }>): readonly string[] {
@@ -86,26 +99,36 @@ function wordsOf(message: Exclude<AnyMessage, { type: "AppendEntries" }>): reado
 
 export const heightOf = ({ type }: AnyMessage): number => (type === "AppendEntries" ? 66 : 54)
 
+/** The approximate width of a character in a message. */
+const characterWidth = { firstLine: 9, otherLines: 6.2 }
+
 /** @param sign  1 if the receiver is below this row, -1 if it is above */
 export function messageRow(layout: Layout, message: AnyMessage, sign: number): string {
   const { type, from, to, term } = message
   const isReply = type.endsWith("Response")
   const plain = isReply ? `${from} replies` : `${from} to ${to}`
+
   const label = drawLabels(labelX - 8, [
     [shows(layout, "names") && !isReply ? type : plain, "xs grey"],
     [shows(layout, "terms") && shows(layout, "roles") ? `term ${term}` : undefined, `xs ${termColour(term)}`],
   ])
   if (type === "AppendEntries") return label + moved(0, -2 * sign, entriesRow(layout, message, sign))
+
   const words = wordsOf(message)
-  const longest = Math.max(...words.map(({ length }, i) => length * (i === 0 ? 9 : 6.2)))
+  const lineWidths = words.map(
+    ({ length }, i) => length * (i === 0 ? characterWidth.firstLine : characterWidth.otherLines),
+  )
+  const longest = Math.max(...lineWidths)
   const width = Math.min(Math.round(longest) + 24, layout.width - logX + 5)
   return label + rect(logX - 5, -22, width, 44, "envelope", 16) + lines({ x: logX - 5, width }, words)
 }
 
 /** `matchIndex` is a bar over the entries that are known to match; `nextIndex` is a hollow pointer. */
 export function beliefsRow(layout: Layout, leader: RaftNode, follower: string): string {
-  const [next = 1, match = 0] = [leader.nextIndex[follower], leader.matchIndex[follower]]
+  const next = leader.nextIndex[follower] ?? 1
+  const match = leader.matchIndex[follower] ?? 0
   const end = logX + placeOf(layout, 1, match).width
+
   return [
     text(8, -4, "s grey", `for ${follower}:`),
     match > 0 ? rect(logX, 18, end - logX, 4, "solid", 2) : rect(end - 3, 12, 3, 10, "solid", 1),
@@ -124,6 +147,7 @@ export function arrow(from: number, to: number, isDirect: boolean): string {
   const start = from + sign * (rowHeight / 2 + 3)
   const end = to - sign * (rowHeight / 2 + 3)
   const turn = 6 * sign
+
   if (isDirect) return path(`M${badgeX} ${start}V${end}m-5 ${-turn}l5 ${turn}l5 ${-turn}`, "stroke grey")
   return path(`M-2 ${from}h-3q-6 0 -6 ${turn}V${to - turn}q0 ${turn} 6 ${turn}h3m-4 -4l4 4l-4 4`, "stroke grey")
 }

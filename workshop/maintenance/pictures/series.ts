@@ -49,13 +49,12 @@ export const pathOf = (picture: string): string => `docs/pictures/${picture}.svg
 
 /** For each picture's path, the scene and the step that it shows. */
 export function pictureSources(): ReadonlyMap<string, { readonly scene: string; readonly at: number }> {
-  return new Map(
-    course
-      .flatMap(([, scenes]) => scenes)
-      .flatMap((scene) =>
-        seriesOf(scene).flatMap(({ draw }) =>
-          Object.entries(draw).map(([name, { at }]) => [pathOf(name), { scene, at }]),
-        ),
-      ),
-  )
+  const sources = new Map<string, { scene: string; at: number }>()
+
+  for (const scene of course.flatMap(([, scenes]) => scenes)) {
+    const pictures = seriesOf(scene).flatMap(({ draw }) => Object.entries(draw))
+    for (const [name, { at }] of pictures) sources.set(pathOf(name), { scene, at })
+  }
+
+  return sources
 }

@@ -1,3 +1,4 @@
+/** The faults that a soak test injects into a cluster of real servers. */
 import type { After } from "../../lib/clean-up.ts"
 import { createQueue } from "../../lib/concurrency.ts"
 import { freePorts, LocalCluster, type Ports } from "../../raft/cluster/local-cluster.ts"
@@ -16,29 +17,34 @@ interface Context {
 
 /**
  * Injects a fault, awaits `lasting`, and then repairs the fault. Afterwards, all victims are running and connected.
- * @throws Violation if servers react incorrectly
+ * @throws ClusterViolation if servers react incorrectly
  */
 type Fault = (context: Context) => Promise<void>
 
 /** Applies a fault to each victim separately. */
-function each(fault: (id: string, context: Context) => Promise<void> | void): Fault {
+function perVictim(fault: (id: string, context: Context) => Promise<void> | void): Fault {
   return async (context) => {
     await Promise.all(context.victims.map(async (id) => fault(id, context)))
   }
 }
 
+const writesDuringAbsence = 5_000
+const writesTimeoutMs = 10_000
+
 /** Faults for project 10 and 11 servers. */
 export const faults = {
-  kill: each(async (id, { cluster, lasting }) => {
+  kill: perVictim(async (id, { cluster, lasting }) => {
     cluster.kill(id)
     await lasting
     cluster.start(id)
   }),
-  pause: each(async (id, { cluster, lasting }) => {
+
+  pause: perVictim(async (id, { cluster, lasting }) => {
     cluster.pause(id)
     await lasting
     cluster.start(id)
   }),
+
   /**
    * Followers crash during a write, and then all servers are killed. The leader restarts last. By then, the others may
    * have elected a new leader, which must have all acknowledged entries.
@@ -46,6 +52,7 @@ export const faults = {
   "all at once": async ({ cluster, victims: [leader = "", ...followers], lasting }) => {
     await Promise.all(followers.map((id) => trigger(cluster, id, "SIGXFSZ")))
     await lasting
+
     const order = [...followers, leader]
     for (const id of order) cluster.kill(id)
     for (const id of order) {
@@ -53,48 +60,61 @@ export const faults = {
       await cluster.ready(id)
     }
   },
+
   "cut off": (context) => cut(context, "isCut"),
+
   /** The victims can send but not receive. */
-  "cut one way": (context) => cut(context, "isCut", false),
+  "cut one way": (context) => cut(context, "isCut", { bothWays: false }),
+
   silence: (context) => cut(context, "isSilent"),
-  "second start": each(async (id, context) => {
+
+  "second start": perVictim(async (id, context) => {
     await context.cluster.ready(id) // after a restart, the server may not have locked its files yet
-    const said = await mustRefuse(id, context, `${id} is running`)
+    const output = await mustRefuse(id, context, `${id} is running`)
     // The second server has other ports, which project 11 would refuse even without a lock.
-    if (!said.includes("in use")) throw new ClusterViolation(`${id} is running, but its files are not locked:\n${said}`)
+    if (!output.includes("in use")) {
+      throw new ClusterViolation(`${id} is running, but its files are not locked:\n${output}`)
+    }
   }),
+
   /** A follower misses thousands of entries. */
   "long absence": async ({ cluster, victims, lasting }) => {
     // Not `cluster.leader`, which needs every server: another fault may just have stopped one.
     const leader = await pollUntil("a leader", () => cluster.currentLeader())
     const away = victims.filter((id) => id !== leader)
     for (const id of away) cluster.kill(id)
-    const writes = encodeCommand("SET", " odd", "1").repeat(5_000)
-    await send(cluster.port(leader), writes, (replies) => replies.split("\r\n").length > 5_000, 10_000)
+
+    const writes = encodeCommand("SET", " odd", "1").repeat(writesDuringAbsence)
+    const areAllAnswered = (replies: string): boolean => replies.split("\r\n").length > writesDuringAbsence
+    await send(cluster.port(leader), writes, areAllAnswered, writesTimeoutMs)
+
     await lasting
     for (const id of away) cluster.start(id)
   },
-  "missing files": each(async (id, context) => {
+
+  "missing files": perVictim(async (id, context) => {
     context.cluster.kill(id)
     const bringBack = hideFiles(context.cluster, id)
     await mustRefuse(id, context, `${id}'s files are missing`)
+
     await context.lasting
     bringBack()
     context.cluster.start(id)
   }),
-  "full disk": each((id, context) => failDisk(id, "SIGXFSZ", context)),
-  "failing disk": each((id, context) => failDisk(id, "SIGIO", context)),
-  "wrong clock": each((id, { cluster }) => trigger(cluster, id, "SIGALRM")),
+
+  "full disk": perVictim((id, context) => failDisk(id, "SIGXFSZ", context)),
+  "failing disk": perVictim((id, context) => failDisk(id, "SIGIO", context)),
+  "wrong clock": perVictim((id, { cluster }) => trigger(cluster, id, "SIGALRM")),
 } satisfies Record<string, Fault>
 
 /** Membership changes must not overlap. */
-const oneChange = createQueue()
+const enqueueChange = createQueue()
 
 /** Faults that need commands from project 11. Servers are repaired as described in docs/reference/operating.md. */
 const faultsOf11 = {
   /** These faults run one at a time, since only a minority of servers may lose their files. */
   "lost folder": (context) =>
-    oneChange(async () => {
+    enqueueChange(async () => {
       const { cluster, victims } = context
       for (const id of victims) {
         cluster.kill(id)
@@ -103,15 +123,15 @@ const faultsOf11 = {
       }
       await rejoin(cluster, victims)
     }),
+
   members: ({ cluster, victims, lasting }) =>
-    oneChange(async () => {
-      await setMembers(
-        cluster,
-        cluster.ids.filter((id) => !victims.includes(id)),
-      )
+    enqueueChange(async () => {
+      const remaining = cluster.ids.filter((id) => !victims.includes(id))
+      await setMembers(cluster, remaining)
       await lasting
       await setMembers(cluster, cluster.ids)
     }),
+
   transfer: async ({ cluster, victims }) => {
     const leader = await cluster.currentLeader()
     const to = [...victims, ...cluster.ids].find((id) => id !== leader)
@@ -122,11 +142,21 @@ const faultsOf11 = {
 export const allFaults = { ...faults, ...faultsOf11 }
 
 /** Interrupts the connections between victims and other servers, but not those among victims. */
-async function cut({ cluster, victims, lasting }: Context, how: "isCut" | "isSilent", bothWays = true): Promise<void> {
+async function cut(
+  { cluster, victims, lasting }: Context,
+  how: "isCut" | "isSilent",
+  { bothWays = true } = {},
+): Promise<void> {
   const others = cluster.ids.filter((id) => !victims.includes(id))
-  const connections = others.flatMap((other) =>
-    victims.flatMap((id) => [cluster.connection(other, id), ...(bothWays ? [cluster.connection(id, other)] : [])]),
-  )
+
+  const connections = []
+  for (const other of others) {
+    for (const victim of victims) {
+      connections.push(cluster.connection(other, victim))
+      if (bothWays) connections.push(cluster.connection(victim, other))
+    }
+  }
+
   for (const connection of connections) connection[how] = true
   await lasting
   for (const connection of connections) connection[how] = false
@@ -148,6 +178,7 @@ async function failDisk(id: string, signal: "SIGXFSZ" | "SIGIO", { cluster, last
   if (!cluster.linesOf(id).some((line) => line.startsWith("# stops: "))) {
     throw new ClusterViolation(`${id} stopped after a disk failure without printing a reason`)
   }
+
   await lasting
   cluster.start(id)
 }
@@ -155,21 +186,26 @@ async function failDisk(id: string, signal: "SIGXFSZ" | "SIGIO", { cluster, last
 /**
  * Starts a second server that uses `id`'s files.
  * @returns what it printed
- * @throws Violation unless it refuses to start
+ * @throws ClusterViolation unless it refuses to start
  */
 async function mustRefuse(id: string, { cluster, after }: Context, why: string): Promise<string> {
   const { server, folder } = cluster.options
   const another = new LocalCluster({ server, folder, ids: [id], ports: [await otherPorts(cluster)], fresh: false })
   after(() => another.close())
   another.start(id, [])
-  const hasRefused = async (): Promise<boolean> => (await another.exited(id)) === 1
-  if (!(await another.ready(id).then(() => false, hasRefused))) {
+
+  const exitsWithError = async (): Promise<boolean> => (await another.exited(id)) === 1
+  const hasRefused = await another.ready(id).then(() => false, exitsWithError)
+  if (!hasRefused) {
     throw new ClusterViolation(`${why}, but another server with this id started`)
   }
+
   return another.linesOf(id).join("\n")
 }
 
-/** In a long soak, `freePorts` comes round again, and the ports of a server that is down look free. */
+/**
+ * Returns free ports that are not the cluster's. In a long soak, `freePorts` may offer those of a server that is down.
+ */
 async function otherPorts(cluster: LocalCluster): Promise<Ports> {
   const taken = cluster.options.ports.flatMap(({ client, raft }) => [client, raft])
   for (;;) {

@@ -1,12 +1,11 @@
-import { mkdirSync, renameSync, rmSync } from "node:fs"
-import { join } from "node:path"
-import type { LocalCluster } from "../../raft/cluster/local-cluster.ts"
-import { pollUntil, ClusterViolation } from "../../raft/cluster/violation.ts"
-
 /**
  * The recipes in docs/reference/operating.md, for project 11 servers. A test checks that they run the commands that the
  * page gives.
  */
+import { mkdirSync, renameSync, rmSync } from "node:fs"
+import { join } from "node:path"
+import type { LocalCluster } from "../../raft/cluster/local-cluster.ts"
+import { pollUntil, ClusterViolation } from "../../raft/cluster/violation.ts"
 
 /** "A lost or damaged folder". The servers must be stopped. */
 export async function rejoin(cluster: LocalCluster, ids: readonly string[]): Promise<void> {
@@ -14,11 +13,13 @@ export async function rejoin(cluster: LocalCluster, ids: readonly string[]): Pro
     hideFiles(cluster, id)
     cluster.start(id, ["--join"])
   }
+
   // Until the leader has heard from a new member, it takes the name for the old one, and sees nothing to change.
   for (const id of ids) {
     await pollUntil(`${id} to be a voter again`, async () => {
       await setMembers(cluster, cluster.ids)
-      return (await cluster.console(id, "members")) === cluster.ids.join(", ") || null
+      const members = await cluster.console(id, "members")
+      return members === cluster.ids.join(", ") ? true : undefined
     })
   }
 }
@@ -27,7 +28,9 @@ export async function rejoin(cluster: LocalCluster, ids: readonly string[]): Pro
 export async function backUp(cluster: LocalCluster, id: string, file: string): Promise<void> {
   await stop(cluster, id)
   cluster.start(id, ["--backup", file])
-  if ((await cluster.exited(id)) !== 0) {
+
+  const exitCode = await cluster.exited(id)
+  if (exitCode !== 0) {
     throw new ClusterViolation(`the backup failed:\n${cluster.linesOf(id).join("\n")}`)
   }
 }
@@ -37,8 +40,10 @@ export async function restore(cluster: LocalCluster, file: string): Promise<void
   const [first = "", ...others] = cluster.ids
   for (const id of cluster.ids) await stop(cluster, id)
   for (const id of cluster.ids) hideFiles(cluster, id)
+
   cluster.start(first, ["--restore", file])
   await cluster.leader([first])
+
   for (const id of others) cluster.start(id, ["--join"])
   await setMembers(cluster, cluster.ids)
 }
@@ -46,6 +51,7 @@ export async function restore(cluster: LocalCluster, file: string): Promise<void
 /** Stops a server as an operator would, and waits until it has exited. */
 export async function stop(cluster: LocalCluster, id: string): Promise<void> {
   if (cluster.healthOf(id) !== "running") return
+
   await cluster.ready(id)
   cluster.stop(id)
   await cluster.exited(id)
@@ -59,9 +65,12 @@ export async function setMembers(cluster: LocalCluster, wanted: readonly string[
   await pollUntil(`the members to be ${wanted.join(", ")}`, async () => {
     const leader = await cluster.currentLeader()
     if (leader === undefined) return undefined
+
     const now = await cluster.console(leader, "members")
     if (now === wanted.join(", ")) return true
-    if (now !== null && /^[n\d, ]+$|on another folder/.test(now)) await cluster.console(leader, "members", ...wanted)
+
+    const settledOrStuck = /^[n\d, ]+$|on another folder/
+    if (now !== null && settledOrStuck.test(now)) await cluster.console(leader, "members", ...wanted)
     return undefined
   })
 }
@@ -75,8 +84,10 @@ export function hideFiles(cluster: LocalCluster, id: string): () => void {
   const away = join(folder, `away-${id}`)
   rmSync(away, { recursive: true, force: true })
   mkdirSync(away)
+
   const names = cluster.filesOf(id)
   for (const name of names) renameSync(join(folder, name), join(away, name))
+
   return () => {
     for (const name of names) renameSync(join(away, name), join(folder, name))
   }

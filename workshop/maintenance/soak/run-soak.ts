@@ -30,22 +30,32 @@ export interface PlannedFault {
 }
 
 /** The approximate number of client requests per second. It is low because project 10's log is never compacted. */
-const rate = 100
+const requestsPerSecond = 100
+
+/** A little less than the average of `PlannedFault.after`. */
+const requestsPerFault = 100
+
+/** The bits of a seed that choose how the cluster is set up. */
+const seedBits = { lease: 1, secret: 2, fiveServers: 4 }
 
 /** Plans more faults than fit into the given number of minutes. The same seed always gives the same list. */
 export function planFaults(seed: number, project: number, minutes: number): readonly PlannedFault[] {
   const all = [...Array(serversOf(seed)).keys()]
+  const largestMinority = Math.floor(all.length / 2)
+
   const fault = fc.record({
     kind: fc.constantFrom(...(Object.keys(project === 11 ? allFaults : faults) as Kind[])),
-    on: fc.subarray(all, { minLength: 1, maxLength: all.length >> 1 }),
+    on: fc.subarray(all, { minLength: 1, maxLength: largestMinority }),
     after: fc.integer({ min: 10, max: 200 }),
     lasts: fc.integer({ min: 200, max: 3_000 }),
   })
-  const list = fc.sample(fault, { seed, numRuns: Math.round((minutes * 60 * rate) / 100) })
-  return list.map((each) => (each.kind === "all at once" ? { ...each, on: all } : each))
+
+  const requests = minutes * 60 * requestsPerSecond
+  const plan = fc.sample(fault, { seed, numRuns: Math.round(requests / requestsPerFault) })
+  return plan.map((planned) => (planned.kind === "all at once" ? { ...planned, on: all } : planned))
 }
 
-export const serversOf = (seed: number): 3 | 5 => (seed & 4 ? 5 : 3)
+export const serversOf = (seed: number): 3 | 5 => (seed & seedBits.fiveServers ? 5 : 3)
 
 interface Soak {
   readonly project: number
@@ -67,18 +77,17 @@ async function serverCommand({ project, seed, folder, bug }: Soak): Promise<read
   const [node = "", ...program] = await bundleReference(project, bug, join(folder, "program"))
   const command = [node, "--import", join(root, "workshop/maintenance/soak/server-faults.js"), ...program]
   if (project !== 11) return command
+
   const secret = join(folder, "secret")
   writeFileSync(secret, "a secret of this cluster\n")
-  return [
-    ...command,
-    "--compact-at",
-    "100",
-    ...(seed & 1 ? ["--lease"] : []),
-    ...(seed & 2 ? ["--secret-file", secret] : []),
-  ]
+
+  command.push("--compact-at", "100")
+  if (seed & seedBits.lease) command.push("--lease")
+  if (seed & seedBits.secret) command.push("--secret-file", secret)
+  return command
 }
 
-interface Outcome {
+interface SoakResult {
   readonly violation: ClusterViolation | null
   readonly load: Load
   readonly pipelines: Pipelines
@@ -88,40 +97,28 @@ interface Outcome {
  * Runs servers under load, injects the given faults, and checks what clients observe. At the end, all servers are
  * started again: in project 10 from their journals, and in project 11 from a backup.
  */
-export function runSoak(soak: Soak, say: (line: string) => void): Promise<Outcome> {
+export function runSoak(soak: Soak, printLine: (line: string) => void): Promise<SoakResult> {
   const { seed, folder } = soak
+
   return withCleanUp(async (after) => {
     const ids = serverNames(serversOf(seed))
-    const cluster = await LocalCluster.open(after, await serverCommand(soak), join(folder, "data"), {
-      ids,
-      canBeCut: true,
-    })
+    const command = await serverCommand(soak)
+    const cluster = await LocalCluster.open(after, command, join(folder, "data"), { ids, canBeCut: true })
     cluster.heal()
+
     const { connectCluster: connect } = await linkClient(reference)
-    const load = new Load(after, { connect, addresses: cluster.addresses, pause: (1000 * clients) / rate, seed })
+    const load = new Load(after, {
+      connect,
+      addresses: cluster.addresses,
+      pause: (1000 * clients) / requestsPerSecond,
+      seed,
+    })
     const pipelines = new Pipelines()
     after(() => pipelines.stop())
-    /** The servers currently affected by a fault. */
-    const busy = new Set<string>()
 
-    const inject = async ({ kind, on, lasts }: PlannedFault): Promise<void> => {
-      for (const id of ids) if (!busy.has(id)) cluster.requireAlive(id)
-      const leader = await cluster.currentLeader()
-      const leaderFirst = ids.toSorted((a, b) => Number(b === leader) - Number(a === leader))
-      // The others are already affected by another fault.
-      const victims = leaderFirst.filter((id, rank) => on.includes(rank) && !busy.has(id))
-      if (victims.length === 0) return
-      const log = (what: string): void => {
-        say(`${String(Math.round(process.uptime())).padStart(6)} s  ${kind} ${what}: ${victims.join(", ")}`)
-      }
-      log("starts")
-      for (const id of victims) busy.add(id)
-      await allFaults[kind]({ cluster, after, victims, lasting: wait(lasts) })
-      for (const id of victims) busy.delete(id)
-      log("ends")
-    }
-
+    const inject = createInjector(after, cluster, printLine)
     const end = performance.now() + 60_000 * (soak.minutes ?? Number.POSITIVE_INFINITY)
+
     /**
      * Injects each fault once enough requests have been answered since the previous one, and waits until all faults are
      * over.
@@ -137,19 +134,50 @@ export function runSoak(soak: Soak, say: (line: string) => void): Promise<Outcom
       const injected = injectAll(soak.faults).then(() => pipelines.stop())
       const ports = ids.map((id) => cluster.port(id))
       await load.checkDuring(Promise.all([injected, pipelines.run(ports, seed)]))
+
       await startAgain(after, cluster, soak)
       await load.check()
       return { violation: null, load, pipelines }
     } catch (violation) {
       if (!(violation instanceof ClusterViolation)) throw violation
-      for (const id of ids) say(`Last output of ${id}:\n${cluster.linesOf(id).join("\n")}`)
+      for (const id of ids) printLine(`Last output of ${id}:\n${cluster.linesOf(id).join("\n")}`)
       return { violation, load, pipelines }
     }
   })
 }
 
+/**
+ * Returns a function that injects a fault and waits for its end. It spares servers that another fault still affects.
+ */
+function createInjector(after: After, cluster: LocalCluster, printLine: (line: string) => void) {
+  const { ids } = cluster
+  const busy = new Set<string>()
+
+  return async ({ kind, on, lasts }: PlannedFault): Promise<void> => {
+    for (const id of ids) {
+      if (!busy.has(id)) cluster.requireAlive(id)
+    }
+
+    const leader = await cluster.currentLeader()
+    const leaderFirst = ids.toSorted((a, b) => Number(b === leader) - Number(a === leader))
+    const victims = leaderFirst.filter((id, rank) => on.includes(rank) && !busy.has(id))
+    if (victims.length === 0) return
+
+    const log = (what: string): void => {
+      printLine(`${String(Math.round(process.uptime())).padStart(6)} s  ${kind} ${what}: ${victims.join(", ")}`)
+    }
+
+    log("starts")
+    for (const id of victims) busy.add(id)
+    await allFaults[kind]({ cluster, after, victims, lasting: wait(lasts) })
+    for (const id of victims) busy.delete(id)
+    log("ends")
+  }
+}
+
 async function startAgain(after: After, cluster: LocalCluster, { project, folder, bug }: Soak): Promise<void> {
   const leader = await cluster.leader()
+
   if (project === 11) {
     await stop(cluster, leader)
     // `--backup` refuses a server's settings, such as `--lease`.
@@ -162,5 +190,6 @@ async function startAgain(after: After, cluster: LocalCluster, { project, folder
     for (const id of cluster.ids) cluster.kill(id)
     cluster.heal()
   }
+
   await cluster.leader()
 }

@@ -7,20 +7,24 @@ import { syncBuiltinESMExports } from "node:module"
 
 const { now } = Date
 const { writeSync, fdatasyncSync } = fs
-let ahead = 0
-let room = Infinity
+
+let clockOffsetMs = 0
+let freeBytes = Infinity
 let isBroken = false
 
-process.on("SIGALRM", () => (ahead = ahead > 0 ? -600_000 : 600_000))
-process.on("SIGXFSZ", () => (room = 20))
+const clockJumpMs = 600_000
+
+process.on("SIGALRM", () => (clockOffsetMs = clockOffsetMs > 0 ? -clockJumpMs : clockJumpMs))
+process.on("SIGXFSZ", () => (freeBytes = 20))
 process.on("SIGIO", () => (isBroken = true))
 
-Date.now = () => now() + ahead
+Date.now = () => now() + clockOffsetMs
 
 fs.writeSync = (file, bytes, at = 0) => {
-  const length = Math.min(room, bytes.length - at)
+  const length = Math.min(freeBytes, bytes.length - at)
   if (length === 0) throw new Error("ENOSPC: no space left on device (injected by the soak)")
-  room -= length
+
+  freeBytes -= length
   return writeSync(file, bytes, at, length)
 }
 

@@ -30,12 +30,15 @@ const program = new Command("npm run soak --")
 const { project, minutes, seed } = program.parse().opts<{ project: number; minutes: number; seed: number }>()
 const faults = planFaults(seed, project, minutes)
 const folder = makeTree("soak")
+
 print(bold(`Soak: ${serversOf(seed)} servers, project ${project}, ${minutes} minutes, seed ${seed}`))
 const { violation, load, pipelines } = await runSoak({ project, seed, folder, faults, minutes }, (line) =>
   print(dim(line)),
 )
+
 print(`\n${load.answered} requests answered, ${load.unknown} with an unknown outcome`)
 print(`${pipelines.checked} more were sent in pipelines, without waiting for replies`)
+
 if (violation) {
   const kept = join(scratch, `soak-${process.pid}`)
   renameSync(folder, kept)
