@@ -7,7 +7,7 @@
  * The minimum score, in percent, for each project. Most surviving mutants are choices that the spec leaves open, such
  * as the words of an error message. The comments give the scores in December 2026.
  */
-const lowest = {
+const minScores = {
   "01-kv-server": 85, // 88
   "04-the-log": 98, // 99
   "05-log-replication": 83, // 85
@@ -24,7 +24,7 @@ export default {
   vitest: { configFile: "vitest.stryker.ts", dir: `tests/${project}`, related: false },
   // An hour is not enough for all of project 11, so its storage and replica code is skipped.
   mutate: [`solutions/${project}/*.ts`, "!solutions/11-the-rest-of-raft/{storage,records,replica}.ts"],
-  thresholds: { break: lowest[project] },
+  thresholds: { break: minScores[project] },
   timeoutMS: 60_000, // our checks stop infinite loops themselves
   reporters: ["clear-text", "progress-append-only"],
   clearTextReporter: { allowColor: false, reportTests: false },

@@ -45,22 +45,27 @@ export function parseDocument(path: string, markdown: string): Document {
   const found: Record<"href" | "src" | "id" | "code", Located[]> = { href: [], src: [], id: [], code: [] }
   const fences: Fence[] = []
   let line = 1
-  const read = ({ type, content, attrs }: Token): void => {
+
+  const collect = (token: Token): void => {
+    const { type, content } = token
     if (type === "softbreak" || type === "hardbreak") line++
     if (type === "code_inline") found.code.push({ line, text: content })
-    const inHtml = type.startsWith("html") ? [...content.matchAll(/\s(\w+)="([^"]+)"/g)] : []
-    for (const [name, text = ""] of attrs ?? inHtml.map((match) => match.slice(1))) {
+
+    for (const [name, text = ""] of attributesOf(token)) {
       if (name === "href" || name === "src" || name === "id") found[name].push({ line, text })
     }
   }
+
   for (const [i, block] of blocks.entries()) {
-    line = block.map ? block.map[0] + 1 : line
+    if (block.map) line = block.map[0] + 1
     const before = blocks[i - 1]
     if (before?.type === "heading_open") headings.push(textOf(block))
     if (block.type === "fence") fences.push(fenceOf(block, line, before))
-    read(block)
-    block.children?.forEach(read)
+
+    collect(block)
+    block.children?.forEach(collect)
   }
+
   return {
     path,
     title: headings[0] ?? path,
@@ -73,27 +78,44 @@ export function parseDocument(path: string, markdown: string): Document {
   }
 }
 
+/** Returns pairs of a name and a value. The parser does not look into raw HTML, so its attributes are matched here. */
+function attributesOf({ type, content, attrs }: Token): readonly (readonly string[])[] {
+  if (attrs) return attrs
+  if (!type.startsWith("html")) return []
+  return [...content.matchAll(/\s(\w+)="([^"]+)"/g)].map((match) => match.slice(1))
+}
+
 /** Text without its markup. */
 export function textOf(inline: Token | undefined): string {
   return (inline?.children ?? []).map(({ type, content }) => (type === "softbreak" ? " " : content)).join("")
 }
+
+const maxSummaryLength = 250
 
 /** The first sentences of "The idea" in a spec, and otherwise of the page. */
 function summaryOf(blocks: readonly Token[]): string {
   const idea = blocks.findIndex(({ content }) => content === "The idea")
   const paragraph = blocks.find((_, i) => i > idea && blocks[i - 1]?.type === "paragraph_open")
   const [first = "", ...others] = textOf(paragraph).split(/(?<=[.?]) /)
-  const fitting = others.filter((_, i) => [first, ...others.slice(0, i + 1)].join(" ").length <= 250)
-  return [first, ...fitting].join(" ")
+
+  let summary = first
+  for (const sentence of others) {
+    const longer = `${summary} ${sentence}`
+    if (longer.length > maxSummaryLength) break
+    summary = longer
+  }
+  return summary
 }
 
 function fenceOf({ info, content }: Token, line: number, before: Token | undefined): Fence {
   const lines = content.replace(/\n$/, "").split("\n")
+  const htmlBefore = before?.type === "html_block" ? before.content : ""
+
   return {
     line,
     language: info.trim(),
     lines: lines.map((text, i) => ({ line: line + 1 + i, text })),
-    comment: /<!--\s*(.*?)\s*-->\s*$/.exec(before?.type === "html_block" ? before.content : "")?.[1],
+    comment: /<!--\s*(.*?)\s*-->\s*$/.exec(htmlBefore)?.[1],
   }
 }
 
@@ -113,10 +135,12 @@ export function anchorOf(text: string): string {
 /** If several headings have the same text, the later ones get a number: `rules`, `rules-1`. */
 function anchorsOf(headings: readonly string[]): ReadonlySet<string> {
   const anchors = new Set<string>()
+
   for (const first of headings.map(anchorOf)) {
     let anchor = first
     for (let n = 1; anchors.has(anchor); n++) anchor = `${first}-${n}`
     anchors.add(anchor)
   }
+
   return anchors
 }

@@ -1,3 +1,4 @@
+/** Finds the documents that make up the site, and the files that they link to. */
 import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path/posix"
 import { filesIn } from "../../workshop/lib/files.ts"
@@ -24,7 +25,9 @@ export interface Target {
 
 /** @returns `undefined` for an external URL, which is not checked */
 export function targetOf(from: string, link: string): Target | undefined {
-  if (/^(?:[a-z][a-z0-9+.-]*:|\/\/)/i.test(link)) return undefined
+  const hasSchemeOrHost = /^(?:[a-z][a-z0-9+.-]*:|\/\/)/i.test(link)
+  if (hasSchemeOrHost) return undefined
+
   const [file = "", anchor = ""] = link.split("#")
   const path = file === "" ? from : join(from, "..", decodeURIComponent(file)).replace(/\/$/, "")
   return { path, anchor: decodeURIComponent(anchor) }
@@ -33,13 +36,21 @@ export function targetOf(from: string, link: string): Target | undefined {
 /** Returns the document at `path`, or its README if `path` is a folder. */
 export function documentFor(path: string, all: readonly Document[]): Document | undefined {
   const readme = join(path, "README.md")
-  return all.find((each) => each.path === path || each.path === readme)
+  return all.find((document) => document.path === path || document.path === readme)
 }
 
 /** Returns the files and folders that documents link to, excluding other documents. */
 export function linkedSources(base = root): readonly string[] {
   const all = documents(base)
-  const targets = all.flatMap(({ path, links }) => links.flatMap(({ text }) => targetOf(path, text)?.path ?? []))
+
+  const targets = new Set<string>()
+  for (const { path, links } of all) {
+    for (const link of links) {
+      const target = targetOf(path, link.text)
+      if (target) targets.add(target.path)
+    }
+  }
+
   const isSource = (path: string): boolean => !path.startsWith("..") && existsSync(join(base, path))
-  return [...new Set(targets)].filter((path) => !documentFor(path, all) && isSource(path)).toSorted()
+  return [...targets].filter((path) => !documentFor(path, all) && isSource(path)).toSorted()
 }

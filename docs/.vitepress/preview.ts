@@ -21,13 +21,18 @@ export const siteDescription = "Build the Raft consensus algorithm in eleven pro
  *   do not follow
  */
 export function withPreview(html: string, path: string, address: string | undefined): string {
+  const title = /<title>([^<]*)/.exec(html)?.[1] ?? ""
+  const description = /<meta\s+name="description"\s+content="([^"]+)"/.exec(html)?.[1] ?? siteDescription
+  const siteRoot = address ?? "../".repeat(path.split("/").length - 1)
+
   const tags = {
     "og:type": "website",
-    "og:title": /<title>([^<]*)/.exec(html)?.[1]?.replaceAll('"', "&quot;") ?? "",
-    "og:description": /<meta\s+name="description"\s+content="([^"]+)"/.exec(html)?.[1] ?? siteDescription,
-    "og:image": (address ?? "../".repeat(path.split("/").length - 1)) + pictureName,
+    "og:title": title.replaceAll('"', "&quot;"),
+    "og:description": description,
+    "og:image": siteRoot + pictureName,
     "og:image:alt": "Build Raft. Then try to break it.",
   }
+
   const lines = Object.entries(tags).map(([property, content]) => `<meta property="${property}" content="${content}">`)
   const card = '<meta name="twitter:card" content="summary_large_image">'
   return html.replace("</title>", () => ["</title>", ...lines, card].join("\n"))

@@ -9,6 +9,7 @@ import { linkedSources } from "./pages.ts"
 import { sourceName } from "./render.ts"
 import { contentOf } from "./source-pages.ts"
 
+/** Returns the value of a command-line option, given as `--name value` or `--name=value`. */
 const option = (name: string) => new RegExp(`--${name}[= ](\\S+)`).exec(process.argv.join(" "))?.[1]
 
 const audience = option("for")
@@ -25,15 +26,19 @@ export const base = forStudents ? writeStudentDocuments() : root
 function writeStudentDocuments(): string {
   const leftOut = requireRecorded(true)
   if (leftOut !== undefined) console.warn(leftOut)
+
   const folder = join(scratch, "documents-for-students")
   rmSync(folder, { recursive: true, force: true })
+
   const isDocument = /^(docs|projects)\/|^(README|AGENTS)\.md$/
   const files = [...plainFiles({ suites: true, references: true })].filter(([path]) => isDocument.test(path))
   writeFiles(folder, files)
+
   const [head = ""] = readFileSync(join(root, "docs/source/[file].md"), "utf8").split("<!--")
   for (const file of linkedSources(folder)) {
     writeFiles(folder, [[`docs/source/${sourceName(file)}.md`, head + contentOf(file, folder)]])
   }
+
   return folder
 }
 
@@ -57,7 +62,11 @@ function pagesAddress(repository: string | undefined): string | undefined {
 
 /** Converts a remote such as `git@example.org:ann/raft.git` to an HTTPS URL, removing any user name or token. */
 function webAddress(remote: string | null): string | undefined {
-  const [, host, path] =
-    /^(?:https?:\/\/|ssh:\/\/|(?=[^/]+@))(?:[^/@]*@)?([\w.-]+)(?::\d+)?[:/](\S+)$/.exec(remote?.trim() ?? "") ?? []
+  const scheme = /(?:https?:\/\/|ssh:\/\/|(?=[^/]+@))/ // `user@host:path` has none
+  const user = /(?:[^/@]*@)?/
+  const hostAndPath = /([\w.-]+)(?::\d+)?[:/](\S+)/
+  const pattern = new RegExp(`^${scheme.source}${user.source}${hostAndPath.source}$`)
+
+  const [, host, path] = pattern.exec(remote?.trim() ?? "") ?? []
   return host === undefined || path === undefined ? undefined : `https://${host}/${path}`
 }

@@ -9,14 +9,24 @@ import { root } from "../../workshop/lib/root.ts"
 export function contentOf(file: string, base = root): string {
   const path = join(base, file)
   const heading = `# ${basename(file)}\n\n\`${file}\`\n\n`
+
   if (statSync(path).isDirectory()) {
-    const names = readdirSync(path, { withFileTypes: true })
-    return heading + names.map((each) => `- \`${each.name}${each.isDirectory() ? "/" : ""}\``).join("\n")
+    const entries = readdirSync(path, { withFileTypes: true })
+    return heading + entries.map((entry) => `- \`${entry.name}${entry.isDirectory() ? "/" : ""}\``).join("\n")
   }
+
   if (/\.(?:svg|png|jpe?g|gif)$/.test(file)) {
-    return `${heading}![${basename(file)}](${relative(dirname(join("docs/source", file)), file)})\n`
+    const pageFolder = dirname(join("docs/source", file))
+    return `${heading}![${basename(file)}](${relative(pageFolder, file)})\n`
   }
-  const text = readFileSync(path, "utf8")
-  const fence = "`".repeat(Math.max(3, ...[...text.matchAll(/`{3,}/g)].map(([marks]) => marks.length + 1)))
-  return `${heading}${fence}${extname(file).slice(1)}\n${text.replace(/\n?$/, "\n")}${fence}\n`
+
+  return heading + formatCodeBlock(readFileSync(path, "utf8"), extname(file).slice(1))
+}
+
+/** The block's fence is longer than any fence in the text. */
+function formatCodeBlock(text: string, language: string): string {
+  const innerFences = text.match(/`{3,}/g) ?? []
+  const fence = "`".repeat(Math.max(3, ...innerFences.map(({ length }) => length + 1)))
+  const body = text.endsWith("\n") ? text : `${text}\n`
+  return `${fence}${language}\n${body}${fence}\n`
 }

@@ -2,7 +2,16 @@ import type { Token } from "markdown-it"
 import { textOf } from "./markdown.ts"
 
 /** About as many characters as fit beside each other on a phone. */
-const narrow = 40
+const phoneWidth = 40
+
+/** The space around a column, in characters. */
+const columnPadding = 3
+
+interface Cell {
+  /** The token that opens the cell. */
+  readonly cell: Token
+  readonly text: string
+}
 
 /**
  * Marks the tables that are too wide for a phone, and gives each cell its column's heading. On a narrow screen,
@@ -11,16 +20,30 @@ const narrow = 40
 export function labelWideTables(tokens: readonly Token[]): void {
   for (const [start, table] of tokens.entries()) {
     if (table.type !== "table_open") continue
+
     const end = tokens.findIndex(({ type }, i) => i > start && type === "table_close")
-    const inside = tokens.slice(start, end)
-    const cells = inside.flatMap((cell, i) =>
-      /^t[hd]_open$/.test(cell.type) ? [{ cell, text: textOf(inside[i + 1]) }] : [],
-    )
+    const cells = cellsIn(tokens.slice(start, end))
     const headings = cells.filter(({ cell }) => cell.type === "th_open").map(({ text }) => text)
-    const widthOf = (column: number): number =>
-      Math.max(...cells.filter((_, i) => i % headings.length === column).map(({ text }) => text.length))
-    if (headings.reduce((sum, _, column) => sum + widthOf(column) + 3, 0) <= narrow) continue
+    if (tableWidth(cells, headings.length) <= phoneWidth) continue
+
     table.attrJoin("class", "wide")
     for (const [i, { cell }] of cells.entries()) cell.attrSet("data-label", headings[i % headings.length] ?? "")
   }
+}
+
+function cellsIn(tokens: readonly Token[]): readonly Cell[] {
+  const cells: Cell[] = []
+  for (const [i, token] of tokens.entries()) {
+    if (token.type === "th_open" || token.type === "td_open") cells.push({ cell: token, text: textOf(tokens[i + 1]) })
+  }
+  return cells
+}
+
+function tableWidth(cells: readonly Cell[], columns: number): number {
+  let width = 0
+  for (let column = 0; column < columns; column++) {
+    const inColumn = cells.filter((_, i) => i % columns === column)
+    width += Math.max(...inColumn.map(({ text }) => text.length)) + columnPadding
+  }
+  return width
 }
