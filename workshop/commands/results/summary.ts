@@ -106,7 +106,7 @@ function printedBlocks(
     return [dim(heading), ...shown.map(({ text }) => `${dim("│")}   ${text}`)]
   }
 
-  return [{ size: 1 + Math.min(rows.length, maxLines), least: 3, weight: 2, shortenedTo }]
+  return [{ size: 1 + Math.min(rows.length, maxLines), minLines: 3, weight: 2, shortenedTo }]
 }
 
 /** Warns about checks that fail in the suite but pass alone. */
@@ -137,7 +137,7 @@ function typeBlocks(record: RunRecord, types: TypeErrors): readonly Block[] {
   const causes = typeProblems.filter((problem) => failure && explains(problem, failure)).slice(0, 2)
   const note = causes.length > 0 ? ". This may be the cause:" : "; the checks run all the same"
   const title = `${yellow("!")} ${count(typeProblems.length, "type error")} (${types} for a list)${note}`
-  return [block([title, ...causes.flatMap(formatTypeProblem)], 3)]
+  return [block([title, ...causes.flatMap(formatTypeProblem)], { minLines: 3 })]
 }
 
 export function formatTypeProblems(problems: readonly TypeProblem[]): readonly string[] {

@@ -6,7 +6,7 @@ export interface Block {
   /** The number of lines when it is shown in full. */
   readonly size: number
   /** The number of lines below which it says too little. */
-  readonly least: number
+  readonly minLines: number
   /** A block with twice the weight keeps twice as many lines. */
   readonly weight: number
   /** Returns exactly `size` lines. */
@@ -14,17 +14,17 @@ export interface Block {
 }
 
 /** A block that loses its last lines. By default, it loses none. */
-export function block(lines: readonly string[], least = lines.length, weight = 1): Block {
+export function block(lines: readonly string[], { minLines = lines.length, weight = 1 } = {}): Block {
   const shortenedTo = (size: number): readonly string[] => {
     const kept = lines.slice(0, size)
     const last = kept.at(-1)
     return size < lines.length && last !== undefined ? kept.with(-1, withEllipsis(last)) : kept
   }
-  return { size: lines.length, least, weight, shortenedTo }
+  return { size: lines.length, minLines, weight, shortenedTo }
 }
 
 /** A block that loses lines in the middle, such as a list of steps: the start and the last steps matter most. */
-export function hollowBlock(lines: readonly string[], indent: number, weight: number): Block {
+export function hollowBlock(lines: readonly string[], { indent = 0, weight = 1 }): Block {
   const shortenedTo = (size: number): readonly string[] => {
     if (size === lines.length) return lines
 
@@ -34,11 +34,11 @@ export function hollowBlock(lines: readonly string[], indent: number, weight: nu
     const omission = " ".repeat(indent) + dim(`… ${count(lines.length - kept, "line")} …`)
     return [...lines.slice(0, head), omission, ...lines.slice(lines.length - tail)]
   }
-  return { size: lines.length, least: 3, weight, shortenedTo }
+  return { size: lines.length, minLines: 3, weight, shortenedTo }
 }
 
 /** An empty line. It goes when the other blocks are down to two or three lines. */
-export const gap: Block = block([""], 0, 0.7)
+export const gap: Block = block([""], { minLines: 0, weight: 0.7 })
 
 function withEllipsis(line: string): string {
   const plain = stripVTControlCharacters(line)
@@ -52,7 +52,7 @@ export function fit(blocks: readonly Block[], height: number): { lines: readonly
 
   while (isTooTall()) {
     const [longest] = shown
-      .filter(({ block, size }) => size > block.least)
+      .filter(({ block, size }) => size > block.minLines)
       .toSorted((a, b) => b.size / b.block.weight - a.size / a.block.weight)
     if (!longest) break
     longest.size--

@@ -4,7 +4,8 @@ import { block, fit, gap, hollowBlock, linesOf } from "../../../lib/text/fit.ts"
 
 test("the longest block is shortened first, and a list of steps keeps its start and end", () => {
   const steps = Array.from({ length: 40 }, (_, i) => `step ${i + 1}`)
-  const { lines, isShortened } = fit([block(["title"]), gap, hollowBlock(steps, 0, 3), block(["a", "b"], 1)], 10)
+  const blocks = [block(["title"]), gap, hollowBlock(steps, { weight: 3 }), block(["a", "b"], { minLines: 1 })]
+  const { lines, isShortened } = fit(blocks, 10)
   expect([lines.map((line) => stripVTControlCharacters(line)), isShortened]).toEqual([
     ["title", "", "step 1", "step 2", "… 35 lines …", "step 38", "step 39", "step 40", "a", "b"],
     true,
