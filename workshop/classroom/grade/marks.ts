@@ -8,6 +8,7 @@ import { stages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import type { CheckRecord, Marks } from "./record.ts"
 import { limitPoints } from "./safety.ts"
+import { withoutTrivialPasses } from "./trivial-checks.ts"
 
 /** A timestamp. The time zone is required so that it means the same thing on every machine. */
 export const time = z.iso.datetime({ offset: true, error: "expected a time such as 2026-12-03T18:00:00Z" })
@@ -81,71 +82,6 @@ function requireLaterDeadlines({ due, extensions }: Scheme, context: z.Refinemen
   }
 }
 
-/**
- * Checks that pass even if functions do nothing useful, for example if they refuse every message or always throw the
- * same error.
- */
-export const trivialChecks: ReadonlySet<string> = new Set([
-  ...["1c.1", "1c.14", "1c.15", "1c.24"],
-  ...["4a.1", "4a.6", "4a.9", "4a.10"],
-  ...["4b.5"],
-  ...["4c.2", "4c.3", "4c.4", "4c.5", "4c.7", "4c.8"],
-  ...["4d.3", "4d.5", "4d.6", "4d.7", "4d.9", "4d.10"],
-  ...["4e.2", "4e.3", "4e.4", "4e.5", "4e.6"],
-  ...["4f.3", "4f.4", "4f.5", "4f.6"],
-  ...["4g.2", "4g.3", "4g.4", "4g.5"],
-  ...["5c.2", "5c.3"],
-  ...["5d.11", "5d.12"],
-  ...["5e.3", "5e.5", "5e.6", "5e.7", "5e.8", "5e.10"],
-  ...["5f.1"],
-  ...["5g.18"],
-  ...["5h.5", "5h.6", "5h.8", "5h.12"],
-  ...["6a.7", "6a.8", "6a.9", "6a.15", "6a.16"],
-  ...["6b.6", "6b.7"],
-  ...["6f.5"],
-  ...["7a.5", "7a.6", "7a.7", "7a.9"],
-  ...["7b.11"],
-  ...["7c.5", "7c.7"],
-  ...["7d.2", "7d.3", "7d.4", "7d.5", "7d.6"],
-  ...["7e.4"],
-  ...["7f.4", "7f.5", "7f.6"],
-  ...["7h.2", "7h.3", "7h.4", "7h.7", "7h.10"],
-  ...["8a.20", "8a.23"],
-  ...["8b.1", "8b.15"],
-  ...["8c.1", "8c.2", "8c.6", "8c.7", "8c.8", "8c.9", "8c.10", "8c.11", "8c.13", "8c.14"],
-])
-
-/**
- * These checks pass even if a function always refuses or never finds anything. Each counts only if one of the checks
- * listed next to it also passes.
- */
-const opposites: Readonly<Record<string, readonly string[]>> = {
-  "4a.6": ["4a.4", "4a.5"],
-  "4a.9": ["4a.7", "4a.8"],
-  "4a.10": ["4a.4", "4a.5", "4a.7", "4a.8"],
-  "4g.9": ["4c.6", "4g.2", "4g.4"],
-  "4g.1": ["4c.6", "4g.2", "4g.4"],
-  "4g.5": ["4c.6", "4g.2", "4g.4"],
-  "4g.6": ["4c.6", "4g.2", "4g.4"],
-  "8a.20": ["8a.8", "8a.10", "8a.12", "8a.15", "8a.18"],
-  "8a.23": ["8a.8", "8a.10", "8a.12", "8a.15", "8a.18"],
-  "8b.2": ["8b.1"],
-  "8b.15": ["8b.5"],
-  "8b.16": ["8b.5"],
-  "8d.9": ["8d.1", "8d.2", "8d.3"],
-}
-
-/** A trivial check counts only if a non-trivial check in the same group passes. */
-function withoutAccidents(checks: readonly CheckRecord[]): readonly CheckRecord[] {
-  const groupOf = ({ id }: CheckRecord): string => id.split(".")[0] ?? ""
-  const begun = new Set(checks.filter(({ id, passed }) => passed && !trivialChecks.has(id)).map(groupOf))
-  const passed = new Set(checks.flatMap((check) => (check.passed ? [check.id] : [])))
-  const isAccident = (check: CheckRecord): boolean =>
-    (trivialChecks.has(check.id) && !begun.has(groupOf(check))) ||
-    opposites[check.id]?.some((id) => passed.has(id)) === false
-  return checks.map((check) => (isAccident(check) ? { ...check, passed: false } : check))
-}
-
 /** The cores of the warm-up, projects 1 to 3, are about half the work of those that follow. */
 export const worthOf = ({ n }: Stage, scheme: Scheme): number => scheme.worth[n] ?? (n <= 3 ? 5 : 10)
 
@@ -154,7 +90,7 @@ export function markOf(stage: Stage, checks: readonly CheckRecord[], submitted: 
   const worth = worthOf(stage, scheme)
   const late = latePenalty(scheme, stage.n, submitted)
 
-  const { core, further } = splitCore(specOf(stage.n), withoutAccidents(checks))
+  const { core, further } = splitCore(specOf(stage.n), withoutTrivialPasses(stage, checks))
   const maxPoints = pointsOf(core)
   const bonus = ((scheme.further / 100) * maxPoints * earned(further)) / (pointsOf(further) || 1)
   const limited = limitPoints(hundredths(earned(core) + bonus), maxPoints, checks, scheme.unsafe)
