@@ -144,14 +144,18 @@ export function toCheckRecords(stage: Stage, checks: readonly CheckOutcome[]): C
 export const notPublic = "not public"
 
 /** The line that threw, or else the summary without its numbers. `undefined` for a wrong result. */
-function errorOf({ kind, at, summary }: Failure): string | undefined {
+function errorOf({ kind, place, thrownAt, summary }: Failure): string | undefined {
   if (summary === notPublic) return notPublic
   if (kind === "broken") return undefined
   if (kind === "hung") return kind
-  const place = printable(at ?? "")
-    .match(/projects\/[^:]+:\d+/g)
-    ?.findLast((each) => !each.includes("/given/"))
-  return place ?? printable(summary).replace(/\d+/g, "")
+
+  return studentLine(thrownAt) ?? studentLine(place) ?? printable(summary).replace(/\d+/g, "")
+}
+
+/** Returns a `file:line` from `projects/` on, or `undefined` if it is not in a file that the student wrote. */
+function studentLine(location = ""): string | undefined {
+  const line = /projects\/[^:]+:\d+/.exec(printable(location))?.[0]
+  return line?.includes("/given/") ? undefined : line
 }
 
 /** Returns the failure shared by all checks, if there is one (for example, the project does not load). */

@@ -172,7 +172,8 @@ export class SubmissionJudge {
       const checks = await this.#test(stage, subject, runnableChecks(stage, subject.tree, all))
 
       // A project in TypeScript needs trust only if it really imports an earlier one in another language.
-      const isRefused = language !== undefined && checks[0]?.failure?.at?.startsWith(`projects/${language}/`) === true
+      const isRefused =
+        language !== undefined && checks[0]?.failure?.place?.startsWith(`projects/${language}/`) === true
       if (isRefused && !trust) throw new NeedsTrust(language)
       return { checks, language: trust ? language : undefined }
     } finally {
