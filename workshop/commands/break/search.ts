@@ -10,7 +10,8 @@ import type {
 import { isDeterministic } from "../../raft/scenes/saved-scenes.ts"
 import { inClusterOf, type Chosen } from "../../raft/choose/choose.ts"
 import { focusOn, kindOf, rankOf } from "../../raft/choose/findings.ts"
-import { linkTesting, type TestingWithLaws } from "../../raft/link/link.ts"
+import { linkTesting } from "../../raft/link/link.ts"
+import type { TestingWithLaws } from "../../raft/link/with-laws.ts"
 import { isUnusual } from "../../raft/link/unusual.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
 import { parseStage } from "../../course/stages.ts"
@@ -111,7 +112,7 @@ function findFirst(
     return { found }
   }
 
-  return testing.storyFirst(chosen.raft, searchFor, onBrokenLaw).found
+  return testing.searchSafetyThenLaws(chosen.raft, searchFor, onBrokenLaw).found
 }
 
 /** Prints a counterexample for the first violation. True if there is one. */

@@ -2,7 +2,8 @@ import { writeFileSync } from "node:fs"
 import type { Raft, SearchOptions, Violation } from "../../../projects/08-testing/contract.ts"
 import type { Statistics } from "../../../projects/09-simulation/contract.ts"
 import { formatHunt, huntLegend } from "../../raft/simulation/hunt/hunt-timeline.ts"
-import { linkHunting, linkSimulation, linkTesting, type TestingWithLaws } from "../../raft/link/link.ts"
+import { linkHunting, linkSimulation, linkTesting } from "../../raft/link/link.ts"
+import type { TestingWithLaws } from "../../raft/link/with-laws.ts"
 import { inClusterOf, type Choice, type Chosen } from "../../raft/choose/choose.ts"
 import { reference, type CodeSource } from "../../run/code-source.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
@@ -170,7 +171,7 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
   }
 
   const raft = program ? withRegularSnapshots(chosen.raft) : chosen.raft
-  const tried = testing.storyFirst(raft, searchFor, onBrokenLaw)
+  const tried = testing.searchSafetyThenLaws(raft, searchFor, onBrokenLaw)
   line.clear()
   return tried
 }

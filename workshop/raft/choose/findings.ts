@@ -3,7 +3,7 @@
 import type { Project as Testing, Property, Raft, Violation } from "../../../projects/08-testing/contract.ts"
 import { figure3Meanings } from "../link/meanings.ts"
 import { failureRules } from "../program/rules.ts"
-import type { TestingWithLaws } from "../link/link.ts"
+import type { TestingWithLaws } from "../link/with-laws.ts"
 import { placeIn } from "../link/wrap-raft.ts"
 
 /** Project 8's name for an exception in `step`. */
