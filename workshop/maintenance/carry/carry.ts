@@ -73,7 +73,13 @@ async function carryChange(change: DiffChange, textsOf: (path: string) => Texts,
     if (result.after !== tryEdits(texts.after, edits)) isAffected = true
 
     const file = edits[0]?.file ?? "index.ts"
-    for (const hunk of hunksBetween(texts.after, result.after)) {
+    const contextOnly = edits.filter(({ find, replace }) => find === replace)
+    if (tryEdits(result.after, contextOnly) === undefined) {
+      problem ??= `${path}: a hunk that has only context lines no longer fits`
+    }
+
+    const hunks = [...hunksBetween(texts.after, result.after), ...contextOnly.map(toContextHunk)]
+    for (const hunk of hunks) {
       const isNamedInHeading = body.length === 0 && file === change.firstFile
       if (!isNamedInHeading) body.push(`@@ ${file}`)
       body.push(...hunk)
@@ -81,6 +87,15 @@ async function carryChange(change: DiffChange, textsOf: (path: string) => Texts,
   }
 
   return { body, isAffected, problem }
+}
+
+/**
+ * A hunk with only context lines changes nothing, so no comparison of texts would find it again. A variant has one to
+ * keep `verify` from combining it with another variant that changes those lines.
+ */
+function toContextHunk({ find }: Edit): readonly string[] {
+  const lines = find.split("\n").slice(0, -1)
+  return lines.map((line) => ` ${line}`)
 }
 
 /** Returns both versions of a file with the edits made. */

@@ -76,6 +76,24 @@ test("changes in one line are merged by words, and what cannot be merged is list
   )
 })
 
+test("a hunk that has only context lines is kept, and needs a person if those lines have changed", async () => {
+  const tree = makeFolder()
+  const diff = "tests/04-the-log/variants.diff"
+  const variant = (id: string, name: string, context: string): string =>
+    `${id} a\n-const ${name} = 5\n+const ${name} = 6\n@@ index.ts\n ${context}\n`
+
+  const outdated = variant("outdated", "limit", "const last = 1")
+  writeFiles(tree, [
+    ["solutions/04-the-log/index.ts", "const max = 5\nconst spare = 0\nconst last = 2\n"],
+    [diff, variant("kept", "limit", "const spare = 0") + outdated],
+  ])
+
+  const { stuck } = await carry(tree, () => "const limit = 5\nconst spare = 0\nconst last = 1\n")
+
+  expect(stuck).toMatchObject([{ change: { id: "outdated" }, problem: expect.stringContaining("only context lines") }])
+  expect(read(tree, diff)).toBe(variant("kept", "max", "const spare = 0") + outdated)
+})
+
 const clone = new SharedClone()
 
 test("a stale bug is reported with its file and line, and not as the learner's fault", async () => {
