@@ -43,7 +43,7 @@ function markMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves,
   const end = legal.at(-1)?.after ?? start
 
   const harm = harmIn(end, flaw.goal)
-  const { limit = Infinity } = question
+  const { limit } = question
   if (harm && legal.length > limit) {
     const text = `${harm.sentence} But that took ${legal.length} moves, and the limit is ${limit}.`
     return { points: pointsForLongWin, remarks: [...remarks, { text }], slips: [] }

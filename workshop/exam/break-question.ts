@@ -62,7 +62,7 @@ function movesTowardsLostWrite(position: Position, movesLeft: number): readonly 
 }
 
 /** The position on the paper. */
-export function positionOn({ flaw, start }: BreakQuestion, rafts: ExamRafts): Position {
+export function positionOn({ flaw, start }: Pick<BreakQuestion, "flaw" | "start">, rafts: ExamRafts): Position {
   return startOf({ servers: serverIds.length, start }, rafts.withFlaw(findItem(flaws, flaw)))
 }
 
@@ -115,7 +115,7 @@ export function makeBreakQuestion(
     const history = randomHistory(rafts.real, flaw.opening, random)
     if (!history || !hasDifferentLogs(history.position)) continue
 
-    const question = { kind: "break", flaw: flaw.id, start: formatMoves(history.moves), solution: "" } as const
+    const question = { kind: "break", flaw: flaw.id, start: formatMoves(history.moves) } as const
     const start = positionOn(question, rafts)
 
     // The flaw must not have left its mark on the logs already.

@@ -14,8 +14,10 @@ const breakQuestion = z.object({
   flaw: z.string(),
   start: z.string(),
   solution: z.string(),
-  /** The most moves that earn all points. Papers from release 3.0.0 have no limit. */
-  limit: z.int().optional(),
+  /** The most moves that earn all points. */
+  limit: z.int({
+    error: "expected a limit on the moves. Papers from release 3 have none: mark them with release 4.0.0",
+  }),
 })
 
 /** Who can win, and which entries are safe? There is one log for each server. */

@@ -9,7 +9,7 @@ import { formatCsv, type Row } from "../csv.ts"
 import { totalOf } from "./feedback.ts"
 import { person, personOf, type Person } from "./person.ts"
 import { matchRecords } from "./places.ts"
-import { classRecords, isGraded, placesIn, projectsIn, type StudentRecord } from "./record.ts"
+import { classRecords, isGraded, placesIn, projectsIn, refuseOutdatedRecords, type StudentRecord } from "./record.ts"
 
 const examMarks = z.object({
   name: z.string(),
@@ -31,10 +31,11 @@ const examsIn = (out: string): readonly ExamMarks[] =>
     .filter((path) => path.endsWith(".json"))
     .map((path) => examMarks.parse(readJson(out, path)))
 
-/** @throws UsageError if the folder is in use for something else */
+/** @throws UsageError if the folder is in use for something else, or has records that this release cannot read */
 export function requireGradesFolder(option: string, out: string): void {
   if (!existsSync(out)) return
   if (!statSync(out).isDirectory()) throw new UsageError(`${option} ${out}: not a folder`)
+  refuseOutdatedRecords(out)
 
   const names = readdirSync(out)
   if (names.length > 0 && placesIn(out).length === 0 && !names.includes(examsFolder)) {

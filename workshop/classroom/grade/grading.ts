@@ -122,7 +122,7 @@ async function gradeStudent(
   for (const stage of stages) {
     const before = results.get(stage.n)
     const earlier = before && isGraded(before) ? before : undefined
-    // A record from before versions were kept has one time for all projects.
+    // Release 4.0.0 copied older results, which have no version, into its records. They have the record's time.
     const version = before?.version ?? (earlier && toVersion(record?.submitted ?? null, "", earlier.checks))
 
     let result: StageResult

@@ -32,22 +32,15 @@ export function takeName(person: Person, taken: Set<string>): string {
   return name
 }
 
+const haveSameName = (a: Person, b: Person): boolean => a.student.normalize() === b.student.normalize()
+
 /** The ways to recognize a student, from the most certain to the least. */
 const matchers: readonly ((person: Person, record: Person) => boolean)[] = [
   (a, b) => a.student === b.student && a.id === b.id && a.email === b.email,
   (a, b) => compareIds(a, b) === "same",
-  (a, b) => compareIds(a, b) === undefined && namesOf(a).includes(b.student.normalize()),
-  (a, b) =>
-    [a, b].some(hasMoodleId) &&
-    compareIds({ ...a, id: null }, b) === undefined &&
-    a.student.normalize() === b.student.normalize(),
+  (a, b) => compareIds(a, b) === undefined && haveSameName(a, b),
+  (a, b) => [a, b].some(hasMoodleId) && compareIds({ ...a, id: null }, b) === undefined && haveSameName(a, b),
 ]
-
-/** Records without an id have a slash in a name replaced, or a number after a name that two students had. */
-function namesOf({ student, id }: Person): readonly string[] {
-  const name = student.normalize()
-  return [name, name.replaceAll("/", "-"), `${name} ${id?.split(" ").at(-1) ?? ""}`]
-}
 
 /** A record belongs to a student only if it could be nobody else's, and no other record could be theirs. */
 export function matchRecords<T extends Person>(

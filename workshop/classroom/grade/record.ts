@@ -1,5 +1,5 @@
 /** A student's record, `records/NAME/result.json`: its format, and how it is made, read and written. */
-import { existsSync, readFileSync, readdirSync, rmSync } from "node:fs"
+import { existsSync, readFileSync, readdirSync } from "node:fs"
 import { homedir } from "node:os"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
@@ -9,6 +9,7 @@ import { showsDanger } from "../../course/safety.ts"
 import { type Failure, detailsOf } from "../../suite/protocol.ts"
 import { formatJson } from "../../lib/text/style.ts"
 import { root } from "../../lib/root.ts"
+import { UsageError } from "../../lib/usage-error.ts"
 import type { Stage } from "../../course/stages.ts"
 import { brokenRules, nextToFix, passes, type CheckOutcome } from "../../run/outcome.ts"
 import { person } from "./person.ts"
@@ -193,22 +194,35 @@ function printable(raw: string): string {
 export const folderOf = (out: string, place: string): string => join(out, "students", place)
 
 /**
- * A record has everything about the private checks, so it is not in the student's folder. Earlier versions kept it
- * there.
+ * A record has everything about the private checks, so it is not in the student's folder.
  */
 const recordFile = (out: string, place: string): string => join(out, "records", place, "result.json")
-const oldRecordFile = (out: string, place: string): string => join(folderOf(out, place), "result.json")
+
+/**
+ * Early releases kept a record in the student's folder. Ignoring such a record would drop its marks from the reports.
+ * @throws UsageError if `out` has one
+ */
+export function refuseOutdatedRecords(out: string): void {
+  for (const place of placesIn(out)) {
+    const outdated = join(folderOf(out, place), "result.json")
+    if (!existsSync(outdated) || existsSync(recordFile(out, place))) continue
+
+    throw new UsageError(
+      `${outdated} is from before release 4, and is no longer read. Nothing was changed. Grade this student once with release 4.0.0, which converts the file, or use a new folder`,
+    )
+  }
+}
 
 export function readRecord(out: string, place: string): StudentRecord | undefined {
-  const file = [recordFile(out, place), oldRecordFile(out, place)].find(existsSync)
-  if (file === undefined) return undefined
+  const file = recordFile(out, place)
+  if (!existsSync(file)) return undefined
+
   const result = studentRecord.safeParse(JSON.parse(readFileSync(file, "utf8")))
   return result.success ? { ...result.data, place } : undefined
 }
 
 export function writeRecord(out: string, { place, ...record }: StudentRecord): void {
   writeAtomically(recordFile(out, place), formatJson(record))
-  rmSync(oldRecordFile(out, place), { force: true })
 }
 
 /** The names of all students' folders in `out`, sorted. */

@@ -1,10 +1,10 @@
-import { existsSync, rmSync } from "node:fs"
-import { join, resolve } from "node:path"
+import { existsSync } from "node:fs"
+import { resolve } from "node:path"
 import { git, reasonOf, tryGit } from "../../lib/git.ts"
 import { kit, readKit } from "../../course/sealed/kit-info.ts"
 import { stagesOf } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { root, scratch } from "../../lib/root.ts"
+import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { count, cyan, formatList, mark, yellow } from "../../lib/text/style.ts"
 import { CannotUpdate, requireReadyToCommit, takeUpdate } from "../../course/update/update.ts"
@@ -22,8 +22,6 @@ export function update(typed: string | undefined): void {
   if (typed !== undefined) git(root, ["config", "--", addressSetting, absolute(typed)])
 
   const { changes, kept, keptWork } = takeUpdate(root, course)
-  // Earlier kits unpacked unreleased solutions here.
-  rmSync(join(scratch, "reference"), { recursive: true, force: true })
   if (changes.size > 0) {
     print(`${mark.pass} ${count(changes.size, "file")} updated and committed. Your own work is unchanged.`)
   }

@@ -11,7 +11,6 @@ export function addTeachCommands(program: Command): void {
     .argument("<out>", "a new folder; or, with --with-ours or --update, an existing kit")
     .option("--without <what>", "what to omit: tests, solutions, or tests,solutions")
     .option("--with-ours <which>", "include readable solutions to these projects, such as 1-4 or 1,3,5-7")
-    .addOption(new Option("--with-reference <which>").conflicts("withOurs").hideHelp())
     .option("--address <url>", "the repository that you will push the kit to; students get updates from there")
     .option("--update", "bring an existing kit up to date with this repository")
     .option("--ignore-changes", "go on without your changes in projects/ that npm run skeletons has not recorded")

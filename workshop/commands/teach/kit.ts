@@ -14,8 +14,6 @@ import { printKept } from "../learn/update.ts"
 export interface KitOptions {
   readonly without?: string
   readonly withOurs?: string
-  /** The older name of `withOurs`. */
-  readonly withReference?: string
   readonly site?: string
   readonly address?: string
   readonly update?: boolean
@@ -34,7 +32,7 @@ export async function kit(folder: string, options: KitOptions): Promise<void> {
  * @throws UsageError if they do not fit the folder
  */
 function chooseWork(folder: string, options: KitOptions): () => Promise<void> | void {
-  const { without, withOurs = options.withReference, site, address, update = false } = options
+  const { without, withOurs, site, address, update = false } = options
   const out = resolve(folder)
   const released = withOurs === undefined ? [] : parseStages(withOurs)
   const omitted = parseWithout(without)

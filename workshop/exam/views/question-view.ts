@@ -77,18 +77,17 @@ function breakView(question: BreakQuestion, rafts: ExamRafts, blank: PartBlank):
   const { text, goal, plan } = findItem(flaws, question.flaw)
   const position = positionOn(question, rafts)
   const { limit } = question
-  const more =
-    limit === undefined ? ", and you may use more" : `. A win in more than ${limit} earns ${pointsForLongWin} points`
+  const longWin = `A win in more than ${limit} earns ${pointsForLongWin} points`
 
   return html`<p><b>The flaw.</b> ${text}</p>
     <p><b>Your goal.</b> ${goalTexts[goal]}</p>
     <div class="beside">
       ${startView(position)}
-      <div><b>Your moves${limit !== undefined && `: at most ${limit}`}</b> ${blank(0, linesForMoves)}</div>
+      <div><b>Your moves: at most ${limit}</b> ${blank(0, linesForMoves)}</div>
     </div>
     ${goal === "lost write" && html`<p>${describePast(position)}</p>`}
     <p class="soft">
-      It can be done in ${plan.length} moves${more}. Moves that bring the goal nearer earn up to ${plan.length - 1}
+      It can be done in ${plan.length} moves. ${longWin}. Moves that bring the goal nearer earn up to ${plan.length - 1}
       points, even if you do not reach it. Marking stops at a move that cannot be made.
     </p>`
 }

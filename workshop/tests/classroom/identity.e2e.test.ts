@@ -4,6 +4,7 @@ import { chmodSync, existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
+import { requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
 import { findPeople, fold, formatPerson, type Person } from "../../classroom/grade/person.ts"
 import { withPlaces } from "../../classroom/grade/places.ts"
 import { allRecords, writeRecord } from "../../classroom/grade/record.ts"
@@ -122,11 +123,18 @@ test("a list that has only the name does not erase the id or the email address",
 })
 
 test("a record without an id is used only if one student has its name", () => {
-  const old = (student: string) => [`students/${student}/result.json`, JSON.stringify({ student, ...nothing })] as const
-  const out = makeFolder(Object.fromEntries(["Al", "Bo", "Cy 5", "team-di"].map(old)))
-  const people = [person("Al", "1"), person("Bo", "2"), person("Bo", "3"), person("Cy", "Participant 5")]
-  expect(enrol(out, ...people, person("team/di", "team/di"))).toEqual(["Al", "Bo (2)", "Bo (3)", "Cy 5", "team-di"])
-  expect(existsSync(join(out, "students/Al/result.json"))).toBe(false)
+  const out = makeFolder()
+  enrol(out, person("Al"), person("Bo"))
+
+  expect(enrol(out, person("Al", "1"), person("Bo", "2"), person("Bo", "3"))).toEqual(["Al", "Bo (2)", "Bo (3)"])
+})
+
+test("a record in a student's folder, where early releases kept it, is refused and kept", () => {
+  const path = "students/Al/result.json"
+  const out = makeFolder({ [path]: JSON.stringify({ student: "Al", ...nothing }) })
+
+  expect(() => requireGradesFolder("--out", out)).toThrow("is from before release 4")
+  expect(existsSync(join(out, path))).toBe(true)
 })
 
 test("an instructor names a student by id, email or name", () => {

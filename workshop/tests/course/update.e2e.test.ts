@@ -127,7 +127,7 @@ async function publishCorrections(): Promise<void> {
 
   await instructor.prints(`kit ${course} --update`, 2, /old ones: .*04-the-log\/README.md .*run: npm run skeletons/)
   recordSkeletons(instructor.path, [])
-  await instructor.prints(`kit ${course} --with-reference 4`, 0, "The rest of the kit is out of date")
+  await instructor.prints(`kit ${course} --with-ours 4`, 0, "The rest of the kit is out of date")
   writeFiles(course, [
     ["notes.md", "the instructor's"],
     ["projects/06-consensus/service.ts", "// the instructor's"],

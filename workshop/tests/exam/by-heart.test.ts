@@ -54,7 +54,7 @@ function recite(recipe: string, position: Position): string {
 test.each(flaws)("the parrot breaks $id, but with the limit it gets under 40 per cent", (flaw) => {
   const question = makeBreakQuestion(flaw, rafts, new Random(84))
   const answer = recite(recipes[flaw.id] ?? "", positionOn(question, rafts))
-  expect(markBreak({ ...question, limit: undefined }, answer, rafts).points).toBe(pointsFor.break)
+  expect(markBreak({ ...question, limit: Infinity }, answer, rafts).points).toBe(pointsFor.break)
   expect(markBreak(question, answer, rafts).points).toBeLessThan(0.4 * pointsFor.break)
 })
 

@@ -9,7 +9,13 @@ import { markLogs } from "../../exam/logs-marking.ts"
 import { entryNamesIn, makeLogsQuestion, safeEntriesIn, winnersIn } from "../../exam/logs-question.ts"
 import { markQuestion, rightAnswers } from "../../exam/marking.ts"
 import { paperMaker, planExam } from "../../exam/paper.ts"
-import { fieldsOf, totalPoints, type BreakQuestion, type Question } from "../../exam/questions.ts"
+import {
+  fieldsOf,
+  question as questionSchema,
+  totalPoints,
+  type BreakQuestion,
+  type Question,
+} from "../../exam/questions.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { readMoves } from "../../exam/written-answers.ts"
 import { anyHarmIn } from "../../game/harm.ts"
@@ -78,7 +84,13 @@ describe.each(flaws)("the flaw $id", (flaw) => {
 describe("an answer that breaks a Raft", () => {
   // n1 leads with an empty log, and takes two servers for a majority.
   const solution = "write to n1; n1 copies to n2; elect n3 with n4 n5"
-  const question: BreakQuestion = { kind: "break", flaw: "two-copies", start: "elect n1 with n2 n3", solution }
+  const question: BreakQuestion = {
+    kind: "break",
+    flaw: "two-copies",
+    start: "elect n1 with n2 n3",
+    solution,
+    limit: 9,
+  }
   const mark = (answer: string) => markBreak(question, answer, rafts)
 
   test.each([
@@ -102,12 +114,16 @@ describe("an answer that breaks a Raft", () => {
     expect(mark(answer)).toMatchObject({ points, slips: [expect.stringMatching(reason)] })
   })
 
-  test("a win beyond the limit earns a part, unless the paper was made without a limit", () => {
+  test("a win beyond the limit earns a part", () => {
     const after = (waste: string) => markBreak({ ...question, limit: 5 }, `${waste}; ${solution}; restart n1`, rafts)
     expect(after("n1 copies to n2 n3").points).toBe(8)
     expect(after("n1 copies to n2 n3 n4")).toMatchObject({ points: 3, slips: [] })
     expect(after("n1 copies to n2 n3 n4").remarks.at(-1)?.text).toContain("took 6 moves, and the limit is 5")
     expect(mark(`n1 copies to n2 n3 n4 n5; ${solution}`).points).toBe(8)
+  })
+
+  test("a question from release 3, which has no limit, is refused", () => {
+    expect(() => questionSchema.parse({ ...question, limit: undefined })).toThrow("mark them with release 4.0.0")
   })
 
   test.each([

@@ -176,17 +176,6 @@ inBrowser("the front page's text does not wait for the game", async () => {
   await page.locator("#build").waitFor()
 })
 
-inBrowser.for([
-  ["student.html#replaying-a-seed", "learn/debugging.html#replaying-a-seed"],
-  ["instructor.html", "teach/index.html"],
-  ["days/", "teach/days/index.html"],
-])("the old address docs/%s leads to %s", async ([old, now]) => {
-  const page = await context.newPage()
-  await page.goto(`${base}docs/${old}`, { waitUntil: "commit" })
-  await page.locator(".vp-doc h1").waitFor()
-  expect([page.url(), page.url() + "index.html"]).toContain(`${base}docs/${now}`)
-})
-
 inBrowser("a page's outline, and a search result", async () => {
   const page = await visit("projects/04-the-log/")
   await follow(page.locator("a.outline-link:visible").first())
