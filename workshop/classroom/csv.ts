@@ -5,9 +5,9 @@ import { parse } from "csv-parse/sync"
 import { UsageError } from "../lib/usage-error.ts"
 import { messageOf } from "../lib/text/style.ts"
 
-export type Row = readonly (string | number)[]
+export type CsvRow = readonly (string | number)[]
 
-export const formatCsv = (rows: readonly Row[]): string =>
+export const formatCsv = (rows: readonly CsvRow[]): string =>
   rows.map((row) => row.map(formatCell).join(",") + "\r\n").join("")
 
 /** Escapes a CSV cell, including text that a spreadsheet would run as a formula because of its first character. */

@@ -11,7 +11,7 @@ import { solve, type Puzzle } from "../game/solve.ts"
 import { sentencesIn, tell } from "../game/story.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
 import { findItem } from "./bank/topics.ts"
-import { playUntilDecided, positionOn, puzzleOf, wins } from "./break-question.ts"
+import { playUntilDecided, positionOn, puzzleForFlaw, wins } from "./break-question.ts"
 import { serverIds } from "./history.ts"
 import { pointsFor, pointsForLongWin, type BreakQuestion, type Marked } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
@@ -31,7 +31,7 @@ export function markBreak(question: BreakQuestion, answer: string, rafts: ExamRa
  */
 function markMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves, rafts: ExamRafts): Marked {
   const flaw = findItem(flaws, question.flaw)
-  const puzzle = puzzleOf(flaw, rafts)
+  const puzzle = puzzleForFlaw(flaw, rafts)
   const start = positionOn(question, rafts)
   if (!wins(puzzle, start, parseMoves(question.solution))) {
     throw new Error("the key's own answer does not win: the papers were made by another version of the workshop")

@@ -15,7 +15,7 @@ import { randomHistory, serverIds } from "./history.ts"
 import type { BreakQuestion } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 
-export function puzzleOf(flaw: Flaw, rafts: ExamRafts): Puzzle {
+export function puzzleForFlaw(flaw: Flaw, rafts: ExamRafts): Puzzle {
   return {
     raft: rafts.withFlaw(flaw),
     movesIn: flaw.goal === "two leaders" ? movesTowardsTwoLeaders : movesTowardsLostWrite,
@@ -101,7 +101,7 @@ export function makeBreakQuestion(
   neighbours: readonly BreakQuestion[] = [],
 ): BreakQuestion {
   const { plan } = flaw
-  const puzzle = puzzleOf(flaw, rafts)
+  const puzzle = puzzleForFlaw(flaw, rafts)
 
   const byPlan: Puzzle = {
     ...puzzle,

@@ -5,21 +5,21 @@ import { markLogs } from "./logs-marking.ts"
 import { safeEntriesIn, winnersIn } from "./logs-question.ts"
 import {
   changesIn,
-  fieldsOf,
+  answerFieldsOf,
   pointsField,
   pointsFor,
-  type Answers,
+  type ExamAnswers,
   type ChangesQuestion,
   type Marked,
   type OwnChange,
-  type Question,
+  type ExamQuestion,
 } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { describeDoubt, hasDoubtfulRemark, withoutRemarks } from "./written-answers.ts"
 
 /** @param number  the question's number, from 1 */
-export function markQuestion(question: Question, number: number, answers: Answers, rafts: ExamRafts): Marked {
-  const written = fieldsOf(question, number).map((field) => answers[field] ?? "")
+export function markQuestion(question: ExamQuestion, number: number, answers: ExamAnswers, rafts: ExamRafts): Marked {
+  const written = answerFieldsOf(question, number).map((field) => answers[field] ?? "")
   const marked = markByProgram(question, written, rafts)
 
   const byHand = (answers[pointsField(number)] ?? "").trim()
@@ -36,7 +36,7 @@ export function markQuestion(question: Question, number: number, answers: Answer
   return { points, remarks, slips: [] }
 }
 
-function markByProgram(question: Question, written: readonly string[], rafts: ExamRafts): Marked {
+function markByProgram(question: ExamQuestion, written: readonly string[], rafts: ExamRafts): Marked {
   const [first = "", second = ""] = written
   switch (question.kind) {
     case "break":
@@ -89,7 +89,7 @@ function readVerdict(text: string) {
 }
 
 /** What the key gives for each of a question's fields. An explanation has a rubric instead. */
-export function rightAnswers(question: Question): readonly string[] {
+export function rightAnswers(question: ExamQuestion): readonly string[] {
   switch (question.kind) {
     case "break":
       return [question.solution]

@@ -6,18 +6,18 @@ import { createHash } from "node:crypto"
 import { Random } from "../lib/random.ts"
 import { UsageError } from "../lib/usage-error.ts"
 import { formatList } from "../lib/text/list.ts"
-import type { Change } from "./bank/changes/change.ts"
+import type { RuleChange } from "./bank/changes/change.ts"
 import { changes } from "./bank/changes/index.ts"
 import { explanations } from "./bank/explanations.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
-import { topics as allTopics, type Item, type Topic } from "./bank/topics.ts"
+import { topics as allTopics, type BankItem, type Topic } from "./bank/topics.ts"
 import { makeBreakQuestion, positionOn } from "./break-question.ts"
 import { makeLogsQuestion } from "./logs-question.ts"
-import type { BreakQuestion, ExplainQuestion, OwnChange, OwnExplanation, Question } from "./questions.ts"
+import type { BreakQuestion, ExplainQuestion, OwnChange, OwnExplanation, ExamQuestion } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 
 /** What the teacher chooses. */
-export interface Choice {
+export interface ExamChoice {
   readonly topics: readonly Topic[]
   readonly questions: number
   readonly own?: OwnQuestions
@@ -47,7 +47,7 @@ export type Slot =
   | {
       readonly kind: "changes"
       readonly own: readonly OwnChange[]
-      readonly among: readonly Change[]
+      readonly among: readonly RuleChange[]
       readonly before: number
     }
   | ExplainQuestion
@@ -65,9 +65,9 @@ const changesPerQuestion = 4
 const order = ["break", "logs", "changes", "break", "logs", "break", "changes", "break"] as const
 
 /** @throws UsageError if the topics do not have that many questions, or there is no room for the teacher's own */
-export function planExam(seed: string, { topics, questions, own = {} }: Choice): readonly Slot[] {
+export function planExam(seed: string, { topics, questions, own = {} }: ExamChoice): readonly Slot[] {
   const random = randomFor(seed, "plan")
-  const onTopic = <T extends Item>(items: readonly T[]): readonly T[] =>
+  const onTopic = <T extends BankItem>(items: readonly T[]): readonly T[] =>
     items.filter(({ topic }) => topics.includes(topic))
 
   const flawsToAsk = alternateFlaws(random.shuffled(own.flaws ?? onTopic(flaws)))
@@ -131,15 +131,15 @@ const neighbourDistance = 4
  * Makes the papers of one exam. No two of them have the same position or the same logs.
  * @returns a function from a text that identifies a student to that student's questions
  */
-export function paperMaker(
+export function createPaperMaker(
   seed: string,
   slots: readonly Slot[],
   rafts: ExamRafts,
-): (student: string) => readonly Question[] {
+): (student: string) => readonly ExamQuestion[] {
   const taken = new Set<string>()
   const breaks: BreakQuestion[] = []
 
-  const makeUnique = <Made extends Question>(make: () => Made): Made => {
+  const makeUnique = <Made extends ExamQuestion>(make: () => Made): Made => {
     for (;;) {
       const question = make()
       const key = keyOf(question, rafts)
@@ -171,7 +171,7 @@ export function paperMaker(
 }
 
 /** What a student sees of a position. Different moves can lead to the same one. */
-function keyOf(question: Question, rafts: ExamRafts): string {
+function keyOf(question: ExamQuestion, rafts: ExamRafts): string {
   if (question.kind !== "break") return JSON.stringify(question)
   return JSON.stringify(positionOn(question, rafts).nodes.map(({ role, currentTerm, log }) => [role, currentTerm, log]))
 }

@@ -1,25 +1,25 @@
 /** A paper to practise on. It is a form, and its address holds the answers, so the page needs no script. */
 import { html, titleView, type Markup } from "../web/markup.ts"
 import { markQuestion } from "./marking.ts"
-import { paperMaker, planExam, type Choice } from "./paper.ts"
-import { fieldsOf, type Answers, type Question } from "./questions.ts"
+import { createPaperMaker, planExam, type ExamChoice } from "./paper.ts"
+import { answerFieldsOf, type ExamAnswers, type ExamQuestion } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { formatExamPage } from "./views/page.ts"
-import { markedView, modelAnswerView, questionView, type Blank } from "./views/question-view.ts"
+import { markedView, modelAnswerView, examQuestionView, type Blank } from "./views/question-view.ts"
 import { replayView } from "./views/replay-view.ts"
 import { sheetView } from "./views/sheet.ts"
 
 /** The same number gives everybody the same paper, so that students can talk about it. */
-export function practicePaper(number: number, choice: Choice, rafts: ExamRafts): readonly Question[] {
+export function practicePaper(number: number, choice: ExamChoice, rafts: ExamRafts): readonly ExamQuestion[] {
   const seed = `practice ${number}`
-  return paperMaker(seed, planExam(seed, choice), rafts)("")
+  return createPaperMaker(seed, planExam(seed, choice), rafts)("")
 }
 
 /** The "Check" button, and the marks once the question has an answer. */
-function checkView(question: Question, n: number, answers: Answers, rafts: ExamRafts): Markup | undefined {
+function checkView(question: ExamQuestion, n: number, answers: ExamAnswers, rafts: ExamRafts): Markup | undefined {
   if (question.kind === "explain") return undefined // only a person can mark it
 
-  const isAnswered = fieldsOf(question, n).some((field) => (answers[field] ?? "").trim() !== "")
+  const isAnswered = answerFieldsOf(question, n).some((field) => (answers[field] ?? "").trim() !== "")
   const marked = isAnswered && markQuestion(question, n, answers, rafts)
   const replay = marked && question.kind === "break" ? replayView(question, n, marked, rafts) : undefined
 
@@ -27,7 +27,7 @@ function checkView(question: Question, n: number, answers: Answers, rafts: ExamR
     ${marked && markedView(question, marked, replay)}`
 }
 
-function hiddenAnswerView(question: Question): Markup | undefined {
+function hiddenAnswerView(question: ExamQuestion): Markup | undefined {
   const model = modelAnswerView(question)
   if (!model) return undefined
 
@@ -39,8 +39,8 @@ function hiddenAnswerView(question: Question): Markup | undefined {
 
 export function formatPractice(
   number: number,
-  questions: readonly Question[],
-  answers: Answers,
+  questions: readonly ExamQuestion[],
+  answers: ExamAnswers,
   rafts: ExamRafts,
 ): string {
   const blank: Blank = (field, lines) =>
@@ -56,7 +56,7 @@ ${answers[field]}</textarea>`
 
   const views = questions.map((question, i) => {
     const footer = html`${checkView(question, i + 1, answers, rafts)} ${hiddenAnswerView(question)}`
-    return questionView(question, i + 1, rafts, blank, footer)
+    return examQuestionView(question, i + 1, rafts, blank, footer)
   })
 
   const title = `Practice paper ${number}`

@@ -53,11 +53,11 @@ const explainQuestion = z.object({ kind: z.literal("explain"), explanation: z.st
 
 export const question = z.discriminatedUnion("kind", [breakQuestion, logsQuestion, changesQuestion, explainQuestion])
 
-export type Question = Readonly<z.infer<typeof question>>
-export type BreakQuestion = Extract<Question, { kind: "break" }>
-export type LogsQuestion = Extract<Question, { kind: "logs" }>
-export type ChangesQuestion = Extract<Question, { kind: "changes" }>
-export type ExplainQuestion = Extract<Question, { kind: "explain" }>
+export type ExamQuestion = Readonly<z.infer<typeof question>>
+export type BreakQuestion = Extract<ExamQuestion, { kind: "break" }>
+export type LogsQuestion = Extract<ExamQuestion, { kind: "logs" }>
+export type ChangesQuestion = Extract<ExamQuestion, { kind: "changes" }>
+export type ExplainQuestion = Extract<ExamQuestion, { kind: "explain" }>
 
 export const changesIn = (question: ChangesQuestion): readonly OwnChange[] =>
   question.changes.map((change) => (typeof change === "string" ? findItem(changes, change) : change))
@@ -65,15 +65,15 @@ export const changesIn = (question: ChangesQuestion): readonly OwnChange[] =>
 export const explanationIn = ({ explanation }: ExplainQuestion): OwnExplanation =>
   typeof explanation === "string" ? findItem(explanations, explanation) : explanation
 
-export const pointsFor: Readonly<Record<Question["kind"], number>> = { break: 8, logs: 6, changes: 6, explain: 6 }
+export const pointsFor: Readonly<Record<ExamQuestion["kind"], number>> = { break: 8, logs: 6, changes: 6, explain: 6 }
 
 /** For a win with more moves than the limit. No answer that misses the goal earns more. */
 export const pointsForLongWin = 3
 
-export const totalPoints = (questions: readonly Question[]): number =>
+export const totalPoints = (questions: readonly ExamQuestion[]): number =>
   questions.reduce((sum, { kind }) => sum + pointsFor[kind], 0)
 
-const parts: Readonly<Record<Question["kind"], readonly string[]>> = {
+const parts: Readonly<Record<ExamQuestion["kind"], readonly string[]>> = {
   break: [""],
   logs: ["a", "b"],
   changes: ["a", "b", "c", "d"],
@@ -84,14 +84,14 @@ const parts: Readonly<Record<Question["kind"], readonly string[]>> = {
  * The places in which a student answers, such as `1`, or `2a` and `2b`.
  * @param number  the question's number, from 1
  */
-export const fieldsOf = ({ kind }: Question, number: number): readonly string[] =>
+export const answerFieldsOf = ({ kind }: ExamQuestion, number: number): readonly string[] =>
   parts[kind].map((part) => `${number}${part}`)
 
 /** The field in which a person gives the points for a question. They replace the program's. */
 export const pointsField = (number: number): string => `${number} points`
 
 /** What was written in each field. A field that is missing counts as empty. */
-export type Answers = Readonly<Record<string, string>>
+export type ExamAnswers = Readonly<Record<string, string>>
 
 /** The result for one question. */
 export interface Marked {

@@ -4,14 +4,14 @@ import { extname, join, parse } from "node:path"
 import { UsageError } from "../../lib/usage-error.ts"
 import { formatList, oneLine } from "../../lib/text/style.ts"
 import { rightAnswers } from "../../exam/marking.ts"
-import { fieldsOf, pointsField, type Answers, type Question } from "../../exam/questions.ts"
+import { answerFieldsOf, pointsField, type ExamAnswers, type ExamQuestion } from "../../exam/questions.ts"
 import { formatCsv, parseCsv, readText } from "../csv.ts"
 import { formatPerson } from "../grade/person.ts"
 import { headings } from "./class-list.ts"
 import type { Exam, Paper } from "./exam.ts"
 
 /** What one row or one text file says. */
-export interface Entry {
+export interface AnswerEntry {
   /** The file and the row, for messages. */
   readonly place: string
   /** The paper's code, or an empty string. */
@@ -19,12 +19,12 @@ export interface Entry {
   /** Names, ids and email addresses. */
   readonly who: readonly string[]
   /** The answers that are not empty. */
-  readonly answers: Answers
+  readonly answers: ExamAnswers
 }
 
 /** What somebody has to type: the students' answers, and a person's points for the explanation. */
-export const neededFields = (questions: readonly Question[]): readonly string[] =>
-  questions.flatMap((each, i) => (each.kind === "explain" ? [pointsField(i + 1)] : fieldsOf(each, i + 1)))
+export const neededFields = (questions: readonly ExamQuestion[]): readonly string[] =>
+  questions.flatMap((each, i) => (each.kind === "explain" ? [pointsField(i + 1)] : answerFieldsOf(each, i + 1)))
 
 /** The table to fill in. With `isKey`, it has the key's answers. */
 export function formatAnswerTable({ papers }: Exam, isKey: boolean): string {
@@ -46,7 +46,7 @@ export function formatAnswerTable({ papers }: Exam, isKey: boolean): string {
  * @param paths  CSV files, text files, and folders of them.
  * @throws UsageError for a file that cannot be understood
  */
-export function readEntries(paths: readonly string[], exam: Exam): readonly Entry[] {
+export function readEntries(paths: readonly string[], exam: Exam): readonly AnswerEntry[] {
   return paths.flatMap(filesAt).flatMap((file) => {
     const text = readText(file)
     const isTable = /^\.[ct]sv$/i.test(extname(file))
@@ -91,7 +91,7 @@ function parseLabel(text: string, place: string, { papers: [{ questions }] }: Ex
 
   const isForPoints = part === "" && /^\W*points\W*$/i.test(rest)
   const field = isForPoints ? pointsField(Number(number)) : number + part.toLowerCase()
-  const knownFields = questions.flatMap((question, i) => [...fieldsOf(question, i + 1), pointsField(i + 1)])
+  const knownFields = questions.flatMap((question, i) => [...answerFieldsOf(question, i + 1), pointsField(i + 1)])
   if (knownFields.includes(field)) return { kind: "field", field }
 
   throw new UsageError(
@@ -99,7 +99,7 @@ function parseLabel(text: string, place: string, { papers: [{ questions }] }: Ex
   )
 }
 
-function toEntry(place: string, cells: readonly Cell[]): Entry {
+function toEntry(place: string, cells: readonly Cell[]): AnswerEntry {
   let code = ""
   const who: string[] = []
   const answers: Record<string, string> = {}
@@ -121,7 +121,7 @@ function toEntry(place: string, cells: readonly Cell[]): Entry {
   return { place, code, who, answers }
 }
 
-function entriesInTable(file: string, text: string, exam: Exam): readonly Entry[] {
+function entriesInTable(file: string, text: string, exam: Exam): readonly AnswerEntry[] {
   const [heading = [], ...rows] = parseCsv(file, text)
   const labels = heading.map((each) => parseLabel(each, file, exam))
 
@@ -148,7 +148,7 @@ function entriesInTable(file: string, text: string, exam: Exam): readonly Entry[
 /**
  * Each answer begins with its label and a colon, and may go on for several lines. The file's name says whose they are.
  */
-function entryInText(file: string, text: string, exam: Exam): Entry {
+function entryInText(file: string, text: string, exam: Exam): AnswerEntry {
   const cells: Cell[] = []
 
   for (const line of text.split("\n")) {

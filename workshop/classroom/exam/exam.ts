@@ -7,8 +7,8 @@ import { join } from "node:path"
 import * as z from "zod"
 import { UsageError } from "../../lib/usage-error.ts"
 import { messageOf } from "../../lib/text/style.ts"
-import { paperMaker, planExam, randomFor, type Choice } from "../../exam/paper.ts"
-import { question, type Question } from "../../exam/questions.ts"
+import { createPaperMaker, planExam, randomFor, type ExamChoice } from "../../exam/paper.ts"
+import { question, type ExamQuestion } from "../../exam/questions.ts"
 import type { ExamRafts } from "../../exam/rafts.ts"
 import { formatPerson, person, type Person } from "../grade/person.ts"
 
@@ -22,7 +22,7 @@ export type Exam = Readonly<z.infer<typeof exam>>
 
 export const examFile = "exam.json"
 
-export interface ExamOptions extends Choice {
+export interface ExamOptions extends ExamChoice {
   readonly title: string
   readonly seed: string
 }
@@ -35,7 +35,7 @@ export function makeExam(
   onPaper: (done: number) => void,
 ): Exam {
   const { title, seed } = options
-  const questionsFor = paperMaker(seed, planExam(seed, options), rafts)
+  const questionsFor = createPaperMaker(seed, planExam(seed, options), rafts)
   const codes = new Set<string>()
 
   const papers = people.map((student, i) => {
@@ -56,7 +56,7 @@ const codeLength = 5
  * Returns a code that is not in `taken`, and adds it there. It depends on the questions, so another exam has other
  * codes.
  */
-function newCode(questions: readonly Question[], taken: Set<string>): string {
+function newCode(questions: readonly ExamQuestion[], taken: Set<string>): string {
   const random = randomFor(JSON.stringify(questions))
 
   for (;;) {

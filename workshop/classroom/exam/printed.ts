@@ -2,10 +2,17 @@
 import { flaws } from "../../exam/bank/flaws.ts"
 import { findItem } from "../../exam/bank/topics.ts"
 import { rightAnswers } from "../../exam/marking.ts"
-import { changesIn, explanationIn, fieldsOf, pointsFor, totalPoints, type Question } from "../../exam/questions.ts"
+import {
+  changesIn,
+  explanationIn,
+  answerFieldsOf,
+  pointsFor,
+  totalPoints,
+  type ExamQuestion,
+} from "../../exam/questions.ts"
 import type { ExamRafts } from "../../exam/rafts.ts"
 import { formatExamPage } from "../../exam/views/page.ts"
-import { goalTexts, questionView, rubricView, titles, type Blank } from "../../exam/views/question-view.ts"
+import { goalTexts, examQuestionView, rubricView, titles, type Blank } from "../../exam/views/question-view.ts"
 import { sheetView } from "../../exam/views/sheet.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { count } from "../../lib/text/style.ts"
@@ -30,7 +37,7 @@ export function pageCount({ questions }: Paper): number {
 
 function pagesOf(paper: Paper, title: string, rafts: ExamRafts): readonly Markup[] {
   const { code, questions } = paper
-  const views = questions.map((question, i) => questionView(question, i + 1, rafts, ruledLines))
+  const views = questions.map((question, i) => examQuestionView(question, i + 1, rafts, ruledLines))
 
   const cover = html`<h1>${title}</h1>
     <p>
@@ -97,7 +104,7 @@ export function formatKey({ title, papers }: Exam): string {
   )
 }
 
-function commonPartView(question: Question): Markup {
+function commonPartView(question: ExamQuestion): Markup {
   switch (question.kind) {
     case "break": {
       const { text, goal, plan } = findItem(flaws, question.flaw)
@@ -119,7 +126,7 @@ function commonPartView(question: Question): Markup {
 
 function answersRow(paper: Paper): Markup {
   const lines = paper.questions.map((question, i) => {
-    const fields = fieldsOf(question, i + 1)
+    const fields = answerFieldsOf(question, i + 1)
     return html`<div>
       ${rightAnswers(question).map((answer, part) => html`<b>${fields[part]}:</b> ${answer} &ensp;`)}
     </div>`

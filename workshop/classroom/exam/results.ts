@@ -1,30 +1,30 @@
 /** A class's marks, and the files that show them. */
 import type { Files } from "../../lib/files.ts"
 import { markQuestion } from "../../exam/marking.ts"
-import { pointsField, totalPoints, type Marked, type Question } from "../../exam/questions.ts"
+import { pointsField, totalPoints, type Marked, type ExamQuestion } from "../../exam/questions.ts"
 import type { ExamRafts } from "../../exam/rafts.ts"
 import { formatExamPage } from "../../exam/views/page.ts"
-import { markedView, modelAnswerView, questionView } from "../../exam/views/question-view.ts"
+import { markedView, modelAnswerView, examQuestionView } from "../../exam/views/question-view.ts"
 import { sheetView } from "../../exam/views/sheet.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { formatCsv } from "../csv.ts"
-import { hundredths } from "../grade/marks.ts"
+import { roundToHundredths } from "../grade/marks.ts"
 import { formatPerson, type Person } from "../grade/person.ts"
 import { takeName } from "../grade/places.ts"
 import type { Exam } from "./exam.ts"
 import type { Sitting } from "./sittings.ts"
 
 export interface MarkedQuestion extends Marked {
-  readonly question: Question
+  readonly question: ExamQuestion
   readonly number: number
 }
 
-export interface Result extends Sitting {
+export interface ExamResult extends Sitting {
   readonly person: Person
   readonly marked: readonly MarkedQuestion[]
 }
 
-export function markSitting(person: Person, sitting: Sitting, rafts: ExamRafts): Result {
+export function markSitting(person: Person, sitting: Sitting, rafts: ExamRafts): ExamResult {
   const marked = sitting.paper.questions.map((question, i) => ({
     ...markQuestion(question, i + 1, sitting.answers, rafts),
     question,
@@ -34,20 +34,20 @@ export function markSitting(person: Person, sitting: Sitting, rafts: ExamRafts):
 }
 
 /** There is no total while a question has no points, since the sum of the others would count it as 0. */
-export function totalOf(result: Result | undefined): number | "not graded" | "" {
+export function examTotalOf(result: ExamResult | undefined): number | "not graded" | "" {
   if (!result) return ""
   if (result.marked.some(({ points }) => points === null)) return "not graded"
-  return hundredths(result.marked.reduce((sum, { points }) => sum + (points ?? 0), 0))
+  return roundToHundredths(result.marked.reduce((sum, { points }) => sum + (points ?? 0), 0))
 }
 
 /** What a person should look at, with a line for each answer. */
-export const describeSlips = ({ marked }: Result): readonly string[] =>
+export const describeSlips = ({ marked }: ExamResult): readonly string[] =>
   marked.filter(({ slips }) => slips.length > 0).map(({ number, slips }) => `question ${number}: ${slips.join(" ")}`)
 
 export const feedbackFolder = "feedback"
 
 /** `marks.csv` and `review.html` for the teacher, and a page for each student. */
-export function resultFiles(exam: Exam, results: readonly Result[], rafts: ExamRafts): Files {
+export function resultFiles(exam: Exam, results: readonly ExamResult[], rafts: ExamRafts): Files {
   const files: Files = new Map([
     ["marks.csv", formatMarks(exam, results)],
     ["review.html", formatReview(exam, results, rafts)],
@@ -62,7 +62,7 @@ export function resultFiles(exam: Exam, results: readonly Result[], rafts: ExamR
   return files
 }
 
-function formatMarks({ papers }: Exam, results: readonly Result[]): string {
+function formatMarks({ papers }: Exam, results: readonly ExamResult[]): string {
   const { questions } = papers[0]
   const questionColumns = questions.map((_, i) => `question ${i + 1}`)
   const head = ["student", "id", "email", "paper", ...questionColumns, "total", "of", "look at"]
@@ -72,13 +72,13 @@ function formatMarks({ papers }: Exam, results: readonly Result[]): string {
     const points = result?.marked.map(({ points }) => points ?? "not graded") ?? questions.map(() => "")
     const who = [each.student, each.id ?? "", each.email ?? "", result?.paper.code ?? ""]
     const slips = result ? describeSlips(result).join(" ") : ""
-    return [...who, ...points, totalOf(result), totalPoints(questions), slips]
+    return [...who, ...points, examTotalOf(result), totalPoints(questions), slips]
   })
 
   return formatCsv([head, ...rows])
 }
 
-function answeredView({ answers }: Result, marked: MarkedQuestion, rafts: ExamRafts): Markup {
+function answeredView({ answers }: ExamResult, marked: MarkedQuestion, rafts: ExamRafts): Markup {
   const { question, number } = marked
 
   function writtenView(field: string): Markup {
@@ -87,12 +87,12 @@ function answeredView({ answers }: Result, marked: MarkedQuestion, rafts: ExamRa
   }
 
   const marks = html`${markedView(question, marked)} ${modelAnswerView(question)}`
-  return questionView(question, number, rafts, writtenView, marks)
+  return examQuestionView(question, number, rafts, writtenView, marks)
 }
 
-function formatFeedback({ title }: Exam, result: Result, rafts: ExamRafts): string {
+function formatFeedback({ title }: Exam, result: ExamResult, rafts: ExamRafts): string {
   const { person, paper, marked } = result
-  const total = totalOf(result)
+  const total = examTotalOf(result)
 
   return formatExamPage(
     title,
@@ -109,7 +109,7 @@ function formatFeedback({ title }: Exam, result: Result, rafts: ExamRafts): stri
   )
 }
 
-function slipView(result: Result, marked: MarkedQuestion, rafts: ExamRafts): Markup {
+function slipView(result: ExamResult, marked: MarkedQuestion, rafts: ExamRafts): Markup {
   return html`<div class="page">
     <h2>${formatPerson(result.person)}, paper ${result.paper.code}, question ${marked.number}</h2>
     <p class="bad">${marked.slips.join(" ")}</p>
@@ -120,7 +120,7 @@ function slipView(result: Result, marked: MarkedQuestion, rafts: ExamRafts): Mar
   </div>`
 }
 
-function formatReview({ title }: Exam, results: readonly Result[], rafts: ExamRafts): string {
+function formatReview({ title }: Exam, results: readonly ExamResult[], rafts: ExamRafts): string {
   const cases = results.flatMap((result) => {
     const withSlips = result.marked.filter(({ slips }) => slips.length > 0)
     return withSlips.map((marked) => slipView(result, marked, rafts))

@@ -2,9 +2,9 @@
  * Works out whose answers are whose. Marks must never go to the wrong student, so a doubtful row is reported instead.
  */
 import { formatList, oneLine } from "../../lib/text/style.ts"
-import type { Answers } from "../../exam/questions.ts"
-import { findPeople, fold, formatPerson } from "../grade/person.ts"
-import type { Entry } from "./answer-files.ts"
+import type { ExamAnswers } from "../../exam/questions.ts"
+import { findPeople, foldCase, formatPerson } from "../grade/person.ts"
+import type { AnswerEntry } from "./answer-files.ts"
 import type { Exam, Paper } from "./exam.ts"
 
 /**
@@ -13,7 +13,7 @@ import type { Exam, Paper } from "./exam.ts"
  */
 export interface Sitting {
   readonly paper: Paper
-  readonly answers: Answers
+  readonly answers: ExamAnswers
 }
 
 export interface Sittings {
@@ -29,7 +29,7 @@ export interface Sittings {
  * Entries for one student add up, so the points for the explanation can be in a file of their own. A later answer
  * replaces an earlier one.
  */
-export function toSittings(entries: readonly Entry[], exam: Exam): Sittings {
+export function toSittings(entries: readonly AnswerEntry[], exam: Exam): Sittings {
   const byStudent = new Map<Paper, Sitting>()
   const refused: string[] = []
   const notes: string[] = []
@@ -64,14 +64,14 @@ export function toSittings(entries: readonly Entry[], exam: Exam): Sittings {
   return { byStudent, refused, notes }
 }
 
-const replacedFields = (earlier: Answers, later: Answers): readonly string[] =>
+const replacedFields = (earlier: ExamAnswers, later: ExamAnswers): readonly string[] =>
   Object.keys(later).filter((field) => field in earlier && earlier[field] !== later[field])
 
 /** `student` is the paper that was made for the student, and `paper` is the one whose code the entry gives. */
 type Identified =
   { readonly student: Paper; readonly paper: Paper | undefined; readonly note?: string } | { readonly problem: string }
 
-function identify({ code, who }: Entry, { papers }: Exam): Identified {
+function identify({ code, who }: AnswerEntry, { papers }: Exam): Identified {
   const paper = papers.find((each) => each.code === code)
   if (code !== "" && !paper) return { problem: `this exam has no paper "${oneLine(code)}"` }
 
@@ -109,6 +109,6 @@ function findStudents(papers: readonly Paper[], text: string): readonly Paper[] 
 
 /** Removes leading zeros, which a spreadsheet takes off an id, and accents, which a typist takes off a name. */
 const simplify = (words: string): string =>
-  fold(words)
+  foldCase(words)
     .normalize("NFD")
     .replace(/\p{M}|^0+/gu, "")

@@ -4,7 +4,7 @@ import type { CheckRecord, StageRecord } from "./record.ts"
 /** A failed check, and the others that seem to fail for the same reason. */
 export type Cause = [CheckRecord, ...CheckRecord[]]
 
-export const brokenBy = ({ blame, rules }: CheckRecord): readonly number[] => blame?.rules ?? rules
+export const rulesBrokenIn = ({ blame, rules }: CheckRecord): readonly number[] => blame?.rules ?? rules
 
 /** The check that `test` would show. Older records do not say which it is. */
 export const firstToMend = ({ checks }: StageRecord): CheckRecord | undefined =>
@@ -18,7 +18,7 @@ function isExplainedBy(first: CheckRecord, check: CheckRecord): boolean {
   if (check.isPrivate !== first.isPrivate) return false
   if (check.isPrivate) return check.message === first.message && check.rules.join() === first.rules.join()
   if (first.blame?.error ?? check.blame?.error) return first.blame?.error === check.blame?.error
-  return brokenBy(check).some((rule) => brokenBy(first).includes(rule))
+  return rulesBrokenIn(check).some((rule) => rulesBrokenIn(first).includes(rule))
 }
 
 /** A check that cites more rules would seem to explain every other failure. */
@@ -31,7 +31,7 @@ export function causesOf(record: StageRecord): readonly Cause[] {
   function rank(check: CheckRecord): number {
     if (check === next) return 0
     if (check.unsafe) return 1
-    return brokenBy(check).length <= maxRulesOfSpecificCheck ? 2 : 3
+    return rulesBrokenIn(check).length <= maxRulesOfSpecificCheck ? 2 : 3
   }
 
   const failed = record.checks.filter(({ passed, unwritten }) => !passed && !unwritten)

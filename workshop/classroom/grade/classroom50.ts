@@ -7,7 +7,7 @@
  */
 import { isComplete } from "../../course/core.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { headingOf, partsOf } from "./feedback.ts"
+import { formatProjectHeading, coreAndFurtherOf } from "./feedback.ts"
 import type { Scheme } from "./marks.ts"
 import type { StageRecord } from "./record.ts"
 import { formatLimit } from "./safety.ts"
@@ -54,10 +54,10 @@ export function toClassroom50(identity: Identity, records: readonly StageRecord[
 }
 
 function testsFor(record: StageRecord, scheme: Scheme) {
-  const { core, further } = partsOf(record)
+  const { core, further } = coreAndFurtherOf(record)
   const mark = Math.round(100 * record.mark)
   const worth = Math.round(100 * record.worth)
-  const name = `Project ${headingOf(record.stage)}`
+  const name = `Project ${formatProjectHeading(record.stage)}`
   const limit = formatLimit(record)
 
   const main = {

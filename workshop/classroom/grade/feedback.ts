@@ -12,9 +12,9 @@ import {
   type StudentRecord,
 } from "./record.ts"
 import { describeLateness } from "./lateness.ts"
-import { hundredths } from "./marks.ts"
+import { roundToHundredths } from "./marks.ts"
 import { formatLimit, formatLimitFeedback, formatRules } from "./safety.ts"
-import { brokenBy, causesOf, firstToMend, type Cause } from "./causes.ts"
+import { rulesBrokenIn, causesOf, firstToMend, type Cause } from "./causes.ts"
 import { linesOf } from "../../lib/text/fit.ts"
 import { clip, formatSome } from "../../lib/text/style.ts"
 
@@ -39,7 +39,7 @@ export function formatFeedback(student: StudentRecord): string {
 
 function formatMark(result: StageResult): string {
   const mark = isGraded(result) ? `${result.mark} of ${result.worth}` : "not graded"
-  return `Project ${headingOf(result.stage)}: ${mark}`
+  return `Project ${formatProjectHeading(result.stage)}: ${mark}`
 }
 
 /** One screen with the marks and each project's first thing to mend, and then the remarks about files. */
@@ -70,7 +70,7 @@ function describeFirst(record: StageRecord): string {
   if (!first) return "Nothing to mend."
   if (record.checks.every(({ unwritten }) => unwritten)) return "Not started."
 
-  const rules = brokenBy(first)
+  const rules = rulesBrokenIn(first)
   if (commonFailureOf(record) !== undefined || rules.length === 0) {
     const message = (first.message ?? "").replace(/^scenario: .*\n/, "")
     // This text is the submission's, so it must not become a link or HTML.
@@ -79,7 +79,7 @@ function describeFirst(record: StageRecord): string {
   }
 
   const coreAdvice = first.unwritten ? "Write next" : "Mend first"
-  const advice = partsOf(record).core.includes(first) ? coreAdvice : "Optional"
+  const advice = coreAndFurtherOf(record).core.includes(first) ? coreAdvice : "Optional"
   const names = rulesOf(record.stage, first).map(({ text }) => firstSentence(text))
   const inBrackets = names.length > maxQuotedRules ? "" : ` (${names.join("; ")})`
   return `${advice}: ${formatRules(rules)}${inBrackets}. Check ${first.id}: ${first.title}.`
@@ -94,7 +94,7 @@ export function formatStageFeedback(record: StageResult, all: readonly StageResu
   }
 
   const { points, maxPoints, late, commit, checks } = record
-  const parts = partsOf(record)
+  const parts = coreAndFurtherOf(record)
   const penalty = late === 0 ? "" : `, ${late}% late penalty`
   const commitNote = commit === null ? "" : ` Commit ${commit.slice(0, 12)}.`
   const score = `${points} of ${maxPoints} points${penalty}`
@@ -143,13 +143,13 @@ function formatCauses(record: StageRecord, earlier: readonly StageRecord[]): rea
 }
 
 function formatCauseBriefly([first, ...others]: Cause): string {
-  const rules = brokenBy(first).length === 0 ? "" : ` (${formatRules(brokenBy(first))})`
+  const rules = rulesBrokenIn(first).length === 0 ? "" : ` (${formatRules(rulesBrokenIn(first))})`
   const also = others.length === 0 ? "" : `. Also ${formatIds(others)}`
   return `- ${first.id}${rules}: ${first.title}${also}.\n`
 }
 
 function formatCause(record: StageRecord, [first, ...others]: Cause, earlier: readonly StageRecord[]): string {
-  const heading = `### ${first.id} ${first.title}${partsOf(record).core.includes(first) ? "" : " (further)"}\n`
+  const heading = `### ${first.id} ${first.title}${coreAndFurtherOf(record).core.includes(first) ? "" : " (further)"}\n`
 
   const line = throwingLineOf(first)
   const same = line && earlier.find(({ checks }) => checks.some((check) => throwingLineOf(check) === line))
@@ -168,11 +168,11 @@ const throwingLineOf = ({ blame }: CheckRecord): string | undefined =>
 const formatIds = (checks: readonly CheckRecord[]): string => formatSome(checks.map(({ id }) => id))
 
 const rulesOf = (stage: number, check: CheckRecord): readonly Rule[] =>
-  specOf(stage).rules.filter(({ number }) => brokenBy(check).includes(number))
+  specOf(stage).rules.filter(({ number }) => rulesBrokenIn(check).includes(number))
 
 function quoteRules(stage: number, check: CheckRecord): string {
   const found = rulesOf(stage, check)
-  if (found.length > maxQuotedRules) return `See ${formatRules(brokenBy(check))} in ${specOf(stage).path}.\n`
+  if (found.length > maxQuotedRules) return `See ${formatRules(rulesBrokenIn(check))} in ${specOf(stage).path}.\n`
   return found.map(quoteRule).join("\n")
 }
 
@@ -184,16 +184,18 @@ function quoteRule({ number, text, finePrint, path, line }: Rule): string {
 /** Formats text as an indented code block, since it may contain code fences. */
 const quoted = (text: string): string => text.replace(/^/gm, "    ")
 
-export const partsOf = ({ stage, checks }: StageRecord): CoreAndFurther<CheckRecord> => splitCore(specOf(stage), checks)
+export const coreAndFurtherOf = ({ stage, checks }: StageRecord): CoreAndFurther<CheckRecord> =>
+  splitCore(specOf(stage), checks)
 
-export const headingOf = (stage: number): string => `${stage} ${parseStage(String(stage)).title}`
+export const formatProjectHeading = (stage: number): string => `${stage} ${parseStage(String(stage)).title}`
 
 /** `mark` is `null` if a project was not graded, since the sum of the others would count it as 0. */
 export function totalOf({ stages, missed = 0 }: StudentRecord): {
   readonly mark: number | null
   readonly worth: number
 } {
-  const sum = (values: readonly number[]): number => hundredths(values.reduce((total, value) => total + value, 0))
+  const sum = (values: readonly number[]): number =>
+    roundToHundredths(values.reduce((total, value) => total + value, 0))
   const mark = stages.every(isGraded) ? sum(stages.map((record) => record.mark)) : null
   return { mark, worth: sum([missed, ...stages.map(({ worth }) => worth)]) }
 }

@@ -5,7 +5,7 @@ import * as z from "zod"
 import { filesIn, writeAtomically } from "../../lib/files.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { formatJson, formatSome } from "../../lib/text/style.ts"
-import { formatCsv, type Row } from "../csv.ts"
+import { formatCsv, type CsvRow } from "../csv.ts"
 import { totalOf } from "./feedback.ts"
 import { person, personOf, type Person } from "./person.ts"
 import { matchRecords } from "./places.ts"
@@ -110,7 +110,7 @@ function matchExams(students: readonly Person[], exams: readonly ExamMarks[]) {
 }
 
 /** The name, id and email. A folder of submissions has only names, but an exam's class list may have the rest. */
-function identityCells(person: Person, columns: readonly ExamColumn[]): Row {
+function identityCells(person: Person, columns: readonly ExamColumn[]): CsvRow {
   let { id, email } = person
   for (const { byPerson } of columns) {
     id ??= byPerson.get(person)?.id ?? null
@@ -137,7 +137,7 @@ function marksOf<T extends Person>(people: readonly Person[], marks: readonly T[
   return byPerson
 }
 
-function projectCells(student: StudentRecord, graded: readonly number[]): Row {
+function projectCells(student: StudentRecord, graded: readonly number[]): CsvRow {
   const { mark, worth } = totalOf(student)
   const marks = graded.map((n) => {
     const result = student.stages.find(({ stage }) => stage === n)

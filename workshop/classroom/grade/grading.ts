@@ -14,7 +14,7 @@ import { markOf, worthOf, type Scheme } from "./marks.ts"
 import { personOf, type Person } from "./person.ts"
 import type { Placed } from "./places.ts"
 import { requireUsefulFiles } from "./private-checks.ts"
-import { addsChecks, nothingPrivate, type Private } from "./private.ts"
+import { addsChecks, nothingPrivate, type PrivateFolder } from "./private.ts"
 import { readSubmission, type Submission, type SubmittedFiles } from "./read-submission.ts"
 import {
   isGraded,
@@ -43,7 +43,7 @@ export interface GradeProgress {
   readonly person: Person
   readonly result: StageResult
   /** Whether the result comes from an earlier run. */
-  readonly known: boolean
+  readonly isUnchanged: boolean
 }
 
 /**
@@ -51,7 +51,7 @@ export interface GradeProgress {
  * they were not graded.
  * @returns the checks that count only for trusted submissions
  */
-export async function grade(
+export async function gradeSubmissions(
   options: GradeOptions,
   onProgress: (progress: GradeProgress) => void,
 ): Promise<readonly CheckInfo[]> {
@@ -63,9 +63,14 @@ export async function grade(
       if (isInterrupted()) process.stderr.write("\ninterrupted: run the same command again to continue\n")
     })
 
-    const createJudges = (own: Private, seedShift: number) =>
+    const createJudges = (privateFolder: PrivateFolder, seedShift: number) =>
       memoize((trust: boolean) => {
-        const judge = new SubmissionJudge({ ...options, private: own, config: { ...options.config, seedShift }, trust })
+        const judge = new SubmissionJudge({
+          ...options,
+          private: privateFolder,
+          config: { ...options.config, seedShift },
+          trust,
+        })
         after(() => judge.close())
         return judge
       })
@@ -146,7 +151,7 @@ async function gradeStudent(
     const sorted = [...results.values()].toSorted((a, b) => a.stage - b.stage)
     const { commit = null, remarks = [] } = files ?? {}
     writeRecord(out, { ...person, place, commit, submitted, remarks, stages: sorted })
-    onProgress({ person, result, known: isGraded(result) && result.key === earlier?.key })
+    onProgress({ person, result, isUnchanged: isGraded(result) && result.key === earlier?.key })
   }
 }
 
@@ -172,10 +177,21 @@ async function runUnlessKnown(
   { files, digest, commit }: SubmittedFiles,
   earlier: StageRecord | undefined,
 ): Promise<Run> {
-  const { version, private: own, on, seconds, memory, scheme, trusted, judgeFor, publicJudgeFor, runs } = context
+  const {
+    version,
+    private: privateFolder,
+    on,
+    seconds,
+    memory,
+    scheme,
+    trusted,
+    judgeFor,
+    publicJudgeFor,
+    runs,
+  } = context
 
   const keyFor = (trust: boolean): string => {
-    const parts = [version, own.digest, on, seconds, memory, scheme.seeds, trust, digest, stage.name]
+    const parts = [version, privateFolder.digest, on, seconds, memory, scheme.seeds, trust, digest, stage.name]
     return createHash("sha256").update(parts.join("\n")).digest("hex")
   }
 

@@ -1,5 +1,5 @@
 import { isComplete, formatProgress } from "../../course/core.ts"
-import { formatFeedback, formatTotal, partsOf, headingOf } from "./feedback.ts"
+import { formatFeedback, formatTotal, coreAndFurtherOf, formatProjectHeading } from "./feedback.ts"
 import { formatPerson } from "./person.ts"
 import { commonFailureOf, isGraded, notGradedIn, type StageRecord, type StudentRecord } from "./record.ts"
 import { describeLimits, formatLimit } from "./safety.ts"
@@ -16,7 +16,7 @@ export function formatReportPage(
   graded: readonly number[],
   isLive = false,
 ): string {
-  const columns = graded.map((n) => ({ title: headingOf(n), records: recordsOf(students, n) }))
+  const columns = graded.map((n) => ({ title: formatProjectHeading(n), records: recordsOf(students, n) }))
 
   const means = columns.map(({ records }) => {
     if (records.length === 0) return html`<td>–</td>`
@@ -89,7 +89,7 @@ export function formatWallPage(students: readonly StudentRecord[], graded: reado
 }
 
 const formatHeadings = (graded: readonly number[]): readonly Markup[] =>
-  graded.map((n) => html`<th>${headingOf(n)}</th>`)
+  graded.map((n) => html`<th>${formatProjectHeading(n)}</th>`)
 
 export function formatPage(title: string, body: Markup, isLive = false): string {
   const refresh = isLive && html`<meta http-equiv="refresh" content="10" />`
@@ -135,7 +135,7 @@ function formatCells(student: StudentRecord, graded: readonly number[]): readonl
     if (record.checks.every(({ unwritten }) => unwritten)) return html`<td>not started</td>`
 
     const share = record.worth === 0 ? record.points / record.maxPoints : record.mark / record.worth
-    const parts = partsOf(record)
+    const parts = coreAndFurtherOf(record)
     const limit = formatLimit(record)
     if (limit !== undefined) {
       const hue = record.checks.some(({ unsafe }) => unsafe) ? hues.red : hues.orange // however high the limit is
@@ -160,7 +160,7 @@ function formatCommonFailures(title: string, records: readonly StageRecord[]): M
   for (const record of records) {
     if (commonFailureOf(record) !== undefined) continue
 
-    const failed = partsOf(record).core.filter(({ passed, unwritten }) => !passed && !unwritten)
+    const failed = coreAndFurtherOf(record).core.filter(({ passed, unwritten }) => !passed && !unwritten)
     for (const check of failed) {
       const label = `${check.id} ${check.title}`
       counts.set(label, (counts.get(label) ?? 0) + 1)

@@ -93,9 +93,9 @@ export function markOf(stage: Stage, checks: readonly CheckRecord[], submitted: 
   const { core, further } = splitCore(specOf(stage.n), withoutTrivialPasses(stage, checks))
   const maxPoints = pointsOf(core)
   const bonus = ((scheme.further / 100) * maxPoints * earned(further)) / (pointsOf(further) || 1)
-  const limited = limitPoints(hundredths(earned(core) + bonus), maxPoints, checks, scheme.unsafe)
+  const limited = limitPoints(roundToHundredths(earned(core) + bonus), maxPoints, checks, scheme.unsafe)
 
-  const mark = hundredths((worth * limited.points * (1 - late / 100)) / (maxPoints || 1))
+  const mark = roundToHundredths((worth * limited.points * (1 - late / 100)) / (maxPoints || 1))
   return { ...limited, maxPoints, worth, late, mark }
 }
 
@@ -112,4 +112,4 @@ function latePenalty({ due, late }: Scheme, n: number, submitted: number | null)
 
 const earned = (checks: readonly CheckRecord[]): number => pointsOf(checks.filter(({ passed }) => passed))
 
-export const hundredths = (value: number): number => Math.round(value * 100) / 100
+export const roundToHundredths = (value: number): number => Math.round(value * 100) / 100

@@ -25,7 +25,7 @@ export function formatPerson({ student, id, email }: Person): string {
  */
 export function compareIds(a: Person, b: Person): "same" | "different" | undefined {
   const haveEmails = a.email !== null && b.email !== null
-  if (haveEmails && fold(a.email) === fold(b.email)) return "same"
+  if (haveEmails && foldCase(a.email) === foldCase(b.email)) return "same"
   if (a.id === null || b.id === null) return haveEmails ? "different" : undefined
 
   // On Gradescope, students may type their own ids, so two accounts can have the same one.
@@ -42,14 +42,14 @@ export function isSamePerson(a: Person, b: Person): boolean {
  */
 export function findPeople<T extends Person>(people: readonly T[], text: string): readonly T[] {
   const hasId = ({ id }: Person) => id === text || id === moodleId(text)
-  const hasEmail = ({ email }: Person) => email !== null && fold(email) === fold(text)
+  const hasEmail = ({ email }: Person) => email !== null && foldCase(email) === foldCase(text)
   const hasName = (candidate: Person) =>
     [candidate.student, formatPerson(candidate)].some((name) => name.normalize() === text.normalize())
 
   const found = people.filter((candidate) => hasId(candidate) || hasEmail(candidate) || hasName(candidate))
   if (found.length > 0) return found
 
-  return people.filter(({ student }) => fold(toFolderName(student)) === fold(text))
+  return people.filter(({ student }) => foldCase(toFolderName(student)) === foldCase(text))
 }
 
 /** The identifier in Moodle's grading worksheet, for the number in a file's name. */
@@ -59,7 +59,7 @@ export const moodleId = (number: string): string => `Participant ${number}`
 export const hasMoodleId = ({ id }: Person): boolean => id?.startsWith(moodleId("")) === true
 
 /** Texts with the same result are the same file name on macOS or Windows. */
-export const fold = (text: string): string => text.normalize().toUpperCase().toLowerCase()
+export const foldCase = (text: string): string => text.normalize().toUpperCase().toLowerCase()
 
 /** A character has up to 4 bytes, and a folder's name up to 255. */
 const maxNameCharacters = 60

@@ -1,5 +1,5 @@
 /** Gives each student a folder for their results (a "place"), and finds it again in later runs. */
-import { compareIds, fold, formatPerson, hasMoodleId, toFolderName, type Person } from "./person.ts"
+import { compareIds, foldCase, formatPerson, hasMoodleId, toFolderName, type Person } from "./person.ts"
 import { allRecords, placesIn } from "./record.ts"
 
 export interface Placed {
@@ -11,9 +11,9 @@ export interface Placed {
  * Gives each student the folder with their earlier results in `out`, or else one that nobody has used. A student also
  * keeps an id or an email address that only the earlier results have.
  */
-export function withPlaces<T extends Person>(out: string, people: readonly T[]): readonly (T & Placed)[] {
+export function assignPlaces<T extends Person>(out: string, people: readonly T[]): readonly (T & Placed)[] {
   const earlier = matchRecords(people, allRecords(out))
-  const taken = new Set(placesIn(out).map(fold))
+  const taken = new Set(placesIn(out).map(foldCase))
 
   return people.map((person) => {
     const known = earlier.get(person)
@@ -26,9 +26,9 @@ export function withPlaces<T extends Person>(out: string, people: readonly T[]):
 export function takeName(person: Person, taken: Set<string>): string {
   const wanted = toFolderName(formatPerson(person))
   let name = wanted
-  for (let n = 2; taken.has(fold(name)); n++) name = `${wanted} ${n}`
+  for (let n = 2; taken.has(foldCase(name)); n++) name = `${wanted} ${n}`
 
-  taken.add(fold(name))
+  taken.add(foldCase(name))
   return name
 }
 

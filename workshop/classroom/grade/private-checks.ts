@@ -4,7 +4,7 @@ import { readSpec } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { pathFrom } from "./private-files.ts"
-import { nothingPrivate, type Private } from "./private.ts"
+import { nothingPrivate, type PrivateFolder } from "./private.ts"
 import { SubmissionJudge } from "./submission-judge.ts"
 import type { CheckInfo } from "../../suite/protocol.ts"
 
@@ -14,16 +14,16 @@ import type { CheckInfo } from "../../suite/protocol.ts"
  * @throws UsageError if a file adds no check, or one that would distort the marks
  */
 export async function requireUsefulFiles(
-  own: Private,
+  privateFolder: PrivateFolder,
   stage: Stage,
   publicChecks: readonly CheckInfo[],
 ): Promise<void> {
   const spec = readSpec(stage)
 
-  for (const file of own.checks(stage)) {
-    const loaded = await checksWith(own, file, stage)
+  for (const file of privateFolder.checks(stage)) {
+    const loaded = await checksWith(privateFolder, file, stage)
     const added = loaded.filter(({ id }) => !publicChecks.some((check) => check.id === id))
-    const place = `--private ${own.folder}: ${pathFrom(own.folder, file)}`
+    const place = `--private ${privateFolder.folder}: ${pathFrom(privateFolder.folder, file)}`
     if (added.length === 0) {
       throw new UsageError(
         `${place} adds no check; expected group(…) and check(…) to run when it loads. A helper's name must not end in .test.ts`,
@@ -41,7 +41,7 @@ export async function requireUsefulFiles(
   }
 }
 
-async function checksWith({ folder }: Private, file: string, stage: Stage): Promise<readonly CheckInfo[]> {
+async function checksWith({ folder }: PrivateFolder, file: string, stage: Stage): Promise<readonly CheckInfo[]> {
   const only = { ...nothingPrivate, folder, checks: () => [file], hasBugs: false }
   const judge = new SubmissionJudge({ on: "mine", seconds: 0, memory: 0, trust: false, private: only })
 

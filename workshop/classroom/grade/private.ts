@@ -15,7 +15,7 @@ import { filesBelow, pathFrom, questionsFile, seemsMeantToCount, withImports } f
  * - `checks/NN-name/*.test.ts`: additional checks for a project;
  * - `bugs/NN-name.diff`: additional planted bugs in projects 4 to 7, for the students' own checks in project 8.
  */
-export interface Private {
+export interface PrivateFolder {
   readonly folder: string
   readonly checks: (stage: Stage) => readonly string[]
   readonly hasBugs: boolean
@@ -25,12 +25,12 @@ export interface Private {
   readonly digest: string
 }
 
-export const nothingPrivate: Private = { folder: "", checks: () => [], hasBugs: false, files: [], digest: "" }
+export const nothingPrivate: PrivateFolder = { folder: "", checks: () => [], hasBugs: false, files: [], digest: "" }
 
 /** The project in which students' checks must find the planted bugs. */
 const bugHunt: Stage = parseStage("8")
 
-export const addsChecks = ({ checks, hasBugs }: Private, stage: Stage): boolean =>
+export const addsChecks = ({ checks, hasBugs }: PrivateFolder, stage: Stage): boolean =>
   checks(stage).length > 0 || (hasBugs && stage.n === bugHunt.n)
 
 const anyOf = (projects: readonly Stage[]): string => projects.map(({ name }) => name).join("|")
@@ -40,7 +40,7 @@ const usable = new RegExp(
 )
 
 /** @throws UsageError if the folder has no usable files or contains an unusable one */
-export function openPrivate(path: string): Private {
+export function openPrivate(path: string): PrivateFolder {
   try {
     if (!existsSync(path)) throw new Error("no such folder")
     return readFolder(realpathSync(path))
@@ -49,7 +49,7 @@ export function openPrivate(path: string): Private {
   }
 }
 
-function readFolder(folder: string): Private {
+function readFolder(folder: string): PrivateFolder {
   const all = filesBelow(folder)
   const inFolder = (file: string): string => join(folder, file)
   const realOf = (file: string): string => realpathSync(inFolder(file))

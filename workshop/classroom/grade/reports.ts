@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { formatReportPage, formatWallPage } from "./html-reports.ts"
-import { formatFeedback, formatOverview, formatStageFeedback, headingOf, totalOf } from "./feedback.ts"
+import { formatFeedback, formatOverview, formatStageFeedback, formatProjectHeading, totalOf } from "./feedback.ts"
 import { writeGradesCsv } from "./grades-csv.ts"
 import type { Person } from "./person.ts"
 import { folderOf, isGraded, projectsIn, type StudentRecord } from "./record.ts"
@@ -35,7 +35,7 @@ export function writeReports(out: string, students: readonly StudentRecord[], is
 /** Gradescope's format, with a test for each project: https://gradescope-autograders.readthedocs.io/en/latest/specs/ */
 function toGradescope(student: StudentRecord): unknown {
   const tests = student.stages.map((record) => ({
-    name: headingOf(record.stage),
+    name: formatProjectHeading(record.stage),
     score: isGraded(record) ? record.mark : undefined,
     max_score: isGraded(record) ? record.worth : undefined,
     output: formatStageFeedback(record, student.stages),

@@ -20,7 +20,7 @@ import { NotGraded } from "../../run/time/watchdog.ts"
 import { ruleProblems } from "../../verify/judge.ts"
 import type { CheckInfo, Failure, FailureKind, TestConfig } from "../../suite/protocol.ts"
 import { languageUsed, ourSubmission } from "./our-submission.ts"
-import type { Private } from "./private.ts"
+import type { PrivateFolder } from "./private.ts"
 import type { ProjectFiles } from "./read-submission.ts"
 
 export interface JudgeOptions {
@@ -28,7 +28,7 @@ export interface JudgeOptions {
   /** The time that each project in a submission may use. */
   readonly seconds: number
   readonly config?: Partial<TestConfig>
-  readonly private: Private
+  readonly private: PrivateFolder
   /** In MiB. */
   readonly memory: number
   /**
@@ -182,8 +182,11 @@ export class SubmissionJudge {
   }
 
   #test(stage: Stage, subject: Subject, all: readonly CheckInfo[]): Promise<readonly CheckOutcome[]> {
-    const { on, seconds, memory, config, trust, private: own } = this.#options
-    const readable = own.folder === "" ? [] : [own.folder, ...own.files.filter((file) => !file.startsWith(own.folder))]
+    const { on, seconds, memory, config, trust, private: privateFolder } = this.#options
+    const readable =
+      privateFolder.folder === ""
+        ? []
+        : [privateFolder.folder, ...privateFolder.files.filter((file) => !file.startsWith(privateFolder.folder))]
     const untrusted = !trust && stage.n < 10 // projects 10 and 11 are too large to reload for every check
 
     return withCleanUp(async (after) => {

@@ -1,9 +1,9 @@
 /** The results of `workshop together`, for a projector. */
 import { formatPage } from "../grade/html-reports.ts"
-import type { Outcome } from "./together.ts"
+import type { StudentOutcome } from "./together.ts"
 import { html } from "../../web/markup.ts"
 
-export interface Cluster extends Pick<Outcome, "verdict"> {
+export interface Cluster extends Pick<StudentOutcome, "verdict"> {
   readonly title: string
   /** The owner of each server, from n1 on: a student's name, or `null` for our solution. */
   readonly owners: readonly (string | null)[]

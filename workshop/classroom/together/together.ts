@@ -11,12 +11,12 @@ import { makeTree, removeTree } from "../../lib/trees.ts"
 import { codeSourceForTool, reference, layOut } from "../../run/code-source.ts"
 import { isStarted } from "../../run/progress.ts"
 import { readSubmission, type Submission } from "../grade/read-submission.ts"
-import type { Trial, Verdict } from "./trial.ts"
+import type { ClusterTrial, TrialVerdict } from "./trial.ts"
 
 /** The result for a student's server: a violation, or the reason no search was run. */
-export interface Outcome {
+export interface StudentOutcome {
   readonly student: string
-  readonly verdict: Verdict | "not started" | "does not load" | "does not finish"
+  readonly verdict: TrialVerdict | "not started" | "does not load" | "does not finish"
 }
 
 /** The last of the projects that make up a Raft. */
@@ -37,8 +37,8 @@ const maxServers = 9
 export async function tryTogether(
   submissions: readonly Submission[],
   schedules: number,
-  onOutcome: (outcome: Outcome) => void,
-): Promise<{ readonly members: readonly string[]; readonly verdict: Outcome["verdict"] }> {
+  onOutcome: (outcome: StudentOutcome) => void,
+): Promise<{ readonly members: readonly string[]; readonly verdict: StudentOutcome["verdict"] }> {
   return await withCleanUp(async (after) => {
     after(await limitBundler())
 
@@ -97,7 +97,7 @@ async function bundleRaft(
   }).catch(() => ({ module: null, problem: "does not load" }) as const)
 }
 
-function runTrial(program: string, trial: Trial): Promise<Outcome["verdict"]> {
+function runTrial(program: string, trial: ClusterTrial): Promise<StudentOutcome["verdict"]> {
   return withCleanUp(async (after) => {
     const cage = openCage(after, { readable: [dirname(program)], ...limits })
     const [command, args] = cagedCommand(cage, ["--no-warnings", program, JSON.stringify(trial)])
@@ -106,6 +106,6 @@ function runTrial(program: string, trial: Trial): Promise<Outcome["verdict"]> {
 
     // A submission may have printed something first.
     const lastLine = stdout.trimEnd().split("\n").at(-1) ?? ""
-    return JSON.parse(lastLine) as Verdict
+    return JSON.parse(lastLine) as TrialVerdict
   }).catch(() => "does not finish" as const)
 }

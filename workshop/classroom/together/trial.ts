@@ -11,14 +11,14 @@ import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { mixRafts, withFrozenInput } from "../../raft/link/wrap-raft.ts"
 import { lockDown } from "../../run/cage/lockdown.ts"
 
-export interface Trial {
+export interface ClusterTrial {
   /** For each server, the bundle of a student's project 7, or `null` for the reference solution. */
   readonly modules: readonly (string | null)[]
   readonly schedules: number
 }
 
 /** A violation and the shortest schedule that leads to it, or `null`. */
-export type Verdict = { readonly property: string; readonly what: string; readonly story: string } | null
+export type TrialVerdict = { readonly property: string; readonly what: string; readonly story: string } | null
 
 const ours: Raft = { initialNode, step }
 
@@ -27,7 +27,7 @@ async function loadRaft(path: string | null): Promise<Raft> {
   return withFrozenInput({ initialNode, step })
 }
 
-function findViolation(rafts: readonly Raft[], schedules: number): Verdict {
+function findViolation(rafts: readonly Raft[], schedules: number): TrialVerdict {
   const raft = mixRafts((id) => rafts[Number(id.slice("n".length)) - 1] ?? ours)
   const { found } = testing.search({ raft, servers: rafts.length, seed: 1, schedules })
   if (!found) return null
@@ -37,7 +37,7 @@ function findViolation(rafts: readonly Raft[], schedules: number): Verdict {
   return violation && { ...violation, story: testing.explain(raft, shortest) }
 }
 
-const { modules, schedules } = JSON.parse(process.argv[2] ?? "") as Trial
+const { modules, schedules } = JSON.parse(process.argv[2] ?? "") as ClusterTrial
 lockDown(process.cwd())
 
 const rafts = await Promise.all(modules.map(loadRaft))

@@ -9,7 +9,7 @@ import type { Program } from "../../raft/program/index.ts"
 const defaultTimeLimitMs = 60_000
 
 export interface Effort {
-  readonly most: number
+  readonly maxTries: number
   /** Whether to stop although there are tries left. */
   isOver(): boolean
 }
@@ -24,7 +24,7 @@ export function effortFor(
 
   const deadline = performance.now() + defaultTimeLimitMs
   return {
-    most: asked ?? usual,
+    maxTries: asked ?? usual,
     isOver: () => asked === undefined && !isOurs && performance.now() > deadline,
   }
 }

@@ -32,7 +32,7 @@ import { checkTypes } from "../../run/type-check.ts"
 import { runWithin } from "../../suite/time-limit.ts"
 import { printWarning } from "./effort.ts"
 import { formatTypeProblems } from "../results/summary.ts"
-import { tellHunt } from "./story.ts"
+import { printHuntStory } from "./story.ts"
 import { isMutation } from "../../suite/freeze.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
@@ -144,7 +144,7 @@ async function attackTicketRaft(name: TicketName, contest: Contest, options: Hun
   }
 
   const testing = await linkTesting(reference, { laws: [ticket.rule], watchedSteps: 0 })
-  tellHunt(testing, { raft }, trial.hit, { subject: undefined, on: undefined, bug: ticket.bug, servers: 3 })
+  printHuntStory(testing, { raft }, trial.hit, { subject: undefined, on: undefined, bug: ticket.bug, servers: 3 })
 
   const won = green(`Ticket ${name} is won.`)
   const command = `npx workshop hunt ${name} --subject mine`
@@ -213,7 +213,7 @@ async function attackOtherRaft(
   }
 
   const testing = await linkTesting(reference, program?.laws)
-  tellHunt(testing, program ? { raft, program } : { raft }, best, { ...options, servers: 3 })
+  printHuntStory(testing, program ? { raft, program } : { raft }, best, { ...options, servers: 3 })
   return false
 }
 

@@ -1,7 +1,15 @@
 /** The commands that look for bugs in a Raft, and the options that choose one. */
 
 import { Option, type Command } from "commander"
-import { call, integer, onOption, programOptions, subjectOption, whose, withPageOptions } from "../options.ts"
+import {
+  lazyAction,
+  integer,
+  onOption,
+  programOptions,
+  subjectOption,
+  whoseOption,
+  withPageOptions,
+} from "../options.ts"
 
 /** @param usual  the Raft that is used by default */
 const withRaftOptions = (command: Command, usual = "mine"): Command =>
@@ -17,7 +25,7 @@ const serversOption = (help = "the number of servers"): Option =>
   new Option("--servers <n>", help).argParser(integer(1, 9))
 
 function withToolOptions(command: Command, servers: Option): Command {
-  const tools = whose("tools", "whose project 8 (or 9) tools to use (default: mine, once they pass their checks)")
+  const tools = whoseOption("tools", "whose project 8 (or 9) tools to use (default: mine, once they pass their checks)")
   return withRaftOptions(command.addOption(servers)).addOption(tools)
 }
 
@@ -26,7 +34,7 @@ export function addBreakCommands(program: Command): void {
     .summary("play the game Break Raft in the browser")
     .description("play Break Raft in the browser: each level's Raft lacks one rule, and you show what that costs")
     .argument("[level]", "a level's number or name, or guide for the guided round")
-    .action(call(async () => (await import("./play.ts")).play))
+    .action(lazyAction(async () => (await import("./play.ts")).play))
 
   addSearches(program)
   addSimulations(program)
@@ -46,7 +54,7 @@ function addSearches(program: Command): void {
       "--keep-going",
       "do not stop at the first violation: show a counterexample for each different one, and list them",
     )
-    .action(call(async () => (await import("./search.ts")).search))
+    .action(lazyAction(async () => (await import("./search.ts")).search))
 
   withToolOptions(program.command("exhaust"), serversOption().default(3))
     .summary("try every order of events, within bounds")
@@ -56,7 +64,7 @@ function addSearches(program: Command): void {
     .option("--messages <n>", "the maximum number of distinct messages in flight", integer(0, 100), 3)
     .option("--crashes <n>", "the maximum number of crashes", integer(0, 100), 0)
     .option("--rounds", "treat a whole election or replication round as one step: less exact, but faster")
-    .action(call(async () => (await import("./search.ts")).exhaust))
+    .action(lazyAction(async () => (await import("./search.ts")).exhaust))
 }
 
 function addSimulations(program: Command): void {
@@ -86,7 +94,7 @@ function addSimulations(program: Command): void {
       "with --until-failure: the number of seeds to try (default: 1000, or as many as fit in a minute)",
       integer(1),
     )
-    .action(call(async () => (await import("./simulate.ts")).simulate))
+    .action(lazyAction(async () => (await import("./simulate.ts")).simulate))
 
   programOptions(withRaftOptions(program.command("hunt"), "the ticket's"))
     .summary("attack the Raft of one of project 9's tickets")
@@ -104,5 +112,5 @@ function addSimulations(program: Command): void {
         "mit",
       ]),
     )
-    .action(call(async () => (await import("./hunt.ts")).hunt))
+    .action(lazyAction(async () => (await import("./hunt.ts")).hunt))
 }

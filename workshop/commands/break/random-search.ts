@@ -19,7 +19,7 @@ export class RandomSearch {
   /** The kinds of violation that have been found: see `kindOf`. */
   readonly kinds = new Set<string>()
   /** The seed that is being tried. */
-  current = 0
+  currentSeed = 0
   schedules = 0
   /** The situations, such as "a leader is elected", that have not occurred in any schedule so far. */
   never: readonly string[] | undefined
@@ -64,12 +64,12 @@ export class RandomSearch {
   }
 
   #hasEffortLeft(): boolean {
-    return this.schedules < this.effort.most && !this.effort.isOver()
+    return this.schedules < this.effort.maxTries && !this.effort.isOver()
   }
 
   #searchBatch(testing: Testing, options: SearchOptions, canVary: boolean): Found | null {
     const seed = options.seed + this.schedules
-    this.current = seed
+    this.currentSeed = seed
 
     const { raft } = inClusterOf({ raft: options.raft, canVary }, options.servers, seed)
     const { found, schedules, actions, never } = testing.search({
@@ -78,7 +78,7 @@ export class RandomSearch {
       seed,
       schedules: this.#batchSize(seed),
       onProgress: (batch) => {
-        this.current = seed + batch.schedules
+        this.currentSeed = seed + batch.schedules
         this.line.show(() => `… ${this.formatProgress(batch)}`)
       },
     })
@@ -95,6 +95,6 @@ export class RandomSearch {
 
     // Each unusual seed has a cluster of its own, so it cannot share a batch.
     if (isUnusual(firstSeed) || isUnusual(firstSeed + size)) return 1
-    return Math.min(size, this.effort.most - this.schedules)
+    return Math.min(size, this.effort.maxTries - this.schedules)
   }
 }

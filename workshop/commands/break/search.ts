@@ -66,8 +66,8 @@ function searchWith(options: RandomOptions, chosen: Chosen, testing: TestingWith
   }
   if (passed) printCoverage(chosen.program)
 
-  if (schedules < effort.most) {
-    const remaining = { ...options, seed: options.seed + schedules, schedules: effort.most - schedules }
+  if (schedules < effort.maxTries) {
+    const remaining = { ...options, seed: options.seed + schedules, schedules: effort.maxTries - schedules }
     printStoppedEarly(formatCommand(remaining, chosen))
   }
 
@@ -95,7 +95,7 @@ function findFirst(
   let lawSeed = seed
 
   function onBrokenLaw(violation: Violation): void {
-    lawSeed = random.current
+    lawSeed = random.currentSeed
     random.line.clear()
     printBrokenLaw(violation, lawSeed, chosen.program)
     print(`  ${dim("The search goes on, to see whether that does harm…")}`)

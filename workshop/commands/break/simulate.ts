@@ -26,7 +26,7 @@ import { parseStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { searchForScene } from "./counterexample.ts"
-import { tellHunt } from "./story.ts"
+import { printHuntStory } from "./story.ts"
 import { bold, clip, count, cyan, dim, wrapForTerminal, green, mark, red, wrap } from "../../lib/text/style.ts"
 import {
   announceUnusual,
@@ -94,7 +94,7 @@ function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools): b
   if (slow.length > 0) printWarning(`It stopped making progress with seed ${clip(slow.join(", "), 60)}. ${notJudged}`)
   printCoverage(chosen.program)
 
-  const seedsLeft = seed + effort.most - 1 - last.seed
+  const seedsLeft = seed + effort.maxTries - 1 - last.seed
   if (seedsLeft > 0) {
     const command = `npx workshop simulate${formatGivenOptions(options)}${chosen.again}`
     printStoppedEarly(`${command} --until-failure --seed ${last.seed + 1} --seeds ${seedsLeft}`)
@@ -160,7 +160,7 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
     const isSingleRun = !untilFailure || wanted.properties === testing.laws
     if (isSingleRun) return trySeeds(run, lawSeed, () => true)
 
-    const finalSeed = seed + effort.most - 1
+    const finalSeed = seed + effort.maxTries - 1
     return trySeeds(run, seed, (last) => last === finalSeed || effort.isOver())
   }
 
@@ -277,7 +277,7 @@ function printCounterexample(
   if (!result.violation) return
 
   if (hunted) {
-    const isPrinted = tellHunt(testing, chosen, hunted, choice)
+    const isPrinted = printHuntStory(testing, chosen, hunted, choice)
     if (isPrinted) return
   }
   if (isAboutProgress(result.violation)) return // a search has no clock

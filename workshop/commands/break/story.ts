@@ -71,7 +71,7 @@ const maxHappenings = 10_000
  * Turns a hunt into a schedule, which has no clock, and prints its story.
  * @returns false if the schedule breaks no property, as with most failures to make progress
  */
-export function tellHunt(testing: Testing, subject: Subject, { happenings }: Hunted, choice: Choice): boolean {
+export function printHuntStory(testing: Testing, subject: Subject, { happenings }: Hunted, choice: Choice): boolean {
   const schedule = scheduleOf(testing, subject.raft, happenings.slice(0, maxHappenings))
   if (!isDeterministic(testing, subject.raft, schedule)) return false
 

@@ -13,7 +13,7 @@ const titleIndent = 11
 /**
  * Formats the groups up to the first one that is not complete. A later call returns the same groups, and perhaps more.
  */
-export function formatGroups({ checks, decided, session, outcome, part }: RunRecord, from = 0): readonly string[] {
+export function formatGroups({ checks, decided, session, outcome, selection }: RunRecord, from = 0): readonly string[] {
   if (doesNotLoad(outcome)) return [] // the summary says why
 
   const goesFurther = (check: CheckInfo): boolean => isFurther(readSpec(session.stage), check)
@@ -22,7 +22,7 @@ export function formatGroups({ checks, decided, session, outcome, part }: RunRec
 
   // Dozens of optional checks would hide the core's, and red ones would make a finished core look broken.
   const isLeftForLater = (check: CheckOutcome): boolean => {
-    if (part.only.length > 0 || !check.failure || !goesFurther(check)) return false
+    if (selection.only.length > 0 || !check.failure || !goesFurther(check)) return false
     return !isWrong(check) || !isDue(outcome, check)
   }
   const wrong = complete.flat().filter((check) => isWrong(check) && !isLeftForLater(check))

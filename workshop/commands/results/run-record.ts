@@ -19,7 +19,7 @@ const inspectorMessage = /^(Debugger |For help, see|Waiting for the debugger|Sta
 /** Everything that is known so far about one run of a suite. The list and the summary are views of it. */
 export class RunRecord {
   readonly session: TestSession
-  readonly part: CheckSelection
+  readonly selection: CheckSelection
   /** The checks that passed before this run; `undefined` if there is nothing to compare with. */
   readonly passedBefore: ReadonlySet<string> | undefined
   /** The checks of this run, in the order in which they are listed. */
@@ -32,9 +32,9 @@ export class RunRecord {
   isOver = false
   #typeCheck: Promise<void> | undefined
 
-  constructor(session: TestSession, part: CheckSelection) {
+  constructor(session: TestSession, selection: CheckSelection) {
     this.session = session
-    this.part = part
+    this.selection = selection
     this.passedBefore = session.passed
   }
 
@@ -45,11 +45,11 @@ export class RunRecord {
   }
 
   get next(): NextAction {
-    return this.session.whatIsNext(this.outcome, this.part.only)
+    return this.session.whatIsNext(this.outcome, this.selection.only)
   }
 
   /** Runs the suite and the type checker. `listener` is told of each event after it has been recorded. */
-  async fill(listener: RunListener = {}): Promise<void> {
+  async run(listener: RunListener = {}): Promise<void> {
     const recording: RunListener = {
       ...listener,
       onStart: (checks) => {
@@ -60,7 +60,7 @@ export class RunRecord {
         this.printed.delete(check.id) // it may be a second try
       },
       onOutput: (text, id) => {
-        if (this.part.inspect && inspectorMessage.test(text)) return
+        if (this.selection.inspect && inspectorMessage.test(text)) return
 
         const output = withoutOurFrames(text)
         this.#recordOutput(output, id)
@@ -81,7 +81,7 @@ export class RunRecord {
       },
     }
 
-    const { checks } = await this.session.run(recording, this.part)
+    const { checks } = await this.session.run(recording, this.selection)
     for (const check of checks) this.decided.set(check.id, check) // now with `passesAlone`
 
     await this.#checkTypesOnce()

@@ -155,9 +155,9 @@ function formatBar(share: number, width: number): string {
 
 const maxBarWidth = 30
 
-function formatProgressBar({ outcome, part }: RunRecord): string {
+function formatProgressBar({ outcome, selection }: RunRecord): string {
   const all = outcome.checks.map((check) => ({ ...check, passed: !check.failure }))
-  const isWhole = part.only.length === 0
+  const isWhole = selection.only.length === 0
   const counted = isWhole ? splitOutcome(outcome).core : all
   const text = isWhole ? formatSummary(outcome) : formatShare(all)
 

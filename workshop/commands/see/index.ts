@@ -1,6 +1,14 @@
 /** The commands that run a project, so that one can watch it. */
 import { Option, type Command } from "commander"
-import { call, integer, onOption, programOptions, subjectOption, whose, withPageOptions } from "../options.ts"
+import {
+  lazyAction,
+  integer,
+  onOption,
+  programOptions,
+  subjectOption,
+  whoseOption,
+  withPageOptions,
+} from "../options.ts"
 
 const projectOption = (help: string) => new Option("--project <n>", help).choices(["10", "11"]).default("10")
 
@@ -19,7 +27,7 @@ export function addSeeCommands(program: Command): void {
       false,
     )
     .addOption(projectOption("with --cluster: the project whose servers to run"))
-    .action(call(async () => (await import("./lab.ts")).lab))
+    .action(lazyAction(async () => (await import("./lab.ts")).lab))
 
   addPrograms(program)
 }
@@ -31,11 +39,11 @@ function addPrograms(program: Command): void {
     .description("run a project's program using your code; ours is used for anything not written yet")
     .argument("[N]", "the project number (1, 2, 3, 5, 6, 7, 10 or 11), or a TypeScript file that may import projects")
     .argument("[options...]", "options for the program")
-    .addOption(whose("subject", "whose code to run").default("mine"))
+    .addOption(whoseOption("subject", "whose code to run").default("mine"))
     .addOption(onOption("which version of the earlier projects to use"))
     .option("-e, --eval <code>", "run this TypeScript code instead; it can import projects, such as #04-the-log")
     .passThroughOptions()
-    .action(call(async () => (await import("./run-program.ts")).run))
+    .action(lazyAction(async () => (await import("./run-program.ts")).run))
 
   program
     .command("cli")
@@ -47,7 +55,7 @@ function addPrograms(program: Command): void {
     .option("-p, --port <port>", "the server's port: 8001 for the first server of a cluster", integer(1, 65_535), 6380)
     .option("--host <host>", "the server's host", "127.0.0.1")
     .passThroughOptions() // a value may start with a dash, as in SET x -1
-    .action(call(async () => (await import("./run-program.ts")).cli))
+    .action(lazyAction(async () => (await import("./run-program.ts")).cli))
 
   program
     .command("cluster")
@@ -64,7 +72,7 @@ function addPrograms(program: Command): void {
     .addOption(subjectOption().default("mine"))
     .addOption(onOption("which version of the earlier projects to use"))
     .option("--fresh", "delete the previous cluster's data, even if the same code wrote it", false)
-    .action(call(async () => (await import("./cluster.ts")).cluster))
+    .action(lazyAction(async () => (await import("./cluster.ts")).cluster))
 
   program
     .command("light")
@@ -72,5 +80,5 @@ function addPrograms(program: Command): void {
     .description("simulate the project 2 traffic light hardware: two lights driven by UDP datagrams")
     .option("--port <port>", "the UDP port to listen on for colour changes", integer(0, 65_535), 20000)
     .option("--controller <host:port>", "where button presses are sent", "127.0.0.1:20001")
-    .action(call(async () => (await import("./light.ts")).light))
+    .action(lazyAction(async () => (await import("./light.ts")).light))
 }

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto"
 import { existsSync, readdirSync, rmSync, statSync } from "node:fs"
 import { basename, join, resolve } from "node:path"
-import { formatAnswerTable, neededFields, readEntries, type Entry } from "../../classroom/exam/answer-files.ts"
+import { formatAnswerTable, neededFields, readEntries, type AnswerEntry } from "../../classroom/exam/answer-files.ts"
 import { readClassList } from "../../classroom/exam/class-list.ts"
 import { examFile, makeExam, readExam, type Exam } from "../../classroom/exam/exam.ts"
 import { readOwnQuestions } from "../../classroom/exam/own-questions.ts"
@@ -11,8 +11,8 @@ import {
   feedbackFolder,
   markSitting,
   resultFiles,
-  totalOf,
-  type Result,
+  examTotalOf,
+  type ExamResult,
 } from "../../classroom/exam/results.ts"
 import { toSittings, type Sittings } from "../../classroom/exam/sittings.ts"
 import { answersFile, hasUnreadAnswers, recordSources, requireEarlierSources } from "../../classroom/exam/sources.ts"
@@ -125,7 +125,7 @@ export async function mark(
   writeFiles(folder, resultFiles(exam, results, rafts))
   recordSources(folder, sources)
 
-  const waiting = results.filter((result) => totalOf(result) === "not graded")
+  const waiting = results.filter((result) => examTotalOf(result) === "not graded")
   const absent = exam.papers.filter(
     (student) => !byStudent.has(student) && !results.some(({ paper }) => paper === student),
   )
@@ -147,9 +147,9 @@ export async function mark(
   return waiting.length === 0 && refused.length === 0
 }
 
-function markPapers({ papers }: Exam, byStudent: Sittings["byStudent"], rafts: ExamRafts): readonly Result[] {
+function markPapers({ papers }: Exam, byStudent: Sittings["byStudent"], rafts: ExamRafts): readonly ExamResult[] {
   const line = progressLine()
-  const results: Result[] = []
+  const results: ExamResult[] = []
 
   for (const [i, student] of papers.entries()) {
     line.show(() => `${i + 1}/${papers.length} papers`)
@@ -161,17 +161,17 @@ function markPapers({ papers }: Exam, byStudent: Sittings["byStudent"], rafts: E
   return results
 }
 
-function toExamMarks(name: string, { papers }: Exam, results: readonly Result[]): ExamMarks {
+function toExamMarks(name: string, { papers }: Exam, results: readonly ExamResult[]): ExamMarks {
   const marks = papers.map((student) => {
     const result = results.find(({ person }) => person === student)
-    return { ...personOf(student), mark: totalOf(result) }
+    return { ...personOf(student), mark: examTotalOf(result) }
   })
 
   const [{ code, questions }] = papers
   return { name, id: code, worth: totalPoints(questions), marks }
 }
 
-function printResults(results: readonly Result[], review: string): void {
+function printResults(results: readonly ExamResult[], review: string): void {
   const slips = results.flatMap((result) =>
     describeSlips(result).map((slip) => `${formatPerson(result.person)}, ${slip}`),
   )
@@ -183,7 +183,7 @@ function printResults(results: readonly Result[], review: string): void {
   print(slips.length > maxListedSlips ? `  and ${slips.length - maxListedSlips} more\n` : "")
 }
 
-function describeMissing(waiting: readonly Result[]): string {
+function describeMissing(waiting: readonly ExamResult[]): string {
   const numbers = waiting.flatMap(({ marked }) =>
     marked.filter(({ points }) => points === null).map(({ number }) => number),
   )
@@ -191,7 +191,7 @@ function describeMissing(waiting: readonly Result[]): string {
 }
 
 /** A column whose heading was not recognized would cost everybody its points. */
-function unusedFields(entries: readonly Entry[], { papers }: Exam): readonly string[] {
+function unusedFields(entries: readonly AnswerEntry[], { papers }: Exam): readonly string[] {
   const isUsed = (field: string): boolean => entries.some(({ answers }) => field in answers)
   return neededFields(papers[0].questions).filter((field) => !field.endsWith("points") && !isUsed(field))
 }

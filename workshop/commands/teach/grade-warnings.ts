@@ -3,7 +3,7 @@ import { existsSync } from "node:fs"
 import { join } from "node:path"
 import type { Scheme } from "../../classroom/grade/marks.ts"
 import { formatPerson, hasMoodleId, type Person } from "../../classroom/grade/person.ts"
-import { addsChecks, type Private } from "../../classroom/grade/private.ts"
+import { addsChecks, type PrivateFolder } from "../../classroom/grade/private.ts"
 import type { Class } from "../../classroom/grade/read-submission.ts"
 import {
   commonFailureOf,
@@ -133,15 +133,19 @@ export function warnAboutDeadlines(
  * Says how many private checks ran, and which did not.
  * @param graded  the projects of this run
  */
-export function printPrivate(students: readonly StudentRecord[], graded: readonly Stage[], own: Private): void {
-  if (own.folder === "") {
+export function printPrivate(
+  students: readonly StudentRecord[],
+  graded: readonly Stage[],
+  privateFolder: PrivateFolder,
+): void {
+  if (privateFolder.folder === "") {
     if (existsSync(join(root, "private"))) warn("the folder private/ was not used; to use it, add --private private")
     return
   }
 
   const counts: string[] = []
   let total = 0
-  for (const { n } of graded.filter((stage) => addsChecks(own, stage))) {
+  for (const { n } of graded.filter((stage) => addsChecks(privateFolder, stage))) {
     const ran = privateChecksIn(students, n)
     counts.push(`${ran.length} in project ${n}`)
     total += ran.length
@@ -155,7 +159,7 @@ export function printPrivate(students: readonly StudentRecord[], graded: readonl
   const breakdown = counts.length === 0 ? "" : `: ${formatList(counts)}`
   print(`${count(total, "private check")} ran${breakdown}`)
 
-  const omitted = stages.filter((stage) => addsChecks(own, stage) && !graded.includes(stage))
+  const omitted = stages.filter((stage) => addsChecks(privateFolder, stage) && !graded.includes(stage))
   if (omitted.length > 0) warn(`the private checks for project ${formatList(omitted)} did not run: not in --stages`)
 }
 

@@ -3,14 +3,14 @@ import { availableParallelism } from "node:os"
 import { join, resolve, sep } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
 import { readIdentity, toClassroom50 } from "../../classroom/grade/classroom50.ts"
-import { formatTotal, partsOf, totalOf } from "../../classroom/grade/feedback.ts"
+import { formatTotal, coreAndFurtherOf, totalOf } from "../../classroom/grade/feedback.ts"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
-import { grade as gradeSubmissions, type GradeProgress } from "../../classroom/grade/grading.ts"
+import { gradeSubmissions, type GradeProgress } from "../../classroom/grade/grading.ts"
 import { requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
 import { checkExtensions } from "../../classroom/grade/lateness.ts"
 import { readScheme } from "../../classroom/grade/marks.ts"
 import { findPeople, formatPerson } from "../../classroom/grade/person.ts"
-import { withPlaces } from "../../classroom/grade/places.ts"
+import { assignPlaces } from "../../classroom/grade/places.ts"
 import { nothingPrivate, openPrivate } from "../../classroom/grade/private.ts"
 import type { Class, Submission } from "../../classroom/grade/read-submission.ts"
 import {
@@ -141,7 +141,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
 
   const privateFolder = options.private === undefined ? nothingPrivate : openPrivate(options.private)
   const scheme = readScheme(options.private)
-  const submissions = withPlaces(out, found.submissions)
+  const submissions = assignPlaces(out, found.submissions)
   const isInClass = ({ place }: StudentRecord): boolean => submissions.some((each) => each.place === place)
   const trusted = trustedAmong(submissions, options)
 
@@ -161,7 +161,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
 
   function onProgress(result: GradeProgress): void {
     results.push(result)
-    if (watch && result.known) return
+    if (watch && result.isUnchanged) return
     printResult(line, `${results.length}/${submissions.length * stages.length}`, result)
     if (watch) updateReports() // for anyone watching the page
   }
@@ -192,7 +192,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
 }
 
 function printFooter(results: readonly GradeProgress[], elapsedMs: number, { out, watch }: GradeOptions): void {
-  const unchanged = results.filter(({ known }) => known).length
+  const unchanged = results.filter(({ isUnchanged }) => isUnchanged).length
   const note = unchanged === 0 ? "" : `, ${unchanged} of them unchanged`
   print(`\n${count(results.length, "result")} in ${(elapsedMs / 1000).toFixed(1)} s${note}`)
   print(`${bold(join(out, "report.html"))}${watch ? ", wall.html (for the class)" : ""}, grades.csv, students/`)
@@ -228,10 +228,10 @@ function requireOutFolder(out: string, submissions: string): void {
 function printResult(
   line: ReturnType<typeof progressLine>,
   count: string,
-  { person, result, known }: GradeProgress,
+  { person, result, isUnchanged }: GradeProgress,
 ): void {
-  const what = isGraded(result) ? formatProgress(partsOf(result)) : "not graded"
-  const text = `${count} ${formatPerson(person)}, project ${result.stage}: ${what}${known ? " (unchanged)" : ""}`
+  const what = isGraded(result) ? formatProgress(coreAndFurtherOf(result)) : "not graded"
+  const text = `${count} ${formatPerson(person)}, project ${result.stage}: ${what}${isUnchanged ? " (unchanged)" : ""}`
   if (process.stdout.isTTY) line.show(() => text)
   else print(text)
 }
@@ -248,7 +248,7 @@ function formatTotalLine(student: StudentRecord): string {
   if (earned === null) return yellow(`  ! ${formatPerson(student)} ${formatTotal(student)}`)
 
   // A bonus can make up for the points of a core check, but not for its failure.
-  const isDone = student.stages.filter(isGraded).every((each) => isComplete(partsOf(each).core))
+  const isDone = student.stages.filter(isGraded).every((each) => isComplete(coreAndFurtherOf(each).core))
   let sign = mark.todo
   if (earned >= worth && isDone) sign = mark.pass
   else if (earned === 0) sign = mark.fail

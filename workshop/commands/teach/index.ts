@@ -1,5 +1,5 @@
 import { Option, type Command } from "commander"
-import { allowHostOption, call, integer, listenOption, whose, withExamOptions } from "../options.ts"
+import { allowHostOption, lazyAction, integer, listenOption, whoseOption, withExamOptions } from "../options.ts"
 import { addPractice } from "../learn/index.ts"
 
 /** The commands for instructors and maintainers. In a kit, this file is replaced by `index-in-kits.ts`. */
@@ -15,7 +15,7 @@ export function addTeachCommands(program: Command): void {
     .option("--update", "bring an existing kit up to date with this repository")
     .option("--ignore-changes", "go on without your changes in projects/ that npm run skeletons has not recorded")
     .option("--site <folder>", "also build a website with the kit's documents, in a new folder")
-    .action(call(async () => (await import("./kit.ts")).kit))
+    .action(lazyAction(async () => (await import("./kit.ts")).kit))
 
   program
     .command("present")
@@ -26,7 +26,7 @@ export function addTeachCommands(program: Command): void {
     .addOption(listenOption())
     .option("--no-open", "do not open a browser")
     .option("--save <site>", "save the slides without notes in a folder, such as a kit's website")
-    .action(call(async () => (await import("./present.ts")).present))
+    .action(lazyAction(async () => (await import("./present.ts")).present))
 
   addExam(program)
   addGrade(program)
@@ -37,7 +37,7 @@ export function addTeachCommands(program: Command): void {
     .description("for instructors: pack this repository and your private folder as an autograder for Gradescope")
     .argument("<file>", "the zip file to write")
     .option("--private <dir>", "same as for grade (default: private/, if it exists)")
-    .action(call(async () => (await import("./gradescope.ts")).gradescope))
+    .action(lazyAction(async () => (await import("./gradescope.ts")).gradescope))
 
   program
     .command("together")
@@ -46,7 +46,7 @@ export function addTeachCommands(program: Command): void {
       "for instructors: run the students' servers in one cluster and find out which of them violate a property",
     )
     .argument("<submissions>", "same as for grade")
-    .action(call(async () => (await import("./together.ts")).together))
+    .action(lazyAction(async () => (await import("./together.ts")).together))
 
   program
     .command("verify")
@@ -62,7 +62,7 @@ export function addTeachCommands(program: Command): void {
       ]),
     )
     .option("--json <file>", "also write the results to this file")
-    .action(call(async () => (await import("./verify.ts")).verify))
+    .action(lazyAction(async () => (await import("./verify.ts")).verify))
 
   addTutor(program)
 }
@@ -82,7 +82,7 @@ function addExam(program: Command): void {
     .option("--title <text>", "the heading of the papers", "Raft exam")
     .option("--private <dir>", "a folder with questions.json: the flaws to ask, and questions of your own")
     .showHelpAfterError("For the other commands, run: npx workshop exam --help")
-    .action(call(async () => (await import("./exam.ts")).make))
+    .action(lazyAction(async () => (await import("./exam.ts")).make))
 
   exam
     .command("mark")
@@ -91,7 +91,7 @@ function addExam(program: Command): void {
     .argument("[answers...]", "CSV files, text files, or folders of them (default: the exam's answers.csv)")
     .option("--grades <dir>", "the output folder of grade", "grades")
     .option("--replace", "forget the answers in files that were marked last time, and are not named now")
-    .action(call(async () => (await import("./exam.ts")).mark))
+    .action(lazyAction(async () => (await import("./exam.ts")).mark))
 }
 
 /** It is for learners, but it needs the kit's templates, which only this repository has. */
@@ -101,7 +101,7 @@ function addTutor(program: Command): void {
     .helpGroup("Learn")
     .summary("ask your coding assistant to teach, and not to solve")
     .description("add instructions that ask your coding assistant to act as a tutor, and not to write the solution")
-    .action(call(async () => (await import("./tutor.ts")).tutor))
+    .action(lazyAction(async () => (await import("./tutor.ts")).tutor))
 }
 
 function addGrade(program: Command): void {
@@ -114,7 +114,7 @@ function addGrade(program: Command): void {
       "a clone of a repository with a branch for each student, a folder with one subfolder per student, or a list",
     )
     .option("--stages <which>", "the projects to grade, such as 1-7, 4 or 1,3-5", "1-7")
-    .addOption(whose("on", "which version of the earlier projects to use").default("mine"))
+    .addOption(whoseOption("on", "which version of the earlier projects to use").default("mine"))
     .option("--out <dir>", "the output folder; unchanged submissions are not graded again", "grades")
     .option("--jobs <n>", "how many submissions to grade in parallel (default: one per core)", integer(1))
     .option(
@@ -134,5 +134,5 @@ function addGrade(program: Command): void {
       300,
     )
     .option("--memory <n>", "the memory limit for each project in a submission, in MiB", integer(1), 2048)
-    .action(call(async () => (await import("./grade.ts")).grade))
+    .action(lazyAction(async () => (await import("./grade.ts")).grade))
 }

@@ -1,7 +1,7 @@
-import type { Item } from "./topics.ts"
+import type { BankItem } from "./topics.ts"
 
 /** A question that a person marks. */
-export interface Explanation extends Item {
+export interface Explanation extends BankItem {
   readonly text: string
   /** What a good answer says. */
   readonly rubric: readonly [string, string, string]

@@ -4,9 +4,9 @@
  */
 import type { Goal } from "../../game/harm.ts"
 import type { Tool } from "../../game/moves.ts"
-import type { Item } from "./topics.ts"
+import type { BankItem } from "./topics.ts"
 
-export interface Flaw extends Item {
+export interface Flaw extends BankItem {
   /** A name from the lab's `changedRafts`. */
   readonly raft: string
   readonly text: string

@@ -4,14 +4,14 @@ export const topics = ["log", "replication", "consensus", "elections"] as const
 export type Topic = (typeof topics)[number]
 
 /** Something that a question is made from. */
-export interface Item {
+export interface BankItem {
   /** An id never changes, since the papers that teachers have printed refer to it. */
   readonly id: string
   readonly topic: Topic
 }
 
 /** @throws Error if the papers are from a later version of the workshop */
-export function findItem<T extends Item>(items: readonly T[], id: string): T {
+export function findItem<T extends BankItem>(items: readonly T[], id: string): T {
   const item = items.find((each) => each.id === id)
   if (!item) throw new Error(`this version of the workshop has no question "${id}"`)
   return item

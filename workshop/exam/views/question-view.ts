@@ -7,7 +7,7 @@ import { positionOn } from "../break-question.ts"
 import {
   changesIn,
   explanationIn,
-  fieldsOf,
+  answerFieldsOf,
   pointsFor,
   pointsForLongWin,
   type BreakQuestion,
@@ -15,7 +15,7 @@ import {
   type ExplainQuestion,
   type LogsQuestion,
   type Marked,
-  type Question,
+  type ExamQuestion,
 } from "../questions.ts"
 import type { ExamRafts } from "../rafts.ts"
 import { describePast, logsView, startView } from "./position-view.ts"
@@ -26,7 +26,7 @@ export type Blank = (field: string, lines: number) => Markup
 const linesForMoves = 7
 const linesForExplanation = 11
 
-export const titles: Readonly<Record<Question["kind"], string>> = {
+export const titles: Readonly<Record<ExamQuestion["kind"], string>> = {
   break: "Break this Raft",
   logs: "Who can win, and what is safe?",
   changes: "Unsafe, slow or harmless?",
@@ -34,14 +34,14 @@ export const titles: Readonly<Record<Question["kind"], string>> = {
 }
 
 /** @param after  what follows the question, such as its marks */
-export function questionView(
-  question: Question,
+export function examQuestionView(
+  question: ExamQuestion,
   number: number,
   rafts: ExamRafts,
   blank: Blank,
   after?: Markup,
 ): Markup {
-  const fields = fieldsOf(question, number)
+  const fields = answerFieldsOf(question, number)
   const blankFor = (part: number, lines = 1): Markup => blank(fields[part] ?? "", lines)
 
   return html`<section class="question" id="q${number}">
@@ -52,7 +52,7 @@ export function questionView(
 
 type PartBlank = (part: number, lines?: number) => Markup
 
-function bodyView(question: Question, rafts: ExamRafts, blank: PartBlank): Markup {
+function bodyView(question: ExamQuestion, rafts: ExamRafts, blank: PartBlank): Markup {
   switch (question.kind) {
     case "break":
       return breakView(question, rafts, blank)
@@ -140,7 +140,7 @@ export const rubricView = (question: ExplainQuestion): Markup =>
  * The points for an answer, and why.
  * @param replay  takes the place of the remarks on single moves
  */
-export function markedView(question: Question, { points, remarks }: Marked, replay?: Markup): Markup {
+export function markedView(question: ExamQuestion, { points, remarks }: Marked, replay?: Markup): Markup {
   const most = pointsFor[question.kind]
   const shown = remarks.filter(({ move }) => !replay || move === undefined)
   const paragraphs = shown.map(({ move, text }) => {
@@ -156,7 +156,7 @@ export function markedView(question: Question, { points, remarks }: Marked, repl
 }
 
 /** The key's answer, where the marks do not give it already. */
-export function modelAnswerView(question: Question): Markup | undefined {
+export function modelAnswerView(question: ExamQuestion): Markup | undefined {
   if (question.kind === "explain") return rubricView(question)
   return question.kind === "break" ? html`<p>One answer that works: <code>${question.solution}</code></p>` : undefined
 }

@@ -8,7 +8,7 @@ import { positionView } from "../../game/position-view.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { flaws } from "../bank/flaws.ts"
 import { findItem } from "../bank/topics.ts"
-import { playUntilDecided, positionOn, puzzleOf } from "../break-question.ts"
+import { playUntilDecided, positionOn, puzzleForFlaw } from "../break-question.ts"
 import type { BreakQuestion, Marked } from "../questions.ts"
 import type { ExamRafts } from "../rafts.ts"
 
@@ -17,7 +17,7 @@ export function replayView(question: BreakQuestion, number: number, { remarks }:
   const flaw = findItem(flaws, question.flaw)
   const start = positionOn(question, rafts)
   const moves = remarks.flatMap(({ move = "" }) => parseMoves(move))
-  const played = playUntilDecided(puzzleOf(flaw, rafts), start, moves)
+  const played = playUntilDecided(puzzleForFlaw(flaw, rafts), start, moves)
 
   const steps = played.map(({ before, after, failure }, i) => {
     const position = failure ? before : after

@@ -6,7 +6,7 @@ import { SceneReplayer } from "../../raft/scenes/replay.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import { serveLab } from "../../lab/lab-server.ts"
 import { linkRaft, linkTesting } from "../../raft/link/link.ts"
-import { report } from "./statistics.ts"
+import { printMeasurements } from "./statistics.ts"
 import { gameOnServer } from "../../game/server.ts"
 
 const length = 1_000
@@ -22,7 +22,7 @@ export async function measureLab(): Promise<void> {
     await page.getByText(`${length} of ${length}`).waitFor()
 
     const times = await page.evaluate<readonly number[]>(stepBack)
-    report("lab: stepping back in a scene of 1,000 actions", "ms", times)
+    printMeasurements("lab: stepping back in a scene of 1,000 actions", "ms", times)
   })
 }
 

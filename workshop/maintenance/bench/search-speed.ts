@@ -1,7 +1,7 @@
 import { reference } from "../../run/code-source.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
 import { linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
-import { median, report, timed } from "./statistics.ts"
+import { median, printMeasurements, timed } from "./statistics.ts"
 
 /** One seed per run. They are far apart because each search uses a range of consecutive seeds. */
 const seeds = [1, 1_000_001, 2_000_001]
@@ -21,12 +21,12 @@ async function measureRates(): Promise<void> {
 
   const searched = seeds.map((seed) => timed(() => search({ raft: correct, servers: 3, seed, schedules: 2_000 })))
   const rates = searched.map(({ result, seconds }) => result.actions / seconds)
-  report("search: speed on a correct Raft", "steps/s", rates)
+  printMeasurements("search: speed on a correct Raft", "steps/s", rates)
 
   const small = { servers: 3, terms: 2, entries: 1, messages: 3, crashes: 0 }
   const exhausted = seeds.map(() => timed(() => exhaust({ raft: correct, bounds: small, maxStates: 100_000 })))
   const states = exhausted.map(({ result, seconds }) => result.states / seconds)
-  report("exhaust: speed on a correct Raft", "states/s", states)
+  printMeasurements("exhaust: speed on a correct Raft", "states/s", states)
 }
 
 async function measureTimeToFindBugs(): Promise<void> {
@@ -49,6 +49,6 @@ async function measureTimeToFindBugs(): Promise<void> {
 
   for (const [name, values] of Object.entries(times)) {
     const found = `${values.length} of ${unsafe.length}`
-    report(`${name}: time to find a planted bug (${found} found)`, "s", values)
+    printMeasurements(`${name}: time to find a planted bug (${found} found)`, "s", values)
   }
 }

@@ -10,7 +10,7 @@ export function median(values: readonly number[]): number {
 const formatNumber = (n: number): string => n.toLocaleString("en-US", { maximumSignificantDigits: 3 })
 
 /** Prints the median and range of the given measurements. */
-export function report(what: string, unit: string, values: readonly number[]): void {
+export function printMeasurements(what: string, unit: string, values: readonly number[]): void {
   const range = `${formatNumber(Math.min(...values))} to ${formatNumber(Math.max(...values))}`
   print(`${what}: ${formatNumber(median(values))} ${unit} (${range})`)
 }

@@ -8,7 +8,7 @@ import { describeRow, endOf, rowOf, type Row } from "../../web/board/row.ts"
 import { group, moved, rect, text } from "../../web/board/shapes.ts"
 import { escape } from "../../web/markup.ts"
 import { sharedFile } from "../../web/page-files.ts"
-import { arrow, beliefsRow, explained, heightOf, messageRow, shows, type Layout } from "./rows.ts"
+import { drawArrow, drawBeliefs, withoutHiddenDetails, heightOf, drawMessage, shows, type Layout } from "./rows.ts"
 import type { Picture, Series } from "./series.ts"
 
 /** A scene's first state, and its state after each action. */
@@ -71,7 +71,7 @@ function rowsOf(scene: Replayed, series: Series, picture: Picture): readonly Row
     const { id, role, term, log, mark } = rowOf(node, state.nodes, marks)
     const isAway = picture.away.includes(id)
     const reply = next?.after?.id === id ? next.sent[0] : undefined
-    const entries = log.entries.map((entry) => explained(series, entry))
+    const entries = log.entries.map((entry) => withoutHiddenDetails(series, entry))
     const roleAndTerm = shows(series, "roles") ? { role, term: shows(series, "terms") ? term : undefined } : {}
     const verdict = reply && `${id} ${isYes(reply) ? "accepts" : "refuses"}`
 
@@ -115,7 +115,7 @@ function drawCluster(scene: Replayed, layout: Layout, picture: Picture, top: num
   const drawMessagesTo = (id: string, sign: number): void => {
     for (const message of messages) {
       if (message.to !== id || Math.sign(rowIndex(id) - rowIndex(message.from)) !== sign) continue
-      add(heightOf(message), messageRow(layout, message, sign))
+      add(heightOf(message), drawMessage(layout, message, sign))
     }
   }
 
@@ -123,7 +123,7 @@ function drawCluster(scene: Replayed, layout: Layout, picture: Picture, top: num
     const node = nodes[rowIndex(row.id)]
     drawMessagesTo(row.id, 1)
     if (layout.track !== undefined && node?.role === "leader") {
-      add(beliefsHeight, beliefsRow(layout, node, layout.track))
+      add(beliefsHeight, drawBeliefs(layout, node, layout.track))
     }
 
     middles.set(row.id, y + rowHeight / 2 + rowPadding)
@@ -133,7 +133,7 @@ function drawCluster(scene: Replayed, layout: Layout, picture: Picture, top: num
 
   for (const { from, to } of messages) {
     const areNeighbours = Math.abs(rowIndex(from) - rowIndex(to)) === 1
-    parts.push(arrow(middles.get(from) ?? 0, middles.get(to) ?? 0, areNeighbours))
+    parts.push(drawArrow(middles.get(from) ?? 0, middles.get(to) ?? 0, areNeighbours))
   }
 
   return { parts, bottom: y }

@@ -25,7 +25,7 @@ export type Layout = Series & Columns
 export const shows = ({ hide }: Series, detail: Series["hide"][number]): boolean => !hide.includes(detail)
 
 /** An entry without what the series hides. */
-export const explained = (series: Series, { label, term }: ShownEntry): ShownEntry => ({
+export const withoutHiddenDetails = (series: Series, { label, term }: ShownEntry): ShownEntry => ({
   label: shows(series, "commands") ? label : undefined,
   term: shows(series, "terms") ? term : undefined,
 })
@@ -69,7 +69,7 @@ function entriesRow(layout: Layout, message: Extract<AnyMessage, { type: "Append
 
   for (const [i, entry] of entries.entries()) {
     const place = placeOf(layout, prevLogIndex + 1 + i)
-    parts.push(drawEntry(explained(layout, shownEntry(entry)), place, false))
+    parts.push(drawEntry(withoutHiddenDetails(layout, shownEntry(entry)), place, false))
   }
 
   return parts.join("")
@@ -103,7 +103,7 @@ export const heightOf = ({ type }: AnyMessage): number => (type === "AppendEntri
 const characterWidth = { firstLine: 9, otherLines: 6.2 }
 
 /** @param sign  1 if the receiver is below this row, -1 if it is above */
-export function messageRow(layout: Layout, message: AnyMessage, sign: number): string {
+export function drawMessage(layout: Layout, message: AnyMessage, sign: number): string {
   const { type, from, to, term } = message
   const isReply = type.endsWith("Response")
   const plain = isReply ? `${from} replies` : `${from} to ${to}`
@@ -124,7 +124,7 @@ export function messageRow(layout: Layout, message: AnyMessage, sign: number): s
 }
 
 /** `matchIndex` is a bar over the entries that are known to match; `nextIndex` is a hollow pointer. */
-export function beliefsRow(layout: Layout, leader: RaftNode, follower: string): string {
+export function drawBeliefs(layout: Layout, leader: RaftNode, follower: string): string {
   const next = leader.nextIndex[follower] ?? 1
   const match = leader.matchIndex[follower] ?? 0
   const end = logX + placeOf(layout, 1, match).width
@@ -142,7 +142,7 @@ export function beliefsRow(layout: Layout, leader: RaftNode, follower: string): 
  * An arrow between two rows, by their middles. Neighbours get a straight one; any other goes around the servers in
  * between.
  */
-export function arrow(from: number, to: number, isDirect: boolean): string {
+export function drawArrow(from: number, to: number, isDirect: boolean): string {
   const sign = Math.sign(to - from)
   const start = from + sign * (rowHeight / 2 + 3)
   const end = to - sign * (rowHeight / 2 + 3)

@@ -5,8 +5,8 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
 import { requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
-import { findPeople, fold, formatPerson, type Person } from "../../classroom/grade/person.ts"
-import { withPlaces } from "../../classroom/grade/places.ts"
+import { findPeople, foldCase, formatPerson, type Person } from "../../classroom/grade/person.ts"
+import { assignPlaces } from "../../classroom/grade/places.ts"
 import { allRecords, writeRecord } from "../../classroom/grade/record.ts"
 import { writeReports } from "../../classroom/grade/reports.ts"
 import { root } from "../../lib/root.ts"
@@ -20,7 +20,7 @@ const nothing = { commit: null, submitted: null, remarks: [], stages: [] }
  * @returns their folders
  */
 function enrol(out: string, ...people: readonly Person[]): readonly string[] {
-  const placed = withPlaces(out, people)
+  const placed = assignPlaces(out, people)
   for (const each of placed) writeRecord(out, { ...each, ...nothing })
   return placed.map(({ place }) => place)
 }
@@ -93,7 +93,7 @@ test("every student gets a folder of their own that is valid on every system", (
   const out = makeFolder()
   const people = names.map((name) => person(name))
   const places = enrol(out, ...people)
-  expect(new Set(places.map(fold)).size).toBe(names.length)
+  expect(new Set(places.map(foldCase)).size).toBe(names.length)
   expect(places.slice(0, 9)).toEqual(["Ann", "ann 2", "é", "é 2", "a-b", "a-b 2", "--", "_NUL", "dot-"])
   expect(enrol(out, ...people.toReversed())).toEqual(places.toReversed())
 })

@@ -1,7 +1,7 @@
 import { cpSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { grade } from "../../classroom/grade/grading.ts"
+import { gradeSubmissions } from "../../classroom/grade/grading.ts"
 import { markOf, readScheme } from "../../classroom/grade/marks.ts"
 import { ourSubmission } from "../../classroom/grade/our-submission.ts"
 import { nothingPrivate, openPrivate } from "../../classroom/grade/private.ts"
@@ -95,7 +95,9 @@ test("in the cage, our solutions get full marks and skeletons get none; earlier 
   const marks = async (n: string, worth = 10, from = submissions) => {
     const scheme = { ...readScheme(), worth: { [n]: worth } }
     const more = { submissions: from, out: join(scratch, "grades"), jobs: 1, scheme, stages: parseStages(n) }
-    await grade({ ...judgeOptions, ...more, on: "ours", trusted: [] }, (progress) => known.push(progress.known))
+    await gradeSubmissions({ ...judgeOptions, ...more, on: "ours", trusted: [] }, (progress) =>
+      known.push(progress.isUnchanged),
+    )
     return allRecords(more.out).map(({ student, stages }) => [
       student,
       ...stages.filter(isGraded).map(({ mark }) => mark),

@@ -6,7 +6,7 @@ import { beforeAll, expect, test } from "vitest"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
 import { formatPerson } from "../../classroom/grade/person.ts"
 import { readSubmission, submissionsOf } from "../../classroom/grade/read-submission.ts"
-import { tryTogether, type Outcome } from "../../classroom/together/together.ts"
+import { tryTogether, type StudentOutcome } from "../../classroom/together/together.ts"
 import { openArchive } from "../../classroom/grade/unpack.ts"
 import { parseStages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
@@ -319,7 +319,7 @@ test("without a network, the branches that were fetched last are used, and the e
 })
 
 test("the submissions run in one cluster; a server that votes twice is found and excluded", async () => {
-  const outcomes: Outcome[] = []
+  const outcomes: StudentOutcome[] = []
   const [ann = expect.fail("ann not found"), ...others] = findSubmissions(clone).submissions
   const all = [
     ...submissionsOf([ann, { student: "Cy", id: "3", email: null }], { folder: ann.folder, submitted: null }),

@@ -2,19 +2,19 @@ import { describe, expect, test } from "vitest"
 import { Random } from "../../lib/random.ts"
 import { changes } from "../../exam/bank/changes/index.ts"
 import { flaws } from "../../exam/bank/flaws.ts"
-import { topics, type Item } from "../../exam/bank/topics.ts"
+import { topics, type BankItem } from "../../exam/bank/topics.ts"
 import { markBreak } from "../../exam/break-marking.ts"
-import { makeBreakQuestion, positionOn, puzzleOf } from "../../exam/break-question.ts"
+import { makeBreakQuestion, positionOn, puzzleForFlaw } from "../../exam/break-question.ts"
 import { markLogs } from "../../exam/logs-marking.ts"
 import { entryNamesIn, makeLogsQuestion, safeEntriesIn, winnersIn } from "../../exam/logs-question.ts"
 import { markQuestion, rightAnswers } from "../../exam/marking.ts"
-import { paperMaker, planExam } from "../../exam/paper.ts"
+import { createPaperMaker, planExam } from "../../exam/paper.ts"
 import {
-  fieldsOf,
+  answerFieldsOf,
   question as questionSchema,
   totalPoints,
   type BreakQuestion,
-  type Question,
+  type ExamQuestion,
 } from "../../exam/questions.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { readMoves } from "../../exam/written-answers.ts"
@@ -34,7 +34,7 @@ const sheetMoves = ["elect", "write", "copy", "restart", "timeout", "ask"] as co
 
 describe.each(flaws)("the flaw $id", (flaw) => {
   const question = makeBreakQuestion(flaw, rafts, new Random(68))
-  const puzzle = puzzleOf(flaw, rafts)
+  const puzzle = puzzleForFlaw(flaw, rafts)
   const start = positionOn(question, rafts)
   const solution = parseMoves(question.solution)
 
@@ -240,7 +240,7 @@ test("Raft itself agrees with the key about five logs", () => {
 })
 
 test("a verdict goes to a person if it may mean two things, and not if it is only wrong", () => {
-  const question: Question = { kind: "changes", changes: ["ten-entries", "first-entry-only"] }
+  const question: ExamQuestion = { kind: "changes", changes: ["ten-entries", "first-entry-only"] }
   const isListed = (answer: string) => markQuestion(question, 1, { "1a": answer }, rafts).slips.length > 0
   const doubtful = ["u/s", "safe", "unsafe -> slow", "harmless (but slower)", "slow (or unsafe)", "¬unsafe", "✓", "2"]
   expect([...doubtful, "", "Unsafe.", "S", "slow (it never catches up)"].filter(isListed)).toEqual(doubtful)
@@ -256,11 +256,11 @@ test.each(changes.filter(({ verdict }) => verdict === "unsafe"))("the change $id
 
 describe("a class's papers", () => {
   const papersFor = (seed: string, students: number, choice: Parameters<typeof planExam>[1]) => {
-    const make = paperMaker(seed, planExam(seed, choice), rafts)
+    const make = createPaperMaker(seed, planExam(seed, choice), rafts)
     return Array.from({ length: students }, (_, i) => make(`student ${i}`))
   }
-  const pointsOn = (paper: readonly Question[], source: readonly Question[]): number => {
-    const fields = source.flatMap((each, i) => fieldsOf(each, i + 1))
+  const pointsOn = (paper: readonly ExamQuestion[], source: readonly ExamQuestion[]): number => {
+    const fields = source.flatMap((each, i) => answerFieldsOf(each, i + 1))
     const answers = Object.fromEntries(source.flatMap(rightAnswers).map((text, i) => [fields[i] ?? "", text]))
     return paper.reduce((sum, each, i) => sum + (markQuestion(each, i + 1, answers, rafts).points ?? 0), 0)
   }
@@ -269,7 +269,7 @@ describe("a class's papers", () => {
     const choice = { topics, questions: 3 }
     const papers = papersFor("secret", 10, choice)
     const [first = []] = papers
-    const kindOf = (each: Question) =>
+    const kindOf = (each: ExamQuestion) =>
       "changes" in each
         ? changes.filter(({ id, isSubtle }) => isSubtle && each.changes.includes(id)).length
         : "flaw" in each && each.flaw
@@ -288,7 +288,7 @@ describe("a class's papers", () => {
 
   test.each(topics)("on the topic %s, they have the usual length, and nothing else", (topic) => {
     const slots = planExam("secret", { topics: [topic], questions: 5 })
-    const asked = slots.flatMap((slot): readonly Item[] =>
+    const asked = slots.flatMap((slot): readonly BankItem[] =>
       "flaw" in slot ? [slot.flaw] : "among" in slot ? [...slot.among] : [],
     )
     expect([slots.length, slots.at(-1)?.kind, new Set(asked.map((each) => each.topic))]).toEqual([

@@ -1,7 +1,7 @@
-import type { Change } from "./change.ts"
+import type { RuleChange } from "./change.ts"
 import { consensus } from "./consensus.ts"
 import { elections } from "./elections.ts"
 import { log } from "./log.ts"
 import { replication } from "./replication.ts"
 
-export const changes: readonly Change[] = [...log, ...replication, ...consensus, ...elections]
+export const changes: readonly RuleChange[] = [...log, ...replication, ...consensus, ...elections]
