@@ -24,7 +24,7 @@ function resultOf(n: number, ...failed: readonly Failed[]): StageResult {
 const ada = { student: "ada", id: null, email: null, place: "ada", commit: null, submitted: null, remarks: [] }
 const studentWith = (...stages: StageResult[]): StudentRecord => ({ ...ada, stages })
 const wrong = (summary: string): Failure => ({ kind: "broken", summary })
-const threw = (summary: string, at: string): Failure => ({ kind: "threw", summary, at })
+const threw = (summary: string, at: string): Failure => ({ kind: "threw", summary, at, place: at, thrownAt: at })
 
 test.each([4, 7, 11])("feedback on %i projects begins with one screen that has a rule for each", (size) => {
   const student = studentWith(...stages.slice(0, size).map(({ n }) => resultOf(n, [`${n}a.1`, 1, wrong("no")])))
@@ -52,11 +52,7 @@ test("each line that throws is told once, whatever the rule or the project", () 
       ["4a.2", 1, threw("STORY b", other)],
       ["4d.3", 14, threw("STORY c", one)],
     ),
-    resultOf(5, [
-      "5a.1",
-      1,
-      threw("STORY d", `projects/05-log-replication/index.ts:3, in a call that threw at ${one}`),
-    ]),
+    resultOf(5, ["5a.1", 1, { ...threw("STORY d", "projects/05-log-replication/index.ts:3"), thrownAt: one }]),
   )
   expect(formatFeedback(student).match(/STORY ./g)).toEqual(["STORY a", "STORY b"])
 })

@@ -33,7 +33,7 @@ test("--inspect stops in the student's file, waits there for ten seconds, and st
   expect(await place()).toBe(`${file}:${first}`)
   await wait(10_000)
   debug.type("next")
-  expect(await place()).toBe(`${file}:${first + 1}`)
+  expect(await place()).toBe(`${file}:${first + 2}`) // past an empty line
   debug.type("cont")
   await command.shows(/1 of 1 check passes/)
   expect(await ended).toEqual([0, null])
