@@ -115,6 +115,6 @@ function describeRepair(puzzle: Puzzle, start: Position, moves: readonly Move[],
   const similar = serversIn(move).flatMap((id) =>
     serverIds.flatMap((other) => parseMoves(formatMove(move).replace(id, other))),
   )
-  const repair = similar.find((each) => wins(puzzle, start, moves.with(at, each)))
+  const repair = similar.find((candidate) => wins(puzzle, start, moves.with(at, candidate)))
   return repair && `With “${formatMove(repair)}” in its place, the answer wins.`
 }

@@ -109,7 +109,10 @@ export function makeBreakQuestion(
       puzzle.movesIn(position, movesLeft).filter(({ kind }) => kind === plan.at(-movesLeft)),
   }
 
-  const others = neighbours.map((each) => ({ start: positionOn(each, rafts), moves: parseMoves(each.solution) }))
+  const others = neighbours.map((neighbour) => ({
+    start: positionOn(neighbour, rafts),
+    moves: parseMoves(neighbour.solution),
+  }))
 
   for (;;) {
     const history = randomHistory(rafts.real, flaw.opening, random)

@@ -24,7 +24,9 @@ export interface AnswerEntry {
 
 /** What somebody has to type: the students' answers, and a person's points for the explanation. */
 export const neededFields = (questions: readonly ExamQuestion[]): readonly string[] =>
-  questions.flatMap((each, i) => (each.kind === "explain" ? [pointsField(i + 1)] : answerFieldsOf(each, i + 1)))
+  questions.flatMap((question, i) =>
+    question.kind === "explain" ? [pointsField(i + 1)] : answerFieldsOf(question, i + 1),
+  )
 
 /** The table to fill in. With `isKey`, it has the key's answers. */
 export function formatAnswerTable({ papers }: Exam, isKey: boolean): string {
@@ -84,7 +86,7 @@ const labelledLine = /^\s*((?:question|q)?\s*\d+ ?[a-z]?\)?(?: points)?|[a-z ]+)
  */
 function parseLabel(text: string, place: string, { papers: [{ questions }] }: Exam): Label {
   if (/^(paper|code|paper code)$/i.test(text)) return { kind: "code" }
-  if (Object.values(headings).some((each) => each.test(text))) return { kind: "who" }
+  if (Object.values(headings).some((pattern) => pattern.test(text))) return { kind: "who" }
 
   const [, number, part = "", rest = ""] = questionLabel.exec(text) ?? []
   if (number === undefined) return { kind: "other" }
@@ -123,7 +125,7 @@ function toEntry(place: string, cells: readonly Cell[]): AnswerEntry {
 
 function entriesInTable(file: string, text: string, exam: Exam): readonly AnswerEntry[] {
   const [heading = [], ...rows] = parseCsv(file, text)
-  const labels = heading.map((each) => parseLabel(each, file, exam))
+  const labels = heading.map((title) => parseLabel(title, file, exam))
 
   const hasAnswers = labels.some(({ kind }) => kind === "field")
   const identifiesStudents = labels.some(({ kind }) => kind === "code" || kind === "who")

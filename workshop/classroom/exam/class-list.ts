@@ -23,7 +23,7 @@ export function readClassList(file: string): readonly Person[] {
   const people = hasHeading(text) ? peopleInTable(file, text) : peopleInLines(file, text)
   if (people.length === 0) throw new UsageError(`${file}: no students found; expected one on each line`)
 
-  const duplicate = people.find((each, i) => people.slice(0, i).some((other) => isSamePerson(each, other)))
+  const duplicate = people.find((person, i) => people.slice(0, i).some((other) => isSamePerson(person, other)))
   if (duplicate) {
     throw new UsageError(
       `${file}: ${formatPerson(duplicate)} appears twice. For two students of one name, use a CSV file with the headings name,id,email`,

@@ -67,10 +67,10 @@ function formatMarks({ papers }: Exam, results: readonly ExamResult[]): string {
   const questionColumns = questions.map((_, i) => `question ${i + 1}`)
   const head = ["student", "id", "email", "paper", ...questionColumns, "total", "of", "look at"]
 
-  const rows = papers.map((each) => {
-    const result = results.find(({ person }) => person === each)
+  const rows = papers.map((student) => {
+    const result = results.find(({ person }) => person === student)
     const points = result?.marked.map(({ points }) => points ?? "not graded") ?? questions.map(() => "")
-    const who = [each.student, each.id ?? "", each.email ?? "", result?.paper.code ?? ""]
+    const who = [student.student, student.id ?? "", student.email ?? "", result?.paper.code ?? ""]
     const slips = result ? describeSlips(result).join(" ") : ""
     return [...who, ...points, examTotalOf(result), totalPoints(questions), slips]
   })
@@ -105,7 +105,7 @@ function formatFeedback({ title }: Exam, result: ExamResult, rafts: ExamRafts): 
         <summary>The sheet of moves</summary>
         ${sheetView()}
       </details>
-      ${marked.map((each) => answeredView(result, each, rafts))}`,
+      ${marked.map((question) => answeredView(result, question, rafts))}`,
   )
 }
 

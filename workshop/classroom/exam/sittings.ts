@@ -72,12 +72,14 @@ type Identified =
   { readonly student: Paper; readonly paper: Paper | undefined; readonly note?: string } | { readonly problem: string }
 
 function identify({ code, who }: AnswerEntry, { papers }: Exam): Identified {
-  const paper = papers.find((each) => each.code === code)
+  const paper = papers.find((candidate) => candidate.code === code)
   if (code !== "" && !paper) return { problem: `this exam has no paper "${oneLine(code)}"` }
 
   // A text that matches nobody tells nothing, since a form may ask for more than the list has.
   const matches = who.map((text) => findStudents(papers, text)).filter((found) => found.length > 0)
-  const students = papers.filter((each) => matches.length > 0 && matches.every((found) => found.includes(each)))
+  const students = papers.filter(
+    (candidate) => matches.length > 0 && matches.every((found) => found.includes(candidate)),
+  )
   const [only, ...others] = students
   const quoted = formatList(who.map((text) => `"${oneLine(text)}"`))
 

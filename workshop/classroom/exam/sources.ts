@@ -14,7 +14,7 @@ export const answersFile = "answers.csv"
 const sourcesFile = "sources.json"
 
 const isAmong = (sources: readonly string[], path: string): boolean =>
-  sources.some((each) => (resolve(path) + sep).startsWith(resolve(each) + sep))
+  sources.some((source) => (resolve(path) + sep).startsWith(resolve(source) + sep))
 
 export function recordSources(folder: string, sources: readonly string[]): void {
   writeFileSync(join(folder, sourcesFile), formatJson(sources.map((path) => relative(folder, path))))

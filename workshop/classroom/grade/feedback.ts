@@ -103,7 +103,7 @@ export function formatStageFeedback(record: StageResult, all: readonly StageResu
   const commonFailure = commonFailureOf(record)
   const earlier = all.filter(isGraded).filter(({ stage }) => stage < record.stage)
   if (commonFailure !== undefined) {
-    const same = earlier.find((each) => commonFailureOf(each) === commonFailure)
+    const same = earlier.find((result) => commonFailureOf(result) === commonFailure)
     if (same) return `${head}\nNo check could run, for the same reason as in project ${same.stage}.\n`
     return `${head}\nNo check could run:\n\n${quoted(commonFailure)}\n`
   }

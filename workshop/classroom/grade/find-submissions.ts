@@ -24,7 +24,7 @@ export function findSubmissions(path: string): Class {
     throw new UsageError(`${path}: no submissions found; expected a folder or an archive for each student`)
   }
 
-  const twice = found.submissions.find((each, i, all) => all.slice(0, i).some((other) => isSamePerson(each, other)))
+  const twice = found.submissions.find((person, i, all) => all.slice(0, i).some((other) => isSamePerson(person, other)))
   if (twice !== undefined) {
     throw new UsageError(
       `${path}: ${formatPerson(twice)} appears twice; keep one, or give each student their own id and email in a list`,
@@ -181,9 +181,9 @@ function readList(path: string): readonly Submission[] {
     if (!isBlankOrComment) all.push(parseListLine(line, `${path}:${i + 1}`, dirname(path)))
   }
 
-  return all.map((each) => {
-    const partners = all.filter((other) => other !== each && other.folder === each.folder)
-    return { ...each, partners: partners.map(personOf) }
+  return all.map((submission) => {
+    const partners = all.filter((other) => other !== submission && other.folder === submission.folder)
+    return { ...submission, partners: partners.map(personOf) }
   })
 }
 

@@ -125,8 +125,8 @@ function identityCells(person: Person, columns: readonly ExamColumn[]): CsvRow {
  * university's and Moodle's, and are ignored.
  */
 function marksOf<T extends Person>(people: readonly Person[], marks: readonly T[]): Map<Person, T> {
-  const haveSameKind = people.some(({ id }) => id !== null && marks.some((each) => each.id === id))
-  const comparable = people.map((each) => (haveSameKind ? each : { ...each, id: null }))
+  const haveSameKind = people.some(({ id }) => id !== null && marks.some((mark) => mark.id === id))
+  const comparable = people.map((person) => (haveSameKind ? person : { ...person, id: null }))
   const matched = matchRecords(comparable, marks)
 
   const byPerson = new Map<Person, T>()

@@ -77,7 +77,9 @@ export function findInExport(path: string): Class {
   const folders = new Set(readdirSync(path).filter((name) => name !== exportMetadata && !name.startsWith(".")))
 
   const named = entries.map(([name, about]) => {
-    const people = about[":submitters"].map((each) => toPerson(each[":name"], each[":sid"], each[":email"], name))
+    const people = about[":submitters"].map((submitter) =>
+      toPerson(submitter[":name"], submitter[":sid"], submitter[":email"], name),
+    )
     return { name, people: people.length > 0 ? people : [toPerson(null, null, null, name)], about }
   })
 
@@ -85,7 +87,9 @@ export function findInExport(path: string): Class {
   const present = named.filter(({ name }) => folders.has(name))
   const all = present.flatMap(({ name, people, about }) => {
     // Students who have nothing but the same name get made-up ids, so that they are kept apart.
-    const distinct = people.map((each, i) => (isOnlyName(each, everyone) ? { ...each, id: `${name}.${i + 1}` } : each))
+    const distinct = people.map((person, i) =>
+      isOnlyName(person, everyone) ? { ...person, id: `${name}.${i + 1}` } : person,
+    )
     return submissionsOf(distinct, {
       folder: join(path, name),
       submitted: about[":created_at"] ?? null,
@@ -96,7 +100,7 @@ export function findInExport(path: string): Class {
 
   const missing = named.filter(({ name }) => !folders.has(name))
   const aboutMissing = missing.flatMap(({ name, people }) =>
-    people.map((each) => `${formatPerson(each)}: the export has no folder ${oneLine(name)}, so it is not graded`),
+    people.map((person) => `${formatPerson(person)}: the export has no folder ${oneLine(name)}, so it is not graded`),
   )
 
   const left = [...folders].filter((folder) => !named.some(({ name }) => name === folder))
@@ -133,7 +137,7 @@ function toPerson(name: string | null, id: string | null, email: string | null, 
 
 /** Whether a student has only a name, and shares it with someone else. */
 const isOnlyName = (person: Person, everyone: readonly Person[]): boolean =>
-  person.id === null && person.email === null && everyone.filter((each) => isSamePerson(each, person)).length > 1
+  person.id === null && person.email === null && everyone.filter((other) => isSamePerson(other, person)).length > 1
 
 function latestOfEach(all: readonly Submission[]): Required<Pick<Class, "submissions" | "warnings">> {
   const submissions: Submission[] = []

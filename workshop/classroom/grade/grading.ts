@@ -80,11 +80,11 @@ export async function gradeSubmissions(
 
     const trustsAll = trusted.length === submissions.length
     const all = await Promise.all(stages.map((stage) => judgeFor(trustsAll).checksOf(stage)))
-    for (const stage of stages.filter((each) => options.private.checks(each).length > 0)) {
+    for (const stage of stages.filter((project) => options.private.checks(project).length > 0)) {
       await requireUsefulFiles(options.private, stage, await publicJudgeFor(trustsAll).checksOf(stage))
     }
 
-    const context: Context = { ...options, judgeFor, publicJudgeFor, version: hashGrader(), runs: new Map() }
+    const context: Context = { ...options, judgeFor, publicJudgeFor, graderHash: hashGrader(), runs: new Map() }
     await inParallel([...submissions], jobs, (submission) => gradeStudent(context, submission, onProgress))
     return all.flat().filter(({ startsPrograms }) => startsPrograms)
   })
@@ -95,7 +95,7 @@ interface Context extends GradeOptions {
   /** Without the instructor's checks and seeds. */
   readonly publicJudgeFor: (trust: boolean) => SubmissionJudge
   /** A hash of the suites, the solutions and the command. */
-  readonly version: string
+  readonly graderHash: string
   /** The runs that have been started, by key, so that a pair's work runs once. */
   readonly runs: Map<string, Promise<CheckRecord[]>>
 }
@@ -177,26 +177,9 @@ async function runUnlessKnown(
   { files, digest, commit }: SubmittedFiles,
   earlier: StageRecord | undefined,
 ): Promise<Run> {
-  const {
-    version,
-    private: privateFolder,
-    on,
-    seconds,
-    memory,
-    scheme,
-    trusted,
-    judgeFor,
-    publicJudgeFor,
-    runs,
-  } = context
-
-  const keyFor = (trust: boolean): string => {
-    const parts = [version, privateFolder.digest, on, seconds, memory, scheme.seeds, trust, digest, stage.name]
-    return createHash("sha256").update(parts.join("\n")).digest("hex")
-  }
-
+  const { trusted, judgeFor, publicJudgeFor, runs } = context
   const trust = trusted.includes(submission)
-  const key = keyFor(trust)
+  const key = runKey(context, stage, digest, trust)
   if (earlier?.key === key) return earlier
 
   const start = async (): Promise<CheckRecord[]> => {
@@ -212,9 +195,16 @@ async function runUnlessKnown(
     return { key, commit, checks: await run }
   } catch (error) {
     // Keep the result of an earlier run with --trust on the same files, which may have been made in a container.
-    if (error instanceof NeedsTrust && earlier?.key === keyFor(true)) return earlier
+    if (error instanceof NeedsTrust && earlier?.key === runKey(context, stage, digest, true)) return earlier
     throw error
   }
+}
+
+/** A hash of everything that a run's result depends on. `digest` is the hash of the submission's files. */
+function runKey(context: Context, stage: Stage, digest: string, trust: boolean): string {
+  const { graderHash, on, seconds, memory, scheme } = context
+  const parts = [graderHash, context.private.digest, on, seconds, memory, scheme.seeds, trust, digest, stage.name]
+  return createHash("sha256").update(parts.join("\n")).digest("hex")
 }
 
 function hashGrader(): string {

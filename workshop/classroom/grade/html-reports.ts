@@ -71,10 +71,10 @@ export function formatReportPage(
 /** Formats each student's progress in large type, without failure details, for a screen that everyone can see. */
 export function formatWallPage(students: readonly StudentRecord[], graded: readonly number[]): string {
   const rows = students.map(
-    (each) =>
+    (student) =>
       html`<tr>
-        <th>${each.student}</th>
-        ${formatCells(each, graded)}
+        <th>${student.student}</th>
+        ${formatCells(student, graded)}
       </tr>`,
   )
 
@@ -102,8 +102,8 @@ const recordsOf = (students: readonly StudentRecord[], n: number): readonly Stag
   students.flatMap(({ stages }) => stages.filter(isGraded).filter(({ stage }) => stage === n))
 
 function formatNotGraded(students: readonly StudentRecord[]): Markup {
-  const lines = students.flatMap((each) =>
-    notGradedIn(each).map(({ stage, notGraded }) => `${formatPerson(each)}, project ${stage}: ${notGraded}`),
+  const lines = students.flatMap((student) =>
+    notGradedIn(student).map(({ stage, notGraded }) => `${formatPerson(student)}, project ${stage}: ${notGraded}`),
   )
   if (lines.length === 0) return html``
 
@@ -118,7 +118,9 @@ function formatNotGraded(students: readonly StudentRecord[]): Markup {
 }
 
 function formatLimits(students: readonly StudentRecord[]): Markup {
-  const lines = students.flatMap((each) => describeLimits(each.stages).map((line) => `${formatPerson(each)}: ${line}`))
+  const lines = students.flatMap((student) =>
+    describeLimits(student.stages).map((line) => `${formatPerson(student)}: ${line}`),
+  )
   if (lines.length === 0) return html``
 
   return html`<h2>Marks limited for safety</h2>

@@ -16,8 +16,8 @@ const msPerDay = minutesPerDay * msPerMinute
  */
 export function extensionsOf(submission: Submission, all: readonly Submission[], scheme: Scheme): readonly Extension[] {
   const { folder, partners = [] } = submission
-  const authors = partners.length === 0 ? [submission] : all.filter((each) => each.folder === folder)
-  return scheme.extensions.filter(({ student }) => findPeople(all, student).some((each) => authors.includes(each)))
+  const authors = partners.length === 0 ? [submission] : all.filter((other) => other.folder === folder)
+  return scheme.extensions.filter(({ student }) => findPeople(all, student).some((person) => authors.includes(person)))
 }
 
 /** Returns the scheme with a student's own deadlines. The latest one counts. */
@@ -45,7 +45,7 @@ export function checkExtensions({ submissions, isPartOfClass = false }: Class, s
 
     if (!isPartOfClass) return found.length === 0 ? [`${what} has no effect: nobody has this id, email or name`] : []
 
-    const isByName = found.some((each) => each.student.toLowerCase() === student.toLowerCase())
+    const isByName = found.some((person) => person.student.toLowerCase() === student.toLowerCase())
     return isByName ? [`${what} also applies to anyone else with this name; use the id or the email`] : []
   })
 }

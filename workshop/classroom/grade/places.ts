@@ -51,11 +51,11 @@ export function matchRecords<T extends Person>(
 
   for (const fits of matchers) {
     const used = new Set(matched.values())
-    const unmatched = people.filter((each) => !matched.has(each))
-    const free = records.filter((each) => !used.has(each))
+    const unmatched = people.filter((person) => !matched.has(person))
+    const free = records.filter((record) => !used.has(record))
 
     for (const person of unmatched) {
-      const [record, ...others] = free.filter((each) => fits(person, each))
+      const [record, ...others] = free.filter((candidate) => fits(person, candidate))
       if (!record || others.length > 0) continue
 
       const claimants = unmatched.filter((candidate) => fits(candidate, record))

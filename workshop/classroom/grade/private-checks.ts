@@ -31,7 +31,7 @@ export async function requireUsefulFiles(
     }
 
     // If any one chapter completes a project, a new group would count as a chapter that a single check completes.
-    const isNewGroup = (check: CheckInfo): boolean => !publicChecks.some((each) => groupOf(each) === groupOf(check))
+    const isNewGroup = (check: CheckInfo): boolean => !publicChecks.some((known) => groupOf(known) === groupOf(check))
     const stray = added.find((check) => spec.isChoice && !isFurther(spec, check) && isNewGroup(check))
     if (stray) {
       throw new UsageError(

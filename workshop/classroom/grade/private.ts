@@ -91,7 +91,7 @@ function requireBugs(folder: string, files: readonly string[]): void {
   if (empty !== undefined) throw new Error(`${empty} has no planted bug`)
 
   for (const { stage, bug } of bugs) {
-    if (loadMutants(stage).bugs.some((each) => each.id === bug.id)) throw new Error(`the id ${bug.id} is taken`)
+    if (loadMutants(stage).bugs.some((known) => known.id === bug.id)) throw new Error(`the id ${bug.id} is taken`)
 
     for (const [path, edits] of Object.entries(codeSourceOf(stage, bug).edits ?? {})) {
       applyEdits(readFileSync(join(root, path), "utf8"), edits, `${bug.id}, in ${path}`)

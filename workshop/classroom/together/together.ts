@@ -66,13 +66,13 @@ export async function tryTogether(
 /** Keeps one submission of each group of partners, since they share a server. */
 const withoutPartners = (all: readonly Submission[]): readonly Submission[] =>
   all.filter(
-    ({ folder, partners = [] }, i) => partners.length === 0 || all.findIndex((each) => each.folder === folder) === i,
+    ({ folder, partners = [] }, i) => partners.length === 0 || all.findIndex((other) => other.folder === folder) === i,
   )
 
 /** The page is for a projector, so students of one name are numbered, and their ids are not shown. */
 function describeAuthors(submission: Submission, all: readonly Submission[]): string {
   const { folder, partners = [] } = submission
-  const authors = partners.length === 0 ? [submission] : all.filter((each) => each.folder === folder)
+  const authors = partners.length === 0 ? [submission] : all.filter((other) => other.folder === folder)
 
   const names = authors.map((author) => {
     const namesakes = all.filter(({ student }) => student === author.student)

@@ -46,13 +46,13 @@ const stage = parseStage("9")
 /** A nemesis needs nothing of the earlier projects but their types, so a mistake in those must not get in its way. */
 const learnersCode: CodeSource = {
   tree: root,
-  reference: stages.filter((each) => each.n < stage.n && hasReference(each)).map(({ n }) => n),
+  reference: stages.filter((project) => project.n < stage.n && hasReference(project)).map(({ n }) => n),
   fillIn: stage.n,
 }
 
 /** `workshop hunt`. True if the ticket is won; or, with another Raft than the ticket's, if that Raft holds. */
 export async function hunt(text: string, options: HuntOptions): Promise<boolean> {
-  const name = ticketNames.find((each) => each === text.toUpperCase())
+  const name = ticketNames.find((known) => known === text.toUpperCase())
   if (!name) throw new UsageError(`unknown ticket "${text}": expected A, B or C`)
   requireSuites()
 

@@ -85,8 +85,8 @@ function printedBlocks(
   if (!output || maxLines === 0) return []
 
   // If the files do not load, all other checks have only printed the same compile errors.
-  const others = doesNotLoad(outcome) ? [] : [...printed.values()].filter((each) => each !== output)
-  const elsewhere = others.reduce((sum, each) => sum + sizeOf(each), 0)
+  const others = doesNotLoad(outcome) ? [] : [...printed.values()].filter((other) => other !== output)
+  const elsewhere = others.reduce((sum, other) => sum + sizeOf(other), 0)
 
   // The last lines are closest to the failure. If they were not kept, or come from a compiler, the first ones are best.
   const end = output.leftOut === 0 && !doesNotLoad(outcome) ? "last" : "first"

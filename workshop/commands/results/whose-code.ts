@@ -29,7 +29,7 @@ export async function describeWhoseCode(source: CodeSource, stage: Stage): Promi
 }
 
 function describeMissing(stage: Stage): readonly string[] {
-  const missing = laterProjects(stage).filter((each) => !hasReference(each))
+  const missing = laterProjects(stage).filter((project) => !hasReference(project))
   if (missing.length === 0) return []
 
   const them = missing.length === 1 ? "it" : "them"
@@ -40,7 +40,7 @@ function describeMissing(stage: Stage): readonly string[] {
 
 /** In a kit without suites, no one knows which projects are done. */
 function describeUnfinished(stage: Stage): readonly string[] {
-  const unfinished = projectsInUse(stage).filter((each) => !isDone(each))
+  const unfinished = projectsInUse(stage).filter((project) => !isDone(project))
   if (unfinished.length === 0) return []
 
   const are = unfinished.length === 1 ? "is" : "are"
@@ -61,7 +61,7 @@ function describeUnfinished(stage: Stage): readonly string[] {
 }
 
 function describeLater(stage: Stage): readonly string[] {
-  const isExpected = (each: Stage): boolean => isStarted(each) || !skippedProjects().includes(each.n)
+  const isExpected = (project: Stage): boolean => isStarted(project) || !skippedProjects().includes(project.n)
   const ours = laterProjects(stage).filter(hasReference).filter(isExpected)
   return ours.length === 0 ? [] : [describeOurs(ours)]
 }
@@ -77,7 +77,7 @@ type Replaced = Attempt & { readonly project: number }
 
 /** The functions that the learner has begun in the projects that `stage` uses, but that are still replaced by ours. */
 async function begunButReplaced(source: CodeSource, stage: Stage, files: StudentFiles): Promise<readonly Replaced[]> {
-  const started = projectsInUse(stage).filter((each) => isStarted(each))
+  const started = projectsInUse(stage).filter((project) => isStarted(project))
   const replaced: Replaced[] = []
 
   for (const project of started) {

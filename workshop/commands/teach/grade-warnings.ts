@@ -32,7 +32,7 @@ export function warnAboutFiles(students: readonly StudentRecord[]): void {
   const withRemarks = students.filter(({ remarks }) => remarks.length > 0)
   warnAbout(namesOf(withRemarks), "some files were ignored, submitted twice or out of date; see the students' feedback")
 
-  const unloadable = students.filter(({ stages }) => stages.filter(isGraded).some((each) => commonFailureOf(each)))
+  const unloadable = students.filter(({ stages }) => stages.filter(isGraded).some((record) => commonFailureOf(record)))
   warnAbout(namesOf(unloadable), "a project failed before any check could run; see the students' feedback")
 }
 
@@ -42,7 +42,7 @@ export function warnAboutOthers(
   before: readonly StudentRecord[],
   path: string,
 ): void {
-  const others = before.filter(({ place }) => !students.some((each) => each.place === place))
+  const others = before.filter(({ place }) => !students.some((student) => student.place === place))
   warnAbout(
     namesOf(others),
     `not in ${path}, so they keep their earlier marks (to remove a student, delete their folder in records/)`,

@@ -142,7 +142,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   const privateFolder = options.private === undefined ? nothingPrivate : openPrivate(options.private)
   const scheme = readScheme(options.private)
   const submissions = assignPlaces(out, found.submissions)
-  const isInClass = ({ place }: StudentRecord): boolean => submissions.some((each) => each.place === place)
+  const isInClass = ({ place }: StudentRecord): boolean => submissions.some((submission) => submission.place === place)
   const trusted = trustedAmong(submissions, options)
 
   warnAbout(found.left, "skipped because they contain no submission")
@@ -213,7 +213,7 @@ function trustedAmong(all: readonly Submission[], { trust = [] }: GradeOptions):
     throw new UsageError(`--trust ${text}: ${problem}`)
   })
 
-  return all.filter(({ folder }) => named.some((each) => each.folder === folder))
+  return all.filter(({ folder }) => named.some((submission) => submission.folder === folder))
 }
 
 /** Throws if the folder contains other files or is inside the submissions folder. */
@@ -248,7 +248,7 @@ function formatTotalLine(student: StudentRecord): string {
   if (earned === null) return yellow(`  ! ${formatPerson(student)} ${formatTotal(student)}`)
 
   // A bonus can make up for the points of a core check, but not for its failure.
-  const isDone = student.stages.filter(isGraded).every((each) => isComplete(coreAndFurtherOf(each).core))
+  const isDone = student.stages.filter(isGraded).every((record) => isComplete(coreAndFurtherOf(record).core))
   let sign = mark.todo
   if (earned >= worth && isDone) sign = mark.pass
   else if (earned === 0) sign = mark.fail

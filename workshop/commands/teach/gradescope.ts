@@ -24,7 +24,7 @@ export function gradescope(file: string, options: { readonly private?: string })
   const privateFiles = folder === undefined ? new Map<string, Buffer>() : readPrivate(folder)
 
   const zip = archiveHead(file)
-  for (const { entryName } of zip.getEntries().filter((each) => each.entryName.startsWith("private/"))) {
+  for (const { entryName } of zip.getEntries().filter((entry) => entry.entryName.startsWith("private/"))) {
     zip.deleteFile(entryName)
   }
   for (const name of ["setup.sh", "run_autograder"]) {

@@ -12,7 +12,7 @@ export interface BankItem {
 
 /** @throws Error if the papers are from a later version of the workshop */
 export function findItem<T extends BankItem>(items: readonly T[], id: string): T {
-  const item = items.find((each) => each.id === id)
+  const item = items.find((candidate) => candidate.id === id)
   if (!item) throw new Error(`this version of the workshop has no question "${id}"`)
   return item
 }
