@@ -32,7 +32,10 @@ export const apply = (index: number, command: Json, term = 1): Effect => ({
 /** A service in which the given proposals are waiting, such as `a 1/1, b 2/1`. */
 export function waitingFor(text: string): Service<readonly Json[], string> {
   let service = project.startService<readonly Json[], number, string>(machine)
-  for (const [proposal, [entry]] of phrasesOf(text)) {
+  for (const {
+    name: proposal,
+    values: [entry],
+  } of phrasesOf(text)) {
     if (entry === undefined) continue // `none`
 
     const accepted = accept(...positionOf(entry))
@@ -65,7 +68,7 @@ export const serveRow = reader(([before = "", input = "", expected = ""]) => {
 export const serviceRows = checksOf(serveRow)
 
 function parseEffects(text: string): readonly Effect[] {
-  return phrasesOf(text).flatMap(([type, values]) => values.map((value) => parseEffect(type, value)))
+  return phrasesOf(text).flatMap(({ name: type, values }) => values.map((value) => parseEffect(type, value)))
 }
 
 function parseEffect(type: string, value: string): Effect {

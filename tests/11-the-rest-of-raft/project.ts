@@ -14,20 +14,20 @@ const snapshot = z.object({
 const saved = z.object({ currentTerm: natural, votedFor: id.nullable(), log, snapshot })
 
 const node = saved.extend({ id, voters: z.array(id), commitIndex: natural, lastApplied: natural })
-const typed = z.array(z.object({ type: z.string() }))
+const typedObjects = z.array(z.object({ type: z.string() }))
 const replica = z.object({ node })
-const acts = returns(anything)
+const anyFunction = returns(anything)
 
 export const project = subject<Project>({
   startNode: returns(node),
   firstSaved: returns(saved),
-  stepWith: returns(returns(z.object({ state: node, effects: typed }), "sampled")),
+  stepWith: returns(returns(z.object({ state: node, effects: typedObjects }), "sampled")),
   chapters: z.array(z.string()),
-  openStorage: returns(objectWith("storage", { saved, save: acts, close: acts })),
+  openStorage: returns(objectWith("storage", { saved, save: anyFunction, close: anyFunction })),
   openFolder: returns(
     objectWith(
       "folder",
-      { list: returns(z.array(z.string())), read: returns(byteArray), close: acts },
+      { list: returns(z.array(z.string())), read: returns(byteArray), close: anyFunction },
       { keepsErrors: true },
     ),
   ),
@@ -35,7 +35,7 @@ export const project = subject<Project>({
   leaseFor: returns(z.number()),
   maxInFlight: z.number(),
   startFullReplica: returns(replica, "sampled"),
-  handleAll: returns(z.object({ replica, outputs: typed }), "sampled"),
+  handleAll: returns(z.object({ replica, outputs: typedObjects }), "sampled"),
   startFullServer: startsServer,
 })
 

@@ -18,7 +18,11 @@ export interface RowOutcome {
 }
 
 /** A comparison to make with `matches`, so `expected` is a pattern. */
-export type Claim = readonly [what: string, got: unknown, expected: unknown]
+export interface RowClaim {
+  readonly what: string
+  readonly got: unknown
+  readonly expected: unknown
+}
 
 /** Effects whose phrase lists the receivers, as in `AppendEntries to n2 n3`. */
 const addressedEffects = ["AppendEntries", "RequestVote", "needSnapshot"]
@@ -27,36 +31,36 @@ const addressedEffects = ["AppendEntries", "RequestVote", "needSnapshot"]
 const listedEffects = ["accepted", "refused", "apply"]
 
 /** What a phrase requires of an outcome: one of `claims`, an effect, or a field of the server. */
-export function claimOf([name, values]: Phrase, outcome: RowOutcome): Claim {
+export function claimOf({ name, values }: Phrase, outcome: RowOutcome): RowClaim {
   const wholePhrase = [name, ...values].join(" ")
   const special = claims[wholePhrase] ?? claims[name]
   if (special) return special(outcome, values)
 
   const found = outcome.effects.map(formatEffect).filter((text) => text.split(" ")[0] === name)
   const what = `${name} among the effects`
-  if (name === "resetElectionTimer") return [what, found.length > 0, values[0] !== "false"]
+  if (name === "resetElectionTimer") return { what, got: found.length > 0, expected: values[0] !== "false" }
   if (listedEffects.includes(name)) {
     const expected = values.map((value) => `${name} ${spellOutPosition(value)}`)
-    return [what, found, expected]
+    return { what, got: found, expected }
   }
   if (addressedEffects.includes(name)) {
     const [_to, ...receivers] = values
     const expected = receivers.map((id) => `${name} to ${id}`)
-    return [what, [...new Set(found)].toSorted(), expected]
+    return { what, got: [...new Set(found)].toSorted(), expected }
   }
 
-  return fieldClaim([name, values], outcome.state)
+  return fieldClaim({ name, values }, outcome.state)
 }
 
 const spellOutPosition = (text: string): string => text.replace(/(.+)\/(.+)/, "index $1 of term $2")
 
-function fieldClaim(phrase: Phrase, state: RaftNode): Claim {
+function fieldClaim(phrase: Phrase, state: RaftNode): RowClaim {
   const otherPhrases = [...Object.keys(claims), ...addressedEffects, ...listedEffects]
   const expected = fieldOf(phrase, otherPhrases)
 
   const fields = Object.entries(withoutOwnIndexes(state))
   const got = Object.fromEntries(fields.filter(([field]) => field in expected))
-  return [`${Object.keys(expected).join(", ")} afterwards`, got, expected]
+  return { what: `${Object.keys(expected).join(", ")} afterwards`, got, expected }
 }
 
 /** A leader may keep a nextIndex and a matchIndex for itself. */
@@ -66,13 +70,17 @@ function withoutOwnIndexes(node: RaftNode): RaftNode {
   return { ...node, nextIndex: ofOthers(node.nextIndex), matchIndex: ofOthers(node.matchIndex) }
 }
 
-const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly string[]) => Claim>> = {
+const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly string[]) => RowClaim>> = {
   /** `unchanged`, or `unchanged but log leader`: no other field of the server has changed. */
   unchanged: ({ before, state }, exceptions) => {
     const meaningless = state.role === "follower" ? ["nextIndex", "matchIndex"] : [] // project 5, rule 20
     const ignored = [...exceptions, ...meaningless]
     const { got, expected } = differing(withoutOwnIndexes(state), withoutOwnIndexes(before), ignored)
-    return ["the state fields that changed", got, Object.keys(expected).length === 0 ? exactly({}) : expected]
+    return {
+      what: "the state fields that changed",
+      got,
+      expected: Object.keys(expected).length === 0 ? exactly({}) : expected,
+    }
   },
 
   /** Each nextIndex is just after the leader's last entry, and each matchIndex is 0. */
@@ -85,15 +93,19 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
     const peers = [...state.voters, ...state.oldVoters].filter((id) => id !== state.id)
     const forPeers = (index: Index) => Object.fromEntries(peers.map((id) => [id, index]))
     const expected = { nextIndex: forPeers(end + 1), matchIndex: forPeers(0) }
-    return ["nextIndex and matchIndex", { nextIndex, matchIndex }, expected]
+    return { what: "nextIndex and matchIndex", got: { nextIndex, matchIndex }, expected }
   },
 
   "nextIndex above matchIndex": ({ state: { nextIndex, matchIndex } }) => {
     const low = Object.keys(nextIndex).filter((id) => (nextIndex[id] ?? 0) <= (matchIndex[id] ?? 0))
-    return [`servers whose nextIndex is not above their matchIndex: ${show({ nextIndex, matchIndex })}`, low, []]
+    return {
+      what: `servers whose nextIndex is not above their matchIndex: ${show({ nextIndex, matchIndex })}`,
+      got: low,
+      expected: [],
+    }
   },
 
-  "all committed": ({ state }) => ["commitIndex", state.commitIndex, endOf(state.log)],
+  "all committed": ({ state }) => ({ what: "commitIndex", got: state.commitIndex, expected: endOf(state.log) }),
 
   /** `success`, `success 4` or `success false`: the reply to an AppendEntries. */
   success: (outcome, values) => replyClaim(outcome, successOf(values)),
@@ -102,7 +114,7 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
   voteGranted: (outcome, [value]) => replyClaim(outcome, { voteGranted: value !== "false" }),
 
   "at most a refusal": (outcome) => {
-    if (outcome.effects.length === 0) return ["the effects", [], []]
+    if (outcome.effects.length === 0) return { what: "the effects", got: [], expected: [] }
 
     const refusal = outcome.event?.type === "AppendEntries" ? { success: false, matchIndex: 0 } : { voteGranted: false }
     return replyClaim(outcome, refusal)
@@ -111,7 +123,11 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
   /** Every message that is sent agrees with the server's state. */
   "messages consistent": ({ before, state, effects }) => {
     const faults = sent(effects).map((message) => [formatMessage(message), findInconsistency(before, state, message)])
-    return ["messages that are inconsistent with the server's state", faults.filter(([, fault]) => fault !== null), []]
+    return {
+      what: "messages that are inconsistent with the server's state",
+      got: faults.filter(([, fault]) => fault !== null),
+      expected: [],
+    }
   },
 
   /** `entry 4 to n2 n3`: each of these servers is sent an AppendEntries that starts with entry 4. */
@@ -121,18 +137,18 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
     const expected = ids.map((id) => `entry ${first} to ${id}`)
 
     const areAllSent = expected.every((text) => firsts.includes(text)) // further messages are allowed
-    return ["the first entry in each message sent", areAllSent ? expected : firsts, expected]
+    return { what: "the first entry in each message sent", got: areAllSent ? expected : firsts, expected }
   },
 
   /** `effects accepted apply`, or `effects none`: the types of all effects, in order. */
-  effects: ({ effects }, types) => ["the effects", effects, types.map((type) => ({ type }))],
+  effects: ({ effects }, types) => ({ what: "the effects", got: effects, expected: types.map((type) => ({ type })) }),
 }
 
 /** There must be exactly one message: the reply to the event's sender, in the server's own term. */
-function replyClaim({ state, event, effects }: RowOutcome, fields: object): Claim {
+function replyClaim({ state, event, effects }: RowOutcome, fields: object): RowClaim {
   const to = event && "from" in event ? event.from : ""
   const reply = { type: `${event?.type ?? ""}Response`, from: state.id, to, term: state.currentTerm, ...fields }
-  return ["the messages", sent(effects), [reply]]
+  return { what: "the messages", got: sent(effects), expected: [reply] }
 }
 
 /** Formats an effect, starting with its type. */

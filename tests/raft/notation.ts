@@ -3,14 +3,22 @@ import type { Index, RaftEvent, RaftNode, ServerId, Term } from "../../projects/
 import * as build from "./build.ts"
 
 /** A name and its values, such as `votedFor n3`. */
-export type Phrase = readonly [name: string, values: readonly string[]]
+export interface Phrase {
+  readonly name: string
+  readonly values: readonly string[]
+}
 
 /** Splits a cell such as `leader, log 1 3` into phrases. `none` stands for no values. */
 export function phrasesOf(text: string): readonly Phrase[] {
   return text.split(", ").map((phrase) => {
     const [name = "", ...values] = phrase.trim().split(" ")
-    return [name, values.filter((value) => value !== "none")]
+    return { name, values: values.filter((value) => value !== "none") }
   })
+}
+
+/** Maps the name of each phrase to its values. */
+export function valuesByName(phrases: readonly Phrase[]): ReadonlyMap<string, readonly string[]> {
+  return new Map(phrases.map(({ name, values }) => [name, values]))
 }
 
 /** Parses a server, such as `leader, log 1 3, commitIndex 1`. */
@@ -49,15 +57,15 @@ const fields: Readonly<Record<string, (values: readonly string[]) => Partial<Raf
  * The fields that a phrase describes.
  * @param others  other valid phrases, to list in the error message
  */
-export function fieldOf([name, values]: Phrase, others: readonly string[] = []): Partial<RaftNode> {
+export function fieldOf({ name, values }: Phrase, others: readonly string[] = []): Partial<RaftNode> {
   return fields[name]?.(values) ?? unreadable(name, [...Object.keys(fields), ...others].join(", "))
 }
 
 /** Parses an event for the given server, such as `AppendEntries, from n3, prevLog 2/1, entries 5`. */
 export function eventOf(text: string, { id, log, currentTerm }: RaftNode): RaftEvent {
   const [head, ...details] = phrasesOf(text)
-  const [name, values] = head ?? ["", []]
-  const given = new Map(details)
+  const { name, values } = head ?? { name: "", values: [] }
+  const given = valuesByName(details)
   const valueOf = (field: string, fallback = "0") => given.get(field)?.[0] ?? fallback
 
   const from = valueOf("from", "n2")
@@ -80,7 +88,7 @@ export function eventOf(text: string, { id, log, currentTerm }: RaftNode): RaftE
   }
   const event = events[name]?.() ?? unreadable(name, Object.keys(events).join(", "))
 
-  for (const [field] of details) {
+  for (const { name: field } of details) {
     // A prefix is enough, because `prevLog` stands for prevLogIndex and prevLogTerm.
     const isKnown = Object.keys(event).some((key) => key.startsWith(field))
     if (!isKnown) unreadable(field, `a field of ${event.type}`)

@@ -1,3 +1,4 @@
+// The notation of the rows is explained in `tests/01-kv-server/machine-rows.ts`.
 import { group } from "#suite"
 import { rows } from "./rows.ts"
 

@@ -8,7 +8,7 @@ import type { Random } from "../../../workshop/lib/random.ts"
 import { error, requireReply, StoreModel } from "../../01-kv-server/store-model.ts"
 import { bulk, command, Machine, once, open, plain } from "../project.ts"
 
-interface Known {
+interface ExpectedSession {
   readonly sequence: number
   /** The last command, and its reply. */
   readonly line: string
@@ -17,20 +17,23 @@ interface Known {
   readonly used: number
 }
 
-const long = `ECHO ${"x".repeat(1_500)}`
+const maxSessions = 1_000
+
+/** A command whose reply is too long for a session to store. */
+const longEcho = `ECHO ${"x".repeat(1_500)}`
 const writes = ["INCR n", "INCR n", "INCRBY n -1", "SET k 5", "SET k x", "INCR k", "DEL k n", "CAS k 5 6"]
-const lines = [...writes, "GET k", "GET n", "EXISTS k", "KEYS *", "PING", "SESSION OPEN", long]
+const lines = [...writes, "GET k", "GET n", "EXISTS k", "KEYS *", "PING", "SESSION OPEN", longEcho]
 
 /** Steps from one sequence number to the next. They cross 9 and 10, and the limit of 32 bits. */
-const steps = [1, 1, 1, 1, 2, 8, 90, 2 ** 31, 10 ** 12]
+const sequenceSteps = [1, 1, 1, 1, 2, 8, 90, 2 ** 31, 10 ** 12]
 
-const brief = (line: string): string => (line === long ? "ECHO with 1,500 bytes" : line)
+const abbreviate = (line: string): string => (line === longEcho ? "ECHO with 1,500 bytes" : line)
 
 export class ComparedMachine {
   readonly #machine = new Machine()
   readonly #store = new StoreModel()
   /** The least recently used session comes first. */
-  readonly #sessions = new Map<string, Known>()
+  readonly #sessions = new Map<string, ExpectedSession>()
   readonly #history: string[] = []
   #opened = 0
   /** The session that was evicted last, or a name that no session has. */
@@ -40,31 +43,35 @@ export class ComparedMachine {
 
   /** Opens sessions until there is no room for another. */
   fill(): void {
-    while (this.#sessions.size < 1_000) this.#open()
+    while (this.#sessions.size < maxSessions) this.#open()
   }
 
   /** Applies a random entry. It concerns one of the least recently used sessions, since those are evicted next. */
   applyAny(random: Random): void {
-    const [a, b, c, d] = this.#sessions.keys()
-    const name = random.pick([a, a, b, c, d, String(this.#opened)].filter((each) => each !== undefined))
+    const [oldest, second, third, fourth] = this.#sessions.keys()
+    const newest = String(this.#opened)
+    const candidates = [oldest, oldest, second, third, fourth, newest].filter((name) => name !== undefined)
+    const name = random.pick(candidates)
     const { sequence = 0, line: last = "", reply = null } = this.#sessions.get(name) ?? {}
     const line = random.pick(lines)
+
     const kind = random.pick(["open", "plain", "new", "new", "new", "same", "same", "lower", "gone", "other"])
     if (kind === "open") {
       this.#openAndCompare()
     } else if (kind === "plain") {
-      this.#expect(plain(line), brief(line), this.#store.do(command(line)))
+      this.#expect(plain(line), abbreviate(line), this.#store.do(command(line)))
     } else if (kind === "other") {
       this.#expect(name, `an entry with the command ${show(name)}`, error("ERR"))
     } else if (kind === "gone") {
-      this.#once(random.pick([this.#evicted, String(this.#opened + 1)]), 1, line)
+      this.#sendInSession(random.pick([this.#evicted, String(this.#opened + 1)]), 1, line)
     } else if (kind === "same" && sequence > 0) {
-      this.#once(name, sequence, reply === null ? last : random.pick([last, line]))
+      this.#sendInSession(name, sequence, reply === null ? last : random.pick([last, line]))
     } else if (kind === "lower" && sequence > 1) {
-      this.#once(name, random.pick([1, sequence - 1]), line)
+      this.#sendInSession(name, random.pick([1, sequence - 1]), line)
     } else {
-      this.#once(name, sequence + random.pick(steps), line)
+      this.#sendInSession(name, sequence + random.pick(sequenceSteps), line)
     }
+
     this.#compare(name)
   }
 
@@ -78,35 +85,41 @@ export class ComparedMachine {
   #open(): void {
     const name = String(++this.#opened)
     this.#expect(open, "open", bulk(name))
+
     const [oldest = ""] = this.#sessions.keys()
-    if (this.#sessions.size === 1_000) this.#evicted = oldest
+    if (this.#sessions.size === maxSessions) this.#evicted = oldest
     this.#sessions.delete(this.#evicted)
-    this.#use(name, { sequence: 0, line: "", reply: null })
+    this.#markUsed(name, { sequence: 0, line: "", reply: null })
   }
 
   #openAndCompare(): void {
     this.#open()
     const kept = Object.keys(this.#machine.state.sessions)
     same(kept.length, this.#sessions.size, this.#scenario("the number of sessions"))
-    const extra = kept.filter((each) => !this.#sessions.has(each))
+    const extra = kept.filter((name) => !this.#sessions.has(name))
     same(extra, [], this.#scenario("the sessions that should have been evicted"))
     this.#compare(String(this.#opened))
   }
 
-  #once(name: string, sequence: number, line: string): void {
+  #sendInSession(name: string, sequence: number, line: string): void {
     const expect = (reply: RespValue) => {
-      this.#expect(once(name, sequence, line), `session ${name}, number ${sequence}: ${brief(line)}`, reply)
+      this.#expect(once(name, sequence, line), `session ${name}, number ${sequence}: ${abbreviate(line)}`, reply)
     }
+
     const known = this.#sessions.get(name)
     if (!known) return expect(error("NOSESSION"))
     if (sequence < known.sequence) return expect(error("ERR"))
+
     const isNew = sequence > known.sequence
-    const reply = (isNew ? null : known.reply) ?? this.#store.do(command(line))
+    const stored = isNew ? null : known.reply
+    const reply = stored ?? this.#store.do(command(line))
     expect(reply)
-    this.#use(name, isNew ? { sequence, line, reply: line === long ? null : reply } : known)
+
+    const replyToStore = line === longEcho ? null : reply
+    this.#markUsed(name, isNew ? { sequence, line, reply: replyToStore } : known)
   }
 
-  #use(name: string, known: Omit<Known, "used">): void {
+  #markUsed(name: string, known: Omit<ExpectedSession, "used">): void {
     this.#sessions.delete(name)
     this.#sessions.set(name, { ...known, used: this.#history.length })
   }
@@ -119,13 +132,16 @@ export class ComparedMachine {
   #compare(name: string): void {
     const { applied, opened, sessions } = this.#machine.state
     matches({ applied, opened }, { applied: this.#history.length, opened: this.#opened }, this.#scenario("the state"))
+
     const got = sessions[name]
     const known = this.#sessions.get(name)
     const scenario = this.#scenario(`session ${name} in the state`)
     if (!got || !known) return same(got !== undefined, known !== undefined, `${scenario}: whether it exists`)
+
     same(got.sequence, known.sequence, `${scenario}: its \`sequence\``)
     if (known.reply === null) same(got.reply, null, `${scenario}: its \`reply\``)
     else requireReply(got.reply ?? bulk("(no reply is stored)"), known.reply, `${scenario}: its \`reply\``)
+
     this.#lag ??= got.used === known.used ? 0 : 1
     const expected = `${known.used - this.#lag}, because entry ${known.used} was the last to use it`
     holds(got.used === known.used - this.#lag, `${scenario}: its \`used\``, expected, show(got.used))

@@ -4,40 +4,50 @@ import { command, once, open, plain, project } from "../project.ts"
 
 group("10a", "The machine, with sessions", () => {
   check("10a.14", [10], "SESSION OPEN and SESSION ONCE become `open` and `once`", () => {
-    const asks = (line: string, expected: Request) => {
+    const requireRequest = (line: string, expected: Request) => {
       matches(project.toRequest(command(line)), expected, line)
     }
-    asks("SESSION OPEN", open)
-    asks("session open", open)
-    asks("SESSION ONCE 7 12 SET k v", once("7", 12, "SET k v"))
-    asks("Session Once aB 12 incr n", once("aB", 12, "incr n"))
-    asks("SESSION ONCE 07 12 PING", once("07", 12, "PING"))
-    asks("SESSION ONCE 7 12 DEL a B c D e F", once("7", 12, "DEL a B c D e F"))
-    asks("SESSION ONCE  12 ", once("", 12, ""))
-    asks("SESSION ONCE 7 12 SESSION OPEN", once("7", 12, "SESSION OPEN"))
+
+    requireRequest("SESSION OPEN", open)
+    requireRequest("session open", open)
+    requireRequest("SESSION ONCE 7 12 SET k v", once("7", 12, "SET k v"))
+    requireRequest("Session Once aB 12 incr n", once("aB", 12, "incr n"))
+    requireRequest("SESSION ONCE 07 12 PING", once("07", 12, "PING"))
+    requireRequest("SESSION ONCE 7 12 DEL a B c D e F", once("7", 12, "DEL a B c D e F"))
+    requireRequest("SESSION ONCE  12 ", once("", 12, ""))
+    requireRequest("SESSION ONCE 7 12 SESSION OPEN", once("7", 12, "SESSION OPEN"))
+
     for (const number of [1, 10, 2 ** 32 + 1, 999_999_999_999_999]) {
-      asks(`SESSION ONCE 7 ${number} GET k`, once("7", number, "GET k"))
+      requireRequest(`SESSION ONCE 7 ${number} GET k`, once("7", number, "GET k"))
     }
     for (const line of ["SET SESSION OPEN", "GET k", "whatever", "SESSIONS OPEN", "OPEN", "ONCE 7 12 GET k"]) {
-      asks(line, plain(line))
+      requireRequest(line, plain(line))
     }
+
     const bytes = { name: "set", args: ["", "\u00ff\r\n", " a b "] }
     matches(project.toRequest(bytes), { type: "plain", command: bytes }, `the command ${show(bytes)}`)
+
     const wrapped = { name: "SESSION", args: ["ONCE", "7", "12", bytes.name, ...bytes.args] }
     matches(project.toRequest(wrapped), { ...once("7", 12, ""), command: bytes }, `the command ${show(wrapped)}`)
   })
 
   check("10a.15", [10], "any other SESSION command gets an error reply that shows the syntax", () => {
     const numbers = ["0", "-1", "1.5", "x", "", "1e3", "0x1", "12x", "x12", " 1", "1\n", String(1e15), "9".repeat(30)]
-    const lines = ["", " OPEN now", " OPENED", " CLOSE", " ONCE", " ONCE 7", " ONCE 7 12", " TWICE 7 12 GET k"]
+    const endings = ["", " OPEN now", " OPENED", " CLOSE", " ONCE", " ONCE 7", " ONCE 7 12", " TWICE 7 12 GET k"]
     const commands = [
-      ...lines.map((more) => command(`SESSION${more}`)),
+      ...endings.map((ending) => command(`SESSION${ending}`)),
       ...numbers.map((number) => ({ name: "session", args: ["ONCE", "7", number, "GET", "k"] })),
     ]
-    for (const each of commands) {
-      const reply = project.toRequest(each)
+
+    for (const invalid of commands) {
+      const reply = project.toRequest(invalid)
       const isRight = reply.type === "error" && /^ERR .*SESSION.*(OPEN|ONCE)/is.test(reply.value)
-      holds(isRight, show(each), "an error reply: ERR and the syntax, with SESSION OPEN or SESSION ONCE", show(reply))
+      holds(
+        isRight,
+        show(invalid),
+        "an error reply: ERR and the syntax, with SESSION OPEN or SESSION ONCE",
+        show(reply),
+      )
     }
   })
 })

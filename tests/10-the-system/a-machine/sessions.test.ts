@@ -1,3 +1,5 @@
+// The notation of the rows is explained in `tests/01-kv-server/machine-rows.ts`,
+// and that of requests such as `1.2 INCR n` in `../b-replica/rows.ts`.
 import { check, forSeeds, group, holds, matches, same, show } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { Request, RespValue } from "../../../projects/10-the-system/contract.ts"
@@ -9,49 +11,60 @@ import { rows } from "./rows.ts"
 import { bulk, integer, isError, Machine, ok, once, open, plain, project } from "../project.ts"
 
 /** A machine with one session, `1`. */
-function inSession(): Machine {
+function machineWithSession(): Machine {
   const machine = new Machine()
   machine.answers(open, bulk("1"), "the first session is opened")
   return machine
 }
 
 /** Fails unless the reply is `word` and a reason, the entry is counted, and nothing else has changed. */
-function refuses(machine: Machine, request: Json | Request, word: string, scenario: string): void {
+function requireRefusal(machine: Machine, request: Json | Request, word: string, scenario: string): void {
   const { store, sessions, opened, applied } = machine.state
   const reply = machine.do(request)
   const hasReason = reply.type === "error" && reply.value.trim() !== word
   holds(isError(reply, word) && hasReason, scenario, `an error reply: ${word} and the reason`, show(reply))
+
   same(machine.state.store, store, `${scenario}\nthe store afterwards`)
   same(machine.state.sessions, sessions, `${scenario}\nthe sessions afterwards`)
   same(machine.state.opened, opened, `${scenario}\n\`opened\` afterwards`)
   same(machine.state.applied, applied + 1, `${scenario}\n\`applied\` afterwards`)
 }
 
+/** Values that no field of a request may have. */
+const neverRight: readonly Json[] = [null, true, 0, -1, 1.5, [7], {}]
+
+/** Copies of `whole` in which `field` is missing, or has one of the values in `neverRight` and `alsoWrong`. */
+function withBadField(
+  whole: Readonly<Record<string, Json>>,
+  field: string,
+  ...alsoWrong: readonly Json[]
+): readonly Json[] {
+  const withoutField = Object.fromEntries(Object.entries(whole).filter(([name]) => name !== field))
+  const withWrongValue = [...neverRight, ...alsoWrong].map((value) => ({ ...whole, [field]: value }))
+  return [withoutField, ...withWrongValue]
+}
+
 /** Requests in which one field is missing or has the wrong type. */
 function brokenRequests(): readonly Json[] {
-  const neverRight: readonly Json[] = [null, true, 0, -1, 1.5, [7], {}]
-  const broken = (whole: Readonly<Record<string, Json>>, field: string, ...more: readonly Json[]): readonly Json[] => [
-    Object.fromEntries(Object.entries(whole).filter(([name]) => name !== field)),
-    ...[...neverRight, ...more].map((value) => ({ ...whole, [field]: value })),
-  ]
   const set = { name: "SET", args: ["k", "1"] }
   const words = neverRight.flatMap((word) => [
     ["k", word],
     [word, "1"],
   ])
   const commands = [
-    ...broken(set, "name", ["SET"]),
-    ...broken(set, "args", "k1", ...words),
+    ...withBadField(set, "name", ["SET"]),
+    ...withBadField(set, "args", "k1", ...words),
     "SET k 1",
     ["SET", "k", "1"],
   ]
+
   const asPlain = { type: "plain", command: set }
   const asOnce = { type: "once", session: "1", sequence: 1, command: set }
   return [
-    ...[asPlain, asOnce].flatMap((whole) => broken(whole, "command", ...commands)),
-    ...broken(asOnce, "type", "twice", "ONCE", ["once"]),
-    ...broken(asOnce, "session", 1, ["1"]),
-    ...broken(asOnce, "sequence", "1", [1]),
+    ...[asPlain, asOnce].flatMap((whole) => withBadField(whole, "command", ...commands)),
+    ...withBadField(asOnce, "type", "twice", "ONCE", ["once"]),
+    ...withBadField(asOnce, "session", 1, ["1"]),
+    ...withBadField(asOnce, "sequence", "1", [1]),
   ]
 }
 
@@ -75,12 +88,13 @@ group("10a", "The machine, with sessions", () => {
       machine.answers(open, bulk(name), `session ${name} is opened`)
       machine.do(plain("SET k v"))
     }
+
     same(machine.state.opened, 3, "the value of `opened` after three sessions are opened")
     same(Object.keys(machine.state.sessions).toSorted(), ["1", "2", "3"], "three sessions were opened: their names")
   })
 
   check("10a.3", [3], "in a session, a command with a new number is executed", () => {
-    const machine = inSession()
+    const machine = machineWithSession()
     machine.answers(once("1", 1, "SET k v"), ok, "session 1, number 1: SET k v")
     machine.answers(once("1", 2, "GET k"), bulk("v"), "then number 2: GET k")
     machine.answers(once("1", 7, "INCR n"), integer(1), "then number 7: INCR n; numbers may be skipped")
@@ -112,46 +126,47 @@ group("10a", "The machine, with sessions", () => {
   `)
 
   check("10a.24", [1, 3, 4], "any words reach the store unchanged, and any reply comes back unchanged", () => {
-    const machine = inSession()
+    const machine = machineWithSession()
     let sequence = 0
     for (const word of ["", " ", "0", "null", "a B\r\n\u00ff\u0000"]) {
       const cases = [
-        [["set", word, word], ok],
-        [["Get", word], bulk(word)],
-        [["EXISTS", ...Array<string>(200).fill(word)], integer(200)],
-        [["ECHO", word], bulk(word)],
-      ] as const
-      for (const [[name, ...args], reply] of cases) {
+        { name: "set", args: [word, word], reply: ok },
+        { name: "Get", args: [word], reply: bulk(word) },
+        { name: "EXISTS", args: Array<string>(200).fill(word), reply: integer(200) },
+        { name: "ECHO", args: [word], reply: bulk(word) },
+      ]
+      for (const { name, args, reply } of cases) {
         const command = { name, args }
         machine.answers({ type: "plain", command }, reply, `the plain command ${show(command)}`)
-        const request = { ...once("1", ++sequence, ""), command }
+
+        sequence++
+        const request = { ...once("1", sequence, ""), command }
         machine.answers(request, reply, `in a session, ${show(command)}`)
         machine.answers(once("1", sequence, "ECHO other"), reply, `${show(command)}; ECHO other, with the same number`)
       }
     }
+
     for (const request of [plain(""), once("1", sequence + 1, "")]) {
       requireReply(machine.do(request), error("ERR unknown command"), show(request))
     }
   })
 
   check("10a.26", [1, 3], "a command reaches project 1's `apply` unchanged, whatever bytes it contains", () => {
-    const machine = inSession()
+    const machine = machineWithSession()
     let sequence = 0
-    const ways = [
-      (name: string, ...args: string[]): Request => ({ type: "plain", command: { name, args } }),
-      (name: string, ...args: string[]): Request => ({
-        type: "once",
-        session: "1",
-        sequence: ++sequence,
-        command: { name, args },
-      }),
-    ]
-    for (const [i, request] of ways.entries()) {
+    const plainRequest = (name: string, ...args: string[]): Request => ({ type: "plain", command: { name, args } })
+    const sessionRequest = (name: string, ...args: string[]): Request => {
+      sequence++
+      return { type: "once", session: "1", sequence, command: { name, args } }
+    }
+
+    for (const [i, request] of [plainRequest, sessionRequest].entries()) {
       const key = ` Key ${i}`
       const value = " Value\xff "
       machine.answers(request("set", key, value), ok, `set ${show(key)} ${show(value)}`)
       machine.answers(request("Get", key), bulk(value), `Get ${show(key)}`)
       matches(machine.do(request(" GET", key)), { type: "error" }, "a command whose name starts with a space")
+
       // In upper case, these bytes turn into characters that `encode` refuses.
       const reply = machine.do(request("\xff\xb5"))
       holds(
@@ -164,41 +179,54 @@ group("10a", "The machine, with sessions", () => {
   })
 
   check("10a.19", [5], "a command with a lower number changes nothing, and is not a use of its session", () => {
-    const machine = inSession()
+    const machine = machineWithSession()
     machine.do(once("1", 10, "INCR n"))
-    refuses(machine, once("1", 9, "INCR n"), "ERR", "session 1, number 10: INCR n; then number 9")
+    requireRefusal(machine, once("1", 9, "INCR n"), "ERR", "session 1, number 10: INCR n; then number 9")
   })
 
   check("10a.8", [6], "a command in an unknown session is rejected", () => {
-    const machine = inSession()
+    const machine = machineWithSession()
     for (const name of ["2", "0", "", "01", "x"]) {
-      refuses(machine, once(name, 1, "INCR n"), "NOSESSION", `session 1 is open; a command in session ${show(name)}`)
+      requireRefusal(
+        machine,
+        once(name, 1, "INCR n"),
+        "NOSESSION",
+        `session 1 is open; a command in session ${show(name)}`,
+      )
     }
     machine.answers(plain("GET n"), { type: "null" }, "GET n")
   })
 
   check("10a.40", [6], "a client cannot use `constructor` or `__proto__`, which every object has, as a session", () => {
-    const machine = inSession()
+    const machine = machineWithSession()
     for (const name of ["constructor", "__proto__", "toString"]) {
       const trap = `\`sessions[${show(name)}]\` finds an inherited property; \`Object.hasOwn\` does not`
-      refuses(machine, once(name, 1, "INCR n"), "NOSESSION", `a client names the session ${show(name)}\n(${trap})`)
+      requireRefusal(
+        machine,
+        once(name, 1, "INCR n"),
+        "NOSESSION",
+        `a client names the session ${show(name)}\n(${trap})`,
+      )
     }
     machine.answers(plain("GET n"), { type: "null" }, "GET n")
   })
 
   check("10a.10", [7], "with too many sessions, the least recently used one is evicted", { timeFactor: 5 }, () => {
-    const most = project.maxSessions
-    same(most, 1000, "maxSessions")
+    const { maxSessions } = project
+    same(maxSessions, 1000, "maxSessions")
+
     const machine = new Machine()
-    for (let i = 0; i < most; i++) machine.do(open)
+    for (let i = 0; i < maxSessions; i++) machine.do(open)
     machine.do(once("1", 1, "INCR n")) // so that session 2 is the least recently used
-    machine.answers(open, bulk(String(most + 1)), "1,000 sessions exist; session 1 is used; another is opened")
-    same(Object.keys(machine.state.sessions).length, most, "the number of stored sessions")
-    refuses(machine, once("2", 1, "INCR n"), "NOSESSION", "a command in session 2, the least recently used")
+
+    machine.answers(open, bulk(String(maxSessions + 1)), "1,000 sessions exist; session 1 is used; another is opened")
+    same(Object.keys(machine.state.sessions).length, maxSessions, "the number of stored sessions")
+    requireRefusal(machine, once("2", 1, "INCR n"), "NOSESSION", "a command in session 2, the least recently used")
     machine.answers(once("1", 1, "INCR n"), integer(1), "session 1 still exists, with its last reply")
     machine.answers(once("3", 1, "INCR n"), integer(2), "session 3 still exists as well")
-    machine.answers(open, bulk(String(most + 2)), "one more session is opened")
-    refuses(machine, once("4", 1, "INCR n"), "NOSESSION", "after that, a command in session 4")
+
+    machine.answers(open, bulk(String(maxSessions + 2)), "one more session is opened")
+    requireRefusal(machine, once("4", 1, "INCR n"), "NOSESSION", "after that, a command in session 4")
     machine.answers(once("1", 1, "INCR n"), integer(1), "session 1 still exists")
   })
 
@@ -207,15 +235,19 @@ group("10a", "The machine, with sessions", () => {
     for (const request of [open, open, once("1", 1, "INCR n"), once("2", 1, "INCR n")]) machine.do(request)
     const scenario = "sessions 1 and 2 are used in turn; then session 1 again, with the same number"
     machine.answers(once("1", 1, "INCR n"), integer(1), scenario)
-    const [one = 0, two = 0] = ["1", "2"].map((name) => machine.state.sessions[name]?.used)
-    holds(one > two, scenario, "a larger `used` in session 1 than in session 2", `${one} and ${two}`)
+
+    const first = machine.state.sessions["1"]?.used ?? 0
+    const second = machine.state.sessions["2"]?.used ?? 0
+    holds(first > second, scenario, "a larger `used` in session 1 than in session 2", `${first} and ${second}`)
   })
 
   check("10a.25", [2, 7, 9], "a session is not evicted by age alone, and the counters have no limit", () => {
-    const machine = inSession()
+    const machine = machineWithSession()
     machine.do(once("1", 1, "INCR n"))
+
     const many = 2 ** 32
     machine.state = { ...machine.state, applied: 2 * many, opened: many }
+
     const scenario = `session 1 was last used by entry 2; now \`applied\` is ${2 * many} and \`opened\` is ${many}`
     machine.answers(open, bulk(String(many + 1)), `${scenario}; a second session is opened`)
     machine.answers(once("1", 1, "INCR n"), integer(1), `${scenario}; session 1 repeats its command`)
@@ -223,10 +255,10 @@ group("10a", "The machine, with sessions", () => {
   })
 
   check("10a.11", [8], "an entry that is not a request gets an error reply and changes nothing", () => {
-    const machine = inSession()
+    const machine = machineWithSession()
     machine.do(plain("SET k v"))
     for (const json of [null, "SET k 1", "open", 7, true, [], ["SET", "k", "1"], {}, ...brokenRequests()]) {
-      refuses(machine, json, "ERR", `an entry with the command ${show(json)}`)
+      requireRefusal(machine, json, "ERR", `an entry with the command ${show(json)}`)
     }
     machine.answers(plain("GET k"), bulk("v"), "GET k afterwards")
   })
@@ -236,29 +268,35 @@ group("10a", "The machine, with sessions", () => {
     const requests = Array.from({ length: 300 }, (_, i): Request => {
       const line = lines[i % lines.length] ?? ""
       if (i % 11 === 0) return open
-      return i % 3 === 0 ? plain(line) : once(String(1 + (i % 9)), 1 + (i >> 3), line)
+      if (i % 3 === 0) return plain(line)
+
+      const session = String(1 + (i % 9))
+      const sequence = 1 + Math.floor(i / 8)
+      return once(session, sequence, line)
     })
+
     const one = new Machine()
     const other = new Machine()
     for (const [i, request] of requests.entries()) {
-      const replies: readonly RespValue[] = [one.do(request), other.do(request)]
-      same(replies[0], replies[1], `the same ${i + 1} requests on two machines: the last reply from each`)
+      const reply: RespValue = one.do(request)
+      same(reply, other.do(request), `the same ${i + 1} requests on two machines: the last reply from each`)
     }
-    const texts = [one, other].map(({ state }) => JSON.stringify(state))
-    holds(texts[0] === texts[1], "300 requests on two machines", "identical states", "different states")
-    same(JSON.parse(texts[0] ?? ""), one.state, "the state after a round trip through JSON")
+
+    const json = JSON.stringify(one.state)
+    holds(json === JSON.stringify(other.state), "300 requests on two machines", "identical states", "different states")
+    same(JSON.parse(json), one.state, "the state after a round trip through JSON")
   })
 
   check("10a.13", [9], "`applied` counts every entry", () => {
-    countsEach([plain("SET k v"), plain("GET k"), plain("GET k"), plain("NOPE")])
+    requireEachCounted([plain("SET k v"), plain("GET k"), plain("GET k"), plain("NOPE")])
   })
 
   check("10a.41", [4, 6, 9], "`applied` also counts the entries of sessions, whatever their result", () => {
     const repeated = once("1", 1, "INCR n")
-    countsEach([plain("GET k"), open, repeated, repeated, once("9", 1, "GET k"), plain("NOPE")])
+    requireEachCounted([plain("GET k"), open, repeated, repeated, once("9", 1, "GET k"), plain("NOPE")])
   })
 
-  function countsEach(requests: readonly Request[]): void {
+  function requireEachCounted(requests: readonly Request[]): void {
     const machine = new Machine()
     for (const [i, request] of requests.entries()) {
       machine.do(request)
@@ -271,36 +309,52 @@ group("10a", "The machine, with sessions", () => {
     const x = "x".repeat(750)
     const y = "y".repeat(750)
     const keys = Array.from({ length: 150 }, (_, i) => String(1e9 + i))
-    const cases: readonly (readonly [what: string, before: readonly string[], read: string, reply: RespValue])[] = [
-      ["GET of 1,500 bytes", [`SET k ${x}${y}`], "GET k", bulk(x + y)],
-      ["ECHO of 1,500 bytes", [], `ECHO ${x}${y}`, bulk(x + y)],
-      ["KEYS * with two keys of 750 bytes", [`SET ${x} 1`, `SET ${y} 1`], "KEYS *", array(bulk(x), bulk(y))],
-      ["KEYS * with 150 keys of 10 bytes", keys.map((key) => `SET ${key} 1`), "KEYS *", array(...keys.map(bulk))],
+    const cases = [
+      { what: "GET of 1,500 bytes", before: [`SET k ${x}${y}`], read: "GET k", reply: bulk(x + y) },
+      { what: "ECHO of 1,500 bytes", before: [], read: `ECHO ${x}${y}`, reply: bulk(x + y) },
+      {
+        what: "KEYS * with two keys of 750 bytes",
+        before: [`SET ${x} 1`, `SET ${y} 1`],
+        read: "KEYS *",
+        reply: array(bulk(x), bulk(y)),
+      },
+      {
+        what: "KEYS * with 150 keys of 10 bytes",
+        before: keys.map((key) => `SET ${key} 1`),
+        read: "KEYS *",
+        reply: array(...keys.map(bulk)),
+      },
     ]
-    for (const [what, before, read, reply] of cases) {
-      const machine = inSession()
+
+    for (const { what, before, read, reply } of cases) {
+      const machine = machineWithSession()
       for (const line of before) machine.do(plain(line))
       machine.do(once("1", 1, "EXISTS n"))
+
       for (const scenario of [`session 1, number 2: ${what}`, `session 1, number 2, twice: ${what}`]) {
         machine.answers(once("1", 2, read), reply, scenario)
         requireNotStored(machine, scenario)
         matches(machine.state.sessions["1"], { sequence: 2, reply: null }, `${scenario}\nsession 1 in the state`)
       }
+
       machine.do(once("1", 3, "INCR n"))
       machine.answers(once("1", 3, "INCR n"), integer(1), `${what}; then INCR n, twice with the same number`)
     }
-    const machine = inSession()
+
+    const machine = machineWithSession()
     machine.do(once("1", 1, x + y))
     requireNotStored(machine, "in a session, an unknown command with a name of 1,500 bytes")
   })
 
   check("10a.20", [45], "a command that is rerun sees the current store, and does not change it", () => {
-    const machine = inSession()
+    const machine = machineWithSession()
     const x = "x".repeat(1_500)
     const y = "y".repeat(1_500)
     for (const request of [plain(`SET k ${x}`), once("1", 1, "GET k"), plain(`SET k ${y}`)]) machine.do(request)
+
     const scenario = "session 1, number 1: GET k, with a long reply; another client sets k; number 1 again"
     machine.answers(once("1", 1, "GET k"), bulk(y), scenario)
+
     const { state } = machine
     for (const write of ["DEL k", "SET k v", "INCR n", "INCRBY n 2", `CAS k ${y} v`]) {
       machine.state = state
@@ -310,7 +364,7 @@ group("10a", "The machine, with sessions", () => {
   })
 
   check("10a.21", [4, 45], "a reply of 700 bytes is still stored", () => {
-    const machine = inSession()
+    const machine = machineWithSession()
     const value = "v".repeat(700)
     for (const request of [plain(`SET k ${value}`), once("1", 1, "GET k"), plain("DEL k")]) machine.do(request)
     machine.answers(once("1", 1, "GET k"), bulk(value), "number 1: GET k, with 700 bytes; DEL k; number 1 again")

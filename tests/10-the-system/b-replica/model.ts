@@ -25,6 +25,7 @@ export class ModelledReplica {
     const handled = sampled.handle(addresses, this.replica, input)
     const { replica, outputs } = handled
     this.replica = replica
+
     const scenario = `${formatNode(before)}\n${formatInput(input)}`
     requireSave(before, handled, scenario)
     if (input.type === "giveUp") {
@@ -34,53 +35,67 @@ export class ModelledReplica {
     } else {
       requireStep(before, input, handled, scenario)
     }
-    const due = [...this.#take(input, before), ...this.#apply(before, replica.node)]
+
+    const due = [...this.#immediateReplies(input, before), ...this.#apply(before, replica.node)]
     same(repliesIn(outputs), due.map(formatReply).toSorted(), `${scenario}\nthe replies`)
     same(replica.service.machine, this.#machine.state, `${scenario}\nthe machine, after all the committed entries`)
+
     const waiting = replica.service.waiting.map(({ proposal }) => proposal)
     same(waiting.toSorted(), [...this.#waiting.keys()].toSorted(), `${scenario}\nthe clients that are still waiting`)
     return outputs
   }
 
   /** Returns the reply that a client's input gets at once, if any. */
-  #take(input: Input<string>, node: RaftNode): readonly Due[] {
-    if (input.type === "giveUp") return this.#waiting.delete(input.client) ? [failed(input.client, "UNKNOWN why")] : []
+  #immediateReplies(input: Input<string>, node: RaftNode): readonly DueReply[] {
+    if (input.type === "giveUp") {
+      const wasWaiting = this.#waiting.delete(input.client)
+      return wasWaiting ? [errorReply(input.client, "UNKNOWN why")] : []
+    }
     if (input.type !== "request") return []
+
     if (node.role === "leader") {
       this.#waiting.set(input.client, { index: endOf(node.log) + 1, term: node.currentTerm })
       return []
     }
+
     const to = addresses[node.leader ?? ""]?.client
-    return [failed(input.client, to ? `MOVED 0 ${to.host}:${to.port}` : "CLUSTERDOWN why")]
+    return [errorReply(input.client, to ? `MOVED 0 ${to.host}:${to.port}` : "CLUSTERDOWN why")]
   }
 
   /** Returns the replies that the newly applied entries decide (project 6, rules 13 and 15). */
-  #apply(before: RaftNode, after: RaftNode): readonly Due[] {
-    const due: Due[] = []
-    for (const [i, { term, command }] of after.log.entries.slice(before.lastApplied, after.lastApplied).entries()) {
+  #apply(before: RaftNode, after: RaftNode): readonly DueReply[] {
+    const due: DueReply[] = []
+    const applied = after.log.entries.slice(before.lastApplied, after.lastApplied)
+    for (const [i, { term, command }] of applied.entries()) {
       const index = before.lastApplied + 1 + i
       const result = command === null ? null : this.#machine.do(command)
-      for (const [client, its] of this.#waiting) {
-        if (its.index > index && its.term >= term) continue
+
+      for (const [client, awaited] of this.#waiting) {
+        const mayStillCommit = awaited.index > index && awaited.term >= term
+        if (mayStillCommit) continue
+
         this.#waiting.delete(client)
-        due.push(result && its.term === term ? { client, reply: result } : failed(client, "TRYAGAIN why"))
+        due.push(result && awaited.term === term ? { client, reply: result } : errorReply(client, "TRYAGAIN why"))
       }
     }
     return due
   }
 }
 
-interface Due {
+interface DueReply {
   readonly client: string
   readonly reply: RespValue
 }
 
-const failed = (client: string, value: string): Due => ({ client, reply: { type: "error", value } })
+const errorReply = (client: string, value: string): DueReply => ({ client, reply: { type: "error", value } })
 
 export const repliesIn = (outputs: readonly Output<string>[]): readonly string[] =>
-  outputs.flatMap((output) => (output.type === "reply" ? [formatReply(output)] : [])).toSorted()
+  outputs
+    .filter((output) => output.type === "reply")
+    .map(formatReply)
+    .toSorted()
 
-/** Project 6 may keep the waiting clients in any order. */
+/** Returns a replica's service with its waiting clients sorted, because project 6 may keep them in any order. */
 export const serviceOf = ({ service }: Replica<string>): Replica<string>["service"] => ({
   ...service,
   waiting: service.waiting.toSorted((a, b) => a.index - b.index || a.term - b.term),
@@ -91,15 +106,22 @@ export function formatInput(input: Input<string>): string {
   return input.type === "request" ? `client ${input.client} sends ${JSON.stringify(input.request)}` : formatEvent(input)
 }
 
-/** Rules 19 and 47. */
+/**
+ * Requires one save, as the first output, if the persistent state has changed, and otherwise none (rules 19 and 47).
+ */
 export function requireSave(before: RaftNode, { replica, outputs }: Handled<string>, scenario: string): void {
   const after = replica.node
-  const isNew =
+  const hasChanged =
     before.currentTerm !== after.currentTerm || before.votedFor !== after.votedFor || before.log !== after.log
+
   const label = `${scenario}\noutputs: ${outputs.map(({ type }) => type).join(", ")}`
   const saves = outputs.filter(({ type }) => type === "save").length
-  same(saves, isNew ? 1 : 0, `${label}\nthe number of saves; the term, vote or log has ${isNew ? "" : "not "}changed`)
-  if (isNew) {
+  same(
+    saves,
+    hasChanged ? 1 : 0,
+    `${label}\nthe number of saves; the term, vote or log has ${hasChanged ? "" : "not "}changed`,
+  )
+  if (hasChanged) {
     matches(outputs[0], { type: "save", before: exactly(before), after: exactly(after) }, `${label}\nthe first output`)
   }
 }
@@ -120,11 +142,12 @@ function requireStep(
         : { type: "refused", leader: before.leader },
     )
   }
-  const isBroken = (node: RaftNode) => brokenRule(figure2, node, event, after, effects)
-  let broken = isBroken(before)
+
+  const brokenRuleFrom = (node: RaftNode) => brokenRule(figure2, node, event, after, effects)
+  let broken = brokenRuleFrom(before)
   // Rule 50 is optional, so a refusal may reach `step` with either matchIndex.
   if (broken !== null && event.type === "AppendEntriesResponse" && !event.success) {
-    broken = isBroken({ ...before, matchIndex: { ...before.matchIndex, [event.from]: 0 } })
+    broken = brokenRuleFrom({ ...before, matchIndex: { ...before.matchIndex, [event.from]: 0 } })
   }
   if (broken !== null) {
     holds(false, scenario, `the node and outputs of one step, in which ${broken}`, show({ node: after, outputs }))

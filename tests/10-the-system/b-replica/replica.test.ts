@@ -1,3 +1,4 @@
+// The notation of the rows and inputs is explained in `./rows.ts`.
 import { check, exactly, group, matches, same, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Input, Output, Replica, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
@@ -8,10 +9,11 @@ import { inputOf, jsonOf, replicaRows } from "./rows.ts"
 import { addresses, type Machine, integer, plain, project } from "../project.ts"
 
 /** The servers that are sent at least one entry. */
-const getEntries = (outputs: readonly Output<unknown>[]): readonly string[] =>
-  [
-    ...new Set(sentOf(outputs, "AppendEntries").flatMap(({ to, entries }) => (entries.length > 0 ? [to] : []))),
-  ].toSorted()
+function receiversOfEntries(outputs: readonly Output<unknown>[]): readonly string[] {
+  const withEntries = sentOf(outputs, "AppendEntries").filter(({ entries }) => entries.length > 0)
+  const receivers = new Set(withEntries.map(({ to }) => to))
+  return [...receivers].toSorted()
+}
 
 /** A server under test, and the replies it has sent. */
 class Server {
@@ -36,6 +38,7 @@ class Server {
       first && inputs.length === 1
         ? project.handle(addresses, this.#replica, first)
         : project.handleAll(addresses, this.#replica, inputs)
+
     this.#replica = replica
     for (const output of outputs) if (output.type === "reply") this.replies.push(output)
     return outputs
@@ -52,6 +55,22 @@ class Server {
 }
 
 const repliesOf = (server: Server) => server.replies.map(({ client, reply }) => `${client}: ${show(reply)}`)
+
+/** Gives n1 some requests and 20 heartbeats, and delivers the messages between n1 and n2. n3 is down. */
+function replicate(n1: Server, n2: Server, requests: number): void {
+  for (let i = 0; i < requests; i++) n1.ask("a", plain("INCR n"))
+
+  for (let beat = 0; beat < 20; beat++) {
+    let messages = sent(n1.handle({ type: "heartbeatTimeout" }))
+    for (let round = 0; round < 20; round++) {
+      const arriving = messages.filter(({ to }) => to !== "n3")
+      messages = arriving.flatMap((message) => {
+        const receiver = message.to === "n1" ? n1 : n2
+        return sent(receiver.handle(message))
+      })
+    }
+  }
+}
 
 group("10b", "The replica", () => {
   check("10b.1", [11], "a replica starts with the given node, nothing applied, and no waiting clients", () => {
@@ -151,6 +170,7 @@ group("10b", "The replica", () => {
     const request = { type: "request", client: "a", request: plain("GET k") } as const
     const other = { ...away, client: { host: "another-server", port: 99 } }
     const cluster = { n33: other, N3: other, n: other, ...addresses, n3: away, an3: other }
+
     const { outputs } = project.handle(cluster, replica, request)
     const reply = { type: "error", value: "MOVED 0 [2001:db8::7]:99" }
     matches(
@@ -158,19 +178,19 @@ group("10b", "The replica", () => {
       [{ type: "reply", client: "a", reply }],
       "n3 is at 2001:db8::7, port 99; others have similar names",
     )
-    for (const [host, where] of [
-      ["db-3.example", "db-3.example:99"],
-      ["localhost", "localhost:99"],
-      ["::ffff:10.0.0.3", "[::ffff:10.0.0.3]:99"],
-      ["FE80::A%eth0", "[FE80::A%eth0]:99"],
-      ["::1", "[::1]:99"],
-      ["fe80:0:0:0:0:0:0:7", "[fe80:0:0:0:0:0:0:7]:99"],
-    ] as const) {
-      const { outputs } = project.handle(
-        { ...addresses, n2: away, n3: { ...away, client: { host, port: 99 } } },
-        replica,
-        request,
-      )
+
+    const cases = [
+      { host: "db-3.example", where: "db-3.example:99" },
+      { host: "localhost", where: "localhost:99" },
+      { host: "::ffff:10.0.0.3", where: "[::ffff:10.0.0.3]:99" },
+      { host: "FE80::A%eth0", where: "[FE80::A%eth0]:99" },
+      { host: "::1", where: "[::1]:99" },
+      { host: "fe80:0:0:0:0:0:0:7", where: "[fe80:0:0:0:0:0:0:7]:99" },
+    ] as const
+
+    for (const { host, where } of cases) {
+      const cluster = { ...addresses, n2: away, n3: { ...away, client: { host, port: 99 } } }
+      const { outputs } = project.handle(cluster, replica, request)
       matches(outputs, [{ reply: { value: `MOVED 0 ${where}` } }], `n3 is at ${host}; n2 and n3 both use port 99`)
     }
   })
@@ -178,18 +198,21 @@ group("10b", "The replica", () => {
   check("10b.20", [13, 17], "a client may be any value, and only the same value is the same client", () => {
     const clients: readonly unknown[] = [0, "0", "", false, { id: 1 }, { id: 1 }]
     const requests = clients.map((client) => ({ type: "request", client, request: plain("INCR n") }) as const)
-    for (const [gone, client] of clients.entries()) {
+
+    for (const [quitter, client] of clients.entries()) {
       let replica = project.startReplica<unknown>(leader("n1"))
       const replies: string[] = []
-      for (const input of [...requests, { type: "giveUp", client } as const, accepted("n2", "n1", 1, clients.length)]) {
+      const inputs = [...requests, { type: "giveUp", client } as const, accepted("n2", "n1", 1, clients.length)]
+      for (const input of inputs) {
         const handled = project.handle(addresses, replica, input)
         replica = handled.replica
-        for (const each of handled.outputs) {
-          if (each.type === "reply") replies.push(`${clients.indexOf(each.client) + 1}: ${each.reply.type}`)
+        for (const output of handled.outputs) {
+          if (output.type === "reply") replies.push(`${clients.indexOf(output.client) + 1}: ${output.reply.type}`)
         }
       }
-      const expected = clients.map((_, i) => `${i + 1}: ${i === gone ? "error" : "integer"}`)
-      const scenario = `the clients ${show(clients)} each send INCR n; number ${gone + 1} gives up; all is committed`
+
+      const expected = clients.map((_, i) => `${i + 1}: ${i === quitter ? "error" : "integer"}`)
+      const scenario = `the clients ${show(clients)} each send INCR n; number ${quitter + 1} gives up; all is committed`
       same(replies.toSorted(), expected, `${scenario}: the replies, by the client's number`)
     }
   })
@@ -199,9 +222,11 @@ group("10b", "The replica", () => {
     const entries = Array.from({ length: count - 1 }, () => ({ term: 1, command: jsonOf(plain("INCR n")) }))
     const waiting = entries.map((_, i) => ({ index: i + 1, term: 1, proposal: i + 1 }))
     const start = project.startReplica<number>(leader("n1", { log: { ...logOf(), entries } }))
+
     const request = { type: "request", client: count, request: plain("INCR n") } as const
     const { replica } = project.handle(addresses, { ...start, service: { ...start.service, waiting } }, request)
     const { outputs } = project.handle(addresses, replica, accepted("n2", "n1", 1, count))
+
     const replies = outputs.filter((output) => output.type === "reply")
     const scenario = `${count} clients are waiting for INCR n, and one message commits all their entries`
     same(replies.length, count, `${scenario}: the number of replies`)
@@ -213,9 +238,11 @@ group("10b", "The replica", () => {
   check("10b.12", [18], "followers apply the same entries and do not reply to clients", () => {
     const n1 = new Server(leader("n1"))
     const n2 = new Server(server("n2", { currentTerm: 1, leader: "n1" }))
-    for (const [i, request] of ["INCR n", "INCR n", "NOPE", "SET k v"].map(plain).entries()) n1.ask(String(i), request)
+    const lines = ["INCR n", "INCR n", "NOPE", "SET k v"]
+    for (const [i, line] of lines.entries()) n1.ask(String(i), plain(line))
     n1.handle(accepted("n3", "n1", 1, 4))
     n2.handle(appendEntries(n1.node, "n2", 0))
+
     same(n2.machine, n1.machine, "n2's machine after n1 commits and sends two INCRs, an unknown command and a SET")
     same(n2.machine.applied, 4, "how many entries n2 has applied")
     same(repliesOf(n2), [], "n2's replies")
@@ -226,19 +253,19 @@ group("10b", "The replica", () => {
     const ask = (client: string): Input<string> => ({ type: "request", client, request: plain(`SET k ${client}`) })
     const inputs = [accepted("n2", "n1", 1, 0), ask("a"), ask("b"), { type: "heartbeatTimeout" } as const, ask("c")]
     const { replica, outputs } = project.handleAll(addresses, start, inputs)
+
     const scenario = "n1 leads; SET k a, SET k b and SET k c arrive together"
     const saves = outputs.filter(({ type }) => type === "save")
     same(saves.length, 1, `${scenario}: the number of saves`)
     matches(outputs[0], { type: "save", before: start.node, after: replica.node }, `${scenario}: the first output`)
+
     let alone = start
     for (const input of inputs) alone = project.handle(addresses, alone, input).replica
     same(replica.node.log, alone.node.log, `${scenario}: the log, compared with handling them one by one`)
     same(serviceOf(replica), serviceOf(alone), `${scenario}: the waiting clients`)
-    same(
-      project.handleAll(addresses, replica, [accepted("n2", "n1", 1, 0)]).outputs.length,
-      0,
-      "a stale reply arrives: the outputs",
-    )
+
+    const afterStaleReply = project.handleAll(addresses, replica, [accepted("n2", "n1", 1, 0)])
+    same(afterStaleReply.outputs.length, 0, "a stale reply arrives: the outputs")
   })
 
   check("10b.22", [47], "a long batch loses no request, and its entries are sent at once", () => {
@@ -246,46 +273,44 @@ group("10b", "The replica", () => {
       { length: 300 },
       (_, client) => ({ type: "request", client, request: plain("INCR n") }) as const,
     )
+
     const alone = project.handleAll(addresses, project.startReplica<number>(leader("n1", { voters: ["n1"] })), inputs)
     const saves = alone.outputs.filter(({ type }) => type === "save").length
     same(saves, 1, "300 INCRs arrive together: the number of saves")
+
     const replies = alone.outputs.filter((output) => output.type === "reply")
     const expected = inputs.map(({ client }) => ({ client, reply: integer(client + 1) }))
     matches(replies, expected, "300 INCRs arrive together at the leader of a single-server cluster: the replies")
-    const { outputs } = project.handleAll(addresses, project.startReplica<number>(leader("n1")), inputs.slice(0, 3))
+
+    const idleLeader = () => project.startReplica<number>(leader("n1"))
+    const { outputs } = project.handleAll(addresses, idleLeader(), inputs.slice(0, 3))
     const one = { type: "request", client: 0, request: plain("INCR n") } as const
-    // Project 5 may keep new entries for the next heartbeat.
-    const told = getEntries(project.handle(addresses, project.startReplica<number>(leader("n1")), one).outputs)
-    same(getEntries(outputs), told, "three INCRs arrive together at an idle leader: the servers that get entries")
+    // Project 5 may keep new entries for the next heartbeat, so a single request shows what to expect.
+    const receivers = receiversOfEntries(project.handle(addresses, idleLeader(), one).outputs)
+    same(
+      receiversOfEntries(outputs),
+      receivers,
+      "three INCRs arrive together at an idle leader: the servers that get entries",
+    )
   })
 
   check("10b.18", [50], "a follower that comes back with less than it acknowledged gets the entries again", () => {
     const n1 = new Server(serverOf("leader, log 5 5 5, commitIndex 3, matchIndex n2=3 n3=3"))
-    const goesBack = sentOf(n1.take(["success false"]), "AppendEntries", "n2").some(
-      ({ prevLogIndex }) => prevLogIndex < 3,
-    )
+    const retries = sentOf(n1.take(["success false"]), "AppendEntries", "n2")
+    const goesBack = retries.some(({ prevLogIndex }) => prevLogIndex < 3)
     const isBack = goesBack || (n1.node.nextIndex.n2 ?? 0) <= 3
     same(
       isBack,
       true,
       "n2 has acknowledged 3 entries, and then refuses a heartbeat: whether the leader goes back at once",
     )
+
     for (const more of [0, 3]) {
       const n1 = new Server(leader("n1"))
-      const exchange = (n2: Server, requests: number): void => {
-        for (let i = 0; i < requests; i++) n1.ask("a", plain("INCR n"))
-        for (let beat = 0; beat < 20; beat++) {
-          let messages = sent(n1.handle({ type: "heartbeatTimeout" }))
-          for (let round = 0; round < 20; round++) {
-            messages = messages.flatMap((each) =>
-              each.to === "n3" ? [] : sent((each.to === "n1" ? n1 : n2).handle(each)),
-            )
-          }
-        }
-      }
-      exchange(new Server(server("n2")), 5)
+      replicate(n1, new Server(server("n2")), 5)
       const n2 = new Server(server("n2"))
-      exchange(n2, more)
+      replicate(n1, n2, more)
+
       const scenario = `n2 acknowledges 5 entries and then loses its log; ${more} more requests and 20 heartbeats follow`
       same(n2.node.log.entries.length, 5 + more, `${scenario}: the length of n2's log`)
     }
@@ -300,14 +325,16 @@ group("10b", "The replica", () => {
       ["RequestVote to n2", "RequestVote to n3"],
       "the messages sent on an election timeout",
     )
+
     const voter = new Server(server("n2"))
     const vote = voter.handle(requestVote("n1", "n2", 1)).map(({ type }) => type)
     same([...new Set(vote)].toSorted(), ["resetElectionTimer", "save", "send"], "a vote is granted: the outputs")
+
     const request = { type: "request", client: "a", request: plain("INCR n") } as const
     const lead = project.handle(addresses, project.startReplica<string>(leader("n1")), request)
     // Project 5 may keep a new entry for the next heartbeat.
     if (lead.replica.node.nextIndex["n2"] === 2) {
-      same(getEntries(lead.outputs), ["n2", "n3"], "Raft sends a new request at once: the servers that get it")
+      same(receiversOfEntries(lead.outputs), ["n2", "n3"], "Raft sends a new request at once: the servers that get it")
     }
   })
 })

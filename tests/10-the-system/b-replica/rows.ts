@@ -1,28 +1,42 @@
+/**
+ * The notation for checks of a replica. A row is: a server | inputs | the expected result | more inputs | …
+ * Headings, servers, their fields and Raft's events are written as in `tests/raft/rows.ts`.
+ *
+ *     10b.3 [13] a request gets its reply when its entry is applied
+ *       leader | a: SET k v then b: INCR n | no replies
+ *              | success 2                 | a OK, b 1
+ *
+ * Read: a leader receives a request from client a, then one from client b, and replies to neither. When n2 has
+ * acknowledged entry 2, client a gets OK and client b gets 1.
+ *
+ * Inputs are separated by `then`. Those joined by `and` arrive together, in one batch.
+ *
+ *     a: open                                  client a opens a session
+ *     a: 1.2 INCR n                            command number 2 in session 1
+ *     a gives up                               a `giveUp` input
+ *     n2 leads 3: SET k v; open (commit 1)     an AppendEntries of term 3, with entries 1 and 2, and leaderCommit 1
+ *     n2 leads 3: open (commit 5, after 4/2)   one whose entry follows entry 4 of term 2
+ *
+ * A result may say:
+ *
+ *     a OK, b 1, c "v", d UNKNOWN   all replies since the previous result; an error is named by its first word
+ *     in order                      the order of those replies matters
+ *     a waits                       client a has no reply yet; or `no replies`
+ *     saved                         each batch has one save, before any other output; or `not saved`
+ *     appended SET k v; open        the new commands in the log
+ *     same machine                  the state machine has not changed
+ */
 import { exactly, matches, same } from "#suite"
 import type { Json, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Input, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
 import { appendEntries, leader } from "../../raft/build.ts"
 import { formatValue } from "../../01-kv-server/machine-rows.ts"
 import { eventOf, natural, phrasesOf, positionOf } from "../../raft/notation.ts"
-import { checksOf, claimOf, reader } from "../../raft/rows.ts"
+import { claimOf } from "../../raft/claims.ts"
+import { checksOf, reader } from "../../raft/rows.ts"
 import { once, open, plain } from "../project.ts"
 
-/**
- * Defines replica checks as rows: a server | inputs | the expected result | more inputs | …
- *
- *     10b.3 [13] a request gets its reply when its entry is applied
- *       leader | a: SET k v then b: INCR n | no replies
- *              | success 2                 | a OK, b 1
- *
- * - `a: SET k v` is a request from client a. `a: open` opens a session; `a: 1.2 INCR n` is command number 2 in
- *   session 1. `a gives up`. `n2 leads 3: SET k v; open (commit 1)` is a message from n2, the leader of term 3, with
- *   these requests at the start of its log, or after the given entry: `(commit 5, after 4/2)`. Other inputs are as in
- *   `tests/raft/rows.ts`. `then` separates inputs; those joined by `and` arrive together.
- * - In a result, `a OK, b 1, c "v", d null` lists all replies since the previous cell; order matters only with
- *   `in order`. Errors are named by their first word. `a waits`: client a has no reply yet. `saved`: each batch of
- *   inputs has one save, before any other output. `appended SET k v; open`: the new commands in the log. Server fields
- *   are as in `tests/raft/rows.ts`.
- */
+/** Returns a function that defines checks from rows. `start` creates the server in a row's first cell. */
 export const replicaRows = (start: (text: string) => RowServer) =>
   checksOf(
     reader(([text = "", ...cells]) => {
@@ -54,52 +68,58 @@ interface Output {
 }
 
 /** The result of handling one cell's inputs. */
-interface Seen {
+interface CellResult {
   readonly server: RowServer
   readonly old: Pick<RowServer, "node" | "machine">
   readonly replies: readonly Reply[]
-  /** For each batch of inputs that arrived together: the server's state before and after, and the outputs. */
-  readonly batches: readonly {
-    readonly before: RaftNode
-    readonly after: RaftNode
-    readonly outputs: readonly Output[]
-  }[]
+  readonly batches: readonly Batch[]
 }
 
-function handleCell(server: RowServer, cell: string): Seen {
-  const { length } = server.replies
+/** The result of inputs that arrived together. */
+interface Batch {
+  readonly before: RaftNode
+  readonly after: RaftNode
+  readonly outputs: readonly Output[]
+}
+
+function handleCell(server: RowServer, cell: string): CellResult {
+  const earlierReplies = server.replies.length
   const old = { node: server.node, machine: server.machine }
+
   const batches = cell.split(" then ").map((batch) => {
     const before = server.node
     const outputs = server.take(batch.split(" and ").filter((input) => input !== ""))
     return { before, after: server.node, outputs }
   })
-  return { server, old, batches, replies: server.replies.slice(length) }
+  return { server, old, batches, replies: server.replies.slice(earlierReplies) }
 }
 
-function checkResult(seen: Seen, expected: string, scenario: string): void {
+/** Matches a phrase that is a reply, such as `a OK`, but not `a waits`. */
+const replyPhrase = /^\S (?!waits$)/
+
+function checkResult(result: CellResult, expected: string, scenario: string): void {
   const phrases = expected.split(", ").filter((phrase) => phrase !== "")
-  const answers = phrases.filter((phrase) => /^\S (?!waits$)/.test(phrase))
-  const got = seen.replies.map(formatReply)
+  const answers = phrases.filter((phrase) => replyPhrase.test(phrase))
+
+  const got = result.replies.map(formatReply)
   const isOrdered = phrases.includes("in order")
   if (answers.length > 0 || phrases.includes("no replies")) {
     same(isOrdered ? got : got.toSorted(), isOrdered ? answers : answers.toSorted(), `${scenario}\nthe replies`)
   }
-  for (const phrase of phrases) if (!answers.includes(phrase)) claim(seen, phrase, scenario)
+
+  for (const phrase of phrases) if (!answers.includes(phrase)) checkPhrase(result, phrase, scenario)
 }
 
-function claim({ server, old, batches }: Seen, phrase: string, scenario: string): void {
+function checkPhrase({ server, old, batches }: CellResult, phrase: string, scenario: string): void {
   const [name = "", ...words] = phrase.split(" ")
   const state = server.node
   if (phrase === "in order" || phrase === "no replies") return
+
   if (phrase === "saved") {
     for (const batch of batches) requireSaved(batch, scenario)
   } else if (phrase === "not saved") {
-    same(
-      batches.map(savesIn),
-      batches.map(() => 0),
-      `${scenario}\nthe number of saves`,
-    )
+    const zeros = batches.map(() => 0)
+    same(batches.map(savesIn), zeros, `${scenario}\nthe number of saves`)
   } else if (phrase === "same machine") {
     same(server.machine, old.machine, `${scenario}\nthe machine`)
   } else if (name === "appended") {
@@ -110,15 +130,15 @@ function claim({ server, old, batches }: Seen, phrase: string, scenario: string)
     same(replies, [], `${scenario}\nthe replies to ${name}`)
   } else {
     for (const field of phrasesOf(phrase)) {
-      const [what, got, wanted] = claimOf(field, { before: old.node, state, effects: [], scenario })
+      const { what, got, expected: wanted } = claimOf(field, { before: old.node, state, effects: [], scenario })
       matches(got, wanted, `${scenario}\n${what}`)
     }
   }
 }
 
-const savesIn = ({ outputs }: Seen["batches"][number]): number => outputs.filter(({ type }) => type === "save").length
+const savesIn = ({ outputs }: Batch): number => outputs.filter(({ type }) => type === "save").length
 
-function requireSaved(batch: Seen["batches"][number], scenario: string): void {
+function requireSaved(batch: Batch, scenario: string): void {
   const { before, after, outputs } = batch
   const label = `${scenario}\noutputs: ${outputs.map(({ type }) => type).join(", ")}`
   same(savesIn(batch), 1, `${label}\nthe number of saves`)
@@ -136,16 +156,28 @@ export function inputOf(text: string, node: RaftNode): Input<string> {
 export function clientInput(text: string, { id }: RaftNode): Input<string> | undefined {
   const [, client, request] = /^(\S+): (.+)$/.exec(text) ?? []
   if (client !== undefined && request !== undefined) return { type: "request", client, request: requestOf(request) }
+
   const [, gone] = /^(\S+) gives up$/.exec(text) ?? []
   if (gone !== undefined) return { type: "giveUp", client: gone }
-  const form = /^(n\d) leads (\d+): ?(.*?) ?(?:\(commit (\d+)(?:, after (\d+\/\d+))?\))?$/
-  const [, from, term, requests = "", commit = "0", after = "0/0"] = form.exec(text) ?? []
+
+  return parseLeaderMessage(text, id)
+}
+
+/** Matches `n2 leads 3: SET k v; open (commit 5, after 4/2)`. */
+const leaderMessage =
+  /^(?<from>n\d) leads (?<term>\d+): ?(?<requests>.*?) ?(?:\(commit (?<commit>\d+)(?:, after (?<after>\d+\/\d+))?\))?$/
+
+function parseLeaderMessage(text: string, to: string): Input<string> | undefined {
+  const { from, term, requests = "", commit = "0", after = "0/0" } = leaderMessage.exec(text)?.groups ?? {}
   if (from === undefined) return undefined
+
   const [index, baseTerm] = positionOf(after)
-  const commands = requests.split("; ").filter((each) => each !== "")
-  const entries = commands.map((each) => ({ term: natural(term), command: jsonOf(requestOf(each)) }))
+  const lines = requests.split("; ").filter((line) => line !== "")
+  const entries = lines.map((line) => ({ term: natural(term), command: jsonOf(requestOf(line)) }))
   const log = { base: { index, term: baseTerm }, entries }
-  return appendEntries(leader(from, { currentTerm: natural(term), log, commitIndex: natural(commit) }), id, index)
+
+  const sender = leader(from, { currentTerm: natural(term), log, commitIndex: natural(commit) })
+  return appendEntries(sender, to, index)
 }
 
 /** Parses a request such as `open`, `1.2 INCR n` or `INCR n`. */
@@ -161,6 +193,7 @@ export const jsonOf = (request: Request): Json => JSON.parse(JSON.stringify(requ
 /** Formats a reply, for example as `a OK`, `a "v"` or `a UNKNOWN`. */
 export function formatReply({ client, reply }: Reply): string {
   if (reply.type !== "error") return `${client} ${formatValue(reply)}`
+
   const [word = "", ...reason] = reply.value.split(" ")
   if (word === "MOVED") return `${client} ${reply.value}`
   return `${client} ${word}${reason.length === 0 ? ", without a reason" : ""}`

@@ -1,3 +1,4 @@
+/** The journal's format is the student's choice, so these checks change the lines that it has written. */
 import { check, CheckFailure, group, holds, rethrow, same, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import { server } from "../../raft/build.ts"
@@ -17,11 +18,10 @@ import {
   where,
 } from "./journals.ts"
 
-/** The journal's format is the student's choice, so these checks change the lines that it has written. */
-
 /** No name or command has a digit, so every number in a line is a term, an index or the like. */
 const voters = ["n1", "left", "right"]
 const command = "SET key value"
+
 const saved = history(
   [
     ...Array.from({ length: 9 }, (_, i) => newTerm(21 + i, "left")),
@@ -32,8 +32,12 @@ const saved = history(
   ],
   server("n1", { voters }),
 )
+
 const [before = server("n1"), after = before] = saved.slice(-3)
 const crashes = crashesOf(saved)
+
+/** The number of the save that changes everything. One more save follows it. */
+const fullSave = 12
 
 const diskWith = (text: string): Disk => crashes.disk(new Map([[fileName, Buffer.from(text)]]))
 const textOn = (disk: Disk): string => Buffer.from(disk.files.get(fileName) ?? []).toString()
@@ -41,11 +45,16 @@ const textAfter = (count: number): string => textOn(crashes.disk(crashes.filesAf
 const linesOf = (text: string): readonly string[] => text.split("\n").slice(0, -1)
 const textOf = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("")
 
+interface LineRange {
+  readonly first: number
+  readonly last: number
+}
+
 /**
  * Opens a damaged journal. Returns the restored node, or null if the journal is refused as rule 25 requires.
- * @param places  the first and last line that the error may mention
+ * @param lines  the line numbers that the error may mention
  */
-function openDamaged(text: string, places: readonly [number, number] | null, scenario: string): RaftNode | null {
+function openDamaged(text: string, lines: LineRange | null, scenario: string): RaftNode | null {
   const disk = diskWith(text)
   try {
     return openIn(disk.open(), "n1", voters).node
@@ -54,11 +63,14 @@ function openDamaged(text: string, places: readonly [number, number] | null, sce
     const { kind, summary } = failure.failure
     holds(kind !== "shape", scenario, "an error", `a result: ${summary}`)
     if (kind !== "threw" || !(failure.cause instanceof Error)) return rethrow(failure, scenario)
+
     const { message } = failure.cause
     const numbers = (message.replaceAll(fileName, "").match(/\d+/g) ?? []).map(Number)
-    const hasLine = !places || numbers.some((number) => number >= places[0] && number <= places[1])
-    const expected = `an error that mentions ${where}, ${fileName}${places ? ` and line ${places[0]}` : ""}`
+    const hasLine = !lines || numbers.some((number) => number >= lines.first && number <= lines.last)
+    const andLine = lines ? ` and line ${lines.first}` : ""
+    const expected = `an error that mentions ${where}, ${fileName}${andLine}`
     holds(message.includes(where) && message.includes(fileName) && hasLine, scenario, expected, message)
+
     same(textOn(disk), text, `${scenario}; opening fails: the file`)
     return null
   }
@@ -69,23 +81,29 @@ function requireHarmless(node: RaftNode | null, right: RaftNode, scenario: strin
   if (node && !isRestored(node, right)) holds(false, scenario, "an error", `a different node: ${show(partsOf(node))}`)
 }
 
-/**
- * Calls `body` for each line of the save that changes everything. `open` opens the journal with another line in its
- * place.
- */
-function forEachLine(body: (line: string, open: (other: string) => [RaftNode | null, string]) => void): void {
-  const start = linesOf(textAfter(11)).length
-  const lines = linesOf(textAfter(12))
-  const next = textOf(linesOf(textAfter(13)).slice(lines.length))
+/** Opens the journal with `other` in place of one line. `node` is null if the journal is refused. */
+type OpenWithLine = (other: string) => { readonly node: RaftNode | null; readonly scenario: string }
+
+/** Calls `body` for each line of the save that changes everything. */
+function forEachLine(body: (line: string, open: OpenWithLine) => void): void {
+  const start = linesOf(textAfter(fullSave - 1)).length
+  const lines = linesOf(textAfter(fullSave))
+  const nextSave = textOf(linesOf(textAfter(fullSave + 1)).slice(lines.length))
+
   for (const [at, line] of lines.entries()) {
     if (at < start) continue
     body(line, (other) => {
       const scenario = `line ${at + 1} of ${lines.length} is changed from\n${line}\nto\n${other}`
-      const [text, places] = [textOf(lines.with(at, other)), [at + 1, lines.length]] as const
-      const node = openDamaged(text, places, scenario)
-      const followed = `${scenario}\nand two more saves follow it`
-      if (!node) holds(!openDamaged(text + next + next, places, followed), followed, "an error", "none")
-      return [node, scenario]
+      const text = textOf(lines.with(at, other))
+      const range = { first: at + 1, last: lines.length }
+      const node = openDamaged(text, range, scenario)
+
+      if (!node) {
+        const followed = `${scenario}\nand two more saves follow it`
+        const restored = openDamaged(text + nextSave + nextSave, range, followed)
+        holds(!restored, followed, "an error", "none")
+      }
+      return { node, scenario }
     })
   }
 }
@@ -96,6 +114,7 @@ function* spoiled(value: unknown): Generator<{ readonly value: unknown; readonly
   yield { value: typeof value === "boolean" ? "text" : true }
   if (typeof value !== "object" || value === null) return
   yield { value: Array.isArray(value) ? {} : null }
+
   const parts: [string, unknown][] = Object.entries(value)
   const build = (all: typeof parts) => (Array.isArray(value) ? all.map(([, part]) => part) : Object.fromEntries(all))
   for (const [i, [key, part]] of parts.entries()) {
@@ -107,14 +126,23 @@ function* spoiled(value: unknown): Generator<{ readonly value: unknown; readonly
 /** Whether the journal itself leaves out the field when it saves `node`. A format may omit what has not changed. */
 function omits(field: string, node: RaftNode): boolean {
   const count = (state: RaftNode): number => {
-    const disk = diskWith(textAfter(11))
+    const disk = diskWith(textAfter(fullSave - 1))
     openIn(disk.open(), "n1", voters).save(before, state)
     return textOn(disk).split(JSON.stringify(field)).length
   }
   return count(node) < count(after)
 }
 
-function parse(line: string): unknown {
+/** Yields each number in a line, with a function that returns the line with other text in the number's place. */
+function* numbersIn(line: string) {
+  for (const match of line.matchAll(/\b\d+\b/g)) {
+    const [number] = match
+    const replacedBy = (text: string) => line.slice(0, match.index) + text + line.slice(match.index + number.length)
+    yield { number, replacedBy }
+  }
+}
+
+function tryParseJson(line: string): unknown {
   try {
     return JSON.parse(line)
   } catch {
@@ -124,33 +152,39 @@ function parse(line: string): unknown {
 
 group("10c", "The journal", { timeFactor: 3 }, () => {
   check("10c.9", [25], "a line that is not in the journal's format is an error; the file is left unchanged", () => {
-    const lines = linesOf(textAfter(13))
+    const lines = linesOf(textAfter(fullSave + 1))
     for (const at of [0, lines.length - 3, lines.length - 1]) {
       const line = lines[at] ?? ""
       const broken = ["#".repeat(12) + line.slice(12), line.slice(0, line.length / 2), "\0".repeat(line.length), ""]
-      const padded = parse(line) === undefined ? [] : [`\0${line}`, `${line}\0`, line + line]
+      const padded = tryParseJson(line) === undefined ? [] : [`\0${line}`, `${line}\0`, line + line]
+
       for (const other of [...broken, ...padded, "null", "true", '"text"', "[true]", '{"other":true}']) {
         for (const torn of ["", line.slice(0, 5)]) {
-          const scenario = `line ${at + 1} of ${lines.length} is replaced by ${show(other)}${torn && "; a torn line is at the end"}`
-          const node = openDamaged(textOf(lines.with(at, other)) + torn, [at + 1, at + 1], scenario)
+          const ending = torn === "" ? "" : "; a torn line is at the end"
+          const scenario = `line ${at + 1} of ${lines.length} is replaced by ${show(other)}${ending}`
+          const node = openDamaged(textOf(lines.with(at, other)) + torn, { first: at + 1, last: at + 1 }, scenario)
           holds(node === null, scenario, "an error", "none")
         }
       }
     }
+
     const scenario = "the file is not a journal, and has no line ending"
     requireHarmless(openDamaged("some other file", null, scenario), server("n1", { voters }), scenario)
   })
 
   check("10c.21", [25], "a line with a missing field or an impossible value is an error", () => {
     forEachLine((line, open) => {
-      const json = parse(line)
-      for (const { value, missing } of json === undefined ? [] : spoiled(json)) {
-        const [node, scenario] = open(JSON.stringify(value))
-        if (!(node && missing !== undefined && omits(missing, node))) requireHarmless(node, after, scenario)
+      const json = tryParseJson(line)
+      const variants = json === undefined ? [] : spoiled(json)
+      for (const { value, missing } of variants) {
+        const { node, scenario } = open(JSON.stringify(value))
+        const isOptionalField = node && missing !== undefined && omits(missing, node)
+        if (!isOptionalField) requireHarmless(node, after, scenario)
       }
-      for (const { 0: number, index } of line.matchAll(/\b\d+\b/g)) {
+
+      for (const { number, replacedBy } of numbersIn(line)) {
         for (const other of [`"${number}"`, "-2", "1.5", "null"]) {
-          const [node, scenario] = open(line.slice(0, index) + other + line.slice(index + number.length))
+          const { node, scenario } = open(replacedBy(other))
           requireHarmless(node, after, scenario)
         }
       }
@@ -159,16 +193,17 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
 
   check("10c.22", [25], "a line whose entries do not fit onto the log is an error", () => {
     forEachLine((line, open) => {
-      for (const { 0: number, index } of line.matchAll(/\b\d+\b/g)) {
+      for (const { replacedBy } of numbersIn(line)) {
         // Another number may give another valid line. If two numbers give the same node, one of them was out of range.
-        const seen: (readonly [RaftNode, number])[] = []
+        const seen: { readonly node: RaftNode; readonly number: number }[] = []
         for (const other of [1, 2, 3, 4, 5, 6, 0, 99]) {
-          const [node, scenario] = open(line.slice(0, index) + String(other) + line.slice(index + number.length))
+          const { node, scenario } = open(replacedBy(String(other)))
           if (!node || isRestored(node, after)) continue
-          const twin = seen.find(([each]) => isRestored(node, each))
-          const got = `the same node as with ${twin?.[1]} in place of ${other}`
+
+          const twin = seen.find((earlier) => isRestored(node, earlier.node))
+          const got = `the same node as with ${twin?.number} in place of ${other}`
           holds(!twin, `the log has 3 entries; ${scenario}`, "an error", got)
-          seen.push([node, other])
+          seen.push({ node, number: other })
         }
       }
     })

@@ -1,3 +1,4 @@
+/** States for a journal to save, and the disk that it saves them on. */
 import { isDeepStrictEqual } from "node:util"
 import type { Json, Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Folder, Input, Journal } from "../../../projects/10-the-system/contract.ts"
@@ -7,8 +8,6 @@ import { Crashes } from "../disk/crashes.ts"
 import type { Disk, Hazards } from "../disk/disk.ts"
 import { addresses, project } from "../project.ts"
 import type { Opened } from "../disk/stores.ts"
-
-/** States for a journal to save, and the disk that it saves them on. */
 
 export const where = "data-of-a-server"
 export const fileName = "n1.journal"
@@ -33,7 +32,8 @@ export const isRestored = (got: RaftNode, saved: RaftNode): boolean =>
   isDeepStrictEqual(partsOf(got), partsOf(restarted(saved)))
 
 /**
- * Rules 22 to 25 promise nothing about zeros in the file, which take a checksum, or about its name, which is rule 48.
+ * A crash that only loses the end of a file, which is all that rules 22 to 25 cover. Zeros in the file would need a
+ * checksum, and a lost file name is rule 48.
  */
 const lostEnd: Hazards = { zeros: false, names: false }
 
@@ -46,7 +46,7 @@ export function crashesOf(states: readonly RaftNode[], hazards = lostEnd): Crash
   return new Crashes({ open, isSame: isRestored, restarted, partsOf, states, hazards })
 }
 
-/** Each of these changes a node as `step` does: what is unchanged is the same object as before. */
+/** Changes a node as `step` does: what is unchanged is the same object as before. */
 export type Change = (node: RaftNode) => RaftNode
 
 export const newTerm =
@@ -98,12 +98,15 @@ export const states = history([
 
 /** A random state that a server might save next. */
 export function randomNext(random: Random, node: RaftNode): RaftNode {
-  const commands = (least: number): readonly Json[] =>
-    Array.from({ length: least + random.below(3) }, () => random.pick(["x", "Zoë", "☃\n𝄞", null]))
-  const later = newTerm(node.currentTerm + 1, random.pick([null, "n1", "n2"]))
-  const changes = [later, both(later, replace(random.below(node.log.entries.length + 1), commands(1)))]
-  if (node.currentTerm > 0) changes.push(append(...commands(1)), append(...commands(1)))
+  const commands = (): readonly Json[] =>
+    Array.from({ length: 1 + random.below(3) }, () => random.pick(["x", "Zoë", "☃\n𝄞", null]))
+
+  const nextTerm = newTerm(node.currentTerm + 1, random.pick([null, "n1", "n2"]))
+  const kept = random.below(node.log.entries.length + 1)
+  const changes = [nextTerm, both(nextTerm, replace(kept, commands()))]
+  if (node.currentTerm > 0) changes.push(append(...commands()), append(...commands()))
   if (node.currentTerm > 0 && node.votedFor === null) changes.push(voteFor("n3"))
+
   const next = random.pick(changes)(node)
   return random.chance(0.3) ? structuredClone(next) : next
 }
@@ -112,15 +115,20 @@ export function randomNext(random: Random, node: RaftNode): RaftNode {
 export function realHistories(random: Random): readonly (readonly RaftNode[])[] {
   const all = servers(3).map((id) => ({ id, replica: project.startReplica<number>(server(id)), saved: [server(id)] }))
   const inFlight: Message[] = []
+
   for (let client = 0; client < 80; client++) {
     const [message] = random.chance(0.75) ? inFlight.splice(random.below(inFlight.length), 1) : []
-    if (message && random.chance(0.15)) continue
+    const isLost = message && random.chance(0.15)
+    if (isLost) continue
+
     const one = all.find(({ id }) => id === message?.to) ?? random.pick(all)
     const request = { type: "plain", command: { name: "SET", args: ["name", `Zoë ${client}`] } } as const
-    const own: Input<number> =
+    const localInput: Input<number> =
       one.replica.node.role === "leader" ? { type: "request", client, request } : { type: "electionTimeout" }
-    if (!message && own.type === "electionTimeout" && inFlight.length > 0 && random.chance(0.8)) continue
-    const { replica, outputs } = project.handle(addresses, one.replica, message ?? own)
+    const wouldDisrupt = !message && localInput.type === "electionTimeout" && inFlight.length > 0
+    if (wouldDisrupt && random.chance(0.8)) continue
+
+    const { replica, outputs } = project.handle(addresses, one.replica, message ?? localInput)
     one.replica = replica
     for (const output of outputs) {
       if (output.type === "send") inFlight.push(output.message)

@@ -1,12 +1,14 @@
 import { setTimeout as wait } from "node:timers/promises"
 import { awaiting, check, group, holds, same, show, turns } from "#suite"
 import { leader } from "../../raft/build.ts"
-import { calm, folder, layOut, startOnDisks, TestCluster, until } from "../sockets/cluster.ts"
+import { calm, folder, layOut, pollUntil, startOnDisks, TestCluster, until } from "../sockets/cluster.ts"
 import { Disk } from "../disk/disk.ts"
 import { addresses, project } from "../project.ts"
 import { begins, requireFreePorts, startFirst, status } from "./servers.ts"
 import { passesInputsTogether } from "./watched-engine.ts"
 import { request, Wire } from "../sockets/resp.ts"
+
+const showsLeaderChange = (reply: string): boolean => /^-(UNKNOWN|TRYAGAIN|MOVED|CLUSTERDOWN)/.test(reply)
 
 group("10d", "The server", { timeFactor: 4 }, () => {
   check("10d.1", [26], "three servers elect a leader, and a client gets replies", async ({ after }) => {
@@ -15,9 +17,11 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     same(await wire.ask("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
     same(await wire.ask("GET", "k"), "$1\r\nv\r\n", "GET k at the leader")
     begins(await wire.ask("NOPE"), "-ERR unknown command", "NOPE at the leader: project 1's reply")
+
     same(await wire.ask("SESSION", "OPEN"), "$1\r\n1\r\n", "SESSION OPEN at the leader")
     same(await wire.ask("SESSION", "ONCE", "1", "1", "INCR", "n"), ":1\r\n", "INCR n in the session")
     same(await wire.ask("SESSION", "ONCE", "1", "1", "INCR", "n"), ":1\r\n", "the same number again")
+
     const wrong = await wire.ask("SESSION", "CLOSE")
     begins(wrong, "-ERR ", "SESSION CLOSE")
     holds(!wrong.startsWith("-ERR unknown command"), "SESSION CLOSE", "the error from `toRequest`", show(wrong))
@@ -25,16 +29,20 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   check("10d.2", [26], "replies are in command order, however many commands are sent at once", async ({ after }) => {
     const test = await TestCluster.start(after, 3, { ...calm, patience: 10_000 })
-    const many = Array.from({ length: 40 }, (_, i) => i + 1)
-    const expected = many.flatMap((i) => (i % 10 === 0 ? [`:${i}\r\n`, "+PONG\r\n"] : [`:${i}\r\n`]))
+    const counts = Array.from({ length: 40 }, (_, i) => i + 1)
+    const expected = counts.flatMap((i) => (i % 10 === 0 ? [`:${i}\r\n`, "+PONG\r\n"] : [`:${i}\r\n`]))
+
     let tries = 0
     // On a busy machine, the leader may change midway. If so, the old leader replies with errors and the check retries.
     const got = await until("replies from one leader", async () => {
-      const key = `n${++tries}`
+      tries++
+      const increment = request("INCR", `n${tries}`)
+      const commands = counts.map((i) => (i % 10 === 0 ? increment + request("PING") : increment))
+
       const wire = await test.wire(await test.leader())
-      wire.send(many.map((i) => request("INCR", key) + (i % 10 === 0 ? request("PING") : "")).join(""))
+      wire.send(commands.join(""))
       const replies = await wire.replies(expected.length)
-      return replies.some((reply) => /^-(UNKNOWN|TRYAGAIN|MOVED|CLUSTERDOWN)/.test(reply)) ? undefined : replies
+      return replies.some(showsLeaderChange) ? undefined : replies
     })
     same(got, expected, "40 INCRs and a PING after every tenth, sent at once: the replies")
   })
@@ -43,6 +51,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const test = await TestCluster.start(after)
     const leader = await test.leader()
     const wire = await test.wire(await test.follower())
+
     const moved = await until("a follower that knows the leader", async () => {
       const reply = await wire.ask("SET", "k", "v")
       return reply.startsWith("-MOVED") ? reply : undefined
@@ -50,6 +59,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const [, slot, ...where] = moved.split(" ")
     same(where, [`127.0.0.1:${test.port(leader)}\r\n`], "SET k v at a follower: the redirect address")
     holds(/^\d+$/.test(slot ?? ""), "SET k v at a follower", "-MOVED <slot> host:port", show(moved))
+
     same(await wire.ask("PING"), "+PONG\r\n", "PING at a follower")
     same(await wire.ask("PING", "hello"), "$5\r\nhello\r\n", "PING hello at a follower")
     same(await wire.ask("ECHO", "hello"), "$5\r\nhello\r\n", "ECHO hello at a follower")
@@ -69,15 +79,18 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const first = await test.leader()
     const wire = await test.wire(first)
     same(await wire.ask("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
+
     await test.stop(first)
     const second = await test.leader()
     const again = await test.wire(second)
     same(await again.ask("GET", "k"), "$1\r\nv\r\n", "GET k at the new leader")
     same(await again.ask("SET", "k", "w"), "+OK\r\n", "SET k w at the new leader")
+
     await test.start(first)
     const { commitIndex } = await status(test, second)
-    await until("the restarted former leader to apply the committed entries", async () => {
-      return (await status(test, first)).lastApplied >= commitIndex ? true : undefined
+    await pollUntil("the restarted former leader to apply the committed entries", async () => {
+      const { lastApplied } = await status(test, first)
+      return lastApplied >= commitIndex
     })
   })
 
@@ -85,9 +98,11 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const test = await TestCluster.start(after)
     const wire = await test.wire(await test.leader())
     for (let i = 1; i <= 20; i++) same(await wire.ask("INCR", "n"), `:${i}\r\n`, `INCR n, number ${i}`)
+
     const ids = test.ids
     await test.stopAll()
     for (const id of ids) await test.start(id)
+
     const later = await test.wire(await test.leader())
     same(await later.ask("INCR", "n"), ":21\r\n", "the next INCR after 20 INCRs and a restart of all servers")
   })
@@ -97,21 +112,25 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const first = await test.leader()
     const before = (await status(test, first)).currentTerm
     same(await test.console(first, "pause"), "paused", "RAFT pause, at the leader")
+
     const waiting = await test.wire(first)
     waiting.send(request("INCR", "n"))
+
     const second = await until("another leader", async () => {
-      for (const id of test.ids.filter((each) => each !== first)) {
+      for (const id of test.ids.filter((other) => other !== first)) {
         if ((await status(test, id)).role === "leader") return id
       }
       return undefined
     })
     same((await status(test, first)).role, "leader", "the paused server still believes it is the leader")
+
     const wire = await test.wire(second)
     same(await wire.ask("INCR", "n"), ":1\r\n", "INCR n at the new leader")
+
     await test.console(first, "resume")
-    await until("the resumed server to become a follower in a later term", async () => {
+    await pollUntil("the resumed server to become a follower in a later term", async () => {
       const { role, currentTerm } = await status(test, first)
-      return role !== "leader" && currentTerm > before ? true : undefined
+      return role !== "leader" && currentTerm > before
     })
     const late = await waiting.reply()
     begins(late, "-", "INCR n, sent to the paused leader, which is then resumed")
@@ -121,9 +140,11 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const test = await TestCluster.start(after)
     const first = await test.leader()
     const before = (await status(test, first)).currentTerm
+
     await test.console(first, "stepdown")
     const next = await test.leader()
     holds((await status(test, next)).currentTerm > before, "RAFT stepdown, at the leader", "a later term", "the same")
+
     const follower = test.ids.find((id) => id !== next) ?? ""
     const answer = await test.console(follower, "stepdown")
     holds(answer.includes(follower), "RAFT stepdown, at a follower", "a reply that names the follower", show(answer))
@@ -134,6 +155,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const leader = await test.leader()
     const wire = await test.wire(leader)
     for (const id of test.ids.filter((each) => each !== leader)) await test.stop(id)
+
     wire.send(request("SET", "k", "v"))
     let reply: string | undefined
     void wire.reply().then((text) => (reply = text))
@@ -145,17 +167,20 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   check("10d.11", [26], "a client that does not speak RESP gets an error; others are unaffected", async ({ after }) => {
     const test = await TestCluster.start(after)
     const leader = await test.leader()
+
     const invalid = await test.wire(leader)
     invalid.send("*x\r\n")
     const reply = await invalid.reply()
     begins(reply, "-ERR ", "`*x` instead of a command")
     same(await invalid.untilEnd(), "", "`*x` instead of a command: what follows the error")
+
     const vanishing = await test.wire(leader)
     vanishing.send(request("INCR", "n").repeat(20))
     vanishing.socket.destroy()
     const wire = await test.wire(leader)
     same(await wire.ask("PING"), "+PONG\r\n", "a client disconnected after 20 commands; PING from another client")
     same(await wire.ask("SET", "k", "v"), "+OK\r\n", "SET from the other client")
+
     const long = await wire.ask("SET", "k", "x".repeat(20_000))
     begins(long, "-ERR ", "SET with a value of 20,000 bytes")
     same(await wire.ask("GET", "k"), "$1\r\nv\r\n", "GET k after that")
@@ -166,23 +191,28 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const leader = await test.leader()
     const others = test.ids.filter((id) => id !== leader)
     for (const id of others) await test.stop(id)
+
     const wire = await test.wire(leader)
     wire.send(request("SET", "k", "v"))
     await test.stop(leader)
     await wire.untilEnd()
     for (const id of Object.keys(test.cluster)) await test.start(id)
+
     const cluster = await layOut(1)
     const disk = new Disk()
     const server = await startFirst(after, { cluster }, disk.open())
     const idle = await Wire.open(cluster.n1?.client.port ?? 0, after)
     await idle.ask("GET", "k")
-    same(await Promise.race([server.ended, turns().then(() => "pending")]), "pending", "`ended`, before `close`")
+    const state = await Promise.race([server.ended, turns().then(() => "pending")])
+    same(state, "pending", "`ended`, before `close`")
+
     const { closed } = disk
     void server.close()
     await server.close()
     same(disk.closed > closed, true, "close is called twice, and the second call is awaited: is the journal closed?")
     await requireFreePorts(cluster, "a server is closed")
     await idle.untilEnd()
+
     await server.close()
     same(await awaiting("`ended`", server.ended), null, "the result of `ended` after a server is closed")
   })
@@ -197,17 +227,18 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       const options = { cluster: await layOut(1), data: folder(after), timing }
       const server = await startFirst(after, options, disk.open())
       const wire = await Wire.open(options.cluster.n1?.client.port ?? 0, after)
-      await until("SET k 1 to succeed", async () =>
-        (await wire.ask("SET", "k", "1")) === "+OK\r\n" ? true : undefined,
-      )
+      await pollUntil("SET k 1 to succeed", async () => (await wire.ask("SET", "k", "1")) === "+OK\r\n")
+
       disk.isFull = true
       const scenario = "the disk of a single server is full; SET k 2"
       const reply = await wire.ask("SET", "k", "2")
       holds(!reply.startsWith("+"), scenario, "an error, or no reply", show(reply))
+
       const ended = await awaiting("`ended`, after a save has failed", server.ended)
       const isTheError = ended instanceof Error && `${ended.message} ${String(ended.cause)}`.includes("ENOSPC")
       holds(isTheError, `${scenario}: the result of \`ended\``, "the disk's error", show(ended))
       await requireFreePorts(options.cluster, `${scenario}; the server has ended`)
+
       disk.isFull = false
       await startFirst(after, { ...options, isNew: false }, disk.open())
     },
@@ -218,16 +249,20 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const spread = await TestCluster.start(after, 1, { election: [1, 2e9] })
     const usual = await TestCluster.start(after, 1, { patience: 30_000 })
     const silent = await TestCluster.start(after, 2, { heartbeat: 600_000, election: [90, 130] })
-    let first = Infinity
-    const replaced = until(
+
+    let firstLeadersTerm = Infinity
+    const replaced = pollUntil(
       "a new election, since `timing.heartbeat` is ten minutes and the leader sends nothing",
       async () => {
         const { currentTerm, leader } = await status(silent, "n1")
-        if (leader !== null) first = Math.min(first, currentTerm)
-        return currentTerm > first || undefined
+        if (leader !== null) firstLeadersTerm = Math.min(firstLeadersTerm, currentTerm)
+        return currentTerm > firstLeadersTerm
       },
     )
-    await Promise.all([replaced, usual.leader().then(() => wait(160))]) // the default timeouts differ by at most 150 ms
+    // The default timeouts differ by at most 150 ms.
+    const defaultTimeoutsPassed = usual.leader().then(() => wait(160))
+    await Promise.all([replaced, defaultTimeoutsPassed])
+
     const scenario = "a single server whose election timeout is ten minutes: its role"
     same((await status(patient, "n1")).role, "follower", scenario)
     same(
@@ -238,19 +273,24 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   check("10d.18", [43], "writes that could not be saved are not acknowledged", async ({ after }) => {
-    const fill = async () => {
+    const writeWithFullFollowers = async () => {
       const { test, diskOf } = await startOnDisks(after, { ...calm, patience: 1_500 })
       const leader = await test.leader()
       const wire = await test.wire(leader)
       same(await wire.ask("SET", "k", "1"), "+OK\r\n", "SET k 1 at the leader")
+
       for (const id of test.ids) diskOf(id).isFull = id !== leader
       return { test, diskOf, leader, reply: await wire.ask("SET", "k", "2") }
     }
-    let { test, diskOf, leader, reply } = await fill()
+
+    let attempt = await writeWithFullFollowers()
     // On a busy machine, another server may be the leader by now. If so, no save was attempted, so the check retries.
-    for (let i = 0; i < 3 && /^-(MOVED|CLUSTERDOWN)/.test(reply); i++) ({ test, diskOf, leader, reply } = await fill())
+    for (let i = 0; i < 3 && /^-(MOVED|CLUSTERDOWN)/.test(attempt.reply); i++) attempt = await writeWithFullFollowers()
+
+    const { test, diskOf, leader, reply } = attempt
     const scenario = "the disks of both followers are full; SET k 2 at the leader"
     holds(!reply.startsWith("+"), scenario, "UNKNOWN, or any other error", show(reply))
+
     diskOf(leader).isFull = true
     const alone = await test.wire(leader)
     const last = await alone.ask("SET", "k", "3") // there may be no reply, because the server may stop
@@ -260,13 +300,15 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   check("10d.19", [26, 44], "a leader with hundreds of pending writes answers them all", async ({ after }) => {
     const test = await TestCluster.start(after, 3, { ...calm, patience: 30_000 })
     const expected = Array.from({ length: 200 }, (_, i) => `:${i + 1}\r\n`)
+
     let tries = 0
     // On a busy machine, the leader may change. If so, the check retries.
     const got = await until("replies from one leader", async () => {
       const wire = await test.wire(await test.leader())
-      wire.send(request("INCR", `n${++tries}`).repeat(expected.length))
+      tries++
+      wire.send(request("INCR", `n${tries}`).repeat(expected.length))
       const replies = await wire.replies(expected.length)
-      return replies.some((reply) => /^-(UNKNOWN|TRYAGAIN|MOVED|CLUSTERDOWN)/.test(reply)) ? undefined : replies
+      return replies.some(showsLeaderChange) ? undefined : replies
     })
     same(got, expected, "200 INCRs sent at once: the replies")
   })
@@ -275,13 +317,16 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     // If `handleAll` is not written, say so here. Inside a server, it would only look like a closed port.
     project.handleAll(addresses, project.startReplica<string>(leader("n1")), [])
     if (!(await passesInputsTogether(after))) return
+
     const { test, diskOf } = await startOnDisks(after, { ...calm, patience: 30_000 })
     const wire = await test.wire(await test.leader())
     await wire.ask("SET", "n", "0")
+
     const syncs = (): number => test.ids.reduce((sum, id) => sum + diskOf(id).syncs, 0)
     const before = syncs()
     wire.send(request("INCR", "n").repeat(300))
     for (let i = 0; i < 300; i++) await wire.reply()
+
     const saves = syncs() - before
     holds(saves <= 100, "300 INCRs sent at once to a three-server cluster", "at most 100 saves in total", String(saves))
   })

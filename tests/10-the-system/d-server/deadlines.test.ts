@@ -1,3 +1,4 @@
+// The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
 import { setTimeout as wait } from "node:timers/promises"
 import { check, group, holds, same, turns } from "#suite"
 import { WatchedEngine } from "./watched-engine.ts"
@@ -12,6 +13,13 @@ async function untilInTime(patience: number, attempt: (patience: number) => Prom
   for (const factor of [1, 2, 4, 8]) if (await attempt(patience * factor)) return
 }
 
+function blockEventLoop(milliseconds: number): void {
+  const end = performance.now() + milliseconds
+  while (performance.now() < end) {
+    // Busy waiting keeps all timers from firing.
+  }
+}
+
 group("10d", "The server", { timeFactor: 4 }, () => {
   check("10d.28", [31], "a request is given up when its own `patience` has run out", async ({ after }) => {
     await untilInTime(60, async (patience) => {
@@ -23,38 +31,36 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         if (name !== undefined) waited.set(name, performance.now() - (askedAt.get(name) ?? 0))
       }
       watched.actions.push(`the timeout is ${patience} ms`)
-      /**
-       * Timers fire in order, however busy the machine is. So the engine's timer fires before the one that is started
-       * here.
-       */
-      const ask = async (name: string, delay: number): Promise<void> => {
+
+      /** Sends a request after `delay`, and requires a giveUp for it when its `patience` has run out. */
+      const requireGiveUp = async (name: string, delay: number): Promise<void> => {
         await wait(delay)
         askedAt.set(name, performance.now())
         watched.request(name)
         watched.request(`after-${name}`)
+
+        // Timers fire in order, however busy the machine is. So the engine's timer fires before these waits end.
         await wait(2)
         await wait(patience + 5)
         watched.actions.push(`${patience} ms have passed since request ${name}`)
         await watched.settle()
+
         const time = waited.get(name)
         const got = time === undefined ? "none yet" : `one after ${Math.round(time)} ms`
-        holds(
-          time !== undefined && time > patience - 3,
-          watched.scenario,
-          `a giveUp for ${name} after ${patience} ms`,
-          got,
-        )
+        const hasWaitedInFull = time !== undefined && time > patience - 3
+        holds(hasWaitedInFull, watched.scenario, `a giveUp for ${name} after ${patience} ms`, got)
       }
-      // In time means: a deadline of half the `patience` shows as too early, and one that `slow-b` restarted as too
-      // late.
+
+      // The attempt is in time if it would have noticed two mistakes: a deadline of half the `patience`, and a deadline
+      // that `slow-b` restarts.
       const start = performance.now()
       const hasEndedBy = (share: number) => () => performance.now() - start < patience * share
       const [wouldSeeEarly, wouldSeeLate] = await Promise.all([
         wait(patience * 0.6)
           .then(turns)
           .then(hasEndedBy(0.9)),
-        ask("slow-a", 0).then(hasEndedBy(1.45)),
-        ask("slow-b", patience / 2),
+        requireGiveUp("slow-a", 0).then(hasEndedBy(1.45)),
+        requireGiveUp("slow-b", patience / 2),
       ])
       return wouldSeeEarly && wouldSeeLate
     })
@@ -64,6 +70,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const run = async (patience: number, count: number, pauses: "before" | "after" | "never"): Promise<boolean> => {
       const watched = new WatchedEngine(after, { patience })
       watched.actions.push(`the timeout is ${patience} ms`)
+
       const start = performance.now()
       if (pauses === "before") watched.pause()
       for (let i = 1; i <= count; i++) watched.request(i % 100 === 2 ? `r${i}` : `slow${i}`)
@@ -72,19 +79,23 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         watched.pause()
       }
       const isInTime = performance.now() - start < patience - 2
+
       // The deadlines pass before the event loop gets a turn.
-      for (const end = performance.now() + 2; performance.now() < end;);
+      blockEventLoop(2)
       await wait(patience + 2)
       await watched.settle()
+
       watched.resume()
       await watched.settle()
       await wait(patience + 2) // in case the deadlines were paused too
       await watched.settle()
-      const given = watched.handled.filter((name) => name.startsWith("giveUp")).length
+
+      const givenUp = watched.handled.filter((name) => name.startsWith("giveUp")).length
       const slow = count - Math.floor(count / 100)
-      same(given, slow, `${watched.scenario}\nhow many of the ${slow} slow requests were followed by their giveUp`)
+      same(givenUp, slow, `${watched.scenario}\nhow many of the ${slow} slow requests were followed by their giveUp`)
       return isInTime
     }
+
     await run(1, 600, "never")
     await Promise.all([run(1, 100, "before"), untilInTime(20, (patience) => run(patience, 1, "after"))])
   })

@@ -1,7 +1,18 @@
+// The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
 import { setTimeout as wait } from "node:timers/promises"
 import { check, group, holds, isEqual, matches, same } from "#suite"
 import { plain } from "../project.ts"
-import { act, sequences, settle, tryAll, types, WatchedEngine, type CounterOutput } from "./watched-engine.ts"
+import { act, sequences, tryAll, types } from "./action-sequences.ts"
+import { settle, WatchedEngine, type CounterOutput } from "./watched-engine.ts"
+
+/** Calls `body` from the engine's callback, whenever the engine executes `trigger`. */
+function reactTo(watched: WatchedEngine, trigger: string, body: () => void): void {
+  watched.onEvent = (event) => {
+    if (event !== trigger) return
+    watched.actions.push(event)
+    body()
+  }
+}
 
 group("10d", "The server", { timeFactor: 4 }, () => {
   check(
@@ -15,26 +26,32 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       await watched.settle()
       watched.request("a")
       await watched.settle()
+
       for (const name of ["b", "slow-c", "d"]) watched.request(name)
       for (const [i, type] of [...types, ...types, "message" as const].entries()) watched.put(`m${i + 2}`, type)
       for (const name of ["twin", "twin"]) watched.put(name)
       await watched.settle()
+
       const inputs: object[] = []
-      watched.onEvent = (_, input) => void (input && inputs.push(input))
+      watched.onEvent = (_, input) => {
+        if (input) inputs.push(input)
+      }
       watched.pause()
       watched.request("e", { more: { connection: 7, now: 0 } })
       watched.resume()
       await watched.settle()
       const input = { type: "request", request: plain("e"), connection: 7, now: 0 }
       matches(inputs, [input], "request e, with { connection: 7, now: 0 } as `more`: the input")
+
       for (const name of ["f", "slow-g"]) watched.request(name, { times: 3 })
       await watched.settle()
-      const stale = inputs.slice(1).filter((each) => "connection" in each)
+      const stale = inputs.slice(1).filter((later) => "connection" in later)
       same(
         stale,
         [],
         "request e has { connection: 7 } as `more`, and later ones have none: their inputs with that field",
       )
+
       watched.close()
       await watched.settle()
     },
@@ -44,11 +61,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     for (const trigger of ["save 0 to 1", "send m1", "reply a OK"]) {
       for (const add of ["put", "request"] as const) {
         const watched = new WatchedEngine(after)
-        watched.onEvent = (event) => {
-          if (event !== trigger) return
-          watched.actions.push(event)
-          watched[add]("next")
-        }
+        reactTo(watched, trigger, () => watched[add]("next"))
         watched.put("m1")
         watched.request("a")
         await watched.settle()
@@ -59,20 +72,25 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   check("10d.25", [20, 26, 43], "the engine executes every output, in the order given", async ({ after }) => {
     const more: readonly CounterOutput[] = [{ type: "resetElectionTimer" }, { type: "send", message: "m" }]
     const events = ["save 0 to 1", "reply a OK", "restart electionTimeout", "send m"]
-    // A leader may send entries before it saves them, so the save is not always first.
-    for (const order of [[0, 1, 2, 3], [0, 3, 2, 3, 1], [3, 0, 2, 1], [1], [3, 2, 1], [0, 2, 3, 0, 2, 1]]) {
+    // Each order lists positions in `events`. A leader may send entries before it saves them, so the save is not always
+    // first.
+    const orders = [[0, 1, 2, 3], [0, 3, 2, 3, 1], [3, 0, 2, 1], [1], [3, 2, 1], [0, 2, 3, 0, 2, 1]]
+
+    for (const order of orders) {
       const watched = new WatchedEngine(after)
-      watched.arrange = (outputs) => order.flatMap((i) => [...outputs, ...more][i] ?? [])
+      watched.arrange = (outputs) => {
+        const available = [...outputs, ...more]
+        return order.map((i) => available[i]).filter((output) => output !== undefined)
+      }
       watched.request("a")
       await watched.settle()
-      const scenario = `${watched.scenario}; handleAll returns ${order.map((i) => events[i]).join(", ")}`
-      same(
-        watched.executed,
-        order.map((i) => events[i]),
-        `${scenario}\nwhat the engine did`,
-      )
+
+      const expected = order.map((i) => events[i])
+      const scenario = `${watched.scenario}; handleAll returns ${expected.join(", ")}`
+      same(watched.executed, expected, `${scenario}\nwhat the engine did`)
       const { replica, node } = watched.engine
       same([replica.node, node], [{ calls: 1 }, { calls: 1 }], `${scenario}\n\`replica.node\` and \`node\` afterwards`)
+
       watched.arrange = () => []
       watched.put("m")
       await watched.settle()
@@ -85,35 +103,44 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     [26, 30, 44],
     "Raft's inputs come before waiting requests; the event loop keeps running",
     async ({ after }) => {
-      for (const isPaused of [false, true]) {
+      const cases = [
+        { isPaused: false, requests: 1_300, puts: 300 },
+        { isPaused: true, requests: 1_000, puts: 1_100 },
+      ] as const
+
+      for (const { isPaused, requests, puts } of cases) {
         const watched = new WatchedEngine(after, { canBeBusy: !isPaused })
         watched.isBusy = !isPaused // until the first heartbeat has released some requests
-        const [requests, puts] = isPaused ? [1_000, 1_100] : [1_300, 300]
         if (isPaused) watched.pause()
         for (let i = 1; i <= requests; i++) watched.request(`r${i}`)
         for (let i = 1; i <= puts; i++) watched.put(`m${i}`, types[i % 3])
         if (isPaused) watched.resume()
+
         let inThisTurn = 0
-        let most = 0
-        let ticks = 0
+        let maxPerTurn = 0
         watched.onEvent = (_, input) => {
           if (input?.type !== "request") return
-          most = Math.max(most, ++inThisTurn)
+          inThisTurn++
+          maxPerTurn = Math.max(maxPerTurn, inThisTurn)
           watched.isBusy = false
         }
+
+        let ticks = 0
         const tick = (): void => {
           inThisTurn = 0
-          if (++ticks <= 3 && !isPaused) watched.put(`late${ticks}`, types[ticks % 3])
+          ticks++
+          if (ticks <= 3 && !isPaused) watched.put(`late${ticks}`, types[ticks % 3])
           ticking = setImmediate(tick)
         }
         let ticking = setImmediate(tick)
         await watched.settle().finally(() => clearImmediate(ticking))
+
         const scenario = `${requests} requests and ${puts} of Raft's inputs are waiting${isPaused ? " after a pause" : ""}`
         holds(
-          most < 1_000,
+          maxPerTurn < 1_000,
           scenario,
           "at most a few hundred requests in one turn of the event loop",
-          `${most} requests`,
+          `${maxPerTurn} requests`,
         )
       }
     },
@@ -127,19 +154,24 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       const watched = new WatchedEngine(after, { canBeBusy: true })
       watched.isBusy = true
       watched.actions.push("isBusy returns true")
+
       for (const [i, together] of [types.slice(2), types, types.toReversed()].entries()) {
         watched.request(`a${i}`)
         watched.put(`m${i}`)
         await watched.settle()
+
         watched.request(`last${i}`)
         for (const type of together) watched.put(`${type}${i}`, type)
         await watched.settle()
         const held = [`a${i}`, `last${i}`].filter((name) => !watched.handled.includes(name))
         same(held, [], `${watched.scenario}\nthe requests that have not reached handleAll`)
       }
+
       watched.request("b")
       await watched.settle()
-      watched.onEvent = () => void (watched.isBusy = false)
+      watched.onEvent = () => {
+        watched.isBusy = false
+      }
       watched.put("m")
       watched.actions.push("after that message, isBusy returns false")
       await watched.settle()
@@ -153,33 +185,27 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   check("10d.30", [26, 32], "close is final, and every client gets exactly one reply", async ({ after }) => {
     const all = sequences(["inputs", "pause", "resume", "run", "close"])
-    await tryAll(
-      after,
-      all.filter((actions) => actions.includes("close")),
-    )
-    const engines = ["reply a OK", "reply slow-c UNKNOWN"].flatMap((trigger) =>
-      (["close", "inputs", "pause", "resume"] as const).map((action) => {
+    const withClose = all.filter((actions) => actions.includes("close"))
+    await tryAll(after, withClose)
+
+    const engines: WatchedEngine[] = []
+    for (const trigger of ["reply a OK", "reply slow-c UNKNOWN"]) {
+      for (const action of ["close", "inputs", "pause", "resume"] as const) {
         const watched = new WatchedEngine(after)
-        watched.onEvent = (event) => {
-          if (event !== trigger) return
-          watched.actions.push(event)
-          act(watched, action)
-        }
+        reactTo(watched, trigger, () => act(watched, action))
         for (const name of ["a", "b", "slow-c", "slow-d"]) watched.request(name)
-        return watched
-      }),
-    )
+        engines.push(watched)
+      }
+    }
+
     const impatient = new WatchedEngine(after, { patience: 1 })
     impatient.actions.push("the timeout is 1 ms")
-    impatient.onEvent = (event) => {
-      if (event !== "reply slow-a UNKNOWN") return
-      impatient.actions.push(event)
-      impatient.close()
-    }
+    reactTo(impatient, "reply slow-a UNKNOWN", () => impatient.close())
     impatient.pause() // so that both are given up in one batch
     for (const name of ["slow-a", "slow-b"]) impatient.request(name)
     await wait(3)
     engines.push(impatient)
+
     await settle(engines)
     for (const action of ["resume", "close"] as const) {
       for (const watched of engines) watched[action]()
@@ -192,44 +218,52 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     [32, 43],
     "if handleAll or save throws, the engine closes and acknowledges nothing",
     async ({ after }) => {
-      for (const [trigger, what] of [
-        ["handle m", "handleAll"],
-        ["handle b", "handleAll"],
-        ["save", "save"],
-      ] as const) {
+      const cases = [
+        { trigger: "handle m", what: "handleAll" },
+        { trigger: "handle b", what: "handleAll" },
+        { trigger: "save", what: "save" },
+      ] as const
+
+      for (const { trigger, what } of cases) {
         const watched = new WatchedEngine(after)
         watched.request("slow-a")
         await watched.settle()
+
         // What is thrown need not be an instance of Error.
         const error: Error =
           trigger === "handle b" ? { name: "Odd", message: "no luck" } : new Error("the disk is full")
         let saved = watched.engine.node
-        let done = 0
-        let shown = saved
+        let executedBeforeError: number | undefined
+        let nodeDuringError = saved
         watched.onEvent = (event) => {
-          if (event.startsWith(trigger) && done === 0) {
-            ;[shown, done] = [watched.engine.node, watched.executed.length + 1]
+          if (event.startsWith(trigger) && executedBeforeError === undefined) {
+            nodeDuringError = watched.engine.node
+            executedBeforeError = watched.executed.length
             watched.breakWith(error, `${what} throws`)
           }
           if (event.startsWith("save")) saved = { calls: saved.calls + 1 }
         }
+
         watched.put("m")
         for (const name of ["b", "c"]) watched.request(name)
         await watched.settle()
         watched.resume()
         act(watched, "inputs")
         await watched.settle()
+
         const { scenario, errors, executed, engine } = watched
-        same(
-          errors.map((each) => each === error || each),
-          [true],
-          `${scenario}\nthe calls of onBroken (true: with that error)`,
-        )
-        const later = executed.slice(done - 1).filter((event) => !event.startsWith("reply"))
+        const reported = errors.map((argument) => (argument === error ? true : argument))
+        same(reported, [true], `${scenario}\nthe calls of onBroken (true: with that error)`)
+        const later = executed.slice(executedBeforeError).filter((event) => !event.startsWith("reply"))
         same(later, [], `${scenario}\nwhat the engine did after the error`)
-        const isLastSaved = [shown, engine.node, engine.replica.node].map((node) => isEqual(node, saved))
-        const when = ["`node` during that call", "`node` afterwards", "`replica.node` afterwards"]
-        const unsaved = when.filter((_, i) => !isLastSaved[i]).join(", ")
+
+        const views = [
+          { name: "`node` during that call", node: nodeDuringError },
+          { name: "`node` afterwards", node: engine.node },
+          { name: "`replica.node` afterwards", node: engine.replica.node },
+        ]
+        const wrongViews = views.filter(({ node }) => !isEqual(node, saved))
+        const unsaved = wrongViews.map(({ name }) => name).join(", ")
         holds(unsaved === "", scenario, "the last state that was saved (rule 43)", `another state in ${unsaved}`)
       }
     },

@@ -1,13 +1,14 @@
 /** A pause, `close` or a failing save begins while the engine is in the middle of something else (ADR 35). */
+// The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
 import { setTimeout as wait } from "node:timers/promises"
 import { check, group, holds, same, type After } from "#suite"
 import { settle, WatchedEngine } from "./watched-engine.ts"
 
-/** Each of these creates an engine, and calls `interrupt` while it is in the middle of something. */
+/** Creates an engine, and calls `interrupt` while the engine is in the middle of something. */
 type Situation = (after: After, interrupt: (watched: WatchedEngine) => void) => Promise<WatchedEngine> | WatchedEngine
 
 /** Calls `body` at the first event that begins with `trigger`. */
-function once(watched: WatchedEngine, trigger: string, body: () => void): void {
+function onFirst(watched: WatchedEngine, trigger: string, body: () => void): void {
   watched.onEvent = (event) => {
     if (!event.startsWith(trigger)) return
     watched.onEvent = () => undefined
@@ -19,7 +20,7 @@ function once(watched: WatchedEngine, trigger: string, body: () => void): void {
 const betweenOutputs: Situation = (after, interrupt) => {
   const watched = new WatchedEngine(after)
   watched.arrange = (outputs) => [...outputs, { type: "send", message: "last" }]
-  once(watched, "reply", () => interrupt(watched))
+  onFirst(watched, "reply", () => interrupt(watched))
   for (const name of ["a", "b", "slow-c"]) watched.request(name)
   return watched
 }
@@ -27,7 +28,7 @@ const betweenOutputs: Situation = (after, interrupt) => {
 /** There are more requests than an engine may handle at a time (rule 44). */
 const betweenBatches: Situation = (after, interrupt) => {
   const watched = new WatchedEngine(after)
-  once(watched, "reply", () => queueMicrotask(() => interrupt(watched)))
+  onFirst(watched, "reply", () => queueMicrotask(() => interrupt(watched)))
   for (let i = 1; i <= 1_000; i++) watched.request(`r${i}`)
   return watched
 }
@@ -38,6 +39,7 @@ const whileBusy: Situation = async (after, interrupt) => {
   watched.actions.push("isBusy returns true")
   for (const name of ["a", "slow-b"]) watched.request(name)
   await watched.settle()
+
   interrupt(watched)
   watched.isBusy = false
   watched.put("m", "heartbeatTimeout")
@@ -50,6 +52,7 @@ const beforeGivingUp: Situation = async (after, interrupt) => {
   for (const name of ["slow-a", "slow-b"]) watched.request(name)
   await wait(2) // timers fire in order, so the deadlines have passed
   watched.actions.push("their `patience` runs out")
+
   interrupt(watched)
   return watched
 }
@@ -61,6 +64,7 @@ async function interruptAll(after: After, interrupt: (watched: WatchedEngine) =>
     engines.push(await situation(after, interrupt))
   }
   await settle(engines)
+
   for (const watched of engines) {
     watched.resume()
     watched.put("next")
@@ -86,16 +90,19 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     for (const isPaused of [false, true]) {
       const before = timers()
       const watched = new WatchedEngine(after)
-      const ask = (kind: string): void => {
+      const sendRequests = (kind: string): void => {
         for (let i = 1; i <= 40; i++) watched.request(`${kind}${i}`)
       }
-      for (const kind of ["answered", "slow"]) ask(kind)
+
+      for (const kind of ["answered", "slow"]) sendRequests(kind)
       await watched.settle()
+
       if (isPaused) watched.pause()
-      ask("queued")
+      sendRequests("queued")
       watched.close()
-      ask("late")
+      sendRequests("late")
       await watched.settle()
+
       const scenario = `40 requests are answered, 40 wait for a reply${isPaused ? "; pause" : ""}; 40 are queued; close; 40 more arrive`
       const left = timers() - before
       holds(left < 20, scenario, "every waiting request's `deadline` to be cleared", `${left} more timers than before`)
@@ -108,7 +115,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     "a save that fails leaves no client waiting, whatever the engine was doing",
     async ({ after }) => {
       await interruptAll(after, (watched) => {
-        once(watched, "save", () => watched.breakWith(new Error("the disk is full"), "save throws"))
+        onFirst(watched, "save", () => watched.breakWith(new Error("the disk is full"), "save throws"))
       })
     },
   )

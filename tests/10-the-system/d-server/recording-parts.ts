@@ -24,23 +24,33 @@ export async function startParts(
   id: string,
   { calls = [], fails, isSlow = false, breaksAtOnce = false }: Options = {},
 ) {
-  const breaks: ((error: unknown) => void)[] = []
-  const sends: ((message: Note) => void)[] = []
+  const onBrokenCallbacks: ((error: unknown) => void)[] = []
+  const sendCallbacks: ((message: Note) => void)[] = []
   let isDecoded = false
+
+  const record = (call: string): void => {
+    calls.push(call)
+  }
+  const failIf = (failure: Options["fails"]): void => {
+    if (fails === failure) throw new Error("no luck")
+  }
   const nothing = (): void => undefined
+
   const engine = {
     node: server(id, { voters: [id] }),
     put: nothing,
     pause: nothing,
     resume: nothing,
-    close: () => void calls.push("close the engine"),
+    close: () => record("close the engine"),
   }
+
   const disk = {
     close: () => {
-      calls.push("close the disk")
-      if (fails === "close throws") throw new Error("no luck")
+      record("close the disk")
+      failIf("close throws")
     },
   }
+
   const started = await project.startWith<Note, typeof disk, typeof engine>(
     { cluster, id, data: folder(after) },
     {
@@ -53,26 +63,28 @@ export async function startParts(
       },
       open: () => {
         if (fails === "open rejects") return Promise.reject(new Error("no luck"))
-        calls.push("open")
-        return Promise.resolve([disk, () => turn().then(() => void calls.push("unlock"))])
+        record("open")
+        const unlock = () => turn().then(() => record("unlock"))
+        return Promise.resolve([disk, unlock])
       },
       start: (_, send, onBroken) => {
-        if (fails === "start throws") throw new Error("no luck")
+        failIf("start throws")
         return turn().then(async () => {
           for (let i = 0; isSlow && !isDecoded && i < 30; i++) await wait(5)
-          if (fails === "start rejects") throw new Error("no luck")
-          calls.push("start")
-          sends.push(send)
-          breaks.push(onBroken)
+          failIf("start rejects")
+
+          record("start")
+          sendCallbacks.push(send)
+          onBrokenCallbacks.push(onBroken)
           if (breaksAtOnce) process.nextTick(onBroken, new Error("no luck"))
           return engine
         })
       },
       receive: (to, { type, from }) =>
-        void calls.push(to === engine ? `receive ${type} from ${from}` : "receive without the engine"),
+        record(to === engine ? `receive ${type} from ${from}` : "receive without the engine"),
       ask: (_engine, _command, answer, connection) => answer({ type: "integer", value: String(connection) }),
       commands: () => {
-        if (fails === "commands throws") throw new Error("no luck")
+        failIf("commands throws")
         return {
           quiet: { usage: "quiet", help: "says nothing", run: () => "" },
           greet: { usage: "greet <names>", help: "greets", run: (names) => `hello ${names.join()} ☃` },
@@ -82,12 +94,13 @@ export async function startParts(
     },
   )
   after(() => started.close())
+
   return {
     server: started,
     engine,
     calls,
-    send: (message: Note) => sends[0]?.(message),
-    breakWith: (error: unknown) => breaks[0]?.(error),
+    send: (message: Note) => sendCallbacks[0]?.(message),
+    breakWith: (error: unknown) => onBrokenCallbacks[0]?.(error),
   }
 }
 

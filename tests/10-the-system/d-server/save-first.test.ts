@@ -17,41 +17,52 @@ async function startPair(after: After, election: Timing["election"]) {
   const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
   const server = await startFirst(after, { cluster, timing: { election } }, disk.open())
   const sender = await RawSender.open(after, portOf(cluster, "n1"))
+
   const send = (packet: Packet): void => sender.send(frame(JSON.stringify({ v: 1, ...packet })))
   const received = (): readonly Packet[] => receiver.payloads.map((text) => JSON.parse(text) as Packet)
   const has = (wanted: Packet["type"]): boolean => received().some(({ type }) => type === wanted)
+
   send({ type: "Ping", from: "n2", to: "n1", nonce: 1 })
   await until("n1 to reply to a Ping", () => has("Pong"))
 
   /** Fills the disk, and sends a message that n1 cannot answer with `reply` without saving something. */
   const requireSilence = async (message: Message, reply: Message["type"], scenario: string): Promise<void> => {
     let hasEnded = false
-    const end = (): boolean => (hasEnded = true)
+    const end = (): void => {
+      hasEnded = true
+    }
     server.ended.then(end, end)
+
     disk.isFull = true
     send(message)
+
     const isOver = (): boolean =>
       hasEnded && receiver.sockets.every(({ closed, readableEnded }) => closed || readableEnded)
     await until(`n1 to stop (${scenario}; its disk is full)`, () => isOver() || has(reply))
     same(has(reply), false, `${scenario}; n1's disk is full: whether n1 sends its ${reply}`)
   }
+
   return { disk, send, received, has, requireSilence }
 }
 
+/** An election timeout that does not fire during a check. */
 const never = [600_000, 700_000] as const
 
 group("10d", "The server", { timeFactor: 4 }, () => {
   check("10d.44", [43], "a whole server sends no vote and no success that it could not save", async ({ after }) => {
     const entry = appendEntries(leader("n2", { currentTerm: 5, log: logOf(5) }), "n1", 0)
-    for (const [message, reply, what] of [
-      [requestVote("n2", "n1", 5), "RequestVoteResponse", "n2 asks for its vote in that term"],
-      [entry, "AppendEntriesResponse", "n2 sends it an entry in that term"],
-    ] as const) {
+    const cases = [
+      { message: requestVote("n2", "n1", 5), reply: "RequestVoteResponse", what: "n2 asks for its vote in that term" },
+      { message: entry, reply: "AppendEntriesResponse", what: "n2 sends it an entry in that term" },
+    ] as const
+
+    for (const { message, reply, what } of cases) {
       const { disk, send, requireSilence } = await startPair(after, never)
       const { syncs } = disk
       send(vote("n2", "n1", 5, false))
       await until("n1 to save term 5, which it has learned from a message", () => disk.syncs > syncs)
       await turns()
+
       await requireSilence(message, reply, `n1 follows in term 5 and has not voted; ${what}`)
     }
 
@@ -63,6 +74,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       answered = all.length
       return has("AppendEntries")
     })
+
     const scenario = "n1 leads; n2 asks for its vote in a newer term"
     await requireSilence(requestVote("n2", "n1", 1_000_000, 9, 999_999), "RequestVoteResponse", scenario)
   })

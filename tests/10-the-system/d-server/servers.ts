@@ -15,11 +15,21 @@ export async function status(test: TestCluster, id: string): Promise<Status> {
 }
 
 /** Starts the first server of a cluster (a single-server one by default). The server is closed when the check ends. */
-export async function startFirst(after: After, more: Partial<ServerOptions> = {}, disk?: Folder): Promise<RaftServer> {
-  const options = { cluster: await layOut(1), id: "n1", data: folder(after), timing: calm, isNew: true, ...more }
+export async function startFirst(
+  after: After,
+  overrides: Partial<ServerOptions> = {},
+  disk?: Folder,
+): Promise<RaftServer> {
+  const options = { cluster: await layOut(1), id: "n1", data: folder(after), timing: calm, isNew: true, ...overrides }
   const server = await project.startServer(options, disk)
   after(() => server.close())
   return server
+}
+
+/** Starts a server as `startFirst` does, and closes it at once. */
+export async function startAndClose(after: After, options: Partial<ServerOptions>, disk?: Folder): Promise<void> {
+  const server = await startFirst(after, options, disk)
+  await server.close()
 }
 
 /** Fails unless both of n1's ports are free. */

@@ -17,8 +17,10 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   check("10d.13", [46], "a server that cannot start says why, and leaves nothing in use", async ({ after }) => {
     const cluster = await layOut(1)
     const options = { cluster, data: folder(after), timing: { election: [5, 10] } as const }
-    const left: { readonly scenario: string; readonly disk: Disk; readonly changes: number }[] = []
-    const fails = async (
+    const failedStarts: { readonly scenario: string; readonly disk: Disk; readonly changes: number }[] = []
+
+    /** Requires an error with `words`, and that a server can start afterwards, once `free` has removed the cause. */
+    const requireFailure = async (
       why: string,
       words: readonly string[],
       disk: Disk,
@@ -28,29 +30,34 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       const scenario = `startServer, when ${why}`
       // A real folder keeps a file open from its first change until `close`.
       let closedAt = 0
-      const starting = startFirst(
-        after,
-        { ...options, ...more },
-        { ...disk.open(), close: () => void (closedAt = disk.changes) },
-      )
+      const close = (): void => {
+        closedAt = disk.changes
+      }
+      const starting = startFirst(after, { ...options, ...more }, { ...disk.open(), close })
       await rejects(starting, "Error", words, scenario)
-      left.push({ scenario, disk, changes: disk.changes })
+      failedStarts.push({ scenario, disk, changes: disk.changes })
       same(closedAt === disk.changes, true, `${scenario}: whether the folder is closed after its last change`)
+
       await free?.()
       await requireFreePorts(cluster, `${scenario}; afterwards`)
-      const again = startFirst(after, options, new Disk().open()).catch((error: unknown) =>
+      const restarted = await startFirst(after, options, new Disk().open()).catch((error: unknown) =>
         rethrow(error, `${scenario}; then that is put right, and it is started again`),
       )
-      await (await again).close()
+      await restarted.close()
     }
-    for (const id of ["n7", "toString"]) await fails(`its id, ${id}, is not in the cluster`, [id], new Disk(), { id })
+
+    for (const id of ["n7", "toString"]) {
+      await requireFailure(`its id, ${id}, is not in the cluster`, [id], new Disk(), { id })
+    }
     for (const kind of ["client", "raft"] as const) {
       const other = await listen(after, cluster.n1?.[kind].port ?? 0)
-      await fails(`its ${kind} port is in use`, [String(other.port)], new Disk(), {}, () => other.close())
+      await requireFailure(`its ${kind} port is in use`, [String(other.port)], new Disk(), {}, () => other.close())
     }
-    await fails("its journal is missing", [fileName], new Disk(), { isNew: false })
-    await fails("its journal is empty", [fileName], diskWith(""), { isNew: false })
-    await fails("its journal is damaged", [fileName], diskWith("#\n"))
+
+    await requireFailure("its journal is missing", [fileName], new Disk(), { isNew: false })
+    await requireFailure("its journal is empty", [fileName], diskWith(""), { isNew: false })
+    await requireFailure("its journal is damaged", [fileName], diskWith("#\n"))
+
     for (const call of ["append", "sync"] as const) {
       const disk = new Disk()
       const real = disk.open()
@@ -58,10 +65,11 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         throw new Error("ENOSPC")
       }
       disk.open = () => ({ ...real, [call]: fail })
-      await fails(`it is new, and the folder's \`${call}\` throws`, [], disk)
+      await requireFailure(`it is new, and the folder's \`${call}\` throws`, [], disk)
     }
+
     await wait(40) // an election timer that still runs would save a vote
-    for (const { scenario, disk, changes } of left) {
+    for (const { scenario, disk, changes } of failedStarts) {
       same(disk.changes - changes, 0, `${scenario}: the writes to the journal after it has failed`)
     }
   })
@@ -72,14 +80,18 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const unknown = "startWith with the id n7, which is not in the cluster"
     await rejects(startParts(after, cluster, "n7", { calls: seen }), "Error", ["n7"], unknown)
     same(seen.includes("open") && !seen.includes("unlock"), false, `${unknown}: whether the disk is left locked`)
-    for (const [fails, expected] of [
-      ["open rejects", []],
-      ["start rejects", ["open", "close the disk", "unlock"]],
-      ["start throws", ["open", "close the disk", "unlock"]],
-      ["commands throws", ["open", "start", "close the engine", "close the disk", "unlock"]],
-    ] as const) {
+
+    const cases = [
+      { fails: "open rejects", expected: [] },
+      { fails: "start rejects", expected: ["open", "close the disk", "unlock"] },
+      { fails: "start throws", expected: ["open", "close the disk", "unlock"] },
+      { fails: "commands throws", expected: ["open", "start", "close the engine", "close the disk", "unlock"] },
+    ] as const
+
+    for (const { fails, expected } of cases) {
       const calls: string[] = []
-      const scenario = `startWith, when \`parts.${fails.replace(" ", "` ")} (the message is "no luck")`
+      const [part, outcome] = fails.split(" ")
+      const scenario = `startWith, when \`parts.${part}\` ${outcome} (the message is "no luck")`
       await rejects(startParts(after, cluster, "n1", { calls, fails }), "Error", ["no luck"], scenario)
       same([...new Set(calls)], expected, `${scenario}: the calls of its parts`)
       await requireFreePorts(cluster, scenario)
@@ -99,11 +111,14 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const disk = new Disk()
     const { commands } = await startFirst(after, { cluster, id: "n5", timing: { election: [5, 10] } }, disk.open())
     const { currentTerm, role } = await until("n5 to start three elections", async () => {
-      const now = statusShape.parse(JSON.parse((await commands.status?.run([])) ?? ""))
+      const json = (await commands.status?.run([])) ?? ""
+      const now = statusShape.parse(JSON.parse(json))
       return now.currentTerm >= 3 || now.role === "leader" ? now : undefined
     })
+
     const scenario = `only n5 of five servers is running, and has reached term ${currentTerm}`
     same(role, "candidate", `${scenario}: its role`)
+
     const saved = openIn(new Disk(disk.namesOnly).open(), "n5", Object.keys(cluster)).node
     const isSaved = saved.currentTerm >= currentTerm && saved.votedFor === "n5"
     holds(isSaved, `${scenario}; the power fails`, "that term and its vote on disk", show(saved))
@@ -115,6 +130,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const n1 = await startParts(after, cluster, "n1")
     const sending = setInterval(() => n1.send({ type: "Note", from: "n1", to: "n2" }), 5)
     after(() => clearInterval(sending))
+
     const { calls } = await startParts(after, cluster, "n2", { isSlow: true })
     const early = calls.filter((call) => call === "receive without the engine")
     same(early, [], "startWith; messages arrive before the promise from `parts.start` has resolved: the wrong calls")
@@ -129,11 +145,13 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       const cluster = await layOut(1)
       const calls: string[] = []
       const scenario = "startWith; onBroken is called right after `parts.start` has resolved"
+
       // The server may fail to start, or start and then end.
       const why = await startParts(after, cluster, "n1", { calls, breaksAtOnce: true }).then(
         ({ server }) => awaiting("`ended`", server.ended),
         (error: unknown) => error,
       )
+
       holds(String(why).includes("no luck"), scenario, "that error, from `ended` or from startWith", show(why))
       same([...new Set(calls)].slice(-2), ["close the disk", "unlock"], `${scenario}: the last calls of its parts`)
       await requireFreePorts(cluster, scenario)
@@ -144,10 +162,12 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     await startFirst(after) // if the server is not written, say so first
     const { server, calls } = await startParts(after, await layOut(1), "n1", { fails: "close throws" })
     const scenario = 'startWith; the server is closed, and the disk\'s `close` throws (the message is "no luck")'
+
     await server.close().catch(() => undefined) // it may report the error too
     same(calls.at(-1), "unlock", `${scenario}: the last call of its parts`)
     const ended = await awaiting("`ended`", server.ended)
     holds(String(ended).includes("no luck"), `${scenario}: the result of \`ended\``, "that error", show(ended))
+
     const broken = await startParts(after, await layOut(1), "n1", { fails: "close throws" })
     broken.breakWith(new Error("disk full"))
     const cause = await awaiting("`ended`", broken.server.ended)
@@ -167,6 +187,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         const scenario = `startWith; onBroken is called with ${show(thrown)}, and then the server is closed`
         breakWith(thrown)
         void server.close()
+
         const ended = await awaiting("`ended`", server.ended)
         same(
           [...new Set(calls)].slice(2),

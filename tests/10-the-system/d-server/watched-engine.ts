@@ -41,15 +41,18 @@ export class WatchedEngine {
   #areTimersOn = false
   #isInCall = false
   #calls = 0
-  #problem: readonly [expected: string, got: string] | undefined
+  /** The first thing that the engine did wrong. */
+  #problem: { readonly expected: string; readonly got: string } | undefined
   /**
    * The inputs that have not reached `handleAll` yet. `isEarly`: it did not arrive while the engine was executing
    * outputs.
    */
   readonly #queuedPuts: { readonly name: string; readonly isEarly: boolean }[] = []
   readonly #queuedRequests: string[] = []
-  #depth = 0
-  readonly #slow = new Map<Ticket, string>()
+  /** How many of the engine's callbacks are running. */
+  #callbackDepth = 0
+  /** The names of the requests that get no reply until the engine gives up on them. */
+  readonly #slowRequests = new Map<Ticket, string>()
   /** For each request, the reply that it should have by now, and those that it has. */
   readonly #replies = new Map<string, { due: string | null; readonly got: string[]; readonly times: number }>()
 
@@ -59,15 +62,21 @@ export class WatchedEngine {
       replica: { node: { calls: 0 } },
       handleAll: (replica, inputs) => this.#handleAll(replica, inputs),
       ...(canBeBusy && { isBusy: (replica: Counter) => this.#isBusy(replica) }),
-      save: (before, next) => this.#note(`save ${before.calls} to ${next.calls}`),
-      send: (message) => this.#note(`send ${message}`),
+      save: (before, next) => this.#recordExecuted(`save ${before.calls} to ${next.calls}`),
+      send: (message) => this.#recordExecuted(`send ${message}`),
       timers: {
-        start: () => void (this.#areTimersOn = true),
-        stop: () => void (this.#areTimersOn = false),
-        restart: (name) => this.#note(`restart ${name}`),
+        start: () => {
+          this.#areTimersOn = true
+        },
+        stop: () => {
+          this.#areTimersOn = false
+        },
+        restart: (name) => this.#recordExecuted(`restart ${name}`),
       },
       patience,
-      onBroken: (error) => void this.errors.push(error),
+      onBroken: (error) => {
+        this.errors.push(error)
+      },
     })
     after(() => this.engine.close())
     this.#call("new ServerEngine", () => undefined)
@@ -75,11 +84,12 @@ export class WatchedEngine {
 
   get scenario(): string {
     const { actions } = this
-    return (actions.length > 14 ? [...actions.slice(0, 5), "…", ...actions.slice(-8)] : actions).join("; ")
+    const shown = actions.length > 14 ? [...actions.slice(0, 5), "…", ...actions.slice(-8)] : actions
+    return shown.join("; ")
   }
 
   put(name: string, type: Put["type"] = "message"): void {
-    if (this.#state !== "closed") this.#queuedPuts.push({ name, isEarly: this.#depth === 0 })
+    if (this.#state !== "closed") this.#queuedPuts.push({ name, isEarly: this.#callbackDepth === 0 })
     this.#call(`put ${type} ${name}`, () => this.engine.put({ type, name }))
   }
 
@@ -87,12 +97,14 @@ export class WatchedEngine {
   request(name: string, { more, times = 1 }: { readonly more?: object; readonly times?: number } = {}): void {
     const replies = { due: this.#state === "closed" ? "an error" : null, got: new Array<string>(), times }
     this.#replies.set(name, replies)
+
     const answer = (reply: RespValue): void => {
       const word = reply.type === "error" ? (reply.value.split(" ")[0] ?? "") : "OK"
       replies.got.push(replies.due === "an error" && reply.type === "error" ? "an error" : word)
       if (word === "OK") replies.due ??= "OK"
-      this.#note(`reply ${name} ${word}`)
+      this.#recordExecuted(`reply ${name} ${word}`)
     }
+
     const request = plain(name)
     for (let i = 0; i < times; i++) {
       if (this.#state !== "closed") this.#queuedRequests.push(name)
@@ -111,14 +123,14 @@ export class WatchedEngine {
   }
 
   close(): void {
-    this.#end()
+    this.#expectClosed()
     this.#call("close", () => this.engine.close())
   }
 
   /** To be called in `onEvent`. The engine must close itself. */
   breakWith(error: Error, action: string): never {
     this.actions.push(action)
-    this.#end()
+    this.#expectClosed()
     throw error
   }
 
@@ -131,66 +143,75 @@ export class WatchedEngine {
   verify(): void {
     const { scenario } = this
     this.#checkTimers()
-    if (this.#problem) holds(false, scenario, ...this.#problem)
+    if (this.#problem) holds(false, scenario, this.#problem.expected, this.#problem.got)
+
     const isRunning = this.#state === "running"
-    const left = [...this.#queuedPuts.map(({ name }) => name), ...(this.isBusy ? [] : this.#queuedRequests)]
-    if (isRunning) same(left, [], `${scenario}\nthe inputs that have not reached handleAll`)
+    const overdue = this.#queuedPuts.map(({ name }) => name)
+    if (!this.isBusy) overdue.push(...this.#queuedRequests)
+    if (isRunning) same(overdue, [], `${scenario}\nthe inputs that have not reached handleAll`)
+
     for (const [name, { due, got, times }] of this.#replies) {
       const isAnswered = isRunning && !name.startsWith("slow") && !this.#queuedRequests.includes(name)
       const expected = due ?? (isAnswered ? "OK" : null)
-      same(
-        got,
-        expected === null ? [] : Array<string>(times).fill(expected),
-        `${scenario}\nthe replies to request ${name}`,
-      )
+      const expectedReplies = expected === null ? [] : Array<string>(times).fill(expected)
+      same(got, expectedReplies, `${scenario}\nthe replies to request ${name}`)
     }
   }
 
+  #noteProblem(expected: string, got: string): void {
+    this.#problem ??= { expected, got }
+  }
+
   #isBusy({ node }: Counter): boolean {
-    if (node.calls < this.#calls - 1) this.#problem ??= ["isBusy to get the current replica", "an older one"]
+    if (node.calls < this.#calls - 1) this.#noteProblem("isBusy to get the current replica", "an older one")
     return this.isBusy
   }
 
-  #end(): void {
+  #expectClosed(): void {
     this.#state = "closed"
     for (const replies of this.#replies.values()) replies.due ??= "UNKNOWN"
   }
 
   #call(action: string, body: () => void): void {
-    this.actions.push(this.#depth > 0 ? `from that callback: ${action}` : action)
-    const outer = this.#isInCall
+    this.actions.push(this.#callbackDepth > 0 ? `from that callback: ${action}` : action)
+
+    const wasInCall = this.#isInCall
     this.#isInCall = true
     body()
-    this.#isInCall = outer
-    if (this.#depth === 0) this.#checkTimers() // in a callback, the engine may be in the middle of closing
+    this.#isInCall = wasInCall
+
+    if (this.#callbackDepth === 0) this.#checkTimers() // in a callback, the engine may be in the middle of closing
   }
 
   #checkTimers(): void {
-    const state = (isOn: boolean): string => `options.timers to be ${isOn ? "running" : "stopped"}`
-    if (this.#areTimersOn !== (this.#state === "running")) {
-      this.#problem ??= [`${state(!this.#areTimersOn)} after \`${this.actions.at(-1)}\``, "the opposite"]
-    }
+    const shouldBeOn = this.#state === "running"
+    if (this.#areTimersOn === shouldBeOn) return
+
+    const expected = shouldBeOn ? "running" : "stopped"
+    this.#noteProblem(`options.timers to be ${expected} after \`${this.actions.at(-1)}\``, "the opposite")
   }
 
-  #note(event: string): void {
+  #recordExecuted(event: string): void {
     this.executed.push(event)
-    this.#depth++
+    this.#callbackDepth++
     try {
       this.onEvent(event)
     } finally {
-      this.#depth--
+      this.#callbackDepth--
     }
   }
 
   #handleAll(replica: Counter, inputs: readonly (Put | ClientInput)[]) {
     if (inputs.length === 0) return { replica, outputs: [] }
-    if (this.#state !== "running") this.#problem ??= [`no input for a ${this.#state} replica`, "a call of handleAll"]
+
+    if (this.#state !== "running") this.#noteProblem(`no input for a ${this.#state} replica`, "a call of handleAll")
     if (this.#isInCall) {
-      this.#problem ??= ["the input to be queued", `a call of handleAll inside \`${this.actions.at(-1)}\``]
+      this.#noteProblem("the input to be queued", `a call of handleAll inside \`${this.actions.at(-1)}\``)
     }
     if (replica.node.calls !== this.#calls) {
-      this.#problem ??= ["handleAll to get the replica that it returned last", "an older one"]
+      this.#noteProblem("handleAll to get the replica that it returned last", "an older one")
     }
+
     const outputs = inputs.flatMap((input) => this.#handle(input))
     const node = { calls: ++this.#calls }
     return {
@@ -201,29 +222,34 @@ export class WatchedEngine {
 
   #handle(input: Put | ClientInput): readonly CounterOutput[] {
     if (input.type === "giveUp") return this.#giveUp(input)
-    const name = input.type !== "request" ? input.name : "command" in input.request ? input.request.command.name : ""
+
+    const name = nameOf(input)
     const [first] = this.#queuedPuts
     if (input.type === "request" && first?.isEarly) {
-      this.#problem ??= [`${first.name}, which was put, before the waiting requests`, `request ${name} first`]
+      this.#noteProblem(`${first.name}, which was put, before the waiting requests`, `request ${name} first`)
     }
+
     const next = input.type === "request" ? this.#queuedRequests.shift() : this.#queuedPuts.shift()?.name
     if (next === undefined || name !== next) {
-      this.#problem ??= [`handleAll to get ${next ?? "nothing"} next`, `${input.type} ${name}`]
+      this.#noteProblem(`handleAll to get ${next ?? "nothing"} next`, `${input.type} ${name}`)
     }
+
     this.handled.push(name)
     this.onEvent(`handle ${name}`, input)
+
     if (input.type !== "request") return [{ type: "send", message: name }]
     if (!name.startsWith("slow")) return [{ type: "reply", client: input.client, reply: ok }]
-    this.#slow.set(input.client, name)
+    this.#slowRequests.set(input.client, name)
     return []
   }
 
   #giveUp(input: ClientInput): readonly CounterOutput[] {
     const { client } = input
-    const name = this.#slow.get(client)
+    const name = this.#slowRequests.get(client)
     const replies = this.#replies.get(name ?? "")
     if (name === undefined || !replies) return []
-    this.#slow.delete(client)
+
+    this.#slowRequests.delete(client)
     replies.due ??= "UNKNOWN"
     this.handled.push(`giveUp ${name}`)
     this.onEvent(`handle giveUp ${name}`, input)
@@ -231,57 +257,29 @@ export class WatchedEngine {
   }
 }
 
+function nameOf(input: Exclude<Put | ClientInput, { readonly type: "giveUp" }>): string {
+  if (input.type !== "request") return input.name
+  return "command" in input.request ? input.request.command.name : ""
+}
+
+/** `settle` stops after this many events, in case an engine never comes to rest. */
+const maxEvents = 100_000
+
 /**
  * Lets the event loop run until the engines have stopped working, and then verifies them. It counts turns, not time.
  */
 export async function settle(all: readonly WatchedEngine[]): Promise<void> {
   const progress = (): number => all.reduce((sum, { handled, executed }) => sum + handled.length + executed.length, 0)
-  for (const each of all) each.actions.push("the event loop runs")
-  for (let before = -1; before < progress() && before < 100_000;) {
+  for (const watched of all) watched.actions.push("the event loop runs")
+
+  let before = -1
+  while (before < progress() && before < maxEvents) {
     before = progress()
     await wait(1) // ends after any `setTimeout(…, 0)` of the engine's
     for (let i = 0; i < 5; i++) await turn()
   }
-  for (const each of all) each.verify()
-}
 
-export const types = ["message", "electionTimeout", "heartbeatTimeout"] as const
-
-/**
- * `run` lets the event loop run. `inputs` are a message or timeout, a request that gets a reply, and one that does not.
- */
-type Action = "inputs" | "put" | "request" | "pause" | "resume" | "close" | "run"
-
-/** All sequences of that many actions. */
-export function sequences(actions: readonly Action[], length = 4): readonly (readonly Action[])[] {
-  return length === 0
-    ? [[]]
-    : sequences(actions, length - 1).flatMap((start) => actions.map((last) => [...start, last]))
-}
-
-export function act(watched: WatchedEngine, action: Exclude<Action, "run">): void {
-  const n = watched.actions.length
-  if (action === "put" || action === "request") return watched[action](`x${n}`)
-  if (action !== "inputs") return watched[action]()
-  watched.put(`m${n}`, types[n % 3])
-  watched.request(`r${n}`)
-  watched.request(`slow${n}`)
-}
-
-/** Tries each sequence on an engine of its own, followed by `resume`. The engines share the turns of the event loop. */
-export async function tryAll(after: After, all: readonly (readonly Action[])[]): Promise<void> {
-  let runs = all.map((actions) => ({
-    watched: new WatchedEngine(after),
-    left: [...actions, "run", "resume"] satisfies Action[],
-  }))
-  for (; runs.length > 0; runs = runs.filter(({ left }) => left.length > 0)) {
-    for (const { watched, left } of runs) {
-      for (let action = left.shift(); action !== undefined && action !== "run"; action = left.shift()) {
-        act(watched, action)
-      }
-    }
-    await settle(runs.map(({ watched }) => watched))
-  }
+  for (const watched of all) watched.verify()
 }
 
 /** Whether the engine passes dozens of waiting requests to `handleAll` in one call. The rules also allow one by one. */

@@ -10,10 +10,13 @@ export class Crashes<S extends Vote> {
 
   constructor(store: Store<S>) {
     this.#store = store
-    this.saves = store.states.flatMap((after, count) => {
+
+    const saves: Save<S>[] = []
+    for (const [count, after] of store.states.entries()) {
       const before = store.states[count - 1]
-      return before ? [{ before, after, count }] : []
-    })
+      if (before) saves.push({ before, after, count })
+    }
+    this.saves = saves
   }
 
   // ---- Building blocks. ----
@@ -30,9 +33,12 @@ export class Crashes<S extends Vote> {
   /** Fails unless the restored state is in `allowed`. */
   checkRestored(got: S, allowed: readonly S[], scenario: string): void {
     const { isSame, partsOf, restarted = (saved) => saved } = this.#store
-    if (allowed.some((each) => isSame(got, each))) return
-    const texts = allowed.map((each) => describeDifference(partsOf(got), partsOf(restarted(each)), false))
-    holds(false, scenario, texts.map(([expected]) => expected).join("\nor "), texts[0]?.[1] ?? show(partsOf(got)))
+    if (allowed.some((state) => isSame(got, state))) return
+
+    const differences = allowed.map((state) => describeDifference(partsOf(got), partsOf(restarted(state)), false))
+    const expected = differences.map(([expectedText]) => expectedText).join("\nor ")
+    const [, gotText = show(partsOf(got))] = differences[0] ?? []
+    holds(false, scenario, expected, gotText)
   }
 
   /** Fails unless a state in `allowed` is restored, whatever a power failure does to `disk` now. */
@@ -42,7 +48,8 @@ export class Crashes<S extends Vote> {
 
   /** Checks that another process restores a state in `allowed`, and can save. */
   canContinue(disk: Disk, allowed: readonly S[], scenario: string): void {
-    this.#saveLater(disk, this.#reopen(disk, allowed, `${scenario}; reopened`), `${scenario}; reopened`)
+    const opened = this.#reopen(disk, allowed, `${scenario}; reopened`)
+    this.#saveNewerTerm(disk, opened, `${scenario}; reopened`)
   }
 
   /** The files after a process has saved the first `count` states and exited. */
@@ -59,10 +66,10 @@ export class Crashes<S extends Vote> {
    */
   *crashes(files: Files, body: (disk: Disk) => void): Generator<Outcome> {
     const seen = new Set<string>()
-    for (const { disk, before } of this.#stopped(files, body)) {
+    for (const { disk, when } of this.#stopBeforeEachChange(files, body)) {
       for (const { files, what } of disk.outcomes()) {
         const key = [...files].map(([name, bytes]) => `${name} ${Buffer.from(bytes).toString("base64")}`).join()
-        if (!seen.has(key)) yield { files, what: `the power fails ${before}: ${what}` }
+        if (!seen.has(key)) yield { files, what: `the power fails ${when}: ${what}` }
         seen.add(key)
       }
     }
@@ -76,13 +83,14 @@ export class Crashes<S extends Vote> {
   }
 
   /** For the given saves, yields each file that was only appended to, with its new bytes and its previous length. */
-  *appendedFiles(some: readonly number[]) {
-    for (const save of this.#some(some)) {
+  *appendedFiles(saveNumbers: readonly number[]) {
+    for (const save of this.#selectSaves(saveNumbers)) {
       const files = this.filesAfter(save.count)
       for (const [name, old] of this.filesAfter(save.count - 1)) {
         const bytes = files.get(name)
         const { length } = old
-        if (bytes && Buffer.compare(old, bytes.subarray(0, length)) === 0) yield { ...save, files, name, bytes, length }
+        const isAppendedTo = bytes && Buffer.compare(old, bytes.subarray(0, length)) === 0
+        if (isAppendedTo) yield { ...save, files, name, bytes, length }
       }
     }
   }
@@ -111,6 +119,7 @@ export class Crashes<S extends Vote> {
         `${formatSaves(count - 1)}, each by a separate process; reopened twice`,
       )
       opened.save(opened.saved, after)
+
       const scenario = `${formatSaves(count)}, each by a separate process`
       this.checkDurable(disk, [after], `${scenario}; the power fails`)
       this.#reopen(disk, [after], `${scenario}; reopened`)
@@ -120,7 +129,7 @@ export class Crashes<S extends Vote> {
   /** The power fails while an empty folder is opened. */
   crashInFirstOpen(): void {
     for (const { files, what } of this.crashes(new Map(), this.#store.open)) {
-      this.#goOn(files, this.#store.states.slice(0, 1), 0, `an empty folder is opened; ${what}`)
+      this.#resumeSaving(files, this.#store.states.slice(0, 1), 0, `an empty folder is opened; ${what}`)
     }
   }
 
@@ -134,13 +143,13 @@ export class Crashes<S extends Vote> {
   /** The power fails during a save, and the next process saves the following states. */
   saveAfterCrash(): void {
     for (const { before, after, count, files, what } of this.#crashedSaves()) {
-      this.#goOn(files, [before, after], count - 1, what)
+      this.#resumeSaving(files, [before, after], count - 1, what)
     }
   }
 
   /** The power fails during one of the given saves, and again while the next process opens the folder. */
-  crashInRecovery(some: readonly number[]): void {
-    for (const { before, after, files, what } of this.#crashedSaves(some)) {
+  crashInRecovery(saveNumbers: readonly number[]): void {
+    for (const { before, after, files, what } of this.#crashedSaves(saveNumbers)) {
       for (const again of this.crashes(files, this.#store.open)) {
         this.#reopen(this.disk(again.files), [before, after], `${what}; while reopening, ${again.what}`)
       }
@@ -148,13 +157,15 @@ export class Crashes<S extends Vote> {
   }
 
   /** Each of the given saves is cut off at every byte. */
-  cutAtEveryByte(some: readonly number[]): void {
-    for (const { before, after, count, files, name, bytes, length } of this.appendedFiles(some)) {
+  cutAtEveryByte(saveNumbers: readonly number[]): void {
+    const endings = this.#store.hazards.zeros ? ["nothing", "zeros"] : ["nothing"]
+    for (const { before, after, count, files, name, bytes, length } of this.appendedFiles(saveNumbers)) {
       for (let size = length; size < bytes.length; size++) {
-        for (const rest of this.#store.hazards.zeros ? ["nothing", "zeros"] : ["nothing"]) {
+        for (const rest of endings) {
           const left = rest === "zeros" ? Uint8Array.from(bytes).fill(0, size) : bytes.subarray(0, size)
           const scenario = `${formatSaves(count)}; ${size - length} of the last save's ${bytes.length - length} bytes are on disk, followed by ${rest}`
-          this.canContinue(this.disk(new Map([...files, [name, left]])), [before, after], scenario)
+          const disk = this.disk(new Map(files).set(name, left))
+          this.canContinue(disk, [before, after], scenario)
         }
       }
     }
@@ -165,12 +176,14 @@ export class Crashes<S extends Vote> {
     let files: Files = new Map()
     let allowed = this.#store.states.slice(0, 1)
     let scenario = "an empty folder"
+
     for (let boot = 0; boot < 12; boot++) {
       const disk = this.disk(files)
       disk.crashAt = random.below(12)
       const when = until(disk, () => {
         const opened = this.#reopen(disk, allowed, scenario)
-        for (let saves = 0, before = opened.saved; saves < 6; saves++) {
+        let before = opened.saved
+        for (let saves = 0; saves < 6; saves++) {
           const after = next(random, before)
           allowed = [before, after]
           opened.save(before, after)
@@ -178,6 +191,7 @@ export class Crashes<S extends Vote> {
           before = after
         }
       })
+
       const outcome = disk.outcome(random)
       files = outcome.files
       scenario = `${scenario}\nthe power fails ${when}: ${outcome.what}`
@@ -194,6 +208,7 @@ export class Crashes<S extends Vote> {
       opened.save(saved, after)
       saved = after
     }
+
     this.checkDurable(disk, [saved], `${formatSaves(1_100)}; the power fails`)
     return disk
   }
@@ -204,14 +219,15 @@ export class Crashes<S extends Vote> {
    */
   killThenCrash(): void {
     const check = (files: Files, body: (disk: Disk) => void, allowed: readonly S[], what: string): void => {
-      for (const { disk, before } of this.#stopped(files, body)) {
+      for (const { disk, when } of this.#stopBeforeEachChange(files, body)) {
         disk.keepOn()
-        const scenario = `${what}; the process is killed ${before}; the next process reads a state`
+        const scenario = `${what}; the process is killed ${when}; the next process reads a state`
         const opened = this.#reopen(disk, allowed, scenario)
         this.checkDurable(disk, [opened.saved], `${scenario}; then the power fails`)
-        this.#saveLater(disk, opened, scenario)
+        this.#saveNewerTerm(disk, opened, scenario)
       }
     }
+
     check(new Map(), this.#store.open, this.#store.states.slice(0, 1), "an empty folder is opened")
     for (const { before, after, count } of this.saves) {
       check(this.filesAfter(count - 1), this.saveOn(before, after), [before, after], `save ${count} of the sequence`)
@@ -220,9 +236,9 @@ export class Crashes<S extends Vote> {
 
   /**
    * Each change that a save makes fails once.
-   * @param thrown  called after a save has thrown
+   * @param onThrow  called after a save has thrown
    */
-  failInSave(thrown?: (opened: Opened<S>, save: Save<S>, scenario: string) => void): void {
+  failInSave(onThrow?: (opened: Opened<S>, save: Save<S>, scenario: string) => void): void {
     for (const save of this.saves) {
       const { before, after, count } = save
       const files = this.filesAfter(count - 1)
@@ -235,9 +251,11 @@ export class Crashes<S extends Vote> {
           return true
         })
         if (!disk.hasFailed) break
+
         const failure = `save ${count} of the sequence; change ${fails + 1} to the folder fails once`
         const scenario = `${failure}; the save ${isSaved ? "returns anyway" : "throws"}`
-        if (!isSaved) thrown?.(opened, save, scenario)
+        if (!isSaved) onThrow?.(opened, save, scenario)
+
         const allowed = isSaved ? [after] : [before, after]
         this.checkDurable(disk, allowed, `${scenario}; the power fails`)
         this.canContinue(disk, allowed, scenario)
@@ -246,20 +264,24 @@ export class Crashes<S extends Vote> {
   }
 
   /** After a crash in one of the given saves, each call that opening makes fails once. */
-  failInOpen(some: readonly number[]): void {
-    for (const { before, after, files, what } of this.#crashedSaves(some)) {
-      for (const [field, call] of [
-        ["failReadAt", "call of `list` or `read`"],
-        ["failAt", "change to the folder"],
-      ] as const) {
+  failInOpen(saveNumbers: readonly number[]): void {
+    const faults = [
+      { field: "failReadAt", call: "call of `list` or `read`" },
+      { field: "failAt", call: "change to the folder" },
+    ] as const
+
+    for (const { before, after, files, what } of this.#crashedSaves(saveNumbers)) {
+      for (const { field, call } of faults) {
         for (let fails = 0; ; fails++) {
           const disk = this.disk(files)
           disk[field] = fails
           const opened = unlessFailed(disk, () => this.#store.open(disk))
           if (!disk.hasFailed) break
+
           const scenario = `${what}; while reopening, ${call} number ${fails + 1} fails; opening ${opened ? "returns anyway" : "throws"}`
           if (opened) this.checkRestored(opened.saved, [before, after], scenario)
-          this.#saveLater(disk, opened ?? this.#reopen(disk, [before, after], `${scenario}; reopened`), scenario)
+          const recovered = opened ?? this.#reopen(disk, [before, after], `${scenario}; reopened`)
+          this.#saveNewerTerm(disk, recovered, scenario)
         }
       }
     }
@@ -277,7 +299,7 @@ export class Crashes<S extends Vote> {
     return opened
   }
 
-  #saveLater(disk: Disk, opened: Opened<S>, scenario: string): void {
+  #saveNewerTerm(disk: Disk, opened: Opened<S>, scenario: string): void {
     const { saved } = opened
     const later = { ...saved, currentTerm: saved.currentTerm + 1, votedFor: null }
     opened.save(saved, later)
@@ -285,10 +307,11 @@ export class Crashes<S extends Vote> {
   }
 
   /** Restores one of `allowed`, the states from number `first` on, and saves the states up to number `first + 2`. */
-  #goOn(files: Files, allowed: readonly S[], first: number, scenario: string): void {
+  #resumeSaving(files: Files, allowed: readonly S[], first: number, scenario: string): void {
     const disk = this.disk(files)
     const opened = this.#reopen(disk, allowed, scenario)
-    const reached = first + allowed.findLastIndex((each) => this.#store.isSame(opened.saved, each))
+
+    const reached = first + allowed.findLastIndex((state) => this.#store.isSame(opened.saved, state))
     for (const { before, after, count } of this.saves.slice(reached, first + 2)) {
       opened.save(before, after)
       this.#reopen(this.disk(disk.durable), [after], `${scenario}; reopened; saved up to state ${count}`)
@@ -299,15 +322,14 @@ export class Crashes<S extends Vote> {
    * Runs `body` repeatedly, stopping it before its first disk change, then before its second, and so on, until it runs
    * to completion.
    */
-  *#stopped(files: Files, body: (disk: Disk) => void): Generator<{ disk: Disk; before: string }> {
-    for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
+  *#stopBeforeEachChange(files: Files, body: (disk: Disk) => void): Generator<{ disk: Disk; when: string }> {
+    let isDone = false
+    for (let crashAt = 0; !isDone; crashAt++) {
       const disk = this.disk(files)
       disk.crashAt = crashAt
-      const before = until(disk, () => {
-        body(disk)
-      })
+      const when = until(disk, () => body(disk))
       isDone = !disk.isDown
-      yield { disk, before }
+      yield { disk, when }
     }
   }
 
@@ -315,18 +337,16 @@ export class Crashes<S extends Vote> {
    * For every possible crash during the given saves (default: all), yields the save and the files that the crash
    * leaves.
    */
-  *#crashedSaves(some?: readonly number[]) {
-    for (const save of this.#some(some)) {
-      for (const { files, what } of this.crashes(
-        this.filesAfter(save.count - 1),
-        this.saveOn(save.before, save.after),
-      )) {
+  *#crashedSaves(saveNumbers?: readonly number[]) {
+    for (const save of this.#selectSaves(saveNumbers)) {
+      const start = this.filesAfter(save.count - 1)
+      for (const { files, what } of this.crashes(start, this.saveOn(save.before, save.after))) {
         yield { ...save, files, what: `save ${save.count} of the sequence; ${what}` }
       }
     }
   }
 
-  #some(counts?: readonly number[]): readonly Save<S>[] {
+  #selectSaves(counts?: readonly number[]): readonly Save<S>[] {
     return this.saves.filter(({ count }) => counts?.includes(count) ?? true)
   }
 }

@@ -28,7 +28,7 @@ interface Inode {
 
 type Names = ReadonlyMap<string, Inode>
 
-const nothing = new Uint8Array()
+const noBytes = new Uint8Array()
 
 /**
  * An in-memory folder that loses unsynced data, as a disk does when the power fails. It may lose recent changes to
@@ -50,6 +50,7 @@ export class Disk {
   bytesRead = 0
   /** Called after a file is synced. */
   onSync: () => void = () => undefined
+
   /** The power fails just before the change with this number. */
   crashAt = Number.POSITIVE_INFINITY
   isDown = false
@@ -60,65 +61,64 @@ export class Disk {
   /** The call to `list` or `read` with this number fails. */
   failReadAt = Number.POSITIVE_INFINITY
   hasFailed = false
+
   /** Every version of the folder's file names since the folder was last synced. */
-  #names: readonly Names[]
+  #nameVersions: readonly Names[]
 
   readonly #hazards: Hazards
 
   constructor(files: Files = new Map(), hazards: Hazards = { zeros: true, names: true }) {
     this.#hazards = hazards
-    this.#names = [new Map([...files].map(([name, bytes]) => [name, { states: [bytes] }]))]
+    this.#nameVersions = [new Map([...files].map(([name, bytes]) => [name, { states: [bytes] }]))]
   }
 
   /** The files as a process sees them. */
   get files(): Files {
-    return new Map([...this.#now].map(([name, inode]) => [name, last(inode.states)]))
+    return new Map([...this.#currentNames].map(([name, inode]) => [name, last(inode.states)]))
   }
 
   /** Opens the folder for a process. */
   open(): Folder {
     return {
       list: () => {
-        this.#reading()
-        return [...this.#now.keys()]
+        this.#beginRead()
+        return [...this.#currentNames.keys()]
       },
       read: (name) => {
-        this.#reading()
+        this.#beginRead()
         const bytes = Buffer.from(last(this.#find(name).states))
         this.bytesRead += bytes.length
         return bytes
       },
       write: (name, bytes) => {
-        this.#writing(bytes, (some) => {
-          this.#put(name, () => nothing)
-          this.#write(name, some)
+        this.#changeByWriting(bytes, (written) => {
+          this.#updateFile(name, () => noBytes)
+          this.#append(name, written)
         })
       },
       append: (name, bytes) => {
-        this.#writing(bytes, (some) => {
-          this.#write(name, some)
-        })
+        this.#changeByWriting(bytes, (written) => this.#append(name, written))
       },
       truncate: (name, length) => {
         this.#change(() => {
-          this.#put(name, (bytes) => resized(bytes, length))
+          this.#updateFile(name, (bytes) => resized(bytes, length))
         })
       },
       rename: (from, to) => {
         this.#change(() => {
           const inode = this.#find(from)
-          this.#rename((names) => [...names].filter(([name]) => name !== from && name !== to), [to, inode])
+          this.#setNames(this.#namesWithout(from, to).set(to, inode))
         })
       },
       remove: (name) => {
         this.#change(() => {
-          if (this.#now.has(name)) this.#rename((names) => [...names].filter(([other]) => other !== name))
+          if (this.#currentNames.has(name)) this.#setNames(this.#namesWithout(name))
         })
       },
       sync: (name) => {
         this.#unsynced = 0
         this.#change(() => {
-          const inode = this.#make(name)
+          const inode = this.#findOrCreate(name)
           inode.states = [last(inode.states)]
         })
         this.syncs++
@@ -126,7 +126,7 @@ export class Disk {
       },
       syncFolder: () => {
         this.#change(() => {
-          this.#names = [this.#now]
+          this.#nameVersions = [this.#currentNames]
         })
       },
       close: () => {
@@ -143,10 +143,11 @@ export class Disk {
 
   /** Yields every possible result of a crash at this point. */
   *outcomes(): Generator<Outcome> {
-    for (const [at, names] of this.#names.entries()) {
-      const lost = this.#names.length - 1 - at
+    for (const [at, names] of this.#nameVersions.entries()) {
+      const lost = this.#nameVersions.length - 1 - at
       for (const outcome of combinations([...names], this.#hazards)) {
-        yield { ...outcome, what: [...formatLostNames(lost), ...outcome.what].join(", ") || "all writes survive" }
+        const losses = [...formatLostNames(lost), ...outcome.what]
+        yield { files: outcome.files, what: losses.join(", ") || "all writes survive" }
       }
     }
   }
@@ -154,32 +155,38 @@ export class Disk {
   /** Picks one possible result of a crash at this point, at random. */
   outcome(random: Random): Outcome {
     const all = [...this.outcomes()]
-    // The first outcome, in which all unsynced data is lost, is the most likely one.
-    return random.chance(0.3) ? random.pick([all[0] ?? random.pick(all), random.pick(all)]) : random.pick(all)
+    if (!random.chance(0.3)) return random.pick(all)
+
+    // Favour the first outcome, in which all unsynced data is lost.
+    const worst = all[0] ?? random.pick(all)
+    return random.pick([worst, random.pick(all)])
   }
 
   /** The worst outcome: all unsynced data is lost. */
   get durable(): Files {
-    const [names = new Map<string, Inode>()] = this.#names
-    return new Map([...names].map(([name, { states }]) => [name, states[0] ?? nothing]))
+    const [names = new Map<string, Inode>()] = this.#nameVersions
+    return new Map([...names].map(([name, { states }]) => [name, states[0] ?? noBytes]))
   }
 
   /** Another outcome: the changes to file names are on disk, but unsynced contents are lost. */
   get namesOnly(): Files {
-    return new Map([...this.#now].map(([name, { states }]) => [name, states[0] ?? nothing]))
+    return new Map([...this.#currentNames].map(([name, { states }]) => [name, states[0] ?? noBytes]))
   }
 
-  get #now(): Names {
-    return last(this.#names)
+  get #currentNames(): Names {
+    return last(this.#nameVersions)
   }
 
   #requirePower(): void {
     if (this.isDown) throw new Error("the power is off")
   }
 
-  #reading(): void {
+  #beginRead(): void {
     this.#requirePower()
-    if (this.reads++ !== this.failReadAt) return
+    const fails = this.reads === this.failReadAt
+    this.reads++
+    if (!fails) return
+
     this.hasFailed = true
     throw systemError("EIO", "i/o error")
   }
@@ -188,13 +195,17 @@ export class Disk {
   #change(make: () => void, makeHalf?: () => void): void {
     if (this.changes === this.crashAt) this.isDown = true
     this.#requirePower()
-    if (this.changes++ !== this.failAt && !this.isFull) return make()
+
+    const fails = this.changes === this.failAt || this.isFull
+    this.changes++
+    if (!fails) return make()
+
     this.hasFailed = true
     makeHalf?.()
     throw systemError("ENOSPC", "no space left on device")
   }
 
-  #writing(bytes: Uint8Array, make: (some: Uint8Array) => void): void {
+  #changeByWriting(bytes: Uint8Array, make: (written: Uint8Array) => void): void {
     this.#change(
       () => make(bytes),
       () => make(bytes.subarray(0, Math.floor(bytes.length / 2))),
@@ -202,32 +213,38 @@ export class Disk {
   }
 
   #find(name: string): Inode {
-    const inode = this.#now.get(name)
+    const inode = this.#currentNames.get(name)
     if (!inode) throw systemError("ENOENT", `no such file, ${name}`)
     return inode
   }
 
-  #make(name: string): Inode {
-    const known = this.#now.get(name)
+  #findOrCreate(name: string): Inode {
+    const known = this.#currentNames.get(name)
     if (known) return known
-    const inode = { states: [nothing] }
-    this.#rename((names) => [...names], [name, inode])
+
+    const inode = { states: [noBytes] }
+    this.#setNames(new Map(this.#currentNames).set(name, inode))
     return inode
   }
 
-  #rename(rest: (names: Names) => readonly (readonly [string, Inode])[], ...more: readonly [string, Inode][]): void {
-    this.#names = [...(this.#hazards.names ? this.#names : []), new Map([...rest(this.#now), ...more])]
+  #namesWithout(...removed: readonly string[]): Map<string, Inode> {
+    return new Map([...this.#currentNames].filter(([name]) => !removed.includes(name)))
   }
 
-  #write(name: string, bytes: Uint8Array): void {
+  /** Keeps the earlier versions of the names only if a crash can bring them back. */
+  #setNames(names: Names): void {
+    this.#nameVersions = this.#hazards.names ? [...this.#nameVersions, names] : [names]
+  }
+
+  #append(name: string, bytes: Uint8Array): void {
     this.written += bytes.length
     this.#unsynced += bytes.length
     this.mostUnsynced = Math.max(this.mostUnsynced, this.#unsynced)
-    this.#put(name, (before) => Buffer.concat([before, bytes]))
+    this.#updateFile(name, (before) => Buffer.concat([before, bytes]))
   }
 
-  #put(name: string, change: (before: Uint8Array) => Uint8Array): void {
-    const inode = this.#make(name)
+  #updateFile(name: string, change: (before: Uint8Array) => Uint8Array): void {
+    const inode = this.#findOrCreate(name)
     const before = last(inode.states)
     const after = change(before)
     if (after.length !== before.length) inode.states = [...inode.states, after]
@@ -264,12 +281,13 @@ function* combinations(
     yield { files: new Map(), what: [] }
     return
   }
+
   const [name, inode] = first
   for (const others of combinations(rest, hazards)) {
     for (const { bytes, what } of crashStates(inode, hazards)) {
       yield {
         files: new Map([[name, bytes], ...others.files]),
-        what: [...(what === "" ? [] : [`${name}: ${what}`]), ...others.what],
+        what: what === "" ? others.what : [`${name}: ${what}`, ...others.what],
       }
     }
   }
@@ -296,14 +314,16 @@ function* tornWrites(
   const length = after.length - before.length
   const cuts = new Set([1, 7, Math.floor(length / 2), length - 1].filter((cut) => cut > 0 && cut < length))
   for (const cut of cuts) {
-    const there = `of ${length} bytes appended, `
+    const prefix = `of ${length} bytes appended, `
     const start = after.subarray(0, before.length + cut)
-    yield { bytes: start, what: `${there}the first ${cut} are on disk` }
+    yield { bytes: start, what: `${prefix}the first ${cut} are on disk` }
     if (!zeros) continue
-    yield { bytes: resized(start, after.length), what: `${there}all but the first ${cut} are zeros` }
+
+    yield { bytes: resized(start, after.length), what: `${prefix}all but the first ${cut} are zeros` }
     const hole = Uint8Array.from(after)
     hole.fill(0, before.length, before.length + cut)
-    yield { bytes: hole, what: `${there}the first ${cut} are zeros` }
+    yield { bytes: hole, what: `${prefix}the first ${cut} are zeros` }
   }
+
   if (zeros) yield { bytes: resized(before, after.length), what: `the ${length} bytes appended are zeros` }
 }

@@ -1,8 +1,7 @@
+/** What the checks of the journal (project 10) and of the storage (project 11) share, besides `Disk` and `Crashes`. */
 import { holds } from "#suite"
 import type { Json, Log } from "../../../projects/03-planning/contract.ts"
 import type { Disk, Hazards } from "./disk.ts"
-
-/** What the checks of the journal (project 10) and of the storage (project 11) share, besides `Disk` and `Crashes`. */
 
 /** An open journal or storage. */
 export interface Opened<S> {
@@ -63,7 +62,7 @@ export interface Vote {
   readonly votedFor: string | null
 }
 
-const texts = [
+const oddTexts = [
   "",
   " x ",
   "\n",
@@ -79,9 +78,20 @@ const texts = [
 
 /** Commands that a careless format does not restore. */
 export const oddCommands: readonly Json[] = [
-  ...texts,
-  ...[null, 0, -1.5, 2 ** 53 - 1, true, false, "null", "7"],
-  ...[[], [[{}]], { "": { a: [null] } }, { term: 1, entries: [] }, { ["__proto__"]: { a: 1 } }],
+  ...oddTexts,
+  null,
+  0,
+  -1.5,
+  2 ** 53 - 1,
+  true,
+  false,
+  "null",
+  "7",
+  [],
+  [[{}]],
+  { "": { a: [null] } },
+  { term: 1, entries: [] },
+  { ["__proto__"]: { a: 1 } },
 ]
 
 /** Saves `next`, which differs little from `saved`. Fails if the save writes, reads or compares much more than that. */
@@ -93,28 +103,31 @@ export function checkCost<S extends { readonly log: Log }>(
   scenario: string,
 ): void {
   const start = disk.written + disk.bytesRead
-  const { before, after, looks } = watched(saved, next)
+  const { before, after, entryReads } = withCountedReads(saved, next)
   opened.save(before, after)
+
   const bytes = disk.written + disk.bytesRead - start
   holds(bytes < 1_000, scenario, "less than 1,000 bytes written or read", `${bytes} bytes`)
-  holds(looks() < 100, scenario, "a look at only the last few entries", `${looks()} looks at entries`)
+  holds(entryReads() < 100, scenario, "a look at only the last few entries", `${entryReads()} looks at entries`)
 }
 
 /** Returns equal states whose logs count how often an entry is looked at. A log that they share stays shared. */
-function watched<S extends { readonly log: Log }>(before: S, after: S) {
-  let looks = 0
+function withCountedReads<S extends { readonly log: Log }>(before: S, after: S) {
+  let entryReads = 0
   const watch = ({ base, entries }: Log): Log => {
     const get = (target: Log["entries"], key: string | symbol): unknown => {
-      if (typeof key === "string" && /^\d/.test(key)) looks++
+      const isIndex = typeof key === "string" && /^\d/.test(key)
+      if (isIndex) entryReads++
       return Reflect.get(target, key)
     }
     // Frozen, so that the suite does not look inside.
     return Object.freeze({ base, entries: new Proxy(entries, { get }) })
   }
+
   const log = watch(before.log)
   return {
     before: { ...before, log },
     after: { ...after, log: after.log === before.log ? log : watch(after.log) },
-    looks: () => looks,
+    entryReads: () => entryReads,
   }
 }

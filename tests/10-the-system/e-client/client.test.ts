@@ -1,3 +1,4 @@
+// The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
 import { setTimeout as wait } from "node:timers/promises"
 import { awaiting, check, group, holds, matches, rejects, same, show, until, type After } from "#suite"
 import { freePort } from "../../../workshop/lib/ports.ts"
@@ -33,20 +34,28 @@ async function sendMany(after: After): Promise<void> {
   }
 }
 
-/** On Windows, the shortest pause is 16 ms, so `sendMany` takes five seconds. */
+/**
+ * The options of a check that calls `sendMany`. On Windows, the shortest pause is 16 ms, so that takes five seconds.
+ */
 const countsTries = { timeFactor: 4 }
+
+/** Positions in `SESSION ONCE <session> <number> …`. */
+const sessionPosition = 2
+const numberPosition = 3
 
 group("10e", "The client", () => {
   check("10e.1", [35, 37], "all commands share one session and have increasing numbers", async ({ after }) => {
     const server = await startLeader(after, () => "+OK\r\n")
     const it = client(after, { addresses: [server.address] })
     for (const line of everyCommand) matches(await awaiting("a command", it.command(...line.split(" "))), ok, line)
+
     same(
-      server.asked.map((words) => words.toSpliced(3, 1).join(" ")),
+      server.asked.map((words) => words.toSpliced(numberPosition, 1).join(" ")),
       ["SESSION OPEN", ...everyCommand.map((line) => `SESSION ONCE 7 ${line}`)],
       `${everyCommand.length} commands: what was sent, without the numbers`,
     )
-    const numbers = server.asked.slice(1).map((words) => Number(words[3]))
+
+    const numbers = server.asked.slice(1).map((words) => Number(words[numberPosition]))
     const isIncreasing = numbers.every((number, i) => number > (numbers[i - 1] ?? 0))
     holds(isIncreasing, `${everyCommand.length} commands`, "positive, increasing numbers", numbers.join(", "))
   })
@@ -54,6 +63,7 @@ group("10e", "The client", () => {
   check("10e.2", [36, 39], "without a session, commands and replies are passed on unchanged", async ({ after }) => {
     const server = await ScriptedServer.start(after, inTurn("$1\r\nv\r\n", "-ERR no such thing\r\n", "$-1\r\n"))
     const it = client(after, { addresses: [server.address], once: false })
+
     matches(await it.command("GET", "k"), bulk("v"), "GET k")
     matches(await it.command("NOPE"), { type: "error", value: "ERR no such thing" }, "NOPE, which gets an error reply")
     matches(await it.command("GET", "x"), { type: "null" }, "GET x")
@@ -65,6 +75,7 @@ group("10e", "The client", () => {
     const follower = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${leader.address.port}\r\n`)
     const it = client(after, { addresses: [follower.address] })
     matches(await increment(it), integer(1), "INCR n at a follower that redirects to the leader")
+
     await it.command("INCR", "n")
     same(follower.asked.length, 1, "two commands: how many times the follower was asked")
   })
@@ -73,8 +84,9 @@ group("10e", "The client", () => {
     const leader = await startLeader(after, () => ":1\r\n")
     const start = () => ScriptedServer.start(after, () => moved(leader.address))
     const followers = [await start(), await start(), await start()]
-    const asked = () => followers.flatMap((each) => each.asked).length
+    const asked = () => followers.flatMap((follower) => follower.asked).length
     const others = followers.map(({ address }) => address)
+
     for (const addresses of [others, others.toSpliced(2, 0, leader.address), [...others, leader.address]]) {
       const before = asked()
       await increment(client(after, { addresses }))
@@ -101,6 +113,7 @@ group("10e", "The client", () => {
       const server = await startLeader(after, script)
       const it = client(after, { addresses: [server.address], once })
       matches(await increment(it), integer(5), `once: ${once}; CLUSTERDOWN, TRYAGAIN, then 5: INCR n`)
+
       const asked = commands(server)
       same(asked.length, 3, `once: ${once}: how many times the command was sent`)
       same([...new Set(asked)].length, 1, `once: ${once}: the number of distinct commands among:\n${asked.join("\n")}`)
@@ -119,6 +132,7 @@ group("10e", "The client", () => {
         const outcome = await outcomeOf(it.command("INCR", "n"))
         return outcome === "NotDone" ? null : outcome
       })
+
       const dead = await freePort()
       const unreachable = client(after, { addresses: [{ host: "127.0.0.1", port: dead }], patience: 50 })
       await rejects(unreachable.command("INCR", "n"), "NotDone", [], "no server is listening; `patience` is 50 ms")
@@ -133,14 +147,20 @@ group("10e", "The client", () => {
     async ({ after }) => {
       const startCircle = async (length: number): Promise<readonly ScriptedServer[]> => {
         const circle = await Promise.all(Array.from({ length }, () => ScriptedServer.start(after, () => "silence")))
-        for (const [i, each] of circle.entries()) each.script = () => moved((circle.at(i - 1) ?? each).address)
+        for (const [i, server] of circle.entries()) {
+          const previous = circle.at(i - 1) ?? server
+          server.script = () => moved(previous.address)
+        }
+
         const addresses = circle.slice(0, 1).map(({ address }) => address)
         const it = client(after, { addresses, once: false, patience: 5_000 })
         it.command("INCR", "n").catch(() => undefined) // deliberately not awaited
         return circle
       }
+
       const circles = [await startCircle(2), await startCircle(3)]
       await sendMany(after)
+
       for (const circle of circles) {
         const tries = circle.flatMap(({ asked }) => asked).length
         const got = `${tries} attempts in the time it takes to make 300 without pausing`
@@ -155,14 +175,13 @@ group("10e", "The client", () => {
     const it = client(after, { addresses: [server.address] })
     matches(await increment(it), integer(1), "the server hangs up, then replies UNKNOWN, then 1: INCR n")
     await it.command("INCR", "n")
+
     const asked = commands(server)
-    same(asked.length, 4, `the commands sent:\n${asked.join("\n")}\nthe number of commands`)
-    same(
-      [asked[1], asked[2]],
-      [asked[0], asked[0]],
-      `the commands sent:\n${asked.join("\n")}\nthe second and third attempts`,
-    )
-    holds(asked[3] !== asked[0], asked.join("\n"), "a different number for the next command", "the same")
+    const [first, second, third, nextCommand] = asked
+    const scenario = `the commands sent:\n${asked.join("\n")}`
+    same(asked.length, 4, `${scenario}\nthe number of commands`)
+    same([second, third], [first, first], `${scenario}\nthe second and third attempts`)
+    holds(nextCommand !== first, asked.join("\n"), "a different number for the next command", "the same")
   })
 
   check("10e.9", [36], "without a session, a lost reply causes OutcomeUnknown, not a retry", async ({ after }) => {
@@ -186,22 +205,24 @@ group("10e", "The client", () => {
       const run = (scenario: string, ...answers: readonly string[]) =>
         withEnoughPatience(scenario, "all these attempts", async (patience) => {
           const server = await startLeader(after, () => "silence")
-          server.script = withSessions(
-            inTurn(...answers.map((each) => (each === "MOVED" ? moved(server.address) : each))),
-          )
-          const outcome = await outcomeOf(client(after, { addresses: [server.address], patience }).command("INCR", "n"))
+          const replies = answers.map((answer) => (answer === "MOVED" ? moved(server.address) : answer))
+          server.script = withSessions(inTurn(...replies))
+
+          const it = client(after, { addresses: [server.address], patience })
+          const outcome = await outcomeOf(it.command("INCR", "n"))
           if (commands(server).length < answers.length) return outcome
           same(outcome, "OutcomeUnknown", `${scenario}; \`patience\` is ${patience} ms`)
           return null
         })
-      const sure = [...failures.filter(({ mayBeDone }) => !mayBeDone), { name: "MOVED", answer: "MOVED" }]
-      const runs = failures
-        .filter(({ mayBeDone }) => mayBeDone)
-        .flatMap((lost) =>
-          sure.map(({ name, answer }) =>
-            run(`${name}, ${lost.name}, then always ${name}`, answer, lost.answer, answer),
-          ),
-        )
+
+      const losses = failures.filter(({ mayBeDone }) => mayBeDone)
+      const refusals = [...failures.filter(({ mayBeDone }) => !mayBeDone), { name: "MOVED", answer: "MOVED" }]
+      const runs: Promise<void>[] = []
+      for (const lost of losses) {
+        for (const { name, answer } of refusals) {
+          runs.push(run(`${name}, ${lost.name}, then always ${name}`, answer, lost.answer, answer))
+        }
+      }
       await Promise.all([...runs, run("no reply", "silence")])
     },
   )
@@ -211,12 +232,17 @@ group("10e", "The client", () => {
     [35, 38],
     "NOSESSION causes OutcomeUnknown; the next command opens a new session",
     async ({ after }) => {
-      let name = 0
+      let sessions = 0
       let attempts = 0
       const server = await ScriptedServer.start(after, (words) => {
-        if (words[1] === "OPEN") return ++attempts % 2 === 1 ? "-UNKNOWN not in time\r\n" : `$1\r\n${++name}\r\n`
-        return Number(words[2]) <= 2 ? "-NOSESSION forgotten\r\n" : ":1\r\n"
+        if (words[1] !== "OPEN") return Number(words[sessionPosition]) <= 2 ? "-NOSESSION forgotten\r\n" : ":1\r\n"
+
+        attempts++
+        if (attempts % 2 === 1) return "-UNKNOWN not in time\r\n"
+        sessions++
+        return `$1\r\n${sessions}\r\n`
       })
+
       const it = client(after, { addresses: [server.address] })
       for (const evicted of ["session 1", "session 1, and then session 2,"]) {
         await rejects(
@@ -226,28 +252,29 @@ group("10e", "The client", () => {
           `${evicted} was evicted; INCR n; every other SESSION OPEN gets UNKNOWN`,
         )
       }
+
       matches(await increment(it), integer(1), "the next INCR n")
-      same(name, 3, "how many sessions were opened")
+      same(sessions, 3, "how many sessions were opened")
     },
   )
 
   check("10e.12", [37], "the client sends one command at a time, in the order given", async ({ after }) => {
-    let open = 0
-    let most = 0
+    let inFlight = 0
+    let maxInFlight = 0
     const server = await startLeader(after, () => {
-      most = Math.max(most, ++open)
-      setImmediate(() => open--)
+      inFlight++
+      maxInFlight = Math.max(maxInFlight, inFlight)
+      setImmediate(() => inFlight--)
       return "+OK\r\n"
     })
+
     const it = client(after, { addresses: [server.address] })
-    await awaiting("ten commands", Promise.all(Array.from({ length: 10 }, (_, i) => it.command("SET", "k", String(i)))))
-    const values = server.asked.filter((words) => words[1] === "ONCE").map((words) => words.at(-1))
-    same(
-      values,
-      Array.from({ length: 10 }, (_, i) => String(i)),
-      "ten commands at once: the order they were sent in",
-    )
-    same(most, 1, "the maximum number of commands in flight at once")
+    const values = Array.from({ length: 10 }, (_, i) => String(i))
+    await awaiting("ten commands", Promise.all(values.map((value) => it.command("SET", "k", value))))
+
+    const sent = server.asked.filter((words) => words[1] === "ONCE").map((words) => words.at(-1))
+    same(sent, values, "ten commands at once: the order they were sent in")
+    same(maxInFlight, 1, "the maximum number of commands in flight at once")
   })
 
   check("10e.13", [39], "close ends every connection; later commands are rejected", async ({ after }) => {
@@ -255,6 +282,7 @@ group("10e", "The client", () => {
       const server = await startLeader(after, () => "+OK\r\n")
       const it = client(after, { addresses: [server.address], once })
       await it.command("SET", "k", "v")
+
       await awaiting("close", it.close())
       await until("every connection to close", () => server.connections === 0)
       await rejects(it.command("SET", "k", "w"), "NotDone", [], `once: ${once}; a command after close`)
@@ -266,6 +294,7 @@ group("10e", "The client", () => {
     const it = client(after, { addresses: [server.address] })
     const outcome = outcomeOf(it.command("INCR", "n"))
     outcome.catch(() => undefined) // it is awaited below
+
     await until("SESSION OPEN to be sent", () => server.asked.length > 0)
     await awaiting("close", it.close())
     same(await awaiting("INCR n to reject", outcome), "NotDone", "INCR n; SESSION OPEN gets no reply; close")
@@ -277,23 +306,27 @@ group("10e", "The client", () => {
     const clients = [0, 1, 2].map((i) =>
       client(after, { addresses: [...addresses.slice(i), ...addresses.slice(0, i)], patience: 60_000 }),
     )
+
     let ending = false
-    const counted = clients.map(async (each) => {
+    const counted = clients.map(async (it) => {
       let done = 0
       while (!ending) {
-        await each.command("INCR", "n")
+        await it.command("INCR", "n")
         done++
       }
       return done
     })
+
     for (let round = 0; round < 2; round++) {
       const leader = await test.leader()
       await test.stop(leader)
       await test.leader()
       await test.start(leader)
     }
+
     ending = true
-    const sum = (await awaiting("three clients", Promise.all(counted))).reduce((a, b) => a + b, 0)
+    const counts = await awaiting("three clients", Promise.all(counted))
+    const sum = counts.reduce((total, count) => total + count, 0)
     const [first] = clients
     matches(await first?.command("GET", "n"), bulk(String(sum)), `three clients got replies to ${sum} INCRs; GET n`)
     holds(sum > 0, "three clients increment a counter while leaders change", "some replies", "none")

@@ -1,3 +1,4 @@
+// The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
 import { awaiting, check, countConnections, group, holds, matches, rejects, same, show, turns, until } from "#suite"
 import type { RespValue } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../../workshop/lib/ports.ts"
@@ -22,21 +23,28 @@ import {
 import { bulk, integer, ok } from "../project.ts"
 import { ScriptedServer, type Script } from "../sockets/resp.ts"
 
-const nowhere = async () => ({ host: "127.0.0.1", port: await freePort() })
+const deadAddress = async () => ({ host: "127.0.0.1", port: await freePort() })
+
+/** Splits `SESSION ONCE 7 12 INCR n` into its parts. */
+function parseOnce(line: string) {
+  const [_session, _once, session, number = "", ...words] = line.split(" ")
+  return { session, number, command: words.join() }
+}
 
 /**
  * Fails unless different commands have one session and increasing numbers, and no command is sent again after a later
  * one.
  */
 function requireNumbers(sent: readonly string[], scenario: string): void {
-  const told = `${scenario}\nthe commands sent:\n${sent.join("\n")}`
-  const distinct = sent.filter((line, i) => line !== sent[i - 1]).map((line) => line.split(" "))
-  for (const [i, [, , session, number = "", ...words]] of distinct.entries()) {
-    const [, , sessionBefore = session, numberBefore = "0", ...wordsBefore] = distinct[i - 1] ?? []
-    holds(session === sessionBefore, told, "one session", `sessions ${sessionBefore} and ${session}`)
-    holds(/^[1-9]\d{0,14}$/.test(number), told, "a number from 1 to 999,999,999,999,999", show(number))
-    holds(Number(number) > Number(numberBefore), told, "increasing numbers", `${number} after ${numberBefore}`)
-    holds(words.join() !== wordsBefore.join(), told, "the same number for a retry", `${numberBefore}, then ${number}`)
+  const story = `${scenario}\nthe commands sent:\n${sent.join("\n")}`
+  const distinct = sent.filter((line, i) => line !== sent[i - 1]).map(parseOnce)
+
+  for (const [i, { session, number, command }] of distinct.entries()) {
+    const previous = distinct[i - 1] ?? { session, number: "0", command: "" }
+    holds(session === previous.session, story, "one session", `sessions ${previous.session} and ${session}`)
+    holds(/^[1-9]\d{0,14}$/.test(number), story, "a number from 1 to 999,999,999,999,999", show(number))
+    holds(Number(number) > Number(previous.number), story, "increasing numbers", `${number} after ${previous.number}`)
+    holds(command !== previous.command, story, "the same number for a retry", `${previous.number}, then ${number}`)
   }
 }
 
@@ -50,15 +58,21 @@ group("10e", "The client", () => {
       const sent: string[] = []
       const script = withSessions((words) => {
         sent.push(words.join(" "))
-        return words.includes("GET") ? "+OK\r\n" : (scripts.get(words.at(-1) ?? "")?.(words) ?? "silence")
+        if (words.includes("GET")) return "+OK\r\n"
+
+        const scriptForKey = scripts.get(words.at(-1) ?? "")
+        return scriptForKey?.(words) ?? "silence"
       })
       const servers = [await ScriptedServer.start(after, script), await ScriptedServer.start(after, script)] as const
       const kinds = [...failures, { name: "MOVED", answer: moved(servers[1].address), mayBeDone: false }]
+
       const run = async (once: boolean, both: typeof kinds): Promise<void> => {
         const key = `k${scripts.size}`
         scripts.set(key, inTurn(...both.map(({ answer }) => answer), ":5\r\n"))
         const scenario = `once: ${once}; INCR ${key} gets ${both.map(({ name }) => name).join(", then ")}, then 5`
         const it = client(after, { addresses: servers.map(({ address }) => address), once })
+
+        // Without a session, the client must stop at the first failure after which the command may have run.
         const lostAt = once ? -1 : both.findIndex(({ mayBeDone }) => mayBeDone)
         const begin = performance.now()
         const result = it.command("INCR", key)
@@ -66,12 +80,17 @@ group("10e", "The client", () => {
         if (lostAt >= 0) await rejects(result, "OutcomeUnknown", [], scenario)
         else matches(await result.catch(nameOf), integer(5), scenario)
         matches(await (following ?? it.command("GET", key)), ok, `${scenario}; the next command, GET ${key}`)
-        const own = sent.filter((line) => line.endsWith(` ${key}`))
+
+        const sentForKey = sent.filter((line) => line.endsWith(` ${key}`))
         // On a busy machine, an attempt that the client has given up after a second may arrive behind later ones.
-        if (once) return requireNumbers(performance.now() - begin < 900 ? own : [...new Set(own)], scenario)
-        const expected = [...Array<string>(lostAt >= 0 ? lostAt + 1 : 3).fill(`INCR ${key}`), `GET ${key}`]
-        same(own, expected, `${scenario}: the commands sent`)
+        const wasQuick = performance.now() - begin < 900
+        if (once) return requireNumbers(wasQuick ? sentForKey : [...new Set(sentForKey)], scenario)
+
+        const attempts = lostAt >= 0 ? lostAt + 1 : 3
+        const expected = [...Array<string>(attempts).fill(`INCR ${key}`), `GET ${key}`]
+        same(sentForKey, expected, `${scenario}: the commands sent`)
       }
+
       const pairs = kinds.flatMap((first) => kinds.map((second) => [first, second]))
       await Promise.all([true, false].flatMap((once) => pairs.map((both) => run(once, both))))
     },
@@ -84,7 +103,9 @@ group("10e", "The client", () => {
       const start = (i: number) => ScriptedServer.start(after, (words) => (i === leader ? leading(words) : noLeader))
       const servers = [await start(0), await start(1), await start(2)]
       const it = client(after, { addresses: servers.map(({ address }) => address), once })
-      for (leader of [2, 0, 2, 1]) {
+
+      for (const nextLeader of [2, 0, 2, 1]) {
+        leader = nextLeader
         const scenario = `once: ${once}; server ${leader + 1} of 3 is now the leader; the others reply CLUSTERDOWN; INCR n`
         matches(await awaiting(`the reply (${scenario})`, it.command("INCR", "n")), integer(1), scenario)
       }
@@ -98,8 +119,9 @@ group("10e", "The client", () => {
     async ({ after }) => {
       const leader = await startLeader(after, () => ":1\r\n")
       const second = await ScriptedServer.start(after, () => moved(leader.address))
-      const first = await startLeader(after, inTurn(moved(await nowhere()), moved(second.address)))
+      const first = await startLeader(after, inTurn(moved(await deadAddress()), moved(second.address)))
       const it = client(after, { addresses: [first.address] })
+
       const scenario =
         "the only known server redirects INCR n to a dead server, then to one that redirects to the leader"
       matches(await awaiting(`the reply (${scenario})`, it.command("INCR", "n")), integer(1), scenario)
@@ -109,14 +131,15 @@ group("10e", "The client", () => {
 
   check("10e.19", [34], "the client retries until a server starts to listen", async ({ after }) => {
     for (const once of [true, false]) {
-      const address = await nowhere()
+      const address = await deadAddress()
       const attempts = countConnections(after, address.port)
       const scenario = `once: ${once}; INCR n; the only server starts after two attempts to connect`
+
       let hasEnded = false
-      const result = client(after, { addresses: [address], once })
-        .command("INCR", "n")
-        .catch(nameOf)
+      const it = client(after, { addresses: [address], once })
+      const result = it.command("INCR", "n").catch(nameOf)
       void result.then(() => (hasEnded = true))
+
       await until("a second attempt to connect", () => hasEnded || attempts.count >= 2)
       await ScriptedServer.start(after, withSessions(inTurn(":1\r\n")), address.port)
       matches(await result, integer(1), scenario)
@@ -135,21 +158,22 @@ group("10e", "The client", () => {
         const it = client(after, { addresses: [server.address] })
         matches(await increment(it).catch(nameOf), integer(1), `SESSION OPEN gets ${name}, then 7; INCR n`)
       }
+
       const givesUp = ({ name, answer }: { name: string; answer: string }): Promise<void> => {
         const scenario = `every SESSION OPEN gets ${name}, so INCR n is never sent`
         return withEnoughPatience(`${scenario}; the server recovers; INCR n`, "a result", async (patience) => {
           const server = await ScriptedServer.start(after, () => answer)
           const it = client(after, { addresses: [server.address], patience })
           await rejects(it.command("INCR", "n"), "NotDone", [], scenario)
+
           server.script = withSessions(() => ":1\r\n")
           const outcome = await outcomeOf(it.command("INCR", "n"))
           return outcome === "a result" ? null : outcome
         })
       }
-      await Promise.all([
-        ...failures.map(retries),
-        ...[...failures, { name: "no reply", answer: "silence" }].map(givesUp),
-      ])
+
+      const lastingFailures = [...failures, { name: "no reply", answer: "silence" }]
+      await Promise.all([...failures.map(retries), ...lastingFailures.map(givesUp)])
     },
   )
 
@@ -164,24 +188,28 @@ group("10e", "The client", () => {
         const expected = mayBeDone ? "OutcomeUnknown" : "NotDone"
         const both = `${expected}, and NotDone for the next command, which cannot be sent`
         return withEnoughPatience(scenario, both, async (patience) => {
+          const dead = await deadAddress()
           const script = withSessions(() => {
             if (commands(server).length === 1) return answer
             setImmediate(() => void server.close())
             return moved(dead)
           })
-          const dead = await nowhere()
           const server: ScriptedServer = await ScriptedServer.start(after, script, await freePort())
           const it = client(after, { addresses: [server.address], once, patience })
+
           const outcome = await outcomeOf(it.command("INCR", "n"))
           if (commands(server).length < 2) return `${outcome} before the second attempt`
           if (outcome !== expected) return outcome
+
           // If `patience` has run out just after MOVED, the client may not know yet that its connection is closed.
           const next = await outcomeOf(it.command("GET", "n"))
           return next === "NotDone" ? null : `${outcome}, and ${next} for the next command`
         })
       }
-      const withoutSession = failures.filter(({ mayBeDone }) => !mayBeDone).map((each) => run(false, each))
-      await Promise.all([...failures.map((each) => run(true, each)), ...withoutSession])
+
+      const withoutSession = failures.filter(({ mayBeDone }) => !mayBeDone).map((failure) => run(false, failure))
+      const inSession = failures.map((failure) => run(true, failure))
+      await Promise.all([...inSession, ...withoutSession])
     },
   )
 
@@ -199,10 +227,12 @@ group("10e", "The client", () => {
       ])
       const scenario =
         "four commands at once; INCR a always gets UNKNOWN, INCR b CLUSTERDOWN, INCR c an error, INCR d 1"
+
       await withEnoughPatience(scenario, "all four to be sent", async (patience) => {
         const server = await startLeader(after, (words) => answers.get(words.at(-1) ?? "") ?? "silence")
         const it = client(after, { addresses: [server.address], patience })
         await Promise.all([...answers.keys()].map((key) => outcomeOf(it.command("INCR", key))))
+
         const keys = new Set(commands(server).map((line) => line.at(-1)))
         if (keys.size < answers.size) return `only ${keys.size}`
         requireNumbers(commands(server), scenario)
@@ -219,14 +249,16 @@ group("10e", "The client", () => {
       for (const before of [[], ["hang up"], [noLeader]]) {
         const server = await startLeader(after, inTurn(":1\r\n", ...before, "-NOSESSION forgotten\r\n", ":1\r\n"))
         const it = client(after, { addresses: [server.address] })
-        const scenario = `INCR a, b, c and d at once; INCR b gets ${[...before.map((each) => show(each)), "NOSESSION"].join(", then ")}`
+        const answers = [...before.map((answer) => show(answer)), "NOSESSION"]
+        const scenario = `INCR a, b, c and d at once; INCR b gets ${answers.join(", then ")}`
         const outcomes = await Promise.all(["a", "b", "c", "d"].map((key) => outcomeOf(it.command("INCR", key))))
         same(outcomes, ["a result", "OutcomeUnknown", "a result", "a result"], scenario)
+
         const sent = commands(server)
-        const early = sent.slice(0, -2)
-        const late = sent.slice(-2)
-        for (const part of [early, late]) requireNumbers(part, scenario)
-        const sessions = new Set(sent.map((line) => line.split(" ")[2]))
+        const inOldSession = sent.slice(0, -2)
+        const inNewSession = sent.slice(-2)
+        for (const part of [inOldSession, inNewSession]) requireNumbers(part, scenario)
+        const sessions = new Set(sent.map((line) => parseOnce(line).session))
         same(sessions.size, 2, `${scenario}\nthe commands sent:\n${sent.join("\n")}\nthe number of sessions`)
       }
     },
@@ -244,6 +276,7 @@ group("10e", "The client", () => {
         let isDown = false
         const server = await ScriptedServer.start(after, (words) => (isDown ? noLeader : leading(words)))
         const it = client(after, { addresses: [server.address], patience })
+
         await outcomeOf(it.command("INCR", "a"))
         isDown = true
         await outcomeOf(it.command("INCR", "b"))
@@ -260,31 +293,35 @@ group("10e", "The client", () => {
     "any other reply is the result, even if it looks like one that means more",
     async ({ after }) => {
       const texts = ["MOVED 0 127.0.0.1:1", "CLUSTERDOWN x", "TRYAGAIN x", "UNKNOWN x", "NOSESSION x"]
-      const replies: readonly (readonly [wire: string, reply: RespValue])[] = [
-        ...texts.map((text) => [`$${text.length}\r\n${text}\r\n`, bulk(text)] as const),
-        ...texts.map((text) => [`+${text}\r\n`, simple(text)] as const),
-        ...texts.map((text) => [`-ERR unknown command ${text}\r\n`, error(`ERR unknown command ${text}`)] as const),
-        ["-WRONGTYPE no\r\n", error("WRONGTYPE no")],
-        ["$-1\r\n", nothing],
-        ["*1\r\n:0\r\n", array(integer(0))],
+      const replies: readonly { readonly wire: string; readonly reply: RespValue }[] = [
+        ...texts.map((text) => ({ wire: `$${text.length}\r\n${text}\r\n`, reply: bulk(text) })),
+        ...texts.map((text) => ({ wire: `+${text}\r\n`, reply: simple(text) })),
+        ...texts.map((text) => ({
+          wire: `-ERR unknown command ${text}\r\n`,
+          reply: error(`ERR unknown command ${text}`),
+        })),
+        { wire: "-WRONGTYPE no\r\n", reply: error("WRONGTYPE no") },
+        { wire: "$-1\r\n", reply: nothing },
+        { wire: "*1\r\n:0\r\n", reply: array(integer(0)) },
       ]
+
       for (const once of [true, false]) {
         let script = inTurn()
         const server = await startLeader(after, (words) => script(words))
         const it = client(after, { addresses: [server.address], once })
-        for (const [i, [wire, reply]] of replies.entries()) {
+
+        for (const [i, { wire, reply }] of replies.entries()) {
           script = inTurn(wire, "+sent again\r\n")
-          matches(
-            await it.command("GET", `k${i}`).catch(nameOf),
-            reply,
-            `once: ${once}; the server replies ${show(wire)}`,
-          )
+          const got = await it.command("GET", `k${i}`).catch(nameOf)
+          matches(got, reply, `once: ${once}; the server replies ${show(wire)}`)
         }
         if (once) requireNumbers(commands(server), `${replies.length} commands, one after another`)
+
         const words = ["set", "", " a  b\r\n\u00ff"]
         await it.command(...words)
+        const prefixLength = once ? 4 : 0 // SESSION ONCE <session> <number>
         same(
-          server.asked.at(-1)?.slice(once ? 4 : 0),
+          server.asked.at(-1)?.slice(prefixLength),
           words,
           `once: ${once}; the words that were sent for ${show(words)}`,
         )
@@ -301,16 +338,15 @@ group("10e", "The client", () => {
       outcomes.catch(() => undefined) // it is awaited below
       await until("INCR a to reach the leader", () => commands(leader).length > 0)
       await turns()
+
       await awaiting("close", it.close())
       const scenario = `INCR a gets ${show(last)}, and INCR b waits for its turn; close`
       same(await awaiting(`both commands to reject (${scenario})`, outcomes), ["OutcomeUnknown", "NotDone"], scenario)
+
       await turns()
       await until("the connections to both servers to close", () => leader.connections + follower.connections === 0)
-      same(
-        commands(leader).filter((line) => line.endsWith("b")),
-        [],
-        `${scenario}: attempts to send INCR b`,
-      )
+      const attemptsOfB = commands(leader).filter((line) => line.endsWith("b"))
+      same(attemptsOfB, [], `${scenario}: attempts to send INCR b`)
     }
   })
 })

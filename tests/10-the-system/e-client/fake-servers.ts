@@ -13,7 +13,7 @@ export function client(after: After, options: ClusterClientOptions): ClusterClie
 /** A client treats all commands alike, whether they read or write. */
 export const everyCommand = ["SET a 1", "GET a", "EXISTS a", "KEYS *", "DEL a", "CAS a 1 2", "INCR n", "PING"] as const
 
-export const increment = (it: ClusterClient) => awaiting("the reply to INCR n", it.command("INCR", "n"))
+export const increment = (client: ClusterClient) => awaiting("the reply to INCR n", client.command("INCR", "n"))
 
 /**
  * The name of the error that a command has rejected with. Like `rejects`, it also accepts the name of the error's
@@ -31,8 +31,13 @@ export const isOpen = (words: readonly string[]): boolean => words[1]?.toUpperCa
 
 /** Opens a session with a new name for each SESSION OPEN, and follows `script` for everything else. */
 export function withSessions(script: Script): Script {
-  let name = 6
-  return (words) => (isOpen(words) ? `$${String(++name).length}\r\n${name}\r\n` : script(words))
+  let nextSession = 7
+  return (words) => {
+    if (!isOpen(words)) return script(words)
+
+    const name = String(nextSession++)
+    return `$${name.length}\r\n${name}\r\n`
+  }
 }
 
 /** A server whose first session is 7. */
@@ -40,8 +45,12 @@ export const startLeader = (after: After, script: Script) => ScriptedServer.star
 
 /** Returns a script that gives the replies in order, then repeats the last one. */
 export function inTurn(...answers: readonly string[]): Script {
-  let at = 0
-  return () => answers[Math.min(at++, answers.length - 1)] ?? "silence"
+  let calls = 0
+  return () => {
+    const index = Math.min(calls, answers.length - 1)
+    calls++
+    return answers[index] ?? "silence"
+  }
 }
 
 /** The commands a server received, except those that open sessions. */
@@ -72,12 +81,15 @@ export async function withEnoughPatience(
 ): Promise<void> {
   for (let patience = 100; ; patience *= 2) {
     const begin = performance.now()
-    let ticked = 0
-    const timer = setInterval(() => (ticked += 50), 50).unref()
+    let tickedMs = 0
+    const timer = setInterval(() => (tickedMs += 50), 50).unref()
     const instead = await attempt(patience).finally(() => clearInterval(timer))
     if (instead === null) return
-    const wasHeldUp = ticked + 100 < 0.7 * (performance.now() - begin)
-    holds(patience < (wasHeldUp ? 6_400 : 1_600), `${scenario}; \`patience\` is ${patience} ms`, expected, instead)
+
+    const elapsedMs = performance.now() - begin
+    const wasHeldUp = tickedMs + 100 < 0.7 * elapsedMs
+    const maxPatience = wasHeldUp ? 6_400 : 1_600
+    holds(patience < maxPatience, `${scenario}; \`patience\` is ${patience} ms`, expected, instead)
   }
 }
 

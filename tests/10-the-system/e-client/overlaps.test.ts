@@ -1,4 +1,5 @@
 /** Another command, or `close`, arrives at each stage of a command (ADR 35). */
+// The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
 import { awaiting, check, group, same, type After } from "#suite"
 import { client, commands, isOpen, noLeader, outcomeOf, withSessions } from "./fake-servers.ts"
 import { inVirtualTime, type VirtualTime } from "./virtual-time.ts"
@@ -33,11 +34,14 @@ async function reach(after: After, time: VirtualTime, { isOpening, answer }: Sta
   const working = withSessions(() => ":1\r\n")
   let isReached = false
   const server = await ScriptedServer.start(after, (words) => {
-    if (isOpening ? !isOpen(words) : words.at(-1) !== "a") return working(words)
+    const isAtStage = isOpening ? isOpen(words) : words.at(-1) === "a"
+    if (!isAtStage) return working(words)
+
     isReached = true
     return answer
   })
   const it = client(after, { addresses: [server.address] })
+
   const outcomes: string[] = []
   const results: Promise<void>[] = []
   let unfinished = 0
@@ -46,12 +50,17 @@ async function reach(after: After, time: VirtualTime, { isOpening, answer }: Sta
     const end = (): number => unfinished--
     promise.then(end, end)
   }
+
   const send = (key: string): void => {
-    const place = outcomes.push("still waiting") - 1
-    const result = outcomeOf(it.command("INCR", key)).then((outcome) => void (outcomes[place] = outcome))
+    const position = outcomes.length
+    outcomes.push("still waiting")
+    const result = outcomeOf(it.command("INCR", key)).then((outcome) => {
+      outcomes[position] = outcome
+    })
     results.push(result)
     track(result)
   }
+
   for (const key of [...before, "a"]) send(key)
   await awaiting(
     "the first attempt",
@@ -59,6 +68,7 @@ async function reach(after: After, time: VirtualTime, { isOpening, answer }: Sta
   )
   await awaiting("the client to pause, or to wait for a reply", time.settle())
   server.script = working
+
   const finish = async (): Promise<readonly string[]> => {
     const limit = time.now + 5_000
     await awaiting(
@@ -69,6 +79,7 @@ async function reach(after: After, time: VirtualTime, { isOpening, answer }: Sta
     if (unfinished === 0) await Promise.all(results)
     return outcomes
   }
+
   return { server, send, close: () => track(it.close()), finish }
 }
 
@@ -76,12 +87,16 @@ group("10e", "The client", { timeFactor: 3 }, () => {
   check("10e.35", [34, 35, 37], "a command waits for its turn, whatever the one before it is doing", ({ after }) =>
     inVirtualTime(after, async (time) => {
       for (const stage of stages) {
-        for (const before of stage.isOpening ? [[]] : [[], ["z"]]) {
+        // After a command has succeeded, the session is open already.
+        const earlierKeys = stage.isOpening ? [[]] : [[], ["z"]]
+        for (const before of earlierKeys) {
           const { server, send, finish } = await reach(after, time, stage, before)
           send("b")
+
           const keys = [...before, "a", "b"]
           const scenario = `INCR ${[...before, "a"].join(" and INCR ")}; while ${stage.what}, INCR b; then the server works`
           same(await finish(), Array<string>(keys.length).fill("a result"), scenario)
+
           const sent = commands(server).map((line) => line.at(-1))
           const order = sent.filter((key, i) => key !== sent[i - 1])
           same(order, keys, `${scenario}\nthe keys that the server received, without immediate repeats`)
@@ -96,6 +111,7 @@ group("10e", "The client", { timeFactor: 3 }, () => {
         const { server, close, finish } = await reach(after, time, stage)
         const { length } = server.asked
         close()
+
         const scenario = `INCR a; while ${stage.what}, close`
         same(await finish(), [stage.ifClosed], scenario)
         same(server.asked.slice(length), [], `${scenario}\nwhat the server received afterwards`)

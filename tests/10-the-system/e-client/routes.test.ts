@@ -1,3 +1,4 @@
+// The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
 import { awaiting, check, group, matches, same } from "#suite"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import { secondHost } from "../../01-kv-server/sockets.ts"
@@ -8,34 +9,44 @@ import { ScriptedServer } from "../sockets/resp.ts"
 
 /** The leaders, one after another, and what the other two servers do meanwhile. */
 const tour = [
-  [1, "redirect to it"],
-  [2, "redirect to it"],
-  [0, "redirect to it"],
-  [1, "reply CLUSTERDOWN"],
-  [2, "are down"],
-  [1, "are down"],
-  [0, "reply CLUSTERDOWN"],
+  { leader: 1, others: "redirect to it" },
+  { leader: 2, others: "redirect to it" },
+  { leader: 0, others: "redirect to it" },
+  { leader: 1, others: "reply CLUSTERDOWN" },
+  { leader: 2, others: "are down" },
+  { leader: 1, others: "are down" },
+  { leader: 0, others: "reply CLUSTERDOWN" },
 ] as const
+
+/** Three addresses, of which two share a host. If this machine has a second host, two also share a port. */
+async function similarAddresses() {
+  const first = { host: "127.0.0.1", port: await freePort() }
+  const host = await secondHost()
+  const second = { host, port: host === first.host ? await freePort() : first.port }
+  const third = { ...first, port: await freePort() }
+  return [first, second, third] as const
+}
 
 group("10e", "The client", () => {
   check("10e.30", [33, 34], "the client tells servers apart by host and port, and forgets none", async ({ after }) => {
     const run = async (given: number, once: boolean): Promise<void> => {
-      const first = { host: "127.0.0.1", port: await freePort() }
-      const host = await secondHost()
-      const second = { host, port: host === first.host ? await freePort() : first.port }
-      const addresses = [first, second, { ...first, port: await freePort() }] as const
+      const addresses = await similarAddresses()
       const it = client(after, { addresses: addresses.slice(0, given), once })
       const running = new Map<number, ScriptedServer>()
       let answer = ""
       const leading = withSessions(() => answer)
-      let scenario = `once: ${once}; the servers are ${addresses.map(({ host, port }) => `${host}:${port}`).join(", ")}; the client is given the first ${given}`
-      for (const [leader, others] of tour) {
+
+      const list = addresses.map(({ host, port }) => `${host}:${port}`).join(", ")
+      let scenario = `once: ${once}; the servers are ${list}; the client is given the first ${given}`
+      for (const { leader, others } of tour) {
         if (!once && others === "are down") continue // the command could be sent just as its connection breaks
-        let strays = 0
+
+        let misdirected = 0
         const refuse = (): string => {
-          strays++
+          misdirected++
           return others === "redirect to it" ? moved(addresses[leader]) : noLeader
         }
+
         for (const [i, { host, port }] of addresses.entries()) {
           if (i !== leader && others === "are down") {
             await running.get(i)?.close()
@@ -46,16 +57,19 @@ group("10e", "The client", () => {
           server.script = i === leader ? leading : refuse
           running.set(i, server)
         }
+
         scenario += `\nserver ${leader + 1} leads, and the others ${others}; two commands`
-        const ask = () => awaiting(`a reply (${scenario})`, it.command("INCR", "n").catch(nameOf))
+        const increment = () => awaiting(`a reply (${scenario})`, it.command("INCR", "n").catch(nameOf))
         answer = "-ERR no\r\n"
-        matches(await ask(), error("ERR no"), `${scenario}\nthe first, which gets an error reply`)
-        strays = 0
+        matches(await increment(), error("ERR no"), `${scenario}\nthe first, which gets an error reply`)
+
+        misdirected = 0
         answer = ":1\r\n"
-        matches(await ask(), integer(1), `${scenario}\nthe second`)
-        same(strays, 0, `${scenario}\nhow often the second was sent to another server`)
+        matches(await increment(), integer(1), `${scenario}\nthe second`)
+        same(misdirected, 0, `${scenario}\nhow often the second was sent to another server`)
       }
     }
+
     await Promise.all([run(3, true), run(1, true), run(1, false)])
   })
 
@@ -64,15 +78,18 @@ group("10e", "The client", () => {
       const gone = { host: "127.0.0.1", port: await freePort() }
       const start = async (role: string) => {
         if (role === "gone") return gone
+
         const address = { ...gone, port: await freePort() }
         const script = role === "leads" ? withSessions(() => ":1\r\n") : () => moved(gone)
         await ScriptedServer.start(after, script, address.port, address.host)
         return address
       }
+
       const it = client(after, { addresses: await Promise.all(roles.map(start)) })
       const scenario = `the servers, in order: ${roles.join(", ")}. An outdated one redirects to the one that is gone`
       matches(await awaiting(`a reply (${scenario})`, it.command("INCR", "n").catch(nameOf)), integer(1), scenario)
     }
+
     await Promise.all([run(["outdated", "leads", "gone"]), run(["outdated", "outdated", "leads", "gone"])])
   })
 })

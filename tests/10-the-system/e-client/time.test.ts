@@ -1,5 +1,6 @@
 /** The client's pauses and deadlines. They are measured in virtual time, so a busy machine changes nothing. */
-import { awaiting, check, countConnections, group, holds, hurryTimers, same } from "#suite"
+// The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
+import { awaiting, check, countConnections, group, holds, hurryTimers, same, type After } from "#suite"
 import type { Address, ClusterClient, ClusterClientOptions } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import {
@@ -19,10 +20,10 @@ import {
 import { inVirtualTime, type VirtualTime } from "./virtual-time.ts"
 import { ScriptedServer } from "../sockets/resp.ts"
 
-const at = (...servers: readonly ScriptedServer[]) => ({ addresses: servers.map(({ address }) => address) })
+const addressesOf = (...servers: readonly ScriptedServer[]) => ({ addresses: servers.map(({ address }) => address) })
 
 /** A command that has run in virtual time. Times are in milliseconds from its start. */
-interface Timed {
+interface TimedCommand {
   /** `a result`, the name of an error, or `still waiting`. */
   readonly outcome: string
   readonly end: number
@@ -33,28 +34,41 @@ interface Timed {
  * Runs `INCR key` for at most five seconds or a hundred attempts.
  * @param count  returns the number of attempts so far
  */
-async function timed(time: VirtualTime, it: ClusterClient, key: string, count = (): number => 0): Promise<Timed> {
+async function timeIncrement(
+  time: VirtualTime,
+  it: ClusterClient,
+  key: string,
+  count = (): number => 0,
+): Promise<TimedCommand> {
   const start = time.now
   const earlier = count()
   const attempts: number[] = []
+
   let hasEnded = false
   const outcome = outcomeOf(it.command("INCR", key))
-  const end = (): boolean => (hasEnded = true)
+  const end = (): void => {
+    hasEnded = true
+  }
   outcome.then(end, end)
+
   const running = time.runUntil(() => {
     while (attempts.length < count() - earlier) attempts.push(time.now - start)
     return hasEnded || time.now - start >= 5_000 || attempts.length >= 100
   })
   await awaiting(`INCR ${key} to end`, running)
-  return { outcome: await Promise.race([outcome, Promise.resolve("still waiting")]), end: time.now - start, attempts }
+
+  const outcomeSoFar = await Promise.race([outcome, Promise.resolve("still waiting")])
+  return { outcome: outcomeSoFar, end: time.now - start, attempts }
 }
 
 const gapsOf = (times: readonly number[]): readonly number[] => times.slice(1).map((time, i) => time - (times[i] ?? 0))
 
 /** @param pauses  how many pauses there may be between two of these attempts */
-function requireGrowingPauses({ attempts, end }: Timed, scenario: string, pauses: number): void {
+function requireGrowingPauses({ attempts, end }: TimedCommand, scenario: string, pauses: number): void {
   const gaps = gapsOf([...attempts, end])
-  const got = `${attempts.length} attempts, with pauses of ${gaps.slice(0, 12).join(", ")}${gaps.length > 12 ? ", …" : ""} ms`
+  const shown = gaps.length > 12 ? [...gaps.slice(0, 12), "…"] : gaps
+  const got = `${attempts.length} attempts, with pauses of ${shown.join(", ")} ms`
+
   const longest = Math.max(...gaps)
   holds(attempts.length <= 35 && longest >= 75, scenario, "pauses that increase to about 200 ms", got)
   holds(longest <= 450 * pauses, scenario, "no pause much longer than 200 ms", got)
@@ -64,6 +78,52 @@ function requireGrowingPauses({ attempts, end }: Timed, scenario: string, pauses
 function requireShortFirstPause(attempts: readonly number[], scenario: string): void {
   const first = gapsOf(attempts.slice(0, 4))
   holds(Math.min(...first) <= 75, scenario, "a first pause of about 10 ms", `pauses of ${first.join(", ")} ms`)
+}
+
+interface SilentServerCase {
+  /** The command that makes its receiver fall silent. */
+  readonly what: "the command" | "SESSION OPEN"
+  /** If not 0, the very first attempt is redirected to the server that is this many places further on. */
+  readonly jump: number
+  /** How many attempts end without a result before a server falls silent. */
+  readonly losses?: number
+}
+
+/** Of three servers, the first to receive the chosen command never replies again. The client must try another. */
+async function requireRetryElsewhere(after: After, time: VirtualTime, { what, jump, losses = 0 }: SilentServerCase) {
+  const isChosen = (words: readonly string[]) => (what === "SESSION OPEN" ? isOpen(words) : !isOpen(words))
+  const earlier = failures.filter(({ mayBeDone }) => mayBeDone).slice(0, losses)
+  const leading = withSessions(() => ":1\r\n")
+  const sent: string[] = []
+  let silent: number | undefined
+  let attempts = 0
+
+  const start = (i: number) =>
+    ScriptedServer.start(after, (words) => {
+      attempts++
+      const target = jump > 0 && attempts === 1 ? addresses[(i + jump) % 3] : undefined
+      if (target) return moved(target)
+
+      if (isChosen(words)) {
+        const failure = earlier.shift()
+        if (failure) return failure.answer
+        silent ??= i
+        sent.push(words.join(" "))
+      }
+      return silent === i ? "silence" : leading(words)
+    })
+  const servers = await Promise.all([0, 1, 2].map(start))
+  const addresses: readonly Address[] = servers.map(({ address }) => address)
+
+  const first = jump > 0 ? "the first server redirects to another of the three; " : ""
+  const lost = earlier.map(({ name }) => `an attempt gets ${name}; `).join("")
+  const scenario = `INCR n; ${first}${lost}the server that receives ${what} never replies; any other would reply`
+
+  const { outcome, end } = await timeIncrement(time, client(after, { addresses }), "n")
+  const isOnTime = outcome === "a result" && end >= 800 && end <= 1_500
+  holds(isOnTime, scenario, "a retry after about a second", `${outcome} after ${end} ms`)
+  const allLikeFirst = sent.map(() => sent[0])
+  same(sent, allLikeFirst, `${scenario}\nthe attempts`)
 }
 
 group("10e", "The client", () => {
@@ -88,7 +148,7 @@ group("10e", "The client", () => {
       const dead = { host: "127.0.0.1", port: await freePort() }
       const connections = countConnections(after, dead.port)
       const failing = await Promise.all(
-        failures.map(async (each) => ({ ...each, server: await startLeader(after, () => each.answer) })),
+        failures.map(async ({ name, answer }) => ({ name, server: await startLeader(after, () => answer) })),
       )
       const silent = await startLeader(after, () => "silence")
       const circle: ScriptedServer = await startLeader(after, () => moved(circle.address))
@@ -96,36 +156,39 @@ group("10e", "The client", () => {
       const stale = await startLeader(after, () => moved(gone))
       const startLost = () => ScriptedServer.start(after, () => noLeader)
       const lost = [await startLost(), await startLost(), await startLost()] as const
+
       await inVirtualTime(after, async (time) => {
         const run = async (what: string, options: ClusterClientOptions, count?: () => number, pauses = 1) => {
           const scenario = `INCR n, with a \`patience\` of 1,200 ms; ${what}`
-          const result = await timed(time, client(after, { ...options, patience }), "n", count)
+          const result = await timeIncrement(time, client(after, { ...options, patience }), "n", count)
           const { outcome, end } = result
           if (count && outcome === "still waiting") requireGrowingPauses(result, scenario, pauses)
+
           const isOnTime = outcome !== "a result" && Math.abs(end - patience) <= 400
           holds(isOnTime, scenario, "a rejection after about 1,200 ms", `${outcome} after ${end} ms`)
           if (count) requireGrowingPauses(result, scenario, pauses)
         }
+
         for (const { name, server } of failing) {
-          await run(`it always gets ${name}`, at(server), () => commands(server).length)
+          await run(`it always gets ${name}`, addressesOf(server), () => commands(server).length)
         }
         await run("no server is listening", { addresses: [dead] }, () => connections.count)
-        await run("it never gets a reply", at(silent))
-        await run("the server always redirects to itself", at(circle))
-        await run("the server always redirects to a dead one", at(stale), () => commands(stale).length, 2)
-        const plain = { ...at(...lost), once: false }
+        await run("it never gets a reply", addressesOf(silent))
+        await run("the server always redirects to itself", addressesOf(circle))
+        await run("the server always redirects to a dead one", addressesOf(stale), () => commands(stale).length, 2)
+        const plain = { ...addressesOf(...lost), once: false }
         await run("once: false; three servers reply CLUSTERDOWN", plain, () => lost[0].asked.length, 3)
 
         const opening = withSessions(() => noLeader)
         const opensAt = time.now + 700
         const late = await ScriptedServer.start(after, (words) => (time.now < opensAt ? noLeader : opening(words)))
-        await run("the session is opened after 700 ms; the command always gets CLUSTERDOWN", at(late))
+        await run("the session is opened after 700 ms; the command always gets CLUSTERDOWN", addressesOf(late))
 
         const refused = (times: number) => [...Array<string>(times).fill(noLeader), ":1\r\n"]
         const server = await startLeader(after, inTurn(...refused(5), ...refused(2)))
-        const it = client(after, at(server))
-        await timed(time, it, "a")
-        const { attempts } = await timed(time, it, "b", () => commands(server).length)
+        const it = client(after, addressesOf(server))
+        await timeIncrement(time, it, "a")
+        const { attempts } = await timeIncrement(time, it, "b", () => commands(server).length)
         requireShortFirstPause(attempts, "INCR a gets CLUSTERDOWN five times, then 1; INCR b gets CLUSTERDOWN")
       })
     },
@@ -138,50 +201,18 @@ group("10e", "The client", () => {
     { timeFactor: 3 },
     ({ after }) =>
       inVirtualTime(after, async (time) => {
-        /**
-         * Of three servers, the first to receive the chosen command never replies again.
-         * @param jump  if not 0, the very first attempt is redirected to the server that is this many places further on
-         * @param losses  how many attempts end without a result before that
-         */
-        const run = async (what: string, isChosen: (words: readonly string[]) => boolean, jump: number, losses = 0) => {
-          const earlier = failures.filter(({ mayBeDone }) => mayBeDone).slice(0, losses)
-          const leading = withSessions(() => ":1\r\n")
-          const sent: string[] = []
-          let silent: number | undefined
-          let attempts = 0
-          const start = (i: number) =>
-            ScriptedServer.start(after, (words) => {
-              const target = jump > 0 && ++attempts === 1 ? addresses[(i + jump) % 3] : undefined
-              if (target) return moved(target)
-              const failure = isChosen(words) && earlier.shift()
-              if (failure) return failure.answer
-              if (isChosen(words)) {
-                silent ??= i
-                sent.push(words.join(" "))
-              }
-              return silent === i ? "silence" : leading(words)
-            })
-          const addresses: readonly Address[] = (await Promise.all([0, 1, 2].map(start))).map(({ address }) => address)
-          const first = jump > 0 ? "the first server redirects to another of the three; " : ""
-          const lost = earlier.map(({ name }) => `an attempt gets ${name}; `).join("")
-          const scenario = `INCR n; ${first}${lost}the server that receives ${what} never replies; any other would reply`
-          const { outcome, end } = await timed(time, client(after, { addresses }), "n")
-          const isOnTime = outcome === "a result" && end >= 800 && end <= 1_500
-          holds(isOnTime, scenario, "a retry after about a second", `${outcome} after ${end} ms`)
-          same(
-            sent,
-            sent.map(() => sent[0]),
-            `${scenario}\nthe attempts`,
-          )
-        }
         for (const jump of [0, 1, 2]) {
-          await run("the command", (words) => !isOpen(words), jump)
-          await run("SESSION OPEN", isOpen, jump)
+          await requireRetryElsewhere(after, time, { what: "the command", jump })
+          await requireRetryElsewhere(after, time, { what: "SESSION OPEN", jump })
         }
-        await run("the command", (words) => !isOpen(words), 0, 2)
+        await requireRetryElsewhere(after, time, { what: "the command", jump: 0, losses: 2 })
 
         const server = await ScriptedServer.start(after, () => "silence")
-        const { outcome, end } = await timed(time, client(after, { ...at(server), once: false, patience: 3_000 }), "n")
+        const { outcome, end } = await timeIncrement(
+          time,
+          client(after, { ...addressesOf(server), once: false, patience: 3_000 }),
+          "n",
+        )
         const scenario = "once: false; INCR n gets no reply within a `patience` of 3,000 ms"
         same(commands(server), ["INCR n"], `${scenario}: the commands sent`)
         const isOnTime = outcome === "OutcomeUnknown" && Math.abs(end - 3_000) <= 400
@@ -198,14 +229,17 @@ group("10e", "The client", () => {
       hurryTimers(after, 500)
       const run = async (what: string, once: boolean, answer: (server: ScriptedServer) => string): Promise<void> => {
         const end = performance.now() + 300 // a client may pause in another way
-        const server: ScriptedServer = await startLeader(after, () =>
-          commands(server).length <= 35 && performance.now() < end ? answer(server) : ":1\r\n",
-        )
+        const server: ScriptedServer = await startLeader(after, () => {
+          const keepsFailing = commands(server).length <= 35 && performance.now() < end
+          return keepsFailing ? answer(server) : ":1\r\n"
+        })
+
         const it = client(after, { addresses: [server.address], once, patience: 60_000 })
         const outcome = await awaiting(`the reply to INCR n, after ${what}`, outcomeOf(it.command("INCR", "n")))
         const scenario = `once: ${once}; \`patience\` is a minute; INCR n gets ${what} ${commands(server).length} times`
         same(outcome, "a result", scenario)
       }
+
       await Promise.all([
         run("CLUSTERDOWN", true, () => noLeader),
         run("UNKNOWN", true, () => "-UNKNOWN not in time\r\n"),
@@ -221,9 +255,11 @@ group("10e", "The client", () => {
       Date.now = date
       performance.now = precise
     })
+
     let ahead = 0
     Date.now = () => date() + ahead
     performance.now = () => precise() + ahead
+
     /**
      * The clocks jump ahead during the first attempt, and the third succeeds. A client that uses only timers does not
      * notice.
@@ -236,12 +272,18 @@ group("10e", "The client", () => {
       })
       return await outcomeOf(client(after, { addresses: [server.address], ...options }).command("INCR", "n"))
     }
+
     const scenario = (seconds: number) =>
       `no \`patience\` is given; INCR n gets CLUSTERDOWN for ${seconds} seconds (the check moves the clock)`
+
     const start = date()
     const early = await outcomeAfter(8_000, {})
-    if (date() - start < 1_500) same(early, "a result", scenario(8))
-    if ((await outcomeAfter(12_000, { patience: 10_000 })) === "a result") return
+    const wasHeldUp = date() - start >= 1_500
+    if (!wasHeldUp) same(early, "a result", scenario(8))
+
+    const ignoresClocks = (await outcomeAfter(12_000, { patience: 10_000 })) === "a result"
+    if (ignoresClocks) return
+
     const outcome = await outcomeAfter(12_000, {})
     holds(outcome !== "a result", scenario(12), "a rejection", outcome)
   })

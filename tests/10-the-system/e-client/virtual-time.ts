@@ -13,7 +13,7 @@ const anHour = 3_600_000
 /** The clocks advance by at most this many milliseconds at a time, for a client that polls them. */
 const longestStep = 10
 
-interface Held {
+interface HeldTimer {
   readonly timer: NodeJS.Timeout
   readonly delay: number
   readonly repeats: boolean
@@ -30,7 +30,7 @@ export async function inVirtualTime(after: After, body: (time: VirtualTime) => P
 export class VirtualTime {
   /** Milliseconds since the start. */
   now = 0
-  #timers: Held[] = []
+  #timers: HeldTimer[] = []
   /** The handles of both ends of every connection. */
   #handles: object[] = []
   readonly #real = { date: Date.now, precise: performance.now.bind(performance) }
@@ -60,7 +60,11 @@ export class VirtualTime {
 
   /** Lets the event loop run until only a timer can make anything happen. No time passes. */
   async settle(isOver: () => boolean = () => false): Promise<void> {
-    for (let quiet = 0; quiet < 3 && !isOver(); quiet = this.#isQuiet() ? quiet + 1 : 0) await turn()
+    let quietTurns = 0
+    while (quietTurns < 3 && !isOver()) {
+      await turn()
+      quietTurns = this.#isQuiet() ? quietTurns + 1 : 0
+    }
   }
 
   /** Returns to real time. */
@@ -68,12 +72,14 @@ export class VirtualTime {
     this.#hook.disable()
     Date.now = this.#real.date
     performance.now = this.#real.precise
+
     for (const { timer, delay, repeats } of this.#timers.splice(0).filter(isPending)) {
       setDelay(timer, delay, repeats)
       timer.refresh()
     }
   }
 
+  /** Keeps a new timer from firing in real time. Node has no public way to do that, so this uses its private fields. */
   #hold(timer: NodeJS.Timeout): void {
     const delay = Math.ceil(Number(Reflect.get(timer, "_idleTimeout")))
     const repeats = Reflect.get(timer, "_repeat") !== null
@@ -87,6 +93,7 @@ export class VirtualTime {
     this.now = Math.min(this.now + longestStep, ...this.#timers.map(({ due }) => due))
     const first = this.#timers.find(({ due }) => due === this.now)
     if (!first) return
+
     const callback: unknown = Reflect.get(first.timer, "_onTimeout")
     const args: unknown = Reflect.get(first.timer, "_timerArgs")
     if (first.repeats) first.due += first.delay
@@ -98,6 +105,7 @@ export class VirtualTime {
   #isQuiet(): boolean {
     this.#handles = this.#handles.filter((handle) => socketOf(handle)?.destroyed !== true)
     const open = this.#handles.flatMap((handle) => socketOf(handle) ?? []).filter((socket) => !socket.readableEnded)
+
     const hasReadAll = (reader: Socket, writer: Socket): boolean =>
       reader.localPort === writer.remotePort &&
       reader.remotePort === writer.localPort &&
@@ -108,7 +116,7 @@ export class VirtualTime {
 
 const isTimer = (type: string, _resource: object): _resource is NodeJS.Timeout => type === "Timeout"
 
-const isPending = ({ timer }: Held): boolean => Reflect.get(timer, "_destroyed") !== true
+const isPending = ({ timer }: HeldTimer): boolean => Reflect.get(timer, "_destroyed") !== true
 
 function setDelay(timer: NodeJS.Timeout, delay: number, repeats: boolean): void {
   Reflect.set(timer, "_idleTimeout", delay)

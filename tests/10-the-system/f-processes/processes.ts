@@ -51,8 +51,10 @@ export async function eventually<T>(what: string, promise: Promise<T>, scenario?
     return await awaiting(what, promise)
   } catch (error) {
     if (!(error instanceof Violation)) throw error
-    const [summary = "", ...more] = error.message.split("\n")
-    requireWritten(more)
-    return fail("broken", summary, { scenario: [...(scenario === undefined ? [] : [scenario]), ...more].join("\n") })
+
+    const [summary = "", ...details] = error.message.split("\n")
+    requireWritten(details)
+    const lines = scenario === undefined ? details : [scenario, ...details]
+    return fail("broken", summary, { scenario: lines.join("\n") })
   }
 }

@@ -8,42 +8,47 @@ import { request, Wire } from "../sockets/resp.ts"
 group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms: true }, () => {
   check("10f.1", [26, 28, 32], "three processes start, respond, exit on `quit`, and restart", async ({ after }) => {
     const cluster = await startProcesses(after)
-    same(
-      (await askLeader(after, cluster, ["SET", "k", "v"])).reply,
-      "+OK\r\n",
-      "three processes; SET k v at the leader",
-    )
+    const write = await askLeader(after, cluster, ["SET", "k", "v"])
+    same(write.reply, "+OK\r\n", "three processes; SET k v at the leader")
+
     for (const id of cluster.ids) cluster.stop(id)
     const codes = await eventually("all three to exit", Promise.all(cluster.ids.map((id) => cluster.exited(id))))
     same(codes, [0, 0, 0], "the exit codes after `quit` is typed into all three servers")
+
     await start(cluster, cluster.ids)
-    same((await askLeader(after, cluster, ["GET", "k"])).reply, "$1\r\nv\r\n", "all three restart; GET k")
+    const read = await askLeader(after, cluster, ["GET", "k"])
+    same(read.reply, "$1\r\nv\r\n", "all three restart; GET k")
   })
 
   check("10f.2", [46], "a server that is not in the cluster exits with code 2 and says why", async ({ after }) => {
     const cluster = await prepare(after)
     await start(cluster, ["n2"], "--new") // a program that never starts must not pass
+
     cluster.start("n1", ["--id", "n9"]) // the last --id takes precedence
     const code = await eventually("the server to exit", cluster.exited("n1"))
     requireWritten(cluster.linesOf("n1"))
-    const said = cluster.linesOf("n1").join("\n")
+
+    const output = cluster.linesOf("n1").join("\n")
     same(code, 2, "--id n9, which is not in the cluster: the exit code")
-    holds(said.includes("n9"), "the output for --id n9, which is not in the cluster", "a mention of n9", show(said))
+    holds(output.includes("n9"), "the output for --id n9, which is not in the cluster", "a mention of n9", show(output))
   })
 
   check("10f.3", [40], "nothing is lost or run twice after kill -9 on a leader and a follower", async ({ after }) => {
     const cluster = await startProcesses(after)
     const load = new SuiteLoad(after, cluster.addresses)
     await load.progress(50)
+
     const first = await leaderOf(cluster)
     cluster.kill(first)
     await load.progress(50)
     await start(cluster, [first])
+
     const second = await leaderOf(cluster)
     const follower = cluster.ids.find((id) => id !== first && id !== second) ?? first
     cluster.kill(follower)
     await load.progress(50)
     await start(cluster, [follower])
+
     await load.progress(20)
     await load.judge(`the leader and then a follower are killed under load and restarted`)
   })
@@ -52,6 +57,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     const cluster = await startProcesses(after)
     const load = new SuiteLoad(after, cluster.addresses)
     await load.progress(60)
+
     for (const id of cluster.ids) cluster.kill(id)
     await start(cluster, cluster.ids)
     await load.progress(30)
@@ -62,10 +68,12 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     const cluster = await startProcesses(after)
     const load = new SuiteLoad(after, cluster.addresses)
     await load.progress(30)
+
     const first = await leaderOf(cluster)
     cluster.pause(first)
-    await leaderOf(cluster, except(cluster, first))
+    await leaderOf(cluster, serversExcept(cluster, first))
     cluster.start(first)
+
     await load.progress(50)
     await load.judge("the leader is paused until another is elected, then resumed")
   })
@@ -74,9 +82,11 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     const cluster = await startProcesses(after, { canBeCut: true })
     const load = new SuiteLoad(after, cluster.addresses)
     await load.progress(30)
+
     const { leader: first, wire } = await askLeader(after, cluster, ["SET", "own", "old"])
     cluster.isolate([first])
-    await askLeader(after, cluster, ["SET", "own", "new"], except(cluster, first))
+    await askLeader(after, cluster, ["SET", "own", "new"], serversExcept(cluster, first))
+
     wire.send(request("GET", "own"))
     cluster.isolate([])
     const late = await wire.reply()
@@ -86,12 +96,14 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
       "an error, or the new value",
       show(late),
     )
+
     await load.progress(30)
     await load.judge("the leader is cut off from the others for a while")
   })
 })
 
-const except = (cluster: LocalCluster, id: string): readonly string[] => cluster.ids.filter((each) => each !== id)
+const serversExcept = (cluster: LocalCluster, id: string): readonly string[] =>
+  cluster.ids.filter((other) => other !== id)
 
 /**
  * Sends a command to the leader among the given servers. Retries if the leader changes, which can happen on a busy

@@ -28,16 +28,21 @@ export function folder(after: After): string {
 /** Addresses for `count` servers on this machine, on free ports. */
 export const layOut = (count: number): Promise<Cluster> => clusterOf(...servers(count))
 
-/** Calls `look` until it returns a value other than undefined. Fails if the check times out first. */
-export async function until<T>(what: string, look: () => Promise<T | undefined> | T | undefined): Promise<T> {
+/** Calls `probe` until it returns a value other than undefined. Fails if the check times out first. */
+export async function until<T>(what: string, probe: () => Promise<T | undefined> | T | undefined): Promise<T> {
   const waiting = async (): Promise<T> => {
     for (;;) {
-      const seen = await look()
+      const seen = await probe()
       if (seen !== undefined) return seen
       await wait(25)
     }
   }
   return await awaiting(what, waiting())
+}
+
+/** Calls `condition` until it is true. Fails if the check times out first. */
+export async function pollUntil(what: string, condition: () => Promise<boolean> | boolean): Promise<void> {
+  await until(what, async () => ((await condition()) ? true : undefined))
 }
 
 /** Starts one server in this process. */
@@ -54,6 +59,7 @@ export async function startOnDisks(after: After, timing: Partial<Timing> = calm)
     disks.set(id, disk)
     return disk
   }
+
   const start: StartServer = (options) => project.startServer(options, diskOf(options.id).open())
   return { test: await TestCluster.start(after, 3, timing, start), diskOf }
 }
@@ -68,7 +74,7 @@ export class TestCluster {
   readonly timing: Partial<Timing>
   readonly #startServer: StartServer
   readonly #running = new Map<string, Awaited<ReturnType<StartServer>>>()
-  readonly #known = new Set<string>()
+  readonly #everStarted = new Set<string>()
   readonly #after: After
 
   /** @param startServer  defaults to the `startServer` of the project under test */
@@ -96,12 +102,13 @@ export class TestCluster {
     return [...this.#running.keys()].toSorted()
   }
 
-  /** @param more  additional options, for servers that accept them */
-  async start(id: string, more: object = {}): Promise<void> {
+  /** @param extraOptions  additional options, for servers that accept them */
+  async start(id: string, extraOptions: object = {}): Promise<void> {
     const { cluster, data, timing } = this
-    const isNew = !this.#known.has(id)
-    this.#known.add(id)
-    const starting = this.#startServer({ cluster, id, data, timing, isNew, ...more })
+    const isNew = !this.#everStarted.has(id)
+    this.#everStarted.add(id)
+
+    const starting = this.#startServer({ cluster, id, data, timing, isNew, ...extraOptions })
     this.#running.set(id, await awaiting(`startServer for ${id}`, starting))
   }
 
@@ -133,7 +140,9 @@ export class TestCluster {
     const wire = await this.wire(id)
     const reply = await wire.ask("RAFT", ...words)
     wire.socket.destroy()
-    return reply.startsWith("$") ? reply.slice(reply.indexOf("\r\n") + 2, -2) : reply
+
+    const isBulkString = reply.startsWith("$")
+    return isBulkString ? reply.slice(reply.indexOf("\r\n") + 2, -2) : reply
   }
 
   /** Waits until a server is serving requests, and returns its id. */

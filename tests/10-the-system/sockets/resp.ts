@@ -1,24 +1,36 @@
+/** Helpers that speak raw RESP without using any of the student's code. */
 import type { Socket } from "node:net"
 import type { After } from "#suite"
 import { listen, type Listener } from "../../01-kv-server/sockets.ts"
 import { replyEnd } from "../../../workshop/lib/replies.ts"
 
-/** Helpers that speak raw RESP without using any of the student's code. */
-
 export { request, Wire } from "../../01-kv-server/wire.ts"
 
+const lineBreak = "\r\n"
+
+/** The bulk strings in a command. Each is a line such as `$3`, followed by a line with that many bytes. */
 function wordsOf(message: string): readonly string[] {
   const words: string[] = []
-  for (let at = message.indexOf("$"); at >= 0 && at < message.length;) {
-    const end = message.indexOf("\r\n", at) + 2
-    const length = Number(message.slice(at + 1, end - 2))
-    words.push(message.slice(end, end + length))
-    at = end + length + 2
+  let at = message.indexOf("$")
+  while (at >= 0 && at < message.length) {
+    const headerEnd = message.indexOf(lineBreak, at)
+    const length = Number(message.slice(at + 1, headerEnd))
+    const start = headerEnd + lineBreak.length
+    words.push(message.slice(start, start + length))
+    at = start + length + lineBreak.length
   }
   return words
 }
 
-/** What a scripted server does with a command: a raw reply, `hang up` or `silence`. */
+/**
+ * What a scripted server does with a command. A script gets the command's words, and returns one of these:
+ *
+ *     ":1\r\n"    any raw RESP, which is sent as the reply
+ *     "hang up"   the server destroys the connection
+ *     "silence"   the server keeps the connection open, and does not reply
+ *
+ * So `(words) => (words[0] === "PING" ? "+PONG\r\n" : "silence")` is a server that answers only PING.
+ */
 export type Script = (words: readonly string[]) => string
 
 /** A fake server that follows a script and records the commands it receives. */

@@ -27,16 +27,18 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   })
 
   check("11a.16", [4], "a partly written snapshot does not corrupt the next one", () => {
-    const [, , before = project.firstSaved([])] = savedStates
+    const before = savedStates[2] ?? project.firstSaved([])
     const base = { index: 1, term: 1 }
     const snapshot = { ...before.snapshot, lastIncludedIndex: 1, lastIncludedTerm: 1 }
     const saved = (data: string): Saved => ({ ...before, log: logBehind(base), snapshot: { ...snapshot, data } })
     const long = saved("long ".repeat(400))
     const short = saved("short")
+
     for (const { files, what } of crashes.crashes(crashes.filesAfter(2), crashes.saveOn(before, long))) {
       const disk = new Disk(files)
       const storage = openOn(disk)
       if (isSame(storage.saved, long)) continue
+
       storage.save(storage.saved, short)
       crashes.checkRestored(
         crashes.restoredFrom(disk.durable),
@@ -65,20 +67,23 @@ function randomNext(random: Random, { currentTerm, votedFor, log, snapshot }: Sa
   const { base, entries } = log
   const term = currentTerm + random.below(2)
   const vote = term > currentTerm || votedFor === null ? random.pick([null, "n1", "n2", "n3"]) : votedFor
+
   if (entries.length > 2 && random.chance(0.2)) {
     const count = 1 + random.below(entries.length)
     const index = base.index + count
     const baseTerm = entries[count - 1]?.term ?? 0
     const data = random.pick([`up to ${index}`, snapshot.data]) // entries need not change the machine
-    const place = { lastIncludedIndex: index, lastIncludedTerm: baseTerm, data }
+    const newFields = { lastIncludedIndex: index, lastIncludedTerm: baseTerm, data }
     const rest = { base: { index, term: baseTerm }, entries: entries.slice(count) }
-    return { currentTerm: term, votedFor: vote, log: rest, snapshot: { ...snapshot, ...place } }
+    return { currentTerm: term, votedFor: vote, log: rest, snapshot: { ...snapshot, ...newFields } }
   }
+
   // Only a later leader replaces entries, so an index and a term always stand for the same entry. Its term may be known
   // already.
   const isReplaced = term > (entries.at(-1)?.term ?? term) && random.chance(0.4)
   const kept = entries.slice(0, isReplaced ? random.below(entries.length + 1) : entries.length)
   const command = () => random.pick([null, `Zoë ${random.next()}`])
-  const more = Array.from({ length: random.below(3) + (isReplaced ? 1 : 0) }, () => ({ term, command: command() }))
-  return { currentTerm: term, votedFor: vote, log: { base, entries: [...kept, ...more] }, snapshot }
+  const count = random.below(3) + (isReplaced ? 1 : 0)
+  const added = Array.from({ length: count }, () => ({ term, command: command() }))
+  return { currentTerm: term, votedFor: vote, log: { base, entries: [...kept, ...added] }, snapshot }
 }

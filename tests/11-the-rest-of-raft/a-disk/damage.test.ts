@@ -1,7 +1,7 @@
 import { check, group, holds } from "#suite"
 import { Disk } from "../../10-the-system/disk/disk.ts"
 import { formatSaves } from "../../10-the-system/disk/stores.ts"
-import { changed, refusesOr } from "./damaged-files.ts"
+import { changed, refusesOr, startsWith, withFile } from "./damaged-files.ts"
 import { crashes, openOn } from "./saved-states.ts"
 
 /** In a long file, only every fourth byte is tried. */
@@ -11,9 +11,10 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   check("11a.18", [5], "if a byte written by an earlier save has changed, the storage refuses to open", () => {
     for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([2, 6, 10])) {
       for (let at = 0; at < length; at += stride(length)) {
-        const damaged = changed(bytes, at, [0x01, 0x80, 0xff][at % 3] ?? 1)
+        const mask = [0x01, 0x80, 0xff][at % 3] ?? 1
+        const damaged = changed(bytes, at, mask)
         const scenario = `${formatSaves(count)}; byte ${at} of ${name} (size ${length} before the last save) has changed`
-        refusesOr(new Map([...files, [name, damaged]]), [after], name, scenario)
+        refusesOr(withFile(files, name, damaged), [after], name, scenario)
       }
     }
   })
@@ -22,11 +23,11 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([6, 10, 13])) {
       for (const size of [12, 64, length]) {
         for (let at = 0; at + size <= length; at += size) {
-          for (const fill of [0, 35]) {
+          for (const fill of [0, "#".charCodeAt(0)]) {
             const damaged = Uint8Array.from(bytes).fill(fill, at, at + size)
             const place = `bytes ${at} to ${at + size} of ${name} (size ${length} before the last save)`
             const scenario = `${formatSaves(count)}; ${place} are all ${fill}`
-            refusesOr(new Map([...files, [name, damaged]]), [after], name, scenario)
+            refusesOr(withFile(files, name, damaged), [after], name, scenario)
           }
         }
       }
@@ -41,24 +42,29 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       const disk = new Disk()
       const storage = openOn(disk)
       let { saved } = storage
-      const versions = [20, 70_000, 20, 20].map((length, i) => {
-        const { files } = disk
+      const filesBeforeSaves = []
+      for (const [i, length] of [20, 70_000, 20, 20].entries()) {
+        filesBeforeSaves.push(disk.files)
         const entries = [...saved.log.entries, { term: 1, command: "x".repeat(length) }]
         const next = { ...saved, currentTerm: i + 1, log: { ...saved.log, entries } }
         storage.save(saved, next)
         saved = next
-        return files
-      })
+      }
+
       for (const [name, bytes] of disk.files) {
-        const ends = versions.map((files) => files.get(name) ?? new Uint8Array())
-        if (ends.some((old) => Buffer.compare(old, bytes.subarray(0, old.length)) !== 0)) continue // not appended to
-        const places = ends.flatMap(({ length }) => [length - 1, length, length + 5])
-        for (const at of places.filter((at) => at >= 0 && at < (ends.at(-1)?.length ?? 0))) {
+        const versions = filesBeforeSaves.map((files) => files.get(name) ?? new Uint8Array())
+        const isOnlyAppendedTo = versions.every((old) => startsWith(bytes, old))
+        if (!isOnlyAppendedTo) continue
+
+        const lastSaveStart = versions.at(-1)?.length ?? 0
+        const offsets = versions.flatMap(({ length }) => [length - 1, length, length + 5])
+        for (const at of offsets.filter((offset) => offset >= 0 && offset < lastSaveStart)) {
           const scenario = `four saves, the second with a long entry; at byte ${at} of ${name}`
           const refuses = (damaged: Uint8Array, what: string) =>
-            refusesOr(new Map([...disk.files, [name, damaged]]), [saved], name, `${scenario}, ${what}`)
+            refusesOr(withFile(disk.files, name, damaged), [saved], name, `${scenario}, ${what}`)
+
           refuses(changed(bytes, at, 0x40), "a bit has changed")
-          if (at + 32 < (ends.at(-1)?.length ?? 0)) {
+          if (at + 32 < lastSaveStart) {
             refuses(Uint8Array.from(bytes).fill(0, at, at + 32), "32 bytes are 0")
           }
         }
@@ -72,7 +78,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       for (const [name, bytes] of now) {
         for (let at = 0; at < bytes.length; at += stride(bytes.length)) {
           const scenario = `${formatSaves(count)}; byte ${at} of ${bytes.length} in ${name} has changed`
-          refusesOr(new Map([...now, [name, changed(bytes, at, 0x81)]]), [before, after], name, scenario)
+          refusesOr(withFile(now, name, changed(bytes, at, 0x81)), [before, after], name, scenario)
         }
       }
     }
@@ -85,10 +91,11 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         const damaged = Uint8Array.from(bytes)
         damaged.subarray(at, at + 2).reverse()
         const scenario = `${formatSaves(count)}; bytes ${at} and ${at + 1} of ${name} have changed places`
-        const message = refusesOr(new Map([...files, [name, damaged]]), [after], name, scenario)
+        const message = refusesOr(withFile(files, name, damaged), [after], name, scenario)
         if (message !== null) messages.push(message)
       }
     }
+
     const scenario = "five saves are damaged, one at a time"
     holds(new Set(messages).size !== 1, scenario, "errors that say where the damage is", `always ${messages[0]}`)
   })
@@ -99,9 +106,10 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       for (const { files, what } of crashes.crashes(old, crashes.saveOn(before, after))) {
         for (const [name, bytes] of files) {
           const synced = old.get(name)
-          if (!synced || synced.length <= 20 || Buffer.compare(synced, bytes.subarray(0, synced.length)) !== 0) continue
+          if (!synced || synced.length <= 20 || !startsWith(bytes, synced)) continue
+
           const scenario = `save ${count} of the sequence; ${what}; byte 20 of ${name} has changed`
-          refusesOr(new Map([...files, [name, changed(bytes, 20, 1)]]), [before, after], name, scenario)
+          refusesOr(withFile(files, name, changed(bytes, 20, 1)), [before, after], name, scenario)
         }
       }
     }

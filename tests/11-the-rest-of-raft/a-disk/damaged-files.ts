@@ -3,8 +3,11 @@ import type { Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Disk, type Files } from "../../10-the-system/disk/disk.ts"
 import { crashes, openOn, where } from "./saved-states.ts"
 
-export const changed = (bytes: Uint8Array, at: number, by: number): Uint8Array =>
-  new Uint8Array(bytes).fill((bytes[at] ?? 0) ^ by, at, at + 1)
+/** Returns a copy of `bytes` in which the bits in `mask` are flipped in one byte. */
+export function changed(bytes: Uint8Array, offset: number, mask: number): Uint8Array {
+  const flipped = (bytes[offset] ?? 0) ^ mask
+  return new Uint8Array(bytes).fill(flipped, offset, offset + 1)
+}
 
 /**
  * Opens damaged files. Fails unless a state in `allowed` is restored or the files are rejected as rule 5 requires.
@@ -18,24 +21,32 @@ export function refusesOr(files: Files, allowed: readonly Saved[], file: string,
   } catch (failure) {
     const cause = failure instanceof CheckFailure && failure.failure.kind === "threw" ? failure.cause : undefined
     if (!(cause instanceof Error)) throw failure
+
     const { message } = cause
-    const isPlace = /\d/.test(message.replaceAll(file, ""))
-    if (!message.includes(where) || !message.includes(file) || !isPlace) {
+    const hasPosition = /\d/.test(message.replaceAll(file, ""))
+    if (!message.includes(where) || !message.includes(file) || !hasPosition) {
       fail("broken", "an error that does not say which file is damaged, or where", {
         scenario,
         expected: `an error that mentions ${where}, ${file} and the position in the file`,
         got: message,
       })
     }
+
     same(differingFiles(disk.files, files), [], `${scenario}; opening fails: the files that changed`)
     return message
   }
 }
 
-function differingFiles(some: Files, others: Files): readonly string[] {
-  const names = new Set([...some.keys(), ...others.keys()])
+/** Returns a copy of `files` in which one file has other bytes. */
+export const withFile = (files: Files, name: string, bytes: Uint8Array): Files => new Map(files).set(name, bytes)
+
+export const startsWith = (bytes: Uint8Array, prefix: Uint8Array): boolean =>
+  Buffer.compare(prefix, bytes.subarray(0, prefix.length)) === 0
+
+function differingFiles(files: Files, others: Files): readonly string[] {
+  const names = new Set([...files.keys(), ...others.keys()])
   return [...names].filter((name) => {
-    const a = some.get(name)
+    const a = files.get(name)
     const b = others.get(name)
     return a === undefined || b === undefined || Buffer.compare(a, b) !== 0
   })

@@ -23,10 +23,12 @@ export function* everyCrash(
   batch: readonly FullInput<string>[],
 ): Generator<Crashed> {
   for (const where of ["before a change to the disk", "between two outputs"] as const) {
-    for (let count = 0, isOver = false; !isOver; count++) {
-      for (let outcome = 0, outcomes = 1; outcome < outcomes; outcome++) {
+    let isPastLastPoint = false
+    for (let count = 0; !isPastLastPoint; count++) {
+      let outcomes = 1 // the first crash at this point reveals the real number
+      for (let outcome = 0; outcome < outcomes; outcome++) {
         const crash = crashOnce(options, earlier, batch, { where, count, outcome })
-        isOver = crash.isOver
+        isPastLastPoint = crash.isPastLastPoint
         outcomes = crash.outcomes
         yield crash
       }
@@ -47,38 +49,42 @@ function crashOnce(
   earlier: readonly (readonly FullInput<string>[])[],
   batch: readonly FullInput<string>[],
   { where, count, outcome }: CrashPoint,
-): Crashed & { readonly outcomes: number; readonly isOver: boolean } {
-  let found: readonly Outcome[] = []
-  let outputs: number | undefined
+): Crashed & { readonly outcomes: number; readonly isPastLastPoint: boolean } {
+  let diskStates: readonly Outcome[] = []
+  let outputsSoFar: number | undefined // counted only during the last batch
   const cluster = new DiskCluster(["n1"], {
     ...options,
-    dies: () => outputs !== undefined && outputs++ === count,
+    dies: () => outputsSoFar !== undefined && outputsSoFar++ === count,
     left: (disk) => {
-      found = [...disk.outcomes()]
-      return found[outcome]?.files ?? disk.durable
+      diskStates = [...disk.outcomes()]
+      return diskStates[outcome]?.files ?? disk.durable
     },
   })
-  for (const each of earlier) cluster.handle("n1", ...each)
+  for (const inputs of earlier) cluster.handle("n1", ...inputs)
+
   const replies: string[] = []
   cluster.onReply = (client, reply) => replies.push(`${client}: ${show(reply)}`)
   cluster.loseAll()
+
   const { disk } = cluster.process("n1")
-  if (where === "between two outputs") outputs = 0
+  if (where === "between two outputs") outputsSoFar = 0
   else disk.crashAt = disk.changes + count
   cluster.handle("n1", ...batch)
-  outputs = undefined
-  const isOver = cluster.isUp("n1")
-  if (isOver) cluster.crash("n1")
+  outputsSoFar = undefined
+
+  const isPastLastPoint = cluster.isUp("n1")
+  if (isPastLastPoint) cluster.crash("n1")
   const sent = cluster.inFlight
   cluster.boot("n1")
-  const description = `a crash ${where}: ${found[outcome]?.what ?? ""}\n${cluster.story()}`
+
+  const description = `a crash ${where}: ${diskStates[outcome]?.what ?? ""}\n${cluster.story()}`
   return {
     sent,
     replies,
     node: cluster.node("n1"),
     cluster,
     description,
-    outcomes: found.length,
-    isOver,
+    outcomes: diskStates.length,
+    isPastLastPoint,
   }
 }

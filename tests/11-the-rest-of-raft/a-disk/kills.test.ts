@@ -8,11 +8,13 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
 
   check("11a.22", [4], "after a save throws, all later saves throw; once reopened, the storage works", () => {
     crashes.failInSave((storage, { before, after, count }, scenario) => {
-      const [next = after] = savedStates.slice(count + 1)
-      for (const [from, to, what] of [
-        [after, next, "the next state is saved"],
-        [before, after, "the same state is saved again"],
-      ] as const) {
+      const next = savedStates[count + 1] ?? after
+      const cases = [
+        { from: after, to: next, what: "the next state is saved" },
+        { from: before, to: after, what: "the same state is saved again" },
+      ] as const
+
+      for (const { from, to, what } of cases) {
         refuses(() => storage.save(from, to), "Error", [], `${scenario}; ${what}`)
       }
     })

@@ -1,7 +1,8 @@
 import { check, group, holds, same } from "#suite"
 import { Disk } from "../../10-the-system/disk/disk.ts"
 import { until } from "../../10-the-system/disk/stores.ts"
-import { changed, refusesOr } from "./damaged-files.ts"
+import type { Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { changed, refusesOr, withFile } from "./damaged-files.ts"
 import { crashes, openOn, withSnapshot } from "./saved-states.ts"
 
 const mebibyte = 1_048_576
@@ -17,6 +18,24 @@ function saveSnapshot(data: string) {
   return { disk, storage, before, after, scenario: `a snapshot of ${data.length} characters is saved` }
 }
 
+/** Makes the first save on a new disk repeatedly, stopping it one change later each time, until it completes. */
+function* interruptedSaves(change: (before: Saved) => Saved) {
+  let isDone = false
+  for (let crashAt = 0; !isDone; crashAt++) {
+    const disk = new Disk()
+    const storage = openOn(disk)
+    const before = storage.saved
+    const after = change(before)
+
+    disk.crashAt = disk.changes + crashAt
+    const when = until(disk, () => {
+      storage.save(before, after)
+      isDone = true
+    })
+    yield { disk, when, isDone, allowed: isDone ? [after] : [before, after] }
+  }
+}
+
 group("11a", "The disk", { timeFactor: 3 }, () => {
   check(
     "11a.23",
@@ -24,31 +43,24 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     "a large snapshot is written in parts and restored either completely or not at all",
     () => {
       const data = Array.from({ length: 2_200 }, (_, i) => `"${i}"`.padEnd(1_000)).join(",")
-      for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
-        const disk = new Disk()
-        const storage = openOn(disk)
-        const before = storage.saved
-        const after = withSnapshot(storage.saved, base, data)
-        disk.crashAt = disk.changes + crashAt
-        const when = until(disk, () => {
-          storage.save(before, after)
-          isDone = true
-        })
+      for (const { disk, when, isDone, allowed } of interruptedSaves((before) => withSnapshot(before, base, data))) {
         const scenario = `a snapshot of ${data.length} characters is saved; the power fails ${when}`
-        crashes.checkRestored(crashes.restoredFrom(disk.durable), isDone ? [after] : [before, after], scenario)
+        crashes.checkRestored(crashes.restoredFrom(disk.durable), allowed, scenario)
         if (!isDone) {
           crashes.checkRestored(
             crashes.restoredFrom(disk.namesOnly),
-            [before, after],
+            allowed,
             `${scenario}; new names survive, unsynced data does not`,
           )
         }
       }
+
       // Lengths at which a snapshot may exactly fill its last part, or just spill into another.
       for (const length of [6 * mebibyte, mebibyte + 1]) {
         const { disk, storage, after, scenario } = saveSnapshot("x".repeat(length))
         const expected = "at most about 4 MiB written between syncs"
         holds(disk.mostUnsynced <= 4.5 * mebibyte, scenario, expected, `${disk.mostUnsynced} bytes`)
+
         const later = { ...after, currentTerm: 9 }
         storage.save(after, later)
         crashes.checkRestored(crashes.restoredFrom(disk.durable), [later], `${scenario}, then a new term`)
@@ -66,8 +78,9 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   check("11a.29", [5], "damage anywhere in a large snapshot is noticed", () => {
     const { disk, before, after, scenario } = saveSnapshot("x".repeat(1.1 * mebibyte))
     for (const [name, bytes] of disk.durable) {
-      for (const at of [Math.floor(bytes.length / 2), bytes.length - 1_000, bytes.length - 1].filter((at) => at >= 0)) {
-        const files = new Map([...disk.durable, [name, changed(bytes, at, 1)]])
+      const offsets = [Math.floor(bytes.length / 2), bytes.length - 1_000, bytes.length - 1]
+      for (const at of offsets.filter((offset) => offset >= 0)) {
+        const files = withFile(disk.durable, name, changed(bytes, at, 1))
         refusesOr(files, [before, after], name, `${scenario}; byte ${at} of ${bytes.length} in ${name} has changed`)
       }
     }
@@ -85,18 +98,11 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
 
   check("11a.31", [2, 4], "a save with thousands of entries is restored either completely or not at all", () => {
     const entries = Array.from({ length: 1_100 }, (_, i) => ({ term: 1, command: i < 3 ? "x".repeat(400_000) : i }))
-    for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
-      const disk = new Disk()
-      const storage = openOn(disk)
-      const before = storage.saved
-      const after = { ...before, currentTerm: 1, log: { ...before.log, entries } }
-      disk.crashAt = disk.changes + crashAt
-      const when = until(disk, () => {
-        storage.save(before, after)
-        isDone = true
-      })
+    const withEntries = (before: Saved) => ({ ...before, currentTerm: 1, log: { ...before.log, entries } })
+
+    for (const { disk, when, allowed } of interruptedSaves(withEntries)) {
       const scenario = `1,100 entries, some very long, are saved; the process is killed ${when}`
-      crashes.checkRestored(crashes.restoredFrom(disk.files), isDone ? [after] : [before, after], scenario)
+      crashes.checkRestored(crashes.restoredFrom(disk.files), allowed, scenario)
     }
   })
 })

@@ -1,3 +1,4 @@
+/** A sequence of states for a server to save, and helpers that check the restored state. */
 import { isDeepStrictEqual } from "node:util"
 import type { Entry, Index, Log, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import type { Folder, Saved, Snapshot, Storage } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -6,8 +7,6 @@ import { Crashes } from "../../10-the-system/disk/crashes.ts"
 import type { Disk } from "../../10-the-system/disk/disk.ts"
 import type { Opened } from "../../10-the-system/disk/stores.ts"
 import { project } from "../project.ts"
-
-/** A sequence of states for a server to save, and helpers that check the restored state. */
 
 export const where = "data-of-a-server"
 

@@ -9,7 +9,7 @@ import { crashes, openFrom, openOn, savedStates, withSnapshot } from "./saved-st
 import { project } from "../project.ts"
 
 /** The path of a new folder on the real disk. */
-function realPlace(after: After): string {
+function newRealPath(after: After): string {
   return join(folder(after), "data", "n1")
 }
 
@@ -32,6 +32,7 @@ group("11a", "The disk", () => {
         const storage = openOn(disk, voters)
         const after = { ...storage.saved, ...change }
         storage.save(storage.saved, after)
+
         const scenario = `the storage is opened with voters ${show(voters)}, saves ${show(change)}, and is reopened with voters n8, n9`
         crashes.checkRestored(openOn(new Disk(disk.durable), ["n8", "n9"]).saved, [after], `${scenario} after a crash`)
         crashes.checkRestored(openOn(disk, ["n8", "n9"]).saved, [after], scenario)
@@ -62,15 +63,17 @@ group("11a", "The disk", () => {
       const configuration = { voters: ["ñ 2\n", "n1"], oldVoters: [""] }
       const snapshot = { lastIncludedIndex: base.index, lastIncludedTerm: 1, configuration, data }
       const saved: Saved = { currentTerm: 4_000_000_000, votedFor: "", log, snapshot }
+
       const disk = new Disk()
       const storage = openOn(disk)
       storage.save(storage.saved, saved)
-      const longer = { ...saved, votedFor: "ñ 2\n", log: { base, entries: [...log.entries, ...log.entries] } }
       crashes.checkRestored(
         crashes.restoredFrom(disk.durable),
         [saved],
         "many kinds of commands, names and data, with a new snapshot",
       )
+
+      const longer = { ...saved, votedFor: "ñ 2\n", log: { base, entries: [...log.entries, ...log.entries] } }
       storage.save(saved, longer)
       crashes.checkRestored(crashes.restoredFrom(disk.durable), [longer], "many kinds of commands are appended")
     }
@@ -82,12 +85,13 @@ group("11a", "The disk", () => {
       const entries = [...saved.log.entries.slice(0, kept), { term: saved.currentTerm, command: "new" }]
       return { ...saved, log: { base, entries } }
     }
-    const changes: readonly (readonly [(saved: Saved) => Saved, string])[] = [
-      [(saved) => withEntry(saved, 1_000), "a new entry"],
-      [(saved) => ({ ...saved, currentTerm: 2 }), "a new term"],
-      [(saved) => ({ ...saved, votedFor: "n2" }), "a vote"],
-      [(saved) => withEntry(saved, 999), "an entry that replaces the last two"],
+    const changes = [
+      { what: "a new entry", change: (saved: Saved) => withEntry(saved, 1_000) },
+      { what: "a new term", change: (saved: Saved) => ({ ...saved, currentTerm: 2 }) },
+      { what: "a vote", change: (saved: Saved) => ({ ...saved, votedFor: "n2" }) },
+      { what: "an entry that replaces the last two", change: (saved: Saved) => withEntry(saved, 999) },
     ]
+
     for (const how of ["by the same process", "after reopening"]) {
       const disk = new Disk()
       let storage = openOn(disk)
@@ -97,12 +101,14 @@ group("11a", "The disk", () => {
         storage = openOn(disk)
         saved = storage.saved
       }
-      for (const [change, what] of changes) {
+
+      for (const { change, what } of changes) {
         const next = change(saved)
         checkCost(disk, storage, saved, next, `a long snapshot and 1,000 entries are saved; then ${what}, ${how}`)
         saved = next
       }
       crashes.checkRestored(crashes.restoredFrom(disk.durable), [saved], `1,000 entries, then four saves ${how}`)
+
       const others = saved.log.entries.map((entry, i) => (i < 5 ? entry : { ...entry, term: 3 }))
       const replaced = { ...saved, currentTerm: 3, log: { base, entries: others } }
       storage.save(saved, replaced)
@@ -114,16 +120,23 @@ group("11a", "The disk", () => {
     const disk = new Disk()
     const storage = openOn(disk)
     let { saved } = storage
-    const sizes = Array.from({ length: 20 }, (_, i) => {
+    const data = "x".repeat(1_000)
+
+    const sizes: number[] = []
+    for (let i = 0; i < 20; i++) {
       const base = { index: 1_000 + 20 * i, term: 1 }
-      for (const after of [0, 20].map((count) => withSnapshot(saved, base, "x".repeat(1_000), count))) {
-        const next = after.log.entries.length > 0 ? { ...saved, log: after.log } : after
-        storage.save(saved, next)
-        saved = next
-      }
-      return [...disk.files.values()].reduce((sum, bytes) => sum + bytes.length, 0)
-    })
-    const [early = 0, late = 0] = [sizes[4], sizes[19]]
+      const compacted = withSnapshot(saved, base, data)
+      storage.save(saved, compacted)
+
+      saved = { ...compacted, log: withSnapshot(compacted, base, data, 20).log }
+      storage.save(compacted, saved)
+
+      const files = [...disk.files.values()]
+      sizes.push(files.reduce((sum, bytes) => sum + bytes.length, 0))
+    }
+
+    const early = sizes[4] ?? 0
+    const late = sizes[19] ?? 0
     const scenario = "a snapshot and 20 entries are saved, 20 times; each snapshot is as long as the last"
     holds(late < 1.5 * early, scenario, `about ${early} bytes in the folder, as after the fifth time`, `${late} bytes`)
   })
@@ -133,9 +146,11 @@ group("11a", "The disk", () => {
     const storage = openOn(disk)
     for (const { before, after } of crashes.saves.slice(0, 3)) storage.save(before, after)
     same(disk.closed, 0, "after three saves: how many times the folder was closed")
+
     storage.close()
     const { closed } = disk
     same(closed > 0, true, "after `close`: whether the folder is closed")
+
     const again = openOn(disk)
     disk.isFull = true
     refuses(() => again.save(again.saved, { ...again.saved, currentTerm: 9 }), "Error", ["ENOSPC"], "the disk is full")
@@ -145,44 +160,53 @@ group("11a", "The disk", () => {
   })
 
   check("11a.10", [1, 2, 4], "the storage works the same on a real disk", ({ after: undo }) => {
-    const path = realPlace(undo)
+    const path = newRealPath(undo)
     const open = (): Storage => openFrom(project.openFolder(path), servers(3), path)
+
     for (const { before, after, count } of crashes.saves) {
       const storage = open()
       crashes.checkRestored(storage.saved, [before], `a real folder; ${formatSaves(count - 1)}`)
       storage.save(before, after)
       storage.close()
     }
+
     crashes.checkRestored(
       open().saved,
       [savedStates.at(-1) ?? project.firstSaved([])],
       `a real folder; ${formatSaves(crashes.saves.length)}`,
     )
-    realFolder(realPlace(undo))
+
+    checkRealFolder(newRealPath(undo))
   })
 })
 
 /** Checks that a real folder behaves as the contract specifies. The checks above rely on that. */
-function realFolder(path: string): void {
+function checkRealFolder(path: string): void {
   const folder = project.openFolder(path)
   const text = (name: string): string => Buffer.from(folder.read(name)).toString()
   same(folder.list(), [], "the contents of a new folder on the real disk")
+
   folder.write("a", Buffer.from("hello"))
   folder.append("a", Buffer.from(" you"))
   folder.sync("a")
   same(text("a"), "hello you", "a file is written, then appended to")
+
   folder.truncate("a", 4)
   folder.append("a", Buffer.from("!"))
   same(text("a"), "hell!", "the file is truncated to 4 bytes, then appended to")
+
   folder.write("b", Buffer.from("b"))
   folder.rename("a", "b")
   folder.syncFolder()
   same(folder.list(), ["b"], "the files after `a` is renamed over the existing `b`")
+
   folder.append("b", Buffer.from("?"))
   same(text("b"), "hell!?", "the contents of `b` after an append")
+
   folder.write("b", Buffer.from("x"))
   folder.write("c", Buffer.from("y"))
   same([text("b"), [...folder.list()].toSorted()], ["x", ["b", "c"]], "`b` is overwritten and `c` is created")
+
   folder.remove("c")
   folder.close()
   same(project.openFolder(path).list(), ["b"], "the files after `c` is removed and the folder is reopened")

@@ -1,3 +1,5 @@
+// The notation of the rows is explained in `../rows/rows.ts`.
+// The notation of `schedules` is explained in `../clusters/schedule.ts`.
 import { check, forAll, group, holds } from "#suite"
 import type { Term } from "../../../projects/03-planning/contract.ts"
 import { formatLogs, logPairs } from "../../raft/two-logs.ts"
@@ -122,37 +124,45 @@ group("11b", "Fast backtracking", () => {
 
   check("11b.16", [7, 9], "backtracking over thousands of entries from a few terms takes only a few messages", () => {
     const times = (term: Term, n: number): readonly Term[] => Array.from({ length: n }, () => term)
-    const far = [...times(1, 10), ...times(4, 2990)]
-    const atMost = (most: number, mine: readonly Term[], theirs: readonly Term[], what: string): void => {
-      const count = refusals(mine, theirs)
-      holds(count <= most, `${what}: refusals before the first success`, `at most ${most} refusals`, String(count))
+    const requireAtMost = (
+      limit: number,
+      leaderTerms: readonly Term[],
+      followerTerms: readonly Term[],
+      what: string,
+    ): void => {
+      const count = refusals(leaderTerms, followerTerms)
+      holds(count <= limit, `${what}: refusals before the first success`, `at most ${limit} refusals`, String(count))
     }
-    atMost(1, times(1, 3000), times(1, 5), "the leader has 3000 entries from term 1, n2 has 5 of them")
-    atMost(1, far, [], "the leader has 3000 entries, n2 has none")
+
+    const far = [...times(1, 10), ...times(4, 2990)]
+    requireAtMost(1, times(1, 3000), times(1, 5), "the leader has 3000 entries from term 1, n2 has 5 of them")
+    requireAtMost(1, far, [], "the leader has 3000 entries, n2 has none")
+
     const other = [...times(1, 10), ...times(2, 1500), ...times(3, 1600)]
-    atMost(
+    requireAtMost(
       3,
       far,
       other,
       "both have 10 entries from term 1; then the leader has 2990 from term 4, and n2 has 1500 from term 2 and 1600 from term 3",
     )
-    const more = [...times(1, 10), ...times(2, 2000)]
-    const some = [...times(1, 10), ...times(2, 5), ...times(10, 2500)]
-    atMost(
+
+    const manyOfTerm2 = [...times(1, 10), ...times(2, 2000)]
+    const fewOfTerm2 = [...times(1, 10), ...times(2, 5), ...times(10, 2500)]
+    requireAtMost(
       2,
-      some,
-      more,
+      fewOfTerm2,
+      manyOfTerm2,
       "both have 10 entries from term 1; the leader has 5 from term 2 and n2 has 2000; then the leader has 2500 from term 10",
     )
   })
 
   check("11b.17", [7, 9], "a follower refuses at most once for each term in its log, plus once more", () => {
-    const few = ({ mine, theirs }: Record<"mine" | "theirs", readonly Term[]>) => {
-      const most = new Set(mine).size + 1
-      const count = refusals(theirs, mine)
-      holds(count <= most, "refusals before the first success", `at most ${most} refusals`, String(count))
+    const requireFewRefusals = ({ mine: follower, theirs: leader }: Record<"mine" | "theirs", readonly Term[]>) => {
+      const limit = new Set(follower).size + 1
+      const count = refusals(leader, follower)
+      holds(count <= limit, "refusals before the first success", `at most ${limit} refusals`, String(count))
     }
-    forAll(logPairs, few, formatLogs, 150)
+    forAll(logPairs, requireFewRefusals, formatLogs, 150)
   })
 
   schedules(`

@@ -1,3 +1,4 @@
+/** Measures how quickly a leader finds the first entry at which a follower's log differs. */
 import { holds, matches, rethrow, same } from "#suite"
 import type { AppendEntries, Conflict, Term } from "../../../projects/03-planning/contract.ts"
 import { logOf, vote } from "../../raft/build.ts"
@@ -5,39 +6,42 @@ import { FullCluster } from "../clusters/full-cluster.ts"
 import { stepWith } from "../project.ts"
 import { savedAs } from "../rows/starts.ts"
 
-/** Measures how quickly a leader finds the first entry at which a follower's log differs. */
-
 /**
  * Counts how many times a follower with a different log refuses a new leader's entries before accepting them. Checks
  * each refusal and retry.
  */
-export function refusals(mine: readonly Term[], theirs: readonly Term[]): number {
+export function refusals(leaderTerms: readonly Term[], followerTerms: readonly Term[]): number {
   const saved = {
-    n1: savedAs({ currentTerm: 99, log: logOf(...mine) }),
-    n2: savedAs({ currentTerm: 99, log: logOf(...theirs) }),
+    n1: savedAs({ currentTerm: 99, log: logOf(...leaderTerms) }),
+    n2: savedAs({ currentTerm: 99, log: logOf(...followerTerms) }),
   }
   const cluster = new FullCluster(["n1", "n2"], { step: stepWith(["backtracking"]), saved })
   cluster.timeout("n1")
   cluster.loseAll()
   cluster.handle("n1", vote("n3", "n1", cluster.node("n1").currentTerm))
+
   for (let refused = 0; refused < 200; refused++) {
     const [attempt] = attemptsIn(cluster)
     cluster.deliverWhere((message) => message === attempt)
     cluster.loseWhere(({ type }) => type === "AppendEntries")
+
     const answer = cluster.inFlight.find((message) => message.type === "AppendEntriesResponse")
     if (!attempt || !answer) break
     if (answer.success) return refused
+
     cluster.deliverWhere((message) => message === answer)
-    const conflict = conflictAt(theirs, attempt.prevLogIndex)
-    const shared = conflict.term === null ? 0 : mine.lastIndexOf(conflict.term) + 1
+    const conflict = conflictAt(followerTerms, attempt.prevLogIndex)
+    const lastOfTerm = conflict.term === null ? 0 : leaderTerms.lastIndexOf(conflict.term) + 1
+    const expectedPrevLogIndex = lastOfTerm > 0 ? lastOfTerm : conflict.index - 1
     try {
       matches(answer.conflict, conflict, "the conflict in n2's last refusal")
       const [next] = attemptsIn(cluster) // a rule of project 5 may send more
-      same(next?.prevLogIndex, shared || conflict.index - 1, "prevLogIndex in n1's attempt after that refusal")
+      same(next?.prevLogIndex, expectedPrevLogIndex, "prevLogIndex in n1's attempt after that refusal")
     } catch (failure) {
       rethrow(failure, cluster.story())
     }
   }
+
   holds(false, cluster.story(), "the leader to retry until n2 accepts", "no further attempt")
   return Number.POSITIVE_INFINITY
 }

@@ -7,42 +7,50 @@ import type { FullStepped } from "../rows/configurations.ts"
 export function checkBacktracking(step: FullStepped): void {
   const { before, event } = step
   if (event.type === "AppendEntries" && event.term >= before.currentTerm) checkConflict(step, event)
+
   const isCurrent = event.type === "AppendEntriesResponse" && event.term === before.currentTerm
   if (!isCurrent || !event.conflict || before.role !== "leader") return
-  // Chapter 7 may find any other refusal stale.
-  if (event.refusedIndex === undefined || event.refusedIndex + 1 === before.nextIndex[event.from]) {
-    checkAttempt(step, event.from, event.conflict)
-  }
+
+  // With chapter 7, a leader may ignore any other refusal as stale.
+  const refusesLatestAttempt =
+    event.refusedIndex === undefined || event.refusedIndex + 1 === before.nextIndex[event.from]
+  if (refusesLatestAttempt) checkAttempt(step, event.from, event.conflict)
 }
 
 function checkConflict({ before: { id, log }, effects }: FullStepped, { prevLogIndex }: AppendEntries): void {
   for (const { success, conflict } of sentOf(effects, "AppendEntriesResponse")) {
-    const got = `${id}'s reply has ${conflict ? format(conflict) : "no conflict"}`
+    const got = `${id}'s reply has ${conflict ? formatConflict(conflict) : "no conflict"}`
     if (success && conflict) broken("A success has no conflict (rule 8)", got)
     if (success || prevLogIndex <= log.base.index) continue
+
     const term = termIn(log, prevLogIndex) ?? null
-    const index = term === null ? endOf(log) + 1 : firstOf(log, term)
+    const index = term === null ? endOf(log) + 1 : firstIndexOfTerm(log, term)
     // If the term starts before the log's base, the follower cannot know where.
     const isRight = conflict?.index === index || (term === log.base.term && conflict?.index === log.base.index)
-    if (conflict?.term !== term || !isRight) broken(`The refusal has ${format({ term, index })} (rule 7)`, got)
+    if (conflict?.term !== term || !isRight) broken(`The refusal has ${formatConflict({ term, index })} (rule 7)`, got)
   }
 }
 
-const format = ({ term, index }: Conflict): string => `a conflict with term ${term} and index ${index}`
+const formatConflict = ({ term, index }: Conflict): string => `a conflict with term ${term} and index ${index}`
 
-const firstOf = ({ base, entries }: Log, term: Term): Index =>
+const firstIndexOfTerm = ({ base, entries }: Log, term: Term): Index =>
   base.index + 1 + entries.findIndex((entry) => entry.term === term)
 
 function checkAttempt({ before, effects }: FullStepped, peer: ServerId, { term, index }: Conflict): void {
   const { id, log, nextIndex, matchIndex } = before
-  const at = log.entries.findLastIndex((entry) => entry.term === term)
-  const start = at >= 0 || term === log.base.term ? log.base.index + at + 2 : index
-  // Otherwise, the refusal is a late one, or the follower needs the snapshot.
-  if (start >= (nextIndex[peer] ?? 0) || start <= Math.max(matchIndex[peer] ?? 0, log.base.index)) return
+  const lastPosition = log.entries.findLastIndex((entry) => entry.term === term)
+  const hasTerm = lastPosition >= 0 || term === log.base.term
+  const lastOfTerm = log.base.index + lastPosition + 1
+  const start = hasTerm ? lastOfTerm + 1 : index
+
+  const isLateRefusal = start >= (nextIndex[peer] ?? 0) || start <= (matchIndex[peer] ?? 0)
+  const needsSnapshot = start <= log.base.index
+  if (isLateRefusal || needsSnapshot) return
+
   const [attempt] = sentOf(effects, "AppendEntries", peer)
   if (attempt?.prevLogIndex !== start - 1) {
     broken(
-      `After ${format({ term, index })}, the next attempt has prevLogIndex ${start - 1} (rule 9)`,
+      `After ${formatConflict({ term, index })}, the next attempt has prevLogIndex ${start - 1} (rule 9)`,
       attempt ? `${id} sends prevLogIndex ${attempt.prevLogIndex} to ${peer}` : `${id} sends nothing to ${peer}`,
     )
   }

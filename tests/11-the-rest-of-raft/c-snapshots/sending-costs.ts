@@ -11,10 +11,12 @@ export function partsSent(): { scenario: string; offsets: readonly number[]; hea
   // Each of these emojis is two characters long, so some parts end in the middle of one.
   const data = Array.from({ length: 12 }, (_, i) => `${i % 10}${"😀".repeat(maxPart / 2)}`).join("")
   const saved = { n1: { ...past, snapshot: { ...past.snapshot, data } }, n2: savedAs() }
+
   const cluster = new FullCluster(["n1", "n2"], { step: checkedStepWith(["snapshots"]), saved })
   cluster.timeout("n1")
   cluster.loseAll()
   cluster.handle("n1", vote("n3", "n1", cluster.node("n1").currentTerm))
+
   const offsets: number[] = []
   let heartbeats = 0
   for (let turn = 1; turn < 600 && cluster.node("n2").log.base.index === 0; turn++) {
@@ -22,10 +24,14 @@ export function partsSent(): { scenario: string; offsets: readonly number[]; hea
     if (message?.type === "InstallSnapshot" && message.probe === undefined) offsets.push(message.offset)
     cluster.deliver(0, { keep: true })
     cluster.deliver()
-    if (message && turn % 20 !== 0) continue
-    cluster.heartbeat("n1")
-    heartbeats++
+
+    const isHeartbeatDue = !message || turn % 20 === 0
+    if (isHeartbeatDue) {
+      cluster.heartbeat("n1")
+      heartbeats++
+    }
   }
+
   const scenario = `a snapshot of 12 times maxPart characters; every message arrives twice\n${cluster.story()}`
   const isRepeating = offsets.length > new Set(offsets).size + heartbeats // the caller reports that
   if (!isRepeating) same(cluster.node("n2").log.base.index, 5, `${scenario}\nwhere n2's log starts`)

@@ -1,3 +1,5 @@
+// The notation of the rows is explained in `../rows/rows.ts`.
+// The notation of `schedules` is explained in `../clusters/schedule.ts`.
 import { check, group, holds, same } from "#suite"
 import { maxPart } from "../clusters/machines.ts"
 import { overlaps } from "../rows/overlaps.ts"
@@ -184,15 +186,18 @@ group("11c", "Catching up from a snapshot", () => {
     cluster.beat("n1", 3)
     cluster.compact("n1")
     cluster.cut()
+
     let count = 0
     for (let beats = 0; beats < 60 && cluster.node("n3").snapshot.lastIncludedIndex === 0; beats++) {
       cluster.heartbeat("n1")
       while (cluster.inFlight.length > 0) {
-        if (count++ % 2 === 0) cluster.deliver()
+        if (count % 2 === 0) cluster.deliver()
         else cluster.lose(0)
+        count++
         if (count % 7 === 0) cluster.deliverAgain(count % 3)
       }
     }
+
     cluster.beat("n1", 4)
     const { commitIndex, snapshot } = cluster.node("n3")
     same([commitIndex, snapshot.lastIncludedIndex], [4, 4], `${cluster.story()}\nn3's commitIndex and snapshot index`)
@@ -200,9 +205,10 @@ group("11c", "Catching up from a snapshot", () => {
 
   check("11c.55", [12, 13, 17], "if every message arrives twice, parts are still repeated only by heartbeats", () => {
     const { scenario, offsets, heartbeats } = partsSent()
-    const most = new Set(offsets).size + heartbeats
-    const expected = `at most ${most} parts: ${new Set(offsets).size} different ones, and one for each of ${heartbeats} heartbeats`
-    holds(offsets.length <= most, scenario, expected, `${offsets.length} parts`)
+    const distinct = new Set(offsets).size
+    const limit = distinct + heartbeats
+    const expected = `at most ${limit} parts: ${distinct} different ones, and one for each of ${heartbeats} heartbeats`
+    holds(offsets.length <= limit, scenario, expected, `${offsets.length} parts`)
   })
 
   check("11c.56", [10, 11, 12, 13, 14, 15, 16, 17], "random events on one server", { timeFactor: 3 }, () => {

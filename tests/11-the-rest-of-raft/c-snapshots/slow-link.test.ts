@@ -3,30 +3,36 @@ import { fatesOfReplies, SlowLinks } from "../clusters/slow-links.ts"
 
 const data = "x".repeat(600_000)
 
-/** Chapter 7 is included so that project 5's way of going back, which may be slow, does not count. */
-function transfer(story: string, speed: number, copies: SlowLinks["copies"] = () => [0]): void {
+/** Checks the time and cost of sending n3 a snapshot. Chapter 7 is included because project 5 may backtrack slowly. */
+function checkTransfer(story: string, speed: number, copies: SlowLinks["copies"] = () => [0]): void {
   const cluster = new SlowLinks(["snapshots", "flow"])
   cluster.write("n1", ["a"], ["n3"])
   cluster.write("n1", ["b"], ["n3"])
   cluster.handle("n1", { type: "compact", index: cluster.node("n1").lastApplied, data })
+
   cluster.run(100)
   cluster.hold("n3")
   cluster.run(2_000)
-  Object.assign(cluster, { speed, copies })
+
+  cluster.speed = speed
+  cluster.copies = copies
   const scenario = `the first part of a snapshot is lost, and 40 heartbeats queue up for n3; then it returns${story}`
   cluster.catchUp("n3", data.length, scenario, () => cluster.node("n3").snapshot.data === data)
 }
 
 group("11c", "A slow link", { timeFactor: 3 }, () => {
   check("11c.62", [76], "a snapshot takes about as long as the link needs", () => {
-    for (const speed of [20_000_000, 500_000, 20_000]) transfer("", speed)
+    for (const speed of [20_000_000, 500_000, 20_000]) checkTransfer("", speed)
   })
 
   check("11c.63", [76], "a lost part is sent again, and replies that are duplicated or late waste little", () => {
     let parts = 0
-    transfer("; every fourth part is lost", 200_000, (message) =>
-      message.type === "InstallSnapshot" && message.data !== "" && ++parts % 4 === 0 ? [] : [0],
-    )
-    for (const [fate, copies] of Object.entries(fatesOfReplies())) transfer(`; ${fate}`, 200_000, copies)
+    checkTransfer("; every fourth part is lost", 200_000, (message) => {
+      if (message.type !== "InstallSnapshot" || message.data === "") return [0]
+      parts++
+      return parts % 4 === 0 ? [] : [0]
+    })
+
+    for (const [fate, copies] of Object.entries(fatesOfReplies())) checkTransfer(`; ${fate}`, 200_000, copies)
   })
 })

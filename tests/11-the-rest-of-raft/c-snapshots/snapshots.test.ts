@@ -1,3 +1,4 @@
+// The notation of the rows is explained in `../rows/rows.ts`.
 import { check, group } from "#suite"
 import { rowsWith, rowWith } from "../rows/rows.ts"
 

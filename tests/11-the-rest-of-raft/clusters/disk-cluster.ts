@@ -51,6 +51,7 @@ interface Process {
 export class DiskCluster extends Network<FullNode, FullMessage> {
   onReply: (client: string, reply: RespValue) => void = () => undefined
   onCrash: (server: ServerId) => void = () => undefined
+
   readonly #options: ReplicaOptions
   readonly #voters: readonly ServerId[]
   readonly #sendsFirst: boolean
@@ -58,26 +59,31 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
   readonly #filesAfterCrash: (disk: Disk) => Files
   readonly #up = new Map<ServerId, Process>()
   readonly #down = new Map<ServerId, Files>()
+  /** For each lastApplied, the machine of the first server that reached it, as JSON. */
   readonly #machines = new Map<number, string>()
   /** For each server, the state that was last compared with the others. */
   readonly #lastCompared = new Map<ServerId, { readonly machine: unknown; readonly lastApplied: number }>()
+  /** The steps that the current batch has caused. */
   #steps: Stepped[] = []
 
   constructor(ids: readonly ServerId[], options: DiskClusterOptions = {}) {
     super()
     const { chapters = project.chapters, voters = ids, compactAt = 8 } = options
     const { sendsFirst = false, dies = () => false, left = (disk: Disk) => disk.durable } = options
+
     const inner = stepWith(chapters)
     const step: FullStep = (node, event) => {
       const stepped = inner(node, event)
       this.#steps.push({ before: node, after: stepped.state, effects: stepped.effects.flatMap(toHistoryEffects) })
       return stepped
     }
+
     this.#options = { ...roomy, step, cluster: addresses, compactAt }
     this.#voters = voters
     this.#sendsFirst = sendsFirst
     this.#dies = dies
     this.#filesAfterCrash = left
+
     for (const id of ids) {
       this.#down.set(id, new Map())
       this.boot(id)
@@ -126,6 +132,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
   boot(id: ServerId, crashAt = Number.POSITIVE_INFINITY): void {
     const disk = new Disk(this.#down.get(id))
     disk.crashAt = crashAt
+
     try {
       const storage = openOn(disk, this.#voters)
       const replica = project.startFullReplica<string>(project.startNode(id, storage.saved))
@@ -152,11 +159,14 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     this.note(() => `${id} receives ${inputs.map(formatInput).join("; ")}`)
     const server = this.process(id)
     this.#steps = []
+
     try {
       const { replica, outputs } = project.handleAll(this.#options, server.replica, inputs)
       server.replica = replica
       this.set(replica.node)
-      if (this.#carryOut(id, outputs, this.#steps)) this.#compareMachines(replica)
+
+      const hasSurvived = this.#carryOut(id, outputs, this.#steps)
+      if (hasSurvived) this.#compareMachines(replica)
       else this.crash(id)
     } catch (failure) {
       rethrow(failure, this.story())
@@ -165,18 +175,24 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
 
   /** @returns whether the server is still up afterwards */
   #carryOut(id: ServerId, outputs: readonly FullOutput<string>[], steps: readonly Stepped[]): boolean {
-    let isKnown = false
-    const known = (): void => {
-      if (!isKnown) for (const step of steps) this.history.step(step)
-      isKnown = true
+    let areStepsChecked = false
+    const checkStepsOnce = (): void => {
+      if (areStepsChecked) return
+      for (const step of steps) this.history.step(step)
+      areStepsChecked = true
     }
+
     // A state is checked only once it is on disk, or once a message has revealed it.
-    if (!outputs.some(({ type }) => type === "save")) known()
-    for (const output of this.#sendsFirst ? entriesFirst(outputs) : outputs) {
+    if (!outputs.some(({ type }) => type === "save")) checkStepsOnce()
+
+    const ordered = this.#sendsFirst ? entriesFirst(outputs) : outputs
+    for (const output of ordered) {
       if (this.#dies()) return false
-      if (output.type === "send") known()
-      if (!this.#carryOutOne(id, output)) return false
-      if (output.type === "save") known()
+      if (output.type === "send") checkStepsOnce()
+
+      const hasSurvived = this.#carryOutOne(id, output)
+      if (!hasSurvived) return false
+      if (output.type === "save") checkStepsOnce()
     }
     return true
   }
@@ -186,6 +202,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     if (output.type === "send") this.inFlight = [...this.inFlight, output.message]
     if (output.type === "reply") this.onReply(output.client, output.reply)
     if (output.type !== "save") return true
+
     until(disk, () => storage.save(output.before, output.after))
     return !disk.isDown
   }
@@ -195,10 +212,12 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     const last = this.#lastCompared.get(node.id)
     if (last?.machine === service.machine && last.lastApplied === node.lastApplied) return // most steps apply nothing
     this.#lastCompared.set(node.id, { machine: service.machine, lastApplied: node.lastApplied })
+
     const machine = JSON.stringify(service.machine)
     const known = this.#machines.get(node.lastApplied) ?? machine
     this.#machines.set(node.lastApplied, known)
     if (known === machine) return
+
     fail("broken", "two servers applied the same entries, but their machines differ", {
       scenario: `both have applied all entries up to ${node.lastApplied}; one of them is ${node.id}`,
       expected: known,
@@ -207,16 +226,17 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
   }
 
   /** Removes and returns in-flight messages to the given server, oldest first. */
-  take(id: ServerId, most: number, at = 0): readonly FullMessage[] {
-    const mine = this.inFlight.filter(({ to }) => to === id).slice(at, at + most)
-    this.inFlight = this.inFlight.filter((message) => !mine.includes(message))
-    return mine
+  take(id: ServerId, limit: number, skip = 0): readonly FullMessage[] {
+    const taken = this.inFlight.filter(({ to }) => to === id).slice(skip, skip + limit)
+    this.inFlight = this.inFlight.filter((message) => !taken.includes(message))
+    return taken
   }
 }
 
 function formatInput(input: FullInput<string>): string {
   if (input.type === "giveUp") return `${input.client} gives up`
   if (input.type !== "request") return formatFullEvent(input)
+
   const { client, request } = input
   const words = "command" in request ? [request.command.name, ...request.command.args].join(" ") : "open"
   return `${words} from ${client}`

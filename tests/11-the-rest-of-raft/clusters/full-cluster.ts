@@ -37,6 +37,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
   readonly rounds = new Set<number>()
   /** The number of reads so far, which is also the id of the latest read. */
   reads = 0
+  /** For each server, the guards, handlers and rules that acted in its last step. */
   readonly #acted = new Map<ServerId, readonly string[]>()
   readonly #step: FullStep
   readonly #snapshotLength: number
@@ -48,8 +49,10 @@ export class FullCluster extends Network<FullNode, FullMessage> {
     super()
     this.#step = step
     this.#snapshotLength = snapshotLength
+
+    const savedById = new Map(Object.entries(saved))
     for (const id of ids) {
-      const node = project.startNode(id, new Map(Object.entries(saved)).get(id) ?? project.firstSaved(voters))
+      const node = project.startNode(id, savedById.get(id) ?? project.firstSaved(voters))
       this.begin(node)
       this.machines.begin(node)
     }
@@ -64,13 +67,16 @@ export class FullCluster extends Network<FullNode, FullMessage> {
     this.note(() => `${id} receives ${formatFullEvent(event)}`)
     const before = this.node(id)
     this.#acted.delete(id)
+
     try {
       const { state, effects, because } = this.#step(before, event)
       this.#acted.set(id, because)
       this.set(state)
+
       if (isOld(event)) requireAnswers(event, state, effects)
       this.history.step({ before, after: state, effects: effects.flatMap(toHistoryEffects) })
       this.machines.step(before, state, effects)
+
       const messages = sent(effects)
       for (const message of messages) if (message.type === "Confirm") this.rounds.add(message.round)
       this.inFlight = [...this.inFlight, ...messages]
@@ -82,7 +88,8 @@ export class FullCluster extends Network<FullNode, FullMessage> {
 
   /** A server's state, and the parts of the code that acted in its last step. */
   describeNow(id: ServerId): string {
-    return `now ${this.describe(this.node(id))}${formatActed(this.#acted.get(id)).replace("; ", "; in its last step, ")}`
+    const acted = formatActed(this.#acted.get(id)).replace("; ", "; in its last step, ")
+    return `now ${this.describe(this.node(id))}${acted}`
   }
 
   protected override handleMessage(message: FullMessage): void {
@@ -106,7 +113,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
   read(id: ServerId, now?: number): readonly FullEffect[] {
     const read = ++this.reads
     this.machines.asked(read, this.nodes)
-    return this.handle(id, { type: "read", read, ...(now !== undefined && { now }) })
+    return this.handle(id, now === undefined ? { type: "read", read } : { type: "read", read, now })
   }
 
   /** Makes the server take a snapshot of its state machine and compact its log. */
@@ -129,6 +136,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       this.settleOrFail()
     }
     if (this.node(id).role === "leader") return
+
     const what = "times out three times but never wins, although all messages arrive and no server hears from a leader"
     fail("broken", `${id} ${what}`, { scenario: this.story(), expected: `${id} leads`, got: this.format() })
   }
@@ -136,7 +144,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
 
 /** Fires the minimum election timeout on every server, then the full timeout on `id`. */
 export function timeOutFirst(cluster: FullCluster | DiskCluster, id: ServerId): void {
-  for (const each of cluster.ids) cluster.handle(each, { type: "minimumElectionTimeout" })
+  for (const server of cluster.ids) cluster.handle(server, { type: "minimumElectionTimeout" })
   cluster.handle(id, { type: "electionTimeout" })
 }
 
@@ -149,6 +157,7 @@ type HistoryEffect = Stepped["effects"][number]
 function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly FullEffect[]): void {
   const answers = effects.filter((effect) => effect.type === "accepted" || effect.type === "refused")
   same(answers.length, event.type === "propose" ? 1 : 0, "the number of replies to proposals")
+
   for (const answer of answers) {
     if (event.type === "propose" && answer.type === "accepted") {
       same(entryAt(log, answer.index)?.command, event.command, `entry ${answer.index}, which was accepted`)

@@ -33,13 +33,13 @@ export class Machines {
   /** Adds a server in its initial state. If its log is compacted, its snapshot contains the removed entries. */
   begin(node: FullNode): void {
     const { lastIncludedIndex, lastIncludedTerm, data } = node.snapshot
-    this.#snapshots.set(data, this.#upTo(lastIncludedIndex, lastIncludedTerm))
+    this.#snapshots.set(data, this.#commandsUpTo(lastIncludedIndex, lastIncludedTerm))
     this.restart(node)
   }
 
   /** Restarts a server's machine from its snapshot. */
   restart({ id, snapshot }: FullNode): void {
-    this.#applied.set(id, this.#contents(id, snapshot))
+    this.#applied.set(id, this.#requireContents(id, snapshot))
   }
 
   /** The `data` of a new snapshot of the given server's machine at `index`. */
@@ -52,33 +52,40 @@ export class Machines {
   /** The `data` of a snapshot written by a server outside the cluster. It is the same on every call. */
   writtenElsewhere(id: ServerId, index: Index, term: Term, length: number): string {
     const data = textOf(`${id} up to ${index}/${term}`, length)
-    if (length === 0 || !this.#snapshots.has(data)) this.#snapshots.set(data, this.#upTo(index, term))
+    if (length === 0 || !this.#snapshots.has(data)) this.#snapshots.set(data, this.#commandsUpTo(index, term))
     return data
   }
 
   /** The commands up to `index`: the committed ones, followed by made-up ones from `term`. */
-  #upTo(index: Index, term: Term): readonly Json[] {
-    const commands = this.#commands
-    return Array.from({ length: index }, (_, i) => (i in commands ? commands[i] : entryOf(i + 1, term).command) ?? null)
+  #commandsUpTo(index: Index, term: Term): readonly Json[] {
+    return Array.from({ length: index }, (_, i) => {
+      const isCommitted = i in this.#commands
+      const command = isCommitted ? this.#commands[i] : entryOf(i + 1, term).command
+      return command ?? null
+    })
   }
 
+  /** Records what is committed when a read arrives. The read must see all of it. */
   asked(read: number, nodes: readonly FullNode[]): void {
     this.#reads.set(read, Math.max(...nodes.map(({ commitIndex }) => commitIndex)))
   }
 
+  /** Applies a step's effects to the server's machine, and checks its snapshot and lastApplied. */
   step(before: FullNode, after: FullNode, effects: readonly FullEffect[]): void {
-    for (const effect of effects) this.#effect(after, effect)
-    if (after.snapshot !== before.snapshot) this.#contents(after.id, after.snapshot)
+    for (const effect of effects) this.#applyEffect(after, effect)
+    if (after.snapshot !== before.snapshot) this.#requireContents(after.id, after.snapshot)
     checkSnapshot(before, after)
-    if (this.#applied.get(after.id)?.length !== after.lastApplied) {
+
+    const applied = this.#applied.get(after.id)?.length
+    if (applied !== after.lastApplied) {
       broken(
         "The state machine matches lastApplied (section 7)",
-        `${after.id} has lastApplied ${after.lastApplied}, but its machine has ${this.#applied.get(after.id)?.length} entries`,
+        `${after.id} has lastApplied ${after.lastApplied}, but its machine has ${applied} entries`,
       )
     }
   }
 
-  #effect(node: FullNode, effect: FullEffect): void {
+  #applyEffect(node: FullNode, effect: FullEffect): void {
     const { id } = node
     switch (effect.type) {
       case "apply":
@@ -89,11 +96,11 @@ export class Machines {
         this.#restore(id, effect.snapshot)
         return
       case "readable":
-        this.#readable(node, effect.read)
-        this.#end(id, effect.read, "readable")
+        this.#checkRead(node, effect.read)
+        this.#finishRead(id, effect.read, "readable")
         return
       case "notReadable":
-        this.#end(id, effect.read, "notReadable")
+        this.#finishRead(id, effect.read, "notReadable")
         return
       case "send":
         if (effect.message.type === "InstallSnapshot") checkPart(node.snapshot, effect.message)
@@ -102,10 +109,11 @@ export class Machines {
     }
   }
 
-  /** The commands in a snapshot. */
-  #contents(id: ServerId, { lastIncludedIndex, data }: Snapshot): readonly Json[] {
+  /** Returns the commands in a snapshot. Fails if no server has written that snapshot. */
+  #requireContents(id: ServerId, { lastIncludedIndex, data }: Snapshot): readonly Json[] {
     const commands = this.#snapshots.get(data)
     if (commands?.length === lastIncludedIndex) return commands
+
     return broken(
       "A snapshot is installed whole, or not at all, and contains the result of all its entries (section 7)",
       `${id} has a snapshot up to ${lastIncludedIndex} that no server has written: ${show(data)}`,
@@ -113,7 +121,7 @@ export class Machines {
   }
 
   #restore(id: ServerId, snapshot: Snapshot): void {
-    const commands = this.#contents(id, snapshot)
+    const commands = this.#requireContents(id, snapshot)
     const { configuration, lastIncludedIndex } = snapshot
     const last = commands.findLast(isConfiguration)
     if (last && !isDeepStrictEqual(votersOf(last), votersOf(configuration))) {
@@ -122,28 +130,28 @@ export class Machines {
         `${id} restored a snapshot up to ${lastIncludedIndex} with ${show(configuration)}; the last configuration up to that index is ${show(last)}`,
       )
     }
+
     this.#applied.set(id, commands)
   }
 
   /** Checks that a read sees everything that was committed on any server when the read arrived (section 8). */
-  #readable({ id }: FullNode, read: number): void {
+  #checkRead({ id }: FullNode, read: number): void {
     const due = this.#reads.get(read) ?? 0
     const applied = this.#applied.get(id)?.length ?? 0
     if (applied >= due) return
+
     broken(
       "A read sees every write that was committed before the read arrived (section 8)",
       `${id} replies to read ${read} when its state machine has applied entries up to ${applied}; when the read arrived, entry ${due} was already committed`,
     )
   }
 
-  #end(id: ServerId, read: number, how: "readable" | "notReadable"): void {
+  #finishRead(id: ServerId, read: number, result: "readable" | "notReadable"): void {
     if (this.readResults.has(read) || !this.#reads.has(read)) {
-      broken(
-        "Every read is answered once",
-        `${id} replies to read ${read}, which ${this.readResults.has(read) ? "already had a reply" : "was never sent to it"}`,
-      )
+      const fault = this.readResults.has(read) ? "already had a reply" : "was never sent to it"
+      broken("Every read is answered once", `${id} replies to read ${read}, which ${fault}`)
     }
-    this.readResults.set(read, how)
+    this.readResults.set(read, result)
   }
 }
 
@@ -156,7 +164,7 @@ export function textOf(name: string, length: number): string {
   return lastText.text
 }
 
-/** Many rows in a row ask for the same long text. */
+/** A cache for `textOf`, because consecutive checks often need the same long text. */
 let lastText = { name: "", text: "" }
 
 function newText(name: string, length: number): string {
@@ -173,31 +181,37 @@ function votersOf({ voters, oldVoters }: Configuration): Configuration {
   return { voters, oldVoters }
 }
 
-/** The value that the contract specifies. */
+/** The most characters in one part of a snapshot, as the contract specifies. */
 export const maxPart = 65_536
 
 /** Checks that a snapshot part matches its sender's state (Figure 13). */
-export function checkPart({ data, configuration, ...place }: Snapshot, message: InstallSnapshot): void {
-  const { offset, data: part, done, lastIncludedIndex, lastIncludedTerm, from, to } = message
-  const end = offset + part.length
-  const isSameSnapshot = lastIncludedIndex === place.lastIncludedIndex && lastIncludedTerm === place.lastIncludedTerm
-  const wrong = [
-    !isSameSnapshot && "lastIncludedIndex and lastIncludedTerm do not match its snapshot",
-    !isDeepStrictEqual(votersOf(message.configuration), votersOf(configuration)) &&
-      "the configuration is not the snapshot's",
-    data.slice(offset, end) !== part && "its data differs from the snapshot at this offset",
-    part.length > maxPart && `it has more than ${maxPart} characters`,
-    part.length < maxPart / 4 &&
-      message.probe === undefined &&
-      end < data.length &&
-      `it has fewer than ${maxPart / 4} characters, although more are left`,
-    done && end !== data.length && "it has `done` set but is not the last part",
-  ].find((fault) => fault !== false)
-  if (wrong === undefined) return
+export function checkPart(snapshot: Snapshot, part: InstallSnapshot): void {
+  const fault = findFault(snapshot, part)
+  if (fault === undefined) return
+
+  const { from, to, offset, data } = part
   broken(
     "A part of a snapshot matches its sender's state (Figure 13)",
-    `${wrong}: the part from ${from} to ${to}, ${offset} to ${end} of ${data.length} characters`,
+    `${fault}: the part from ${from} to ${to}, ${offset} to ${offset + data.length} of ${snapshot.data.length} characters`,
   )
+}
+
+function findFault(snapshot: Snapshot, part: InstallSnapshot): string | undefined {
+  if (part.lastIncludedIndex !== snapshot.lastIncludedIndex || part.lastIncludedTerm !== snapshot.lastIncludedTerm) {
+    return "lastIncludedIndex and lastIncludedTerm do not match its snapshot"
+  }
+  if (!isDeepStrictEqual(votersOf(part.configuration), votersOf(snapshot.configuration))) {
+    return "the configuration is not the snapshot's"
+  }
+
+  const end = part.offset + part.data.length
+  if (snapshot.data.slice(part.offset, end) !== part.data) return "its data differs from the snapshot at this offset"
+  if (part.data.length > maxPart) return `it has more than ${maxPart} characters`
+
+  const isTooShort = part.data.length < maxPart / 4 && part.probe === undefined && end < snapshot.data.length
+  if (isTooShort) return `it has fewer than ${maxPart / 4} characters, although more are left`
+  if (part.done && end !== snapshot.data.length) return "it has `done` set but is not the last part"
+  return undefined
 }
 
 /** Checks that the log starts where the snapshot ends, and that this point never moves backwards. */

@@ -2,7 +2,7 @@ import { forSeeds } from "#suite"
 import type { Json, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullNode, Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { endOf, servers } from "../../raft/build.ts"
-import { natural, phrasesOf } from "../../raft/notation.ts"
+import { natural, phrasesOf, valuesByName } from "../../raft/notation.ts"
 import { checksOf, reader } from "../../raft/rows.ts"
 import { eventsOf, leadersOf, longHistory, recover, someCommand, type Kind } from "../../raft/schedule.ts"
 import { Random } from "../../../workshop/lib/random.ts"
@@ -22,7 +22,7 @@ export interface FullSchedule {
   /** Default: all. */
   readonly chapters?: readonly Chapter[]
   /** The length of snapshots, in characters. Long ones have several parts. */
-  readonly snapshotLength?: number
+  readonly snapshotLength?: number | undefined
 }
 
 /**
@@ -30,19 +30,23 @@ export interface FullSchedule {
  *
  *     11e.23 [29 34] random schedules
  *       11500-11507 | voters 3, steps 250, chapters reads
+ *
+ * Read: for each seed from 11500 to 11507, three servers with only the chapter on reads get 250 random events. The
+ * settings are the fields of `FullSchedule`.
  */
 export const schedules = checksOf(
   reader(([seeds = "", settings = ""]) => {
     const [first = 0, last = first] = seeds.split("-").map(natural)
-    const given = new Map(phrasesOf(settings))
+    const given = valuesByName(phrasesOf(settings))
     const number = (name: string) => natural(given.get(name)?.[0] ?? "0")
-    const chapters = project.chapters.filter((each) => given.get("chapters")?.includes(each) ?? true)
+
+    const chapters = project.chapters.filter((chapter) => given.get("chapters")?.includes(chapter) ?? true)
     const schedule = {
       voters: number("voters"),
       spare: number("spare"),
       steps: number("steps"),
       chapters,
-      ...(given.has("snapshotLength") && { snapshotLength: number("snapshotLength") }),
+      snapshotLength: given.has("snapshotLength") ? number("snapshotLength") : undefined,
     }
     forSeeds(first, last - first + 1, (seed) => runFullSchedule({ seed, ...schedule }))
   }),
@@ -66,12 +70,14 @@ export function runFullSchedule(schedule: FullSchedule): void {
     saved,
     snapshotLength,
   })
+
   const next = eventsOf(cluster, random, kindsOf(cluster, random, new Set(chapters)))
   for (let step = 0; step < steps; step++) next(step)
+
   recover(
     cluster,
     (id) => timeOutFirst(cluster, id),
-    ({ id }) => hasLatestTerm(cluster, cluster.node(id)) && isDone(cluster, id, chapters),
+    ({ id }) => hasLatestTerm(cluster, cluster.node(id)) && completesWork(cluster, id, chapters),
     "one leader, its whole log committed on every voter, and a read served",
   )
 }
@@ -103,21 +109,25 @@ function savedAfterLongHistory(
 function kindsOf(cluster: FullCluster, random: Random, has: ReadonlySet<Chapter>): readonly Kind[] {
   const ifIncluded = (chapter: Chapter, ...choices: readonly number[]): number =>
     has.has(chapter) ? random.pick(choices) : 0
-  const any = () => random.pick(cluster.ids)
+  const anyServer = () => random.pick(cluster.ids)
   const leader = () => random.pick(leadersOf(cluster))
+
   return [
     { chance: random.pick([6, 12]), happen: (step) => propose(cluster, random, someCommand(random, step)) },
-    { chance: random.pick([2, 5, 10]), happen: () => cluster.handle(any(), { type: "electionTimeout" }) },
-    { chance: ifIncluded("prevote", 4, 10), happen: () => cluster.handle(any(), { type: "minimumElectionTimeout" }) },
+    { chance: random.pick([2, 5, 10]), happen: () => cluster.handle(anyServer(), { type: "electionTimeout" }) },
+    {
+      chance: ifIncluded("prevote", 4, 10),
+      happen: () => cluster.handle(anyServer(), { type: "minimumElectionTimeout" }),
+    },
     { chance: ifIncluded("snapshots", 1, 4), happen: () => compact(cluster, random) },
     { chance: ifIncluded("reads", 2, 6), happen: () => cluster.read(leader()) },
     {
       chance: ifIncluded("membership", 1, 4),
-      happen: () => cluster.handle(leader(), { type: "changeMembership", voters: someVoters(cluster, random) }),
+      happen: () => cluster.handle(leader(), { type: "changeMembership", voters: randomVoters(cluster, random) }),
     },
     {
       chance: ifIncluded("transfer", 0, 3),
-      happen: () => cluster.handle(leader(), { type: "transferLeadership", to: any() }),
+      happen: () => cluster.handle(leader(), { type: "transferLeadership", to: anyServer() }),
     },
   ]
 }
@@ -130,14 +140,15 @@ function propose(cluster: FullCluster, random: Random, command: Json): void {
 
 function compact(cluster: FullCluster, random: Random): void {
   const { id, lastApplied, log } = cluster.node(random.pick(cluster.ids))
-  if (lastApplied > log.base.index) {
-    cluster.compact(id, lastApplied - random.below(Math.min(3, lastApplied - log.base.index)))
-  }
+  if (lastApplied <= log.base.index) return
+
+  const entriesKept = random.below(Math.min(3, lastApplied - log.base.index))
+  cluster.compact(id, lastApplied - entriesKept)
 }
 
-function someVoters({ ids }: FullCluster, random: Random): readonly ServerId[] {
-  const some = ids.filter(() => random.chance(0.6))
-  return some.length > 0 ? some : [random.pick(ids)]
+function randomVoters({ ids }: FullCluster, random: Random): readonly ServerId[] {
+  const chosen = ids.filter(() => random.chance(0.6))
+  return chosen.length > 0 ? chosen : [random.pick(ids)]
 }
 
 /** Whether `leader`'s term is at least as high as every voter's. */
@@ -146,16 +157,24 @@ function hasLatestTerm(cluster: FullCluster, leader: FullNode): boolean {
   return cluster.nodes.every(({ id, currentTerm }) => !voters.has(id) || currentTerm <= leader.currentTerm)
 }
 
-function isDone(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]): boolean {
-  for (let round = 0, rounds = 60, lowest = Infinity; round < rounds; round++) {
+/** Whether the leader `id` can bring all voters up to date, and then serve a read. */
+function completesWork(cluster: FullCluster, id: ServerId, chapters: readonly Chapter[]): boolean {
+  let maxRounds = 60
+  let lowestSum = Infinity
+  for (let round = 0; round < maxRounds; round++) {
     // Project 5 may go back by only one entry for each heartbeat. Those rounds do not count.
-    const guesses = Object.values(cluster.node(id).nextIndex).reduce((sum, next) => sum + next, 0)
-    if (guesses < lowest) [lowest, rounds] = [guesses, rounds + 1]
+    const nextIndexSum = Object.values(cluster.node(id).nextIndex).reduce((sum, next) => sum + next, 0)
+    if (nextIndexSum < lowestSum) {
+      lowestSum = nextIndexSum
+      maxRounds++
+    }
+
     // The leader may be about to leave the cluster, so that another must be elected. A transfer may also still be
     // pending.
     if (cluster.node(id).role !== "leader") return false
     if (round === 0 && !acceptsProposal(cluster, id)) cluster.handle(id, { type: "electionTimeout" })
     cluster.beat(id, 1)
+
     const isChanging = chapters.includes("membership") && cluster.node(id).oldVoters.length > 0
     if (!isChanging && haveVotersCaughtUp(cluster, cluster.node(id))) {
       return !chapters.includes("reads") || answersRead(cluster, id)
@@ -169,10 +188,10 @@ function acceptsProposal(cluster: FullCluster, id: ServerId): boolean {
 }
 
 function haveVotersCaughtUp(cluster: FullCluster, { log, voters, oldVoters, role }: FullNode): boolean {
-  const there = cluster.nodes.filter(({ id }) => voters.includes(id) || oldVoters.includes(id))
-  const levels = there.every((node) => endOf(node.log) === endOf(log) && node.commitIndex === endOf(log))
-  const configurations = new Set(there.map((node) => JSON.stringify(configurationUpTo(node).configuration)))
-  return role === "leader" && levels && configurations.size === 1
+  const members = cluster.nodes.filter(({ id }) => voters.includes(id) || oldVoters.includes(id))
+  const haveCommittedAll = members.every((node) => endOf(node.log) === endOf(log) && node.commitIndex === endOf(log))
+  const configurations = new Set(members.map((node) => JSON.stringify(configurationUpTo(node).configuration)))
+  return role === "leader" && haveCommittedAll && configurations.size === 1
 }
 
 function answersRead(cluster: FullCluster, id: ServerId): boolean {

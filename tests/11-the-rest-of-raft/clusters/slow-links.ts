@@ -11,23 +11,29 @@ import { sent, servers } from "../../raft/build.ts"
 import { createClock } from "../../raft/reference.ts"
 import { project, stepWith } from "../project.ts"
 
-/**
- * As on real servers: the milliseconds between heartbeats, and how many messages wait for a peer before the oldest is
- * dropped.
- */
-const heartbeat = 50
+/** The interval between heartbeats, as on real servers. */
+const heartbeatMs = 50
+/** How many messages wait for a peer before the oldest is dropped, as on real servers. */
 const maxQueue = 1_000
-/** In milliseconds. */
-const latency = 2
+const latencyMs = 2
 /** About the length of a message without entries or data. */
-const envelope = 150
+const envelopeLength = 150
+/** The length of `{"term":1,"command":""}`. */
+const emptyEntryLength = 23
+/** The characters in a full batch of entries, or in a part of a snapshot. */
+const batchLength = 65_536
 
-/** Commands are strings that need no escapes, or too short to matter. */
-export const sizeOf = (entries: readonly Entry[]): number =>
-  entries.reduce((size, { command }) => size + 23 + (typeof command === "string" ? command.length : 0), 0)
+/** Estimates the length of entries as JSON. Commands are strings that need no escapes, or too short to matter. */
+export function sizeOf(entries: readonly Entry[]): number {
+  let size = entries.length * emptyEntryLength
+  for (const { command } of entries) if (typeof command === "string") size += command.length
+  return size
+}
 
-const payloadOf = (message: FullMessage): number =>
-  "entries" in message ? sizeOf(message.entries) : "data" in message ? message.data.length : 0
+function messageLength(message: FullMessage): number {
+  if ("entries" in message) return envelopeLength + sizeOf(message.entries)
+  return "data" in message ? envelopeLength + message.data.length : envelopeLength
+}
 
 /**
  * A cluster in simulated time, for measuring waste. Each server has one link, which brings it one message after another
@@ -65,9 +71,10 @@ export class SlowLinks {
     this.#nodes.set(id, state)
     for (const message of sent(effects)) {
       const link = this.#linkTo(message.to)
-      link.sent += envelope + payloadOf(message)
-      if (link.queue.push(message) > maxQueue) link.queue.shift()
-      this.#carry(link)
+      link.sent += messageLength(message)
+      link.queue.push(message)
+      if (link.queue.length > maxQueue) link.queue.shift()
+      this.#transmitNext(link)
     }
   }
 
@@ -76,16 +83,16 @@ export class SlowLinks {
   }
 
   elect(id: ServerId): void {
-    for (const each of this.#nodes.keys()) this.handle(each, { type: "minimumElectionTimeout" })
+    for (const server of this.#nodes.keys()) this.handle(server, { type: "minimumElectionTimeout" })
     this.handle(id, { type: "electionTimeout" })
-    this.run(2 * heartbeat)
+    this.run(2 * heartbeatMs)
   }
 
   /** Proposes commands, while the servers in `cutOff` can neither send nor receive. */
   write(id: ServerId, commands: readonly Json[], cutOff: readonly ServerId[] = []): void {
     this.copies = ({ from, to }) => (cutOff.includes(from) || cutOff.includes(to) ? [] : [0])
     this.handle(id, { type: "proposeAll", commands })
-    this.run(10 * heartbeat)
+    this.run(10 * heartbeatMs)
   }
 
   /** Lets the messages for a server queue up, until `catchUp`. */
@@ -99,15 +106,21 @@ export class SlowLinks {
    */
   catchUp(id: ServerId, lacks: number, scenario: string, isDone: () => boolean): void {
     const link = this.#linkTo(id)
-    const most = 2 * lacks + 65_536
+    const budget = 2 * lacks + batchLength
     const seconds = Math.ceil((2 * lacks) / this.speed + 2)
-    Object.assign(link, { isHeld: false, sent: 0 })
-    this.#carry(link)
-    for (let ms = 0; ms < 1_000 * seconds && link.sent <= most && !isDone(); ms += heartbeat) this.run(heartbeat)
+    const isWithinBudget = () => link.sent <= budget
+
+    link.isHeld = false
+    link.sent = 0
+    this.#transmitNext(link)
+
+    for (let ms = 0; ms < 1_000 * seconds && isWithinBudget() && !isDone(); ms += heartbeatMs) this.run(heartbeatMs)
     const isInTime = isDone()
-    for (let i = 0; i < 10 && link.sent <= most; i++) this.run(heartbeat) // late replies may still start something
+    // Late replies may still make the leader send more.
+    for (let i = 0; i < 10 && isWithinBudget(); i++) this.run(heartbeatMs)
+
     const story = `${scenario}\n${id} lacks ${formatSize(lacks)}, and its link carries ${formatSize(this.speed)} a second`
-    holds(link.sent <= most, story, `it is sent at most ${formatSize(most)}`, `${formatSize(link.sent)} so far`)
+    holds(isWithinBudget(), story, `it is sent at most ${formatSize(budget)}`, `${formatSize(link.sent)} so far`)
     holds(
       isInTime,
       story,
@@ -122,14 +135,17 @@ export class SlowLinks {
     return link
   }
 
-  #carry(link: Link): void {
-    const message = link.isBusy || link.isHeld ? undefined : link.queue.shift()
+  #transmitNext(link: Link): void {
+    if (link.isBusy || link.isHeld) return
+    const message = link.queue.shift()
     if (!message) return
+
     link.isBusy = true
-    this.#after((1_000 * (envelope + payloadOf(message))) / this.speed, () => {
-      for (const delay of this.copies(message)) this.#after(latency + delay, () => this.handle(message.to, message))
+    const transmissionMs = (1_000 * messageLength(message)) / this.speed
+    this.#after(transmissionMs, () => {
+      for (const delay of this.copies(message)) this.#after(latencyMs + delay, () => this.handle(message.to, message))
       link.isBusy = false
-      this.#carry(link)
+      this.#transmitNext(link)
     })
   }
 
@@ -137,7 +153,7 @@ export class SlowLinks {
     for (const { id, role } of this.#nodes.values()) {
       if (role === "leader") this.handle(id, { type: "heartbeatTimeout" })
     }
-    this.#after(heartbeat, () => this.#beat())
+    this.#after(heartbeatMs, () => this.#beat())
   }
 
   #after(delay: number, what: () => void): void {
@@ -155,15 +171,15 @@ interface Link {
 
 const formatSize = (characters: number): string => `${Math.round(characters / 1_000).toLocaleString("en-US")} kB`
 
-/** What may happen to replies, by its description. Each call begins anew. */
+/** Networks that delay or duplicate replies, by description. Each call returns new ones, since they count replies. */
 export function fatesOfReplies(): Readonly<Record<string, SlowLinks["copies"]>> {
-  const fate = (copies: (count: number) => readonly number[]): SlowLinks["copies"] => {
+  const forReplies = (copies: (count: number) => readonly number[]): SlowLinks["copies"] => {
     let count = 0
     return ({ type }) => (type.endsWith("Response") ? copies(++count) : [0])
   }
   return {
-    "every reply arrives twice": fate(() => [0, 1]),
-    "every reply takes a tenth of a second": fate(() => [100]),
-    "every third reply is up to a second late": fate((count) => [count % 3 === 0 ? (37 * count) % 1_000 : 0]),
+    "every reply arrives twice": forReplies(() => [0, 1]),
+    "every reply takes a tenth of a second": forReplies(() => [100]),
+    "every third reply is up to a second late": forReplies((count) => [count % 3 === 0 ? (37 * count) % 1_000 : 0]),
   }
 }

@@ -7,10 +7,11 @@ import { Random } from "../../../workshop/lib/random.ts"
 import { FullCluster } from "./full-cluster.ts"
 import { project, stepWith } from "../project.ts"
 
-/** The shortest election timeout, by the server's own clock, and how much faster one clock may run than another. */
-const shortest = 150
+/** The shortest election timeout, by the server's own clock. */
+const minTimeoutMs = 150
+/** How much faster one clock may run than another. */
 const drift = 0.1
-const heartbeat = 40
+const heartbeatMs = 40
 
 /**
  * Drives a `FullCluster` by simulated time, because a lease is safe only if timers fire when they are due. Every
@@ -22,23 +23,25 @@ export class TimedCluster {
   /** Maps each read to the server that received it, except for reads lost in a crash. */
   readonly asked = new Map<number, ServerId>()
   readonly #random: Random
-  readonly #slow: ServerId
+  readonly #slowServer: ServerId
   readonly #rates: ReadonlyMap<ServerId, number>
   /** The sequence number of each server's current timer. Restarting a timer cancels the earlier ones. */
   readonly #timers = new Map<ServerId, number>()
   readonly #clock = createClock()
-  #cut: readonly ServerId[] = []
-  #calm = false
+  #isolated: readonly ServerId[] = []
+  #haveFaultsEnded = false
 
   constructor(n: number, seed: number) {
     this.#random = new Random(seed)
     const ids = servers(n)
-    const lease = project.leaseFor(shortest, drift)
+    const lease = project.leaseFor(minTimeoutMs, drift)
     this.cluster = new FullCluster(ids, { step: stepWith(project.chapters, lease) })
+
     // One clock is slow, and most of the others are fast, which exposes a lease that is too long.
-    this.#slow = this.#random.pick(ids)
-    const rate = (id: ServerId): number => (id === this.#slow ? 1 : 1 + drift * this.#random.pick([0.8, 1, 1]))
+    this.#slowServer = this.#random.pick(ids)
+    const rate = (id: ServerId): number => (id === this.#slowServer ? 1 : 1 + drift * this.#random.pick([0.8, 1, 1]))
     this.#rates = new Map(ids.map((id) => [id, rate(id)]))
+
     for (const id of ids) this.#start(id)
     this.#every(3, () => {
       this.#read()
@@ -48,7 +51,7 @@ export class TimedCluster {
       this.#sendAll()
     })
     this.#every(90, () => {
-      this.#fault()
+      this.#injectFault()
     })
   }
 
@@ -59,24 +62,24 @@ export class TimedCluster {
 
   /** Ends all faults and stops sending reads. */
   calm(): void {
-    this.#calm = true
-    this.#cut = []
+    this.#haveFaultsEnded = true
+    this.#isolated = []
   }
 
-  #after(delay: number, what: () => void): void {
-    this.#clock.at(this.#clock.now + delay, what)
+  #after(delay: number, callback: () => void): void {
+    this.#clock.at(this.#clock.now + delay, callback)
   }
 
-  /** Calls `what` after `delay` milliseconds on the server's own clock. */
-  #later(id: ServerId, delay: number, what: () => void): void {
-    this.#after(delay / this.#rate(id), what)
+  /** Calls `callback` after `delay` milliseconds on the server's own clock. */
+  #afterOnClockOf(id: ServerId, delay: number, callback: () => void): void {
+    this.#after(delay / this.#rate(id), callback)
   }
 
-  #every(interval: number, what: () => void): void {
+  #every(interval: number, callback: () => void): void {
     this.#after(interval * (0.5 + this.#random.next()), () => {
-      if (this.#calm) return
-      what()
-      this.#every(interval, what)
+      if (this.#haveFaultsEnded) return
+      callback()
+      this.#every(interval, callback)
     })
   }
 
@@ -87,28 +90,30 @@ export class TimedCluster {
   #start(id: ServerId): void {
     const beat = (): void => {
       this.#handle(id, { type: "heartbeatTimeout" })
-      this.#later(id, heartbeat, beat)
+      this.#afterOnClockOf(id, heartbeatMs, beat)
     }
     this.#restartTimer(id)
-    this.#later(id, heartbeat * this.#random.next(), beat)
+    this.#afterOnClockOf(id, heartbeatMs * this.#random.next(), beat)
   }
 
   #restartTimer(id: ServerId): void {
-    const mine = (this.#timers.get(id) ?? 0) + 1
-    this.#timers.set(id, mine)
+    const timer = (this.#timers.get(id) ?? 0) + 1
+    this.#timers.set(id, timer)
     const fire = (delay: number, type: "minimumElectionTimeout" | "electionTimeout"): void => {
-      this.#later(id, delay, () => {
-        if (this.#timers.get(id) !== mine) return
-        if (type === "electionTimeout") fire(this.#longTimeout(), type)
+      this.#afterOnClockOf(id, delay, () => {
+        if (this.#timers.get(id) !== timer) return
+        if (type === "electionTimeout") fire(this.#randomElectionTimeout(), type)
         this.#handle(id, { type })
       })
     }
-    fire(shortest, "minimumElectionTimeout")
-    fire(this.#longTimeout(), "electionTimeout")
+
+    fire(minTimeoutMs, "minimumElectionTimeout")
+    fire(this.#randomElectionTimeout(), "electionTimeout")
   }
 
-  #longTimeout(): number {
-    return shortest + 0.01 + this.#random.next() * this.#random.pick([2, 2, 60])
+  /** Most timeouts are barely above the minimum, which is the worst case for a lease. */
+  #randomElectionTimeout(): number {
+    return minTimeoutMs + 0.01 + this.#random.next() * this.#random.pick([2, 2, 60])
   }
 
   #handle(id: ServerId, event: FullEvent): void {
@@ -125,10 +130,14 @@ export class TimedCluster {
   }
 
   #send(message: FullMessage): void {
-    if (!this.#calm && this.#random.chance(0.01)) return
-    const delay = this.#random.chance(0.05) ? 60 : 1.5
-    this.#after(delay * this.#random.next(), () => {
-      if (this.#cut.includes(message.from) !== this.#cut.includes(message.to)) return
+    const isLost = !this.#haveFaultsEnded && this.#random.chance(0.01)
+    if (isLost) return
+
+    const maxDelayMs = this.#random.chance(0.05) ? 60 : 1.5
+    this.#after(maxDelayMs * this.#random.next(), () => {
+      const crossesPartition = this.#isolated.includes(message.from) !== this.#isolated.includes(message.to)
+      if (crossesPartition) return
+
       this.#handle(message.to, message)
       this.#cutAtWorstMoment(message)
     })
@@ -136,21 +145,22 @@ export class TimedCluster {
 
   /** Cuts a leader off just after its lease starts, or just after it tells another server to take over. */
   #cutAtWorstMoment({ type, from, to }: FullMessage): void {
-    if (this.#calm || this.#cut.length > 0 || !this.#random.chance(0.4)) return
+    if (this.#haveFaultsEnded || this.#isolated.length > 0 || !this.#random.chance(0.4)) return
     if (type === "ConfirmResponse") this.#cutOff(to)
     if (type === "TimeoutNow") this.#cutOff(from)
   }
 
   /** Cuts a server off for a little longer than the others need to elect a leader. */
   #cutOff(id: ServerId): void {
-    this.#cut = [id]
-    this.#after(160 + 40 * this.#random.next(), () => (this.#cut = []))
+    this.#isolated = [id]
+    this.#after(160 + 40 * this.#random.next(), () => (this.#isolated = []))
   }
 
   /** Sends a read to every server that believes it is the leader, with the time on that server's clock. */
   #read(): void {
     for (const { id, role } of this.cluster.nodes) {
       if (role !== "leader") continue
+
       const now = this.#clock.now * this.#rate(id)
       this.cluster.read(id, this.#random.chance(0.95) ? now : undefined)
       this.asked.set(this.cluster.reads, id)
@@ -162,7 +172,7 @@ export class TimedCluster {
     return this.#random.pick(leadersOf(this.cluster))
   }
 
-  #fault(): void {
+  #injectFault(): void {
     const leader = this.#someLeader()
     const roll = this.#random.below(10)
     if (roll < 2) this.#cutOff(leader)
@@ -175,7 +185,7 @@ export class TimedCluster {
    * first.
    */
   #handOver(leader: ServerId): void {
-    const to = this.#random.chance(0.8) ? this.#slow : this.#random.pick(this.cluster.ids)
+    const to = this.#random.chance(0.8) ? this.#slowServer : this.#random.pick(this.cluster.ids)
     this.#handle(leader, { type: "transferLeadership", to })
   }
 

@@ -1,3 +1,5 @@
+// The notation of the rows is explained in `../rows/rows.ts`.
+// The notation of `schedules` is explained in `../clusters/schedule.ts`.
 import { check, group, same } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import { appendEntries, endOf, leader, logOf, servers } from "../../raft/build.ts"
@@ -77,9 +79,11 @@ group("11d", "Every kind of change", () => {
         const cluster = led(["membership"], 5, { voters: from })
         cluster.handle("n1", { type: "changeMembership", voters })
         cluster.beat("n1", 8, ({ id, commitIndex }) => !voters.includes(id) || commitIndex === 4)
+
         const [first = ""] = voters
         cluster.elect(first)
         cluster.propose(first, "after the change")
+
         const end = endOf(cluster.node(first).log)
         const isDone = (id: string): boolean => !voters.includes(id) || cluster.node(id).commitIndex >= end
         cluster.beat(first, 8, ({ id }) => isDone(id))
@@ -91,22 +95,27 @@ group("11d", "Every kind of change", () => {
 
   check("11d.48", [18, 19], "the latest configuration is found wherever it is in a long message or log", () => {
     const only = (...voters: readonly string[]): Json => ({ type: "configuration", voters: [...voters], oldVoters: [] })
-    const filler = Array.from({ length: 1_500 }, (_, i): Json => [null, "configuration", { type: "x" }][i % 3] ?? null)
-    const first = [only("n1", "n2"), only("n2", "n3"), ...filler, only("n2", "n4"), only("n2", "n5"), "last"]
-    const entries = first.map((command) => ({ term: 5, command }))
+    const lookalikes: readonly Json[] = [null, "configuration", { type: "x" }]
+    const filler = Array.from({ length: 1_500 }, (_, i) => lookalikes[i % lookalikes.length] ?? null)
+    const commands = [only("n1", "n2"), only("n2", "n3"), ...filler, only("n2", "n4"), only("n2", "n5"), "last"]
+    const entries = commands.map((command) => ({ term: 5, command }))
     const cluster = startOf(["membership"], "n1")
-    /** The leader of `term` has the first `kept` entries, and then one of its own. */
+
+    /** The leader of `term` has the first `kept` entries, and then one of its own. Afterwards, n1 must use `voters`. */
     const overwrite = (term: number, kept: number, voters: readonly string[]): void => {
       const log = { ...logOf(), entries: [...entries.slice(0, kept), { term, command: null }] }
-      cluster.handle("n1", appendEntries(leader("n2", { currentTerm: term, log }), "n1", term === 5 ? 0 : kept))
+      const prevLogIndex = term === 5 ? 0 : kept // at first, n1's log is empty
+      cluster.handle("n1", appendEntries(leader("n2", { currentTerm: term, log }), "n1", prevLogIndex))
       same(cluster.node("n1").voters, voters, `${cluster.story()}\nthe voters`)
     }
+
     overwrite(5, entries.length, ["n2", "n5"])
     overwrite(6, entries.length - 1, ["n2", "n5"])
     overwrite(7, entries.length - 2, ["n2", "n4"])
     overwrite(8, entries.length - 3, ["n2", "n3"])
     overwrite(9, 1, ["n1", "n2"])
     overwrite(10, 0, servers(3))
+
     const more = [only("n3", "n4"), ...filler].map((command) => ({ term: 10, command }))
     const log = { ...logOf(), entries: [...cluster.node("n1").log.entries, ...more] }
     cluster.handle("n1", appendEntries(leader("n2", { currentTerm: 10, log }), "n1", 1))

@@ -1,3 +1,4 @@
+// The notation of the rows is explained in `../rows/rows.ts`.
 import { check, group, same } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { ReadsModel } from "./model.ts"
@@ -6,12 +7,13 @@ import { rowWith } from "../rows/rows.ts"
 import { led } from "../rows/starts.ts"
 import { walks, type Bystander } from "../walks/walk.ts"
 
-function compareWithModel(
-  chapters: readonly Chapter[],
-  lease: number | null,
-  count: number,
-  meanwhile: readonly Bystander[] = [],
-): void {
+interface ModelOptions {
+  readonly count: number
+  readonly lease?: number | null
+  readonly meanwhile?: readonly Bystander[]
+}
+
+function compareWithModel(chapters: readonly Chapter[], { count, lease = null, meanwhile = [] }: ModelOptions): void {
   walks({
     chapters,
     meanwhile,
@@ -32,7 +34,8 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
       for (let i = 0; i < count; i++) cluster.read("n1")
       if (result === "readable") cluster.beat("n1", 3)
       else cluster.handle("n1", { type: "Confirm", from: "n2", to: "n1", term: 2, round: 1 })
-      const results = [...cluster.machines.readResults.values()].filter((each) => each === result)
+
+      const results = [...cluster.machines.readResults.values()].filter((got) => got === result)
       const then = result === "readable" ? "all messages arrive, for three heartbeats" : "n1 steps down"
       same(results.length, count, `n1 leads and receives ${count} reads; then ${then}: how many are ${result}`)
     }
@@ -47,17 +50,17 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   })
 
   check("11e.47", [29, 30, 31, 32, 33, 34], "random events: every read is answered at the right step", () => {
-    compareWithModel(["reads"], null, 15)
-    compareWithModel(["reads", "membership", "prevote"], null, 30)
+    compareWithModel(["reads"], { count: 15 })
+    compareWithModel(["reads", "membership", "prevote"], { count: 30 })
   })
 
   check("11e.48", [29, 30, 31, 32, 33, 34, 35], "random events, with leases", () => {
-    compareWithModel(["reads"], 62.5, 25)
-    compareWithModel(["reads", "membership", "prevote", "transfer"], 62.5, 30)
+    compareWithModel(["reads"], { count: 25, lease: 62.5 })
+    compareWithModel(["reads", "membership", "prevote", "transfer"], { count: 30, lease: 62.5 })
   })
 
   check("11e.52", [29, 30, 31, 32, 33, 34], "random events, while snapshots are sent and received", () => {
-    compareWithModel(["reads"], null, 10, ["snapshots"])
+    compareWithModel(["reads"], { count: 10, meanwhile: ["snapshots"] })
   })
 
   check("11e.53", [29, 30, 31, 32, 33, 34], "anything else may begin or end during a round", () => {

@@ -1,3 +1,4 @@
+// The notation of the rows is explained in `../rows/rows.ts`.
 import { check, forSeeds, group, holds, same } from "#suite"
 import { project } from "../project.ts"
 import { rowsWith } from "../rows/rows.ts"
@@ -76,14 +77,18 @@ group("11e", "Leases", () => {
   `)
 
   check("11e.39", [35], "a lease ends early enough before the shortest timeout to allow for clock drift", () => {
+    const roundingError = 1e-9
     for (const shortest of [150, 100, 333, 1_000, 60_000]) {
       for (const drift of [0.1, 0, 0.001, 0.05, 0.2, 1.5]) {
         const lease = project.leaseFor(shortest, drift)
-        const most = shortest / (1 + drift)
-        const scenario = `leaseFor(${shortest}, ${drift}): ${shortest} ms on a clock ${drift * 100} percent faster is ${most.toFixed(2)} ms on ours`
-        holds(lease <= most + 1e-9, scenario, `at most ${most.toFixed(2)}`, String(lease))
-        // No real clock is that fast, so a lease may be as short as it likes.
-        if (drift < 1) holds(lease >= most / 2 - 1e-9, scenario, `at least ${(most / 2).toFixed(2)}`, String(lease))
+        const limit = shortest / (1 + drift)
+        const scenario = `leaseFor(${shortest}, ${drift}): ${shortest} ms on a clock ${drift * 100} percent faster is ${limit.toFixed(2)} ms on ours`
+        holds(lease <= limit + roundingError, scenario, `at most ${limit.toFixed(2)}`, String(lease))
+
+        // No real clock drifts by 100 percent, so for such a drift a lease may be as short as it likes.
+        if (drift < 1) {
+          holds(lease >= limit / 2 - roundingError, scenario, `at least ${(limit / 2).toFixed(2)}`, String(lease))
+        }
       }
     }
   })
@@ -101,6 +106,7 @@ group("11e", "Leases", () => {
       timed.run(800)
       timed.calm()
       timed.run(1500)
+
       const { cluster, asked } = timed
       const open = [...asked.keys()].filter((read) => !cluster.machines.readResults.has(read))
       same(open, [], `${cluster.story()}\nreads still pending long after the last fault`)

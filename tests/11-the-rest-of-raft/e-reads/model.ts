@@ -1,12 +1,11 @@
+/** Rules 29 to 35, as seen from outside one server: which reads it must answer, and which it must not answer yet. */
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Confirm, FullNode, Read } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../../workshop/lib/random.ts"
 import { endOf, sentOf, termIn } from "../../raft/build.ts"
 import { isMajority, oneOf, peersOf, someVoters, type Taken, type Walk } from "../walks/walk.ts"
 
-/** Rules 29 to 35, as seen from outside one server: which reads it must answer, and which it must not answer yet. */
-
-interface Waiting extends Read {
+interface WaitingRead extends Read {
   needs: "the next round" | "this round" | "no round"
 }
 
@@ -22,7 +21,7 @@ const isAlone = (node: FullNode): boolean => isMajority(node, new Set([node.id])
 export class ReadsModel {
   readonly #walk: Walk
   readonly #lease: number | null
-  #waiting: Waiting[] = []
+  #waiting: WaitingRead[] = []
   #round: Round | null = null
   /** The numbers of this term's rounds. */
   #rounds: number[] = []
@@ -30,7 +29,8 @@ export class ReadsModel {
   /** The latest time at which the lease can end. */
   #leaseEnd = 0
   /** A lease may end early: after a change of the configuration, a round without `now`, or the start of a transfer. */
-  #mayHaveEnded = false
+  #leaseMayHaveEnded = false
+  /** How far a transfer of leadership has come in this term. It is "told" once TimeoutNow has been sent. */
   #transfer: "none" | "requested" | "told" = "none"
 
   constructor(walk: Walk, lease: number | null) {
@@ -43,28 +43,38 @@ export class ReadsModel {
   move(random: Random): void {
     const walk = this.#walk
     const { role, currentTerm: term, nextIndex, log } = walk.node
-    const [leads, follows] = role === "leader" ? [1, 0] : [0, 1]
-    const give = (text: string) => () => walk.handle(text)
+    const isLeader = role === "leader"
+    const deliver = (text: string) => () => walk.handle(text)
+
     const voter = random.pick([...peersOf(walk.node), "n9"])
     const round = (random.chance(0.8) ? this.#rounds.at(-1) : random.pick([1, ...this.#rounds])) ?? 1
-    const has = endOf(log) - random.pick([0, 0, 0, 1])
+    const matchIndex = endOf(log) - random.pick([0, 0, 0, 1])
     const confirm = (inTerm: number) => `Confirm, from ${voter}, term ${inTerm}, round ${random.pick([0, 1, 70_000])}`
+    const confirmationWeight = isLeader ? 20 : 0
+    const follower = random.pick([...Object.keys(nextIndex), "n9"])
+
     oneOf(random, [
-      [12, () => this.#read(random)],
-      [this.#rounds.length > 0 ? 20 * leads : 1, give(`ConfirmResponse, from ${voter}, round ${round}`)],
-      [1, give(`ConfirmResponse, from ${voter}, term ${term - 1}, round ${round}`)],
-      [10 * leads, give(`success ${has}, from ${random.pick([...Object.keys(nextIndex), "n9"])}`)],
-      [3, give("heartbeatTimeout")],
-      [2 * leads, give("propose")],
-      [2 * leads, () => walk.handle({ type: "changeMembership", voters: someVoters(walk, random) })],
-      [0.5 * leads, give(`transferLeadership to ${voter}`)],
-      [2, () => walk.timeOut()],
-      [15 * follows, () => walk.elect()],
-      [0.4, give(walk.heartbeatIn(term + 1))],
-      [0.4, give(`RequestVote, term ${term + 1}, lastLog 1/${term}, leadershipTransfer`)],
-      [0.4, give(confirm(term + 1))],
-      [1, give(confirm(term - 1))],
-      [walk.hasLed ? 0 : 3, give(confirm(term))],
+      { weight: 12, move: () => this.#sendRead(random) },
+      {
+        weight: this.#rounds.length > 0 ? confirmationWeight : 1,
+        move: deliver(`ConfirmResponse, from ${voter}, round ${round}`),
+      },
+      { weight: 1, move: deliver(`ConfirmResponse, from ${voter}, term ${term - 1}, round ${round}`) },
+      { weight: isLeader ? 10 : 0, move: deliver(`success ${matchIndex}, from ${follower}`) },
+      { weight: 3, move: deliver("heartbeatTimeout") },
+      { weight: isLeader ? 2 : 0, move: deliver("propose") },
+      {
+        weight: isLeader ? 2 : 0,
+        move: () => walk.handle({ type: "changeMembership", voters: someVoters(walk, random) }),
+      },
+      { weight: isLeader ? 0.5 : 0, move: deliver(`transferLeadership to ${voter}`) },
+      { weight: 2, move: () => walk.timeOut() },
+      { weight: isLeader ? 0 : 15, move: () => walk.elect() },
+      { weight: 0.4, move: deliver(walk.heartbeatIn(term + 1)) },
+      { weight: 0.4, move: deliver(`RequestVote, term ${term + 1}, lastLog 1/${term}, leadershipTransfer`) },
+      { weight: 0.4, move: deliver(confirm(term + 1)) },
+      { weight: 1, move: deliver(confirm(term - 1)) },
+      { weight: walk.hasLed ? 0 : 3, move: deliver(confirm(term)) },
     ])
     this.requireRound()
   }
@@ -73,6 +83,7 @@ export class ReadsModel {
   requireRound(): void {
     const walk = this.#walk
     if (!this.#needsRound()) return
+
     walk.handle({ type: "heartbeatTimeout" })
     const why = "a read has no lease, and every round so far has had its majority (rules 31, 32 and 35)"
     walk.require(!this.#needsRound(), `a new round: ${why}`)
@@ -82,16 +93,19 @@ export class ReadsModel {
     return this.#round === null && this.#waiting.some(({ needs }) => needs === "the next round")
   }
 
-  /** A read's number only differs from those of the waiting reads. Its time is often close to the end of the lease. */
-  #read(random: Random): void {
+  /** Sends a read. Its number is unique only among the waiting reads. Its time is often near the end of the lease. */
+  #sendRead(random: Random): void {
     let read = random.pick([0, 0, 9, 10, 2 ** 40])
-    while (this.#waiting.some((each) => each.read === read)) read++
+    while (this.#waiting.some((waiting) => waiting.read === read)) read++
+
     const times = [0, 0.5, 20, 20, 50].map((later) => this.#now + later)
     const now = random.chance(0.01) ? 2 ** 41 : random.pick([...times, this.#leaseEnd - 0.25, this.#leaseEnd])
     this.#now = Math.max(this.#now, now)
-    // If the read waited in this case, the reason would be unknown.
+
+    // If such a read waited, the model could not tell whether it waits for a round or for a commit.
     const isUnclear = this.#isLeased(this.#now) && this.#isLeaseOptional() && !hasOwnCommit(this.#walk.node)
-    this.#walk.handle({ type: "read", read, ...(!isUnclear && random.chance(0.85) && { now: this.#now }) })
+    const hasTime = !isUnclear && random.chance(0.85)
+    this.#walk.handle(hasTime ? { type: "read", read, now: this.#now } : { type: "read", read })
   }
 
   #isLeased(now: number | undefined): boolean {
@@ -99,31 +113,38 @@ export class ReadsModel {
   }
 
   #isLeaseOptional(): boolean {
-    return this.#mayHaveEnded || this.#transfer === "requested"
+    return this.#leaseMayHaveEnded || this.#transfer === "requested"
   }
 
-  observe(taken: Taken): void {
-    const { before, event, after, effects } = taken
-    if (event.type === "Confirm") this.#requireReply(taken, event)
+  observe(step: Taken): void {
+    const { before, event, after, effects } = step
+    if (event.type === "Confirm") this.#requireReply(step, event)
     if (event.type === "read") {
       const isServed = effects.some((effect) => effect.type === "readable" && effect.read === event.read)
       const isLeased = this.#isLeased(event.now) && (isServed || !this.#isLeaseOptional()) && !isAlone(before)
       this.#waiting.push({ ...event, needs: isLeased ? "no round" : "the next round" })
     }
+
     if (event.type === "ConfirmResponse" && event.term === before.currentTerm && event.round === this.#round?.number) {
       this.#round.confirmedBy.add(event.from)
     }
     if (this.#round && isMajority(after, this.#round.confirmedBy)) this.#endRound()
+
     if (after.role === "leader") {
-      this.#followRounds(taken)
+      this.#followRounds(step)
     } else if (before.role !== "leader") {
       this.#walk.require(sentOf(effects, "Confirm").length === 0, "no Confirm: only a leader sends them (rule 31)")
     }
-    if (before.voters !== after.voters || before.oldVoters !== after.oldVoters) this.#mayHaveEnded = true
+
+    if (before.voters !== after.voters || before.oldVoters !== after.oldVoters) this.#leaseMayHaveEnded = true
     if (event.type === "transferLeadership" && this.#transfer === "none") this.#transfer = "requested"
     if (sentOf(effects, "TimeoutNow").length > 0) this.#transfer = "told"
-    this.#requireResults(taken)
-    if (after.role === "leader") return
+
+    this.#requireResults(step)
+    if (after.role !== "leader") this.#forgetLeadership()
+  }
+
+  #forgetLeadership(): void {
     this.#round = null
     this.#rounds = []
     this.#leaseEnd = 0
@@ -141,59 +162,66 @@ export class ReadsModel {
       this.#round = { number: next.round, confirmedBy: new Set(["n1"]) }
       this.#rounds.push(next.round)
     }
+
     const round = this.#round
     if (round && (next || event.type === "heartbeatTimeout")) {
-      const isAsked = (id: ServerId) => confirms.some((each) => each.to === id && each.round === round.number)
+      const isAsked = (id: ServerId) => confirms.some((confirm) => confirm.to === id && confirm.round === round.number)
       const missing = peersOf(after).filter((id) => !round.confirmedBy.has(id) && !isAsked(id))
       walk.require(missing.length === 0, `Confirm for round ${round.number} to ${missing.join(", ")} (rules 31 and 33)`)
     }
     if (round && isMajority(after, round.confirmedBy)) this.#endRound()
-    // The only voter needs no messages for a round. So it does not show which reads had a round, and which a lease.
+
+    // A sole voter needs no messages for a round, so its effects do not show whether a read had a round or a lease.
     const hasActed = event.type === "heartbeatTimeout" || effects.some(({ type }) => type === "readable")
     if (!hasActed || !this.#needsRound() || !isAlone(after)) return
+
     this.#startRound()
     this.#endRound()
-    this.#mayHaveEnded = true
+    this.#leaseMayHaveEnded = true
   }
 
   #startRound(): void {
-    for (const each of this.#waiting) if (each.needs === "the next round") each.needs = "this round"
+    for (const waiting of this.#waiting) if (waiting.needs === "the next round") waiting.needs = "this round"
   }
 
   #endRound(): void {
     const confirmed = this.#waiting.filter(({ needs }) => needs === "this round")
-    for (const each of confirmed) each.needs = "no round"
+    for (const waiting of confirmed) waiting.needs = "no round"
     this.#round = null
+
     const began = confirmed[0]?.now
-    this.#mayHaveEnded = began === undefined
+    this.#leaseMayHaveEnded = began === undefined
     if (began !== undefined && this.#lease !== null) this.#leaseEnd = began + this.#lease
   }
 
   #requireResults({ event, after, effects }: Taken): void {
     const walk = this.#walk
-    const whyNot = ({ needs }: Waiting): string | null =>
-      needs !== "no round"
-        ? `it has no lease, and needs a majority for ${needs} (rules 31 and 35)`
-        : hasOwnCommit(after)
-          ? null
-          : "no entry from this term is committed (rule 30)"
+    const reasonToWait = ({ needs }: WaitingRead): string | null => {
+      if (needs !== "no round") return `it has no lease, and needs a majority for ${needs} (rules 31 and 35)`
+      return hasOwnCommit(after) ? null : "no entry from this term is committed (rule 30)"
+    }
+
     for (const effect of effects) {
       if (effect.type !== "readable" && effect.type !== "notReadable") continue
-      const read = this.#waiting.find((each) => each.read === effect.read)
+
+      const read = this.#waiting.find((waiting) => waiting.read === effect.read)
       if (!read) return walk.require(false, `no result for read ${effect.read}, which is not waiting (rule 34)`)
-      this.#waiting = this.#waiting.filter((each) => each !== read)
+      this.#waiting = this.#waiting.filter((waiting) => waiting !== read)
+
       if (effect.type === "readable") {
-        walk.require(whyNot(read) === null, `read ${read.read} is not served: ${whyNot(read)}`)
+        walk.require(reasonToWait(read) === null, `read ${read.read} is not served: ${reasonToWait(read)}`)
         continue
       }
+
       walk.require(after.role !== "leader", `no notReadable for read ${read.read}: n1 is the leader (rule 29)`)
       const isNamed = effect.leader === after.leader || (effect.leader === null && event.type !== "read")
       walk.require(isNamed, `notReadable with the known leader, ${after.leader} (rule 29)`)
     }
+
     for (const read of this.#waiting) {
       walk.require(after.role === "leader", `notReadable for read ${read.read}: n1 is not the leader (rule 29)`)
       const why = "a round or a lease has confirmed it, and an entry from this term is committed (rules 30, 31 and 35)"
-      walk.require(whyNot(read) !== null, `read ${read.read} is served: ${why}`)
+      walk.require(reasonToWait(read) !== null, `read ${read.read} is served: ${why}`)
     }
   }
 
@@ -204,9 +232,11 @@ export class ReadsModel {
       const isSame = !isReset && after.leader === before.leader && after.role === before.role
       return walk.require(isSame, "a Confirm from an older term changes nothing (rule 31)")
     }
+
     const replies = sentOf(effects, "ConfirmResponse")
-    const isRight = replies.every((each) => each.to === from && each.round === round && each.term === term)
+    const isRight = replies.every((reply) => reply.to === from && reply.round === round && reply.term === term)
     walk.require(replies.length > 0 && isRight, `ConfirmResponse to ${from}, in term ${term}, round ${round} (rule 31)`)
+
     const follows = after.role === "follower" && after.leader === from && isReset
     walk.require(follows, `n1 follows ${from} and restarts its election timer (rule 31)`)
   }

@@ -1,3 +1,5 @@
+// The notation of the rows is explained in `../rows/rows.ts`.
+// The notation of `schedules` is explained in `../clusters/schedule.ts`.
 import fc from "fast-check"
 import { check, forAll, group } from "#suite"
 import { logs } from "../../raft/two-logs.ts"
@@ -134,17 +136,22 @@ group("11f", "Pre-vote", () => {
   `)
 
   check("11f.21", [39], "for any two logs, the reply to a PreVote follows section 5.4.1", () => {
-    const lastOf = (terms: readonly number[]) => `${terms.length}/${terms.at(-1) ?? 0}`
+    const formatLastEntry = (terms: readonly number[]) => `${terms.length}/${terms.at(-1) ?? 0}`
     forAll(
       fc.tuple(logs, logs),
-      ([mine, theirs]) => {
-        const ours = mine.at(-1) ?? 0
-        const their = theirs.at(-1) ?? 0
-        const isUpToDate = their > ours || (their === ours && theirs.length >= mine.length)
-        const server = `currentTerm 99, log ${mine.join(" ")}, voters n1 n2 n3, undisturbed`
-        rowWith(["prevote"])(`${server} | PreVote, lastLog ${lastOf(theirs)} | would ${isUpToDate ? "vote" : "refuse"}`)
+      ([voterLog, candidateLog]) => {
+        const voterTerm = voterLog.at(-1) ?? 0
+        const candidateTerm = candidateLog.at(-1) ?? 0
+        const isUpToDate =
+          candidateTerm > voterTerm || (candidateTerm === voterTerm && candidateLog.length >= voterLog.length)
+
+        const server = `currentTerm 99, log ${voterLog.join(" ")}, voters n1 n2 n3, undisturbed`
+        rowWith(["prevote"])(
+          `${server} | PreVote, lastLog ${formatLastEntry(candidateLog)} | would ${isUpToDate ? "vote" : "refuse"}`,
+        )
       },
-      ([mine, theirs]) => `a server with log terms ${String(mine)} receives a PreVote from one with ${String(theirs)}`,
+      ([voterLog, candidateLog]) =>
+        `a server with log terms ${String(voterLog)} receives a PreVote from one with ${String(candidateLog)}`,
       60,
     )
   })

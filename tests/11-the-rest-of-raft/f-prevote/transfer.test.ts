@@ -1,3 +1,5 @@
+// The notation of the rows is explained in `../rows/rows.ts`.
+// The notation of `schedules` is explained in `../clusters/schedule.ts`.
 import { check, group } from "#suite"
 import { rowsWith, rowWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"

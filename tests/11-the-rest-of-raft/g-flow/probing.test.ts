@@ -1,3 +1,4 @@
+// The notation of the rows is explained in `../rows/rows.ts`.
 import { group } from "#suite"
 import { rowsWith } from "../rows/rows.ts"
 

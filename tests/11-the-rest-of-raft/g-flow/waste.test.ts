@@ -11,17 +11,20 @@ import { fatesOfReplies, sizeOf, SlowLinks } from "../clusters/slow-links.ts"
 const commands = (count: number, length = 20_000): readonly string[] => Array<string>(count).fill("x".repeat(length))
 
 /**
- * Tries a situation with and without chapter 2, on a slow link and on a fast one. `prepare` leaves n3 or a new server
- * behind.
+ * Checks the time and cost of catching up, with and without chapter 2, on a slow link and on a fast one. `prepare`
+ * returns a cluster in which the server `id` is behind.
  */
-function measure(
+function checkCatchUp(
   story: string,
   prepare: (chapters: readonly Chapter[]) => SlowLinks,
-  { leader = "n1", id = "n3", copies = (): readonly number[] => [0] }: Measured = {},
+  { leader = "n1", id = "n3", copies = (): readonly number[] => [0] }: CatchUpOptions = {},
 ): void {
   for (const chapters of [["flow"], ["flow", "backtracking"]] as const) {
     for (const speed of [500_000, 20_000_000]) {
-      const cluster = Object.assign(prepare(chapters), { speed, copies })
+      const cluster = prepare(chapters)
+      cluster.speed = speed
+      cluster.copies = copies
+
       const lacking = () =>
         cluster.node(leader).log.entries.filter(({ term }, i) => termIn(cluster.node(id).log, i + 1) !== term)
       const scenario = `with the chapters ${chapters.join(" and ")}: ${story}`
@@ -30,21 +33,22 @@ function measure(
   }
 }
 
-interface Measured {
+interface CatchUpOptions {
   readonly leader?: ServerId
   readonly id?: ServerId
   readonly copies?: SlowLinks["copies"]
 }
 
-/** All three have 2 MB, so that going back too far shows. */
-function begun(chapters: readonly Chapter[]): SlowLinks {
+/** A cluster whose three servers share 2 MB of entries, so that a leader that goes back too far sends much more. */
+function withSharedLog(chapters: readonly Chapter[]): SlowLinks {
   const cluster = new SlowLinks(chapters)
   cluster.write("n1", commands(20, 100_000))
   return cluster
 }
 
-function absent(chapters: readonly Chapter[], missed = commands(60)): SlowLinks {
-  const cluster = begun(chapters)
+/** A cluster in which n3 has missed some commands, and messages for it have queued up. */
+function withAbsentN3(chapters: readonly Chapter[], missed = commands(60)): SlowLinks {
+  const cluster = withSharedLog(chapters)
   cluster.write("n1", missed, ["n3"])
   cluster.hold("n3")
   cluster.run(5_000)
@@ -56,24 +60,24 @@ const rules = [47, 48, 49, 72, 73, 74]
 
 group("11g", "Waste", { timeFactor: 5 }, () => {
   check("11g.47", rules, "a follower that returns is not flooded", () => {
-    measure(absence, absent)
+    checkCatchUp(absence, withAbsentN3)
   })
 
   check("11g.52", rules, "a new leader sends a follower little more than it lacks", () => {
     const prepare = (chapters: readonly Chapter[]): SlowLinks => {
-      const cluster = absent(chapters)
+      const cluster = withAbsentN3(chapters)
       cluster.elect("n2")
       cluster.run(5_000)
       return cluster
     }
-    measure("n3 misses some entries; n2 is elected; the heartbeats of both leaders queue up for n3", prepare, {
+    checkCatchUp("n3 misses some entries; n2 is elected; the heartbeats of both leaders queue up for n3", prepare, {
       leader: "n2",
     })
   })
 
   check("11g.53", rules, "a long conflict is repaired with little more than the new entries", () => {
     const prepare = (chapters: readonly Chapter[]): SlowLinks => {
-      const cluster = begun(chapters)
+      const cluster = withSharedLog(chapters)
       cluster.write("n1", commands(200, 10), ["n1"])
       cluster.elect("n2")
       cluster.write("n2", commands(100, 10_000), ["n1"])
@@ -82,7 +86,7 @@ group("11g", "Waste", { timeFactor: 5 }, () => {
       cluster.run(2_000)
       return cluster
     }
-    measure("n1 is cut off with 200 entries that nobody else has; n2 leads, then n3; n1 returns", prepare, {
+    checkCatchUp("n1 is cut off with 200 entries that nobody else has; n2 leads, then n3; n1 returns", prepare, {
       leader: "n3",
       id: "n1",
     })
@@ -97,12 +101,12 @@ group("11g", "Waste", { timeFactor: 5 }, () => {
       cluster.run(2_000)
       return cluster
     }
-    measure("n4 is added, and starts two seconds later", prepare, { id: "n4" })
+    checkCatchUp("n4 is added, and starts two seconds later", prepare, { id: "n4" })
   })
 
   check("11g.55", rules, "replies that are duplicated or late waste little", () => {
     for (const [fate, copies] of Object.entries(fatesOfReplies())) {
-      measure(`${absence}; ${fate}`, (chapters) => absent(chapters, commands(12, 100_000)), { copies })
+      checkCatchUp(`${absence}; ${fate}`, (chapters) => withAbsentN3(chapters, commands(12, 100_000)), { copies })
     }
   })
 })

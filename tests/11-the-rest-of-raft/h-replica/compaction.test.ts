@@ -1,3 +1,4 @@
+// The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
 import { check, forSeeds, group, holds, same } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullInput, InstallSnapshot, Limits } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -9,23 +10,29 @@ import { alone, asks, Server } from "./replicas.ts"
 import { leader3 } from "./rows.ts"
 import { savedAs } from "../rows/starts.ts"
 
-const held = ({ node }: Server): number => node.lastApplied - node.log.base.index
+/** The number of applied entries that are still in a server's log. */
+const appliedInLog = ({ node }: Server): number => node.lastApplied - node.log.base.index
 
 const asJson = (value: unknown): Json => JSON.parse(JSON.stringify(value)) as Json
 
 /** Requests of all kinds, some of which do not fit into a store with `smallStore`. */
-function someRequests(random: Random, count: number): readonly string[] {
+function randomRequests(random: Random, count: number): readonly string[] {
   return Array.from({ length: count }, (_, i) => {
     const key = `k${random.below(4)}`
     const command = random.pick(["INCR n", "INCR n", `SET ${key} Zoë☃${"x".repeat(random.below(200))}`, `DEL ${key}`])
-    return i < 2 ? "open" : random.chance(0.5) ? command : `${1 + random.below(2)}.${i - random.below(2)} ${command}`
+    if (i < 2) return "open"
+    if (random.chance(0.5)) return command
+
+    const session = 1 + random.below(2)
+    const sequence = i - random.below(2)
+    return `${session}.${sequence} ${command}`
   })
 }
 
 const smallStore = (): Partial<Limits> => ({ maxState: JSON.stringify(alone().machine.store).length + 400 })
 
 /** Follows a server's batches, and compares each with rules 54 and 55. */
-class Watch {
+class CompactionChecker {
   readonly #story: string[]
   readonly #compactAt: number
   /** The machine after each entry, on a follower that never compacts. */
@@ -36,6 +43,7 @@ class Watch {
     this.#story = [`${who} with compactAt ${compactAt} and a small \`maxState\``]
     this.#compactAt = compactAt
     this.log = { ...logOf(), entries: commands.map((command) => ({ term: 1, command })) }
+
     const plain = new Server("n1", { limits: smallStore() })
     this.machines = [plain.machine, ...commands.map((_, i) => this.#commit(plain, i + 1))]
   }
@@ -51,25 +59,33 @@ class Watch {
 
   handle(server: Server, what: string, inputs: readonly FullInput<string>[]): void {
     const before = server.node.log.base.index
-    const wasDue = held(server) >= this.#compactAt
+    const wasDue = appliedInLog(server) >= this.#compactAt
     server.handle(...inputs)
+
     const { log, lastApplied, snapshot } = server.node
     this.note(`${what}: lastApplied is ${lastApplied}, and the log starts after ${log.base.index}`)
     const scenario = this.#story.join("\n")
     if (log.base.index === before) {
       return holds(!wasDue, scenario, "compaction, immediately or with the next inputs", "none")
     }
+
     this.#compare(snapshot.data, log.base.index, "the machine in the snapshot")
     this.#compare(JSON.stringify(server.machine), lastApplied, "the machine")
     if (inputs.some((input) => input.type === "InstallSnapshot" && input.done)) return
+
     holds(
-      held(server) >= this.#compactAt / 4,
+      appliedInLog(server) >= this.#compactAt / 4,
       scenario,
       "at least compactAt / 4 applied entries kept",
-      `${held(server)}`,
+      `${appliedInLog(server)}`,
     )
-    const had = lastApplied - before
-    holds(had >= this.#compactAt / 2, scenario, "no compaction before compactAt / 2 applied entries", `one at ${had}`)
+    const appliedBefore = lastApplied - before
+    holds(
+      appliedBefore >= this.#compactAt / 2,
+      scenario,
+      "no compaction before compactAt / 2 applied entries",
+      `one at ${appliedBefore}`,
+    )
   }
 
   #compare(json: string, index: number, what: string): void {
@@ -82,7 +98,7 @@ class Watch {
   rest(server: Server): void {
     for (let i = 0; i < 2; i++) this.handle(server, "heartbeatTimeout", [{ type: "heartbeatTimeout" }])
     const expected = "fewer than compactAt applied entries in the log"
-    holds(held(server) < this.#compactAt, this.#story.join("\n"), expected, `${held(server)}`)
+    holds(appliedInLog(server) < this.#compactAt, this.#story.join("\n"), expected, `${appliedInLog(server)}`)
   }
 }
 
@@ -91,17 +107,16 @@ group("11h", "Compaction", () => {
     forSeeds(1, 2, (seed) => {
       const random = new Random(seed)
       const compactAt = seed % 2 === 0 ? 8 : 21
-      const requests = someRequests(random, 6 * compactAt).map(requestOf)
-      const watch = new Watch("the only voter", compactAt, requests.map(asJson))
+      const requests = randomRequests(random, 6 * compactAt).map(requestOf)
+      const checker = new CompactionChecker("the only voter", compactAt, requests.map(asJson))
       const n1 = alone({ chapters: ["snapshots"], compactAt, limits: smallStore() })
-      for (let at = 0; at < requests.length;) {
-        const some = requests.slice(at, (at += random.pick([1, 1, 2, 3, compactAt - 1, compactAt, 3 * compactAt])))
-        watch.handle(
-          n1,
-          `${some.length} requests`,
-          some.map((request, i) => asks(String(i), request)),
-        )
-        if (random.chance(0.4)) watch.rest(n1)
+
+      const pending = [...requests]
+      while (pending.length > 0) {
+        const size = random.pick([1, 1, 2, 3, compactAt - 1, compactAt, 3 * compactAt])
+        const batch = pending.splice(0, size).map((request, i) => asks(String(i), request))
+        checker.handle(n1, `${batch.length} requests`, batch)
+        if (random.chance(0.4)) checker.rest(n1)
       }
     })
   })
@@ -114,39 +129,48 @@ group("11h", "Compaction", () => {
 function runFollower(random: Random, compactAt: number): void {
   // With the smaller `compactAt`, n1 has yet to be added.
   const configuration = { voters: compactAt < 10 ? ["n2", "n3"] : [...servers(3)], oldVoters: [] }
-  const commands = someRequests(random, 110).map((text, i) =>
+  const commands = randomRequests(random, 110).map((text, i) =>
     i % 7 === 6 ? random.pick([null, { type: "configuration", ...configuration }]) : asJson(requestOf(text)),
   )
-  const watch = new Watch("a follower", compactAt, commands)
+  const checker = new CompactionChecker("a follower", compactAt, commands)
   const options = { chapters: ["snapshots" as const], voters: configuration.voters, compactAt, limits: smallStore() }
+
   const snapshotUpTo = (lastIncludedIndex: number): InstallSnapshot => {
     const place = { lastIncludedIndex, lastIncludedTerm: 1, configuration, offset: 0, done: true }
-    const data = JSON.stringify(watch.machines[lastIncludedIndex])
+    const data = JSON.stringify(checker.machines[lastIncludedIndex])
     return { type: "InstallSnapshot", from: "n2", to: "n1", term: 1, data, ...place }
   }
+
   let n1 = new Server("n1", options)
-  for (let round = 1, commitIndex = 0; commitIndex < commands.length; round++) {
+  let commitIndex = 0
+  for (let round = 1; commitIndex < commands.length; round++) {
     const inputs: FullInput<string>[] = []
     let end = endOf(n1.node.log)
     if (round % 6 === 3) {
       // The rest never comes, so n1 holds this part while it applies entries and compacts its log.
       const whole = snapshotUpTo(commitIndex + 1)
       const part = { ...whole, data: whole.data.slice(0, 10), done: false }
-      watch.handle(n1, `only the first part of a snapshot up to ${part.lastIncludedIndex}`, [part])
+      checker.handle(n1, `only the first part of a snapshot up to ${part.lastIncludedIndex}`, [part])
     }
     if (round % 6 === 0 && end + 3 < commands.length) {
-      commitIndex = end += 3
+      end += 3
+      commitIndex = end
       inputs.push(snapshotUpTo(end))
     }
+
     const what = inputs.length > 0 ? `a snapshot up to ${end}, and ` : ""
-    commitIndex = Math.min(commands.length, commitIndex + random.pick([0, 1, 1, 2, 3, compactAt, 2 * compactAt + 1]))
-    const count = Math.max(0, commitIndex + random.pick([0, 0, 1, compactAt]) - end)
-    inputs.push(appendEntries(leader("n2", { log: watch.log, commitIndex }), "n1", end, count))
-    watch.handle(n1, `${what}entries, committed up to ${commitIndex}`, inputs)
-    if (random.chance(0.3)) watch.rest(n1)
-    if (round % 8 !== 0) continue
-    n1 = new Server("n1", { ...options, saved: n1.saved })
-    watch.note("it restarts")
+    const newlyCommitted = random.pick([0, 1, 1, 2, 3, compactAt, 2 * compactAt + 1])
+    commitIndex = Math.min(commands.length, commitIndex + newlyCommitted)
+    const uncommitted = random.pick([0, 0, 1, compactAt])
+    const count = Math.max(0, commitIndex + uncommitted - end)
+    inputs.push(appendEntries(leader("n2", { log: checker.log, commitIndex }), "n1", end, count))
+    checker.handle(n1, `${what}entries, committed up to ${commitIndex}`, inputs)
+
+    if (random.chance(0.3)) checker.rest(n1)
+    if (round % 8 === 0) {
+      n1 = new Server("n1", { ...options, saved: n1.saved })
+      checker.note("it restarts")
+    }
   }
 }
 
@@ -168,41 +192,50 @@ class Leader {
   constructor(length = maxPart + 1, place: keyof typeof places = "a voter", more: readonly Chapter[] = []) {
     const donor = alone()
     donor.take(["a: SET long x"])
-    donor.take([`a: SET long ${"x".repeat(length + 1 - JSON.stringify(donor.machine).length)}`])
+    const padding = "x".repeat(length - JSON.stringify(donor.machine).length)
+    donor.take([`a: SET long x${padding}`])
     const saved = savedAs({ currentTerm: 1, log: compacted(10, 1), ...places[place] })
     const snapshot = { ...saved.snapshot, data: JSON.stringify(donor.machine) }
+
     // Without chapter 4, a joint configuration stays.
     const chapters: readonly Chapter[] = place === "being added" ? ["snapshots", "membership"] : ["snapshots"]
     this.#n1 = leader3({ chapters: [...chapters, ...more], compactAt: 8, saved: { ...saved, snapshot } })
     this.#story = [
       `compactAt 8; n1 leads; its snapshot ends at 10 and has ${snapshot.data.length} characters; n3 is ${place}`,
     ]
-    if (place === "being added") this.gets(1, "success all").gets(1, "changeMembership n1 n2 n3")
+    if (place === "being added") this.receives("success all").receives("changeMembership n1 n2 n3")
   }
 
-  /** Gives n1 a batch of inputs, `count` times. */
-  gets(count: number, ...inputs: readonly string[]): this {
+  /** Gives n1 a batch of inputs. */
+  receives(...inputs: readonly string[]): this {
+    return this.receivesTimes(1, ...inputs)
+  }
+
+  receivesTimes(count: number, ...inputs: readonly string[]): this {
     for (let i = 0; i < count; i++) this.#n1.take(inputs)
     this.#story.push(`${count}x ${inputs.join(" and ")}`)
     return this
   }
 
+  /** n1 receives, commits and applies `count` requests. */
   applies(count: number): this {
-    return this.gets(count, "a: INCR n", "success all, from n2")
+    return this.receivesTimes(count, "a: INCR n", "success all, from n2")
   }
 
   /** n3 refuses entries, and then acknowledges the beginning of the snapshot. */
   n3NeedsSnapshot(): this {
-    return this.gets(2, "success false, from n3").gets(1, "received 10, from n3")
+    return this.receivesTimes(2, "success false, from n3").receives("received 10, from n3")
   }
 
   /** n3 acknowledges all applied entries but the last `count`. */
   n3Lacks(count: number): this {
-    return this.gets(1, `success ${this.#n1.node.lastApplied - count}, from n3`)
+    return this.receives(`success ${this.#n1.node.lastApplied - count}, from n3`)
   }
 
   keepsWhatN3Lacks(): this {
-    const { log, matchIndex } = this.gets(1, "heartbeatTimeout").#n1.node
+    this.receives("heartbeatTimeout")
+
+    const { log, matchIndex } = this.#n1.node
     const match = matchIndex["n3"] ?? 0
     const expected = `n1 keeps the entries after ${match}`
     const got = `its log starts after ${log.base.index}`
@@ -216,7 +249,7 @@ class Leader {
   }
 
   hasCompacted(expected: boolean): this {
-    this.gets(1, "heartbeatTimeout")
+    this.receives("heartbeatTimeout")
     same(this.#n1.node.log.base.index > 10, expected, `${this.#story.join("\n")}\nwhether n1 has compacted its log`)
     return this
   }
@@ -224,43 +257,53 @@ class Leader {
 
 group("11h", "Followers that are behind", () => {
   check("11h.50", [69], "compaction waits until the follower has been silent for 40 heartbeats", () => {
-    const n1 = new Leader().n3NeedsSnapshot().gets(50, "heartbeatTimeout").gets(1, "received 20, from n3").applies(12)
-    n1.gets(5, "minimumElectionTimeout", "electionTimeout").gets(1, "o: RAFT transfer n2")
-    n1.gets(37, "heartbeatTimeout").hasCompacted(false).gets(4, "heartbeatTimeout").hasCompacted(true)
+    const n1 = new Leader()
+      .n3NeedsSnapshot()
+      .receivesTimes(50, "heartbeatTimeout")
+      .receives("received 20, from n3")
+      .applies(12)
+    n1.receivesTimes(5, "minimumElectionTimeout", "electionTimeout").receives("o: RAFT transfer n2")
+    n1.receivesTimes(37, "heartbeatTimeout").hasCompacted(false).receivesTimes(4, "heartbeatTimeout").hasCompacted(true)
   })
 
   check("11h.51", [69], "compaction waits until the log holds ten times `compactAt` applied entries", () => {
-    const n1 = new Leader().n3NeedsSnapshot().applies(78).gets(3, "a: INCR n")
+    const n1 = new Leader().n3NeedsSnapshot().applies(78).receivesTimes(3, "a: INCR n")
     n1.hasCompacted(false).applies(1).hasCompacted(true)
   })
 
   check("11h.52", [69], "compaction also waits for a follower that is catching up from the log, until it has", () => {
-    const n1 = new Leader().gets(1, "success 10, from n3").gets(1, "a: DEL long").applies(12).hasCompacted(false)
+    const n1 = new Leader().receives("success 10, from n3").receives("a: DEL long").applies(12).hasCompacted(false)
     n1.n3Lacks(2).hasCompacted(true)
-    const slow = new Leader().gets(1, "success 10, from n3").applies(12)
+
+    const slow = new Leader().receives("success 10, from n3").applies(12)
     for (let count = 8; count > 1; count--) slow.n3Lacks(count).keepsWhatN3Lacks()
   })
 
   check("11h.78", [54, 68, 69], "a server that is joining or leaving is a follower like any other", () => {
     for (const place of ["only in `voters`", "only in `oldVoters`, like n1", "being added"] as const) {
-      const n1 = new Leader(maxPart + 1, place, ["flow"]).gets(1, "success 10, from n3")
-      n1.gets(1, ...Array.from({ length: 12 }, () => "a: INCR n"))
+      const n1 = new Leader(maxPart + 1, place, ["flow"]).receives("success 10, from n3")
+      n1.receives(...Array.from({ length: 12 }, () => "a: INCR n"))
         .applies(1)
         .hasCompacted(false)
       n1.n3NeedsSnapshot().hasForgottenN3().hasCompacted(false).n3Lacks(2).hasCompacted(true)
-      n1.gets(1, "a: INCR n", "success all, from n3").gets(1, "success false, from n3").hasForgottenN3()
+      n1.receives("a: INCR n", "success all, from n3").receives("success false, from n3").hasForgottenN3()
     }
   })
 
   check("11h.53", [54, 69], "compaction waits for nothing else", () => {
     new Leader(maxPart).n3NeedsSnapshot().applies(12).hasCompacted(true)
-    const busy = new Leader(maxPart / 2, "a voter", ["reads", "transfer"]).gets(1, "r: GET n", "o: RAFT transfer n3")
+
+    const busy = new Leader(maxPart / 2, "a voter", ["reads", "transfer"]).receives("r: GET n", "o: RAFT transfer n3")
     busy.applies(12).hasCompacted(true)
-    const leaving = new Leader(maxPart / 2, "a voter", ["transfer"]).gets(12, "a: INCR n")
-    leaving.gets(1, "transferLeadership to n3", "success all").hasCompacted(true)
+
+    const leaving = new Leader(maxPart / 2, "a voter", ["transfer"]).receivesTimes(12, "a: INCR n")
+    leaving.receives("transferLeadership to n3", "success all").hasCompacted(true)
+
     new Leader().applies(12).hasCompacted(true)
-    const dropped = new Leader(maxPart + 1, "being added").n3NeedsSnapshot().gets(1, "changeMembership n1 n2")
-    dropped.gets(1, "received 20, from n3").applies(12).hasCompacted(true)
-    new Leader().n3NeedsSnapshot().applies(12).gets(1, "success false, term 9").hasCompacted(true)
+
+    const dropped = new Leader(maxPart + 1, "being added").n3NeedsSnapshot().receives("changeMembership n1 n2")
+    dropped.receives("received 20, from n3").applies(12).hasCompacted(true)
+
+    new Leader().n3NeedsSnapshot().applies(12).receives("success false, term 9").hasCompacted(true)
   })
 })

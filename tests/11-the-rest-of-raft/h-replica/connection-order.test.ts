@@ -1,3 +1,4 @@
+// The notation of the rows and inputs is explained in `./rows.ts`.
 import { check, forSeeds, group, holds, same, show } from "#suite"
 import { Random } from "../../../workshop/lib/random.ts"
 import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
@@ -34,13 +35,26 @@ group("11h", "The order on a connection", () => {
   check("11h.34", [61], "a read under a lease does not see an older state than the read before it", () => {
     const n1 = leader3({ step: stepWith(["reads"], 100) })
     n1.take(["n2 follows"])
+
     // x starts a round that grants a lease. a, b and y arrive before that, and c afterwards.
-    const inputs = ["x: GET n (at 1000)", "heartbeatTimeout", "a: GET n (at 1001) (on 1)", "b: GET n (at 1002) (on 1)"]
-    inputs.push("y: GET n (at 1003) (on 3)", "ConfirmResponse", "c: GET n (at 1004) (on 1)")
-    inputs.push("w: INCR n (on 2)", "success all", "n2 follows", "n2 follows")
+    const inputs = [
+      "x: GET n (at 1000)",
+      "heartbeatTimeout",
+      "a: GET n (at 1001) (on 1)",
+      "b: GET n (at 1002) (on 1)",
+      "y: GET n (at 1003) (on 3)",
+      "ConfirmResponse",
+      "c: GET n (at 1004) (on 1)",
+      "w: INCR n (on 2)",
+      "success all",
+      "n2 follows",
+      "n2 follows",
+    ]
     for (const input of inputs) n1.take([input])
+
     const got = n1.answers.filter((answer) => /^[abc] /.test(answer)).toSorted()
-    const isInOrder = got.length === 3 && !/"1".*null/.test(got.join())
+    const seesOlderStateLater = /"1".*null/.test(got.join())
+    const isInOrder = got.length === 3 && !seesOlderStateLater
     holds(isInOrder, inputs.join("\n"), "replies for a, b and c; if one sees the INCR, so do the later ones", show(got))
   })
 
@@ -53,15 +67,17 @@ group("11h", "The order on a connection", () => {
 
 const long = "x".repeat(300)
 
+const emptyStoreLength = (): number => JSON.stringify(alone().machine.store).length
+
 group("11h", "Limits", () => {
   /** A single server whose store has room for one long value, but not for two. */
-  const small = () =>
-    alone({ chapters: ["reads"], limits: { maxState: JSON.stringify(alone().machine.store).length + 500 } })
+  const small = () => alone({ chapters: ["reads"], limits: { maxState: emptyStoreLength() + 500 } })
 
   check("11h.36", [66], "a write that does not fit is refused, and fits as soon as keys are deleted", () => {
     const n1 = small()
     n1.take([`a: SET one ${long}`, `b: SET two ${long}`, "c: EXISTS one two", "heartbeatTimeout"])
     same(n1.answers, ["a OK", "b ERR", "c 1"], "there is room for one long value; SET one, SET two, EXISTS one two")
+
     n1.take([`d: SET one ${long.toUpperCase()}`, "e: DEL one", `f: SET two ${long}`])
     same(n1.answers.slice(3), ["d OK", "e 1", "f OK"], "then, together: SET one again, DEL one, SET two")
     same(
@@ -76,6 +92,7 @@ group("11h", "Limits", () => {
     n1.take(["a: open", "b: open", `c: 1.1 SET one ${long}`, `d: 2.1 SET two ${long}`, `e: 1.1 SET one ${long}`])
     const scenario = "there is room for one long value; session 1 sets one, session 2 sets two"
     same(n1.answers.slice(2), ["c OK", "d ERR", "e OK"], `${scenario}, and session 1 repeats its command`)
+
     n1.take(["f: 1.2 DEL one", `g: 2.1 SET two ${long}`, "h: EXISTS two", "heartbeatTimeout"])
     same(
       n1.answers.slice(5),
@@ -87,6 +104,7 @@ group("11h", "Limits", () => {
   check("11h.38", [66], "a store that is too large already can still shrink", () => {
     const donor = alone({ chapters: ["snapshots"], compactAt: 4 })
     for (let i = 0; i < 12; i++) donor.take([`a: SET k${i} ${long}`])
+
     const { saved } = donor
     const n1 = alone({ chapters: ["snapshots"], saved, limits: { maxState: 10 } })
     n1.take(["a: DEL k0", "b: SET k1 x", "c: SET k1 y", "d: INCR n"])
@@ -100,9 +118,11 @@ group("11h", "Limits", () => {
       const roomy = alone()
       roomy.take([...earlier, `a: ${line}`])
       const size = JSON.stringify(roomy.machine.store).length
+
       for (const maxState of [size, size - 1]) {
         const n1 = alone({ limits: { maxState } })
         n1.take([...earlier, `a: ${line}`])
+
         const scenario = `maxState ${maxState}; ${line.slice(0, 20)} would make the store ${size} characters long`
         same(n1.answers.at(-1), maxState === size ? roomy.answers.at(-1) : "a ERR", `${scenario}: the reply`)
         const [got, expected] = [n1, roomy].map(({ machine }) => ({ ...machine.sessions["1"], reply: null }))
@@ -112,14 +132,16 @@ group("11h", "Limits", () => {
   })
 
   check("11h.74", [66], "the limits apply when an entry is applied, on the leader and on followers alike", () => {
-    const limits = { maxState: JSON.stringify(alone().machine.store).length + 500, maxKeys: 1 }
+    const limits = { maxState: emptyStoreLength() + 500, maxKeys: 1 }
     const lines = [`SET one ${long}`, `SET two ${long}`, "DEL one", `SET two ${long}`, "SET k v", "open", "1.1 KEYS *"]
     const n1 = leader3({ limits })
     const follower = new Server("n1", { limits })
+
     for (const line of lines) n1.take([`a: ${line}`])
     n1.take(["success all"])
     const scenario = `room for one long value, maxKeys 1; committed together: ${lines.join("; ").replaceAll(long, "…")}`
     same(n1.answers, ["a OK", "a ERR", "a 1", "a OK", "a OK", 'a "1"', "a ERR"], `${scenario}\nthe replies`)
+
     follower.take([`n2 leads 1: ${lines.join("; ")} (commit 7)`])
     same(follower.machine, n1.machine, `${scenario}\na follower's machine, compared with the leader's`)
     same(n1.machine.applied, lines.length, `${scenario}\n\`applied\``)
@@ -127,30 +149,31 @@ group("11h", "Limits", () => {
 
   check("11h.39", [66], "KEYS is refused while the store has too many keys", () => {
     const n1 = alone({ chapters: ["reads"], limits: { maxKeys: 1 } })
-    for (const input of [
-      "o: open",
-      "a: SET j v",
-      "b: KEYS *",
-      "c: SET k v",
-      "d: keys j",
-      "e: 1.1 KEYS *",
-      "f: DEL j",
-    ]) {
-      n1.take([input, "heartbeatTimeout"])
-    }
+    const inputs = ["o: open", "a: SET j v", "b: KEYS *", "c: SET k v", "d: keys j", "e: 1.1 KEYS *", "f: DEL j"]
+    for (const input of inputs) n1.take([input, "heartbeatTimeout"])
     n1.take(["g: KEYS *", "heartbeatTimeout"])
+
     const scenario = "maxKeys 1; SET j v, KEYS *, SET k v, keys j, KEYS * in a session, DEL j, KEYS *"
     same(n1.answers.slice(1), ["a OK", "b [j]", "c OK", "d ERR", "e ERR", "f 1", "g [k]"], scenario)
   })
 
   check("11h.88", [66], "KEYS is refused if the keys and the pattern are both long", () => {
-    const maxState = JSON.stringify(alone().machine.store).length + 2_000
+    const maxState = emptyStoreLength() + 2_000
     const n1 = alone({ chapters: ["reads"], limits: { maxState } })
     const key = "k".repeat(1_000)
     const end = "b".repeat(Math.ceil(maxState / 1_000) + 1)
-    const inputs = ["o: open", `a: SET j ${key}`, `b: KEYS *${end}`, "c: DEL j", `d: SET ${key} v`]
-    inputs.push(`e: KEYS *${end}`, `f: 1.1 keys *${end}`, `g: KEYS ${end}*`)
+    const inputs = [
+      "o: open",
+      `a: SET j ${key}`,
+      `b: KEYS *${end}`,
+      "c: DEL j",
+      `d: SET ${key} v`,
+      `e: KEYS *${end}`,
+      `f: 1.1 keys *${end}`,
+      `g: KEYS ${end}*`,
+    ]
     for (const input of inputs) n1.take([input, "heartbeatTimeout"])
+
     const scenario = `maxState ${maxState}; … is 1,000 characters\n${inputs.join("\n").replaceAll(key, "…")}\nthe replies`
     // Which keys match is an optional rule of project 1.
     const answers = n1.answers.slice(1).map((answer) => answer.replace(/\[.*/, "a list"))

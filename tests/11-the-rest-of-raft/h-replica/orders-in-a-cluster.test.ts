@@ -1,3 +1,4 @@
+// The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
 import { check, group, holds, same, show } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { plain } from "../../10-the-system/project.ts"
@@ -10,7 +11,7 @@ import { Server, type ServerOptions } from "./replicas.ts"
  * `DiskCluster`, it needs no storage, checks rule 51 in every batch (see `Server`), and lets a server come back without
  * the log that it acknowledged.
  */
-class Cluster {
+class ReplicaCluster {
   readonly up = new Map<ServerId, Server>()
   readonly n1: Server
   readonly #options: ServerOptions
@@ -19,6 +20,7 @@ class Cluster {
   constructor(count: number, options: ServerOptions = {}) {
     this.#options = { chapters: project.chapters, voters: servers(count), ...options }
     for (const id of servers(count)) this.start(id).handle({ type: "minimumElectionTimeout" })
+
     this.n1 = this.start("n1")
     this.n1.handle({ type: "minimumElectionTimeout" }, { type: "electionTimeout" })
     this.beat(3)
@@ -45,7 +47,10 @@ class Cluster {
   beat(times: number): void {
     for (let i = 0; i < times; i++) {
       this.n1.handle({ type: "heartbeatTimeout" })
-      for (let round = 0; round < 200 && this.deliver(); round++);
+      for (let round = 0; round < 200; round++) {
+        const hadMessages = this.deliver()
+        if (!hadMessages) break
+      }
     }
   }
 
@@ -57,10 +62,12 @@ class Cluster {
     const { length } = server.replies
     server.ask("operator", plain(`RAFT ${line}`))
     this.beat(20)
+
     const replies = server.replies.slice(length).map(({ reply }) => reply)
     const [reply] = replies
     same(replies.length, 1, `RAFT ${line}, then 20 heartbeats: the number of replies`)
-    return reply?.type === "bulk" ? reply.value : reply?.type === "error" ? "ERR" : show(reply)
+    if (reply?.type === "bulk") return reply.value
+    return reply?.type === "error" ? "ERR" : show(reply)
   }
 
   refuses(line: string, scenario: string, server = this.n1): void {
@@ -82,20 +89,22 @@ class Cluster {
 
 group("11h", "An operator's orders", () => {
   check("11h.40", [67], "an order that can succeed is carried out", () => {
-    const cluster = new Cluster(3)
+    const cluster = new ReplicaCluster(3)
     cluster.up.delete("n2")
     cluster.accepts("members n1 n3", "n2 is down")
     same(cluster.n1.node.voters, ["n1", "n3"], "n2 is down; RAFT members n1 n3: the voters")
+
     cluster.start("n4", { voters: [] })
     cluster.start("n5", { voters: [] })
     cluster.accepts("members n1 n4 n5", "n1 and n3 are the voters, and n4 and n5 are new")
     same(cluster.n1.node.voters, ["n1", "n4", "n5"], "then RAFT members n1 n4 n5, two new servers: the voters")
+
     cluster.accepts("transfer n4", "n1, n4 and n5 are the voters")
     same(cluster.leaders, ["n4"], "then RAFT transfer n4: the leaders")
   })
 
   check("11h.41", [67], "an order that Raft would decline, or that names a stranger, is refused in its reply", () => {
-    const cluster = new Cluster(3)
+    const cluster = new ReplicaCluster(3)
     for (const line of ["transfer ghost", "transfer n1", "transfer n4", "members n1 n2 n2", "members n1 n2 n3 ghost"]) {
       cluster.refuses(line, "n1 leads n1, n2 and n3")
     }
@@ -104,11 +113,12 @@ group("11h", "An operator's orders", () => {
 
   check("11h.42", [67], "an order is refused if it needs a server that has just stopped responding", () => {
     for (const line of ["members n1 n2", "members n2 n3", "members n2", "transfer n2"]) {
-      const cluster = new Cluster(3)
+      const cluster = new ReplicaCluster(3)
       cluster.up.delete("n2")
       cluster.refuses(line, "n1 leads three servers, and n2 has just stopped")
     }
-    const five = new Cluster(5)
+
+    const five = new ReplicaCluster(5)
     five.up.delete("n4")
     five.up.delete("n5")
     five.refuses("members n1 n2 n4 n5", "n1 leads five servers, and n4 and n5 have just stopped")
@@ -116,29 +126,34 @@ group("11h", "An operator's orders", () => {
   })
 
   check("11h.43", [52, 67], "every order gets one reply, even if two wait or the operator gives up", () => {
-    const cluster = new Cluster(3)
+    const cluster = new ReplicaCluster(3)
     cluster.up.delete("n2")
     cluster.n1.take(["a: RAFT transfer n2", "b: RAFT transfer n2"])
     cluster.beat(30)
     same(cluster.n1.answers.toSorted(), ["a ERR", "b ERR"], "n2 is down; two operators send RAFT transfer n2")
+
     cluster.n1.take(["c: RAFT transfer n2", "c gives up"])
     cluster.beat(20)
     same(cluster.n1.answers.slice(2), ["c UNKNOWN"], "then a third one sends it and gives up")
   })
 
   check("11h.44", [63], "a leader that is not on the list first hands over to a server that responds", () => {
-    for (const [down, next] of [
-      ["n2", "n3"],
-      ["n3", "n2"],
-    ] as const) {
-      const cluster = new Cluster(4)
+    const cases = [
+      { down: "n2", next: "n3" },
+      { down: "n3", next: "n2" },
+    ] as const
+
+    for (const { down, next } of cases) {
+      const cluster = new ReplicaCluster(4)
       cluster.up.delete(down)
       const reply = cluster.accepts("members n2 n3 n4", `n1 leads four servers, and ${down} has just stopped`)
+
       const [leader = "", ...more] = cluster.leaders
       const scenario = `n1 leads four servers, and ${down} has just stopped; RAFT members n2 n3 n4`
       holds([next, "n4"].includes(leader) && more.length === 0, scenario, `${next} or n4 leads`, show(cluster.leaders))
       holds(reply.includes(leader), scenario, `a reply that names ${leader}`, show(reply))
       same(cluster.n1.node.voters, servers(4), `${scenario}: the voters`)
+
       cluster.n1.take(["a: SET k v"])
       const moved = `a MOVED 0 10.0.0.${leader.slice(1)}:800${leader.slice(1)}`
       same(cluster.n1.answers.at(-1), moved, `${scenario}; then SET k v at n1: the reply`)
@@ -148,25 +163,29 @@ group("11h", "An operator's orders", () => {
 
 group("11h", "Followers that are behind", () => {
   check("11h.45", [68], "a follower that comes back with less than it acknowledged gets the entries again", () => {
-    for (const [more, compactAt] of [
-      [0, 1_000],
-      [3, 1_000],
-      [0, 4],
-    ] as const) {
-      const cluster = new Cluster(3, { compactAt })
+    const cases = [
+      { more: 0, compactAt: 1_000 },
+      { more: 3, compactAt: 1_000 },
+      { more: 0, compactAt: 4 },
+    ] as const
+
+    for (const { more, compactAt } of cases) {
+      const cluster = new ReplicaCluster(3, { compactAt })
       for (let i = 0; i < 5; i++) cluster.n1.ask("a", plain("INCR n"))
       cluster.beat(3)
+
       const n2 = cluster.start("n2")
       for (let i = 0; i < more; i++) cluster.n1.ask("a", plain("INCR n"))
       cluster.beat(20)
+
       const scenario = `compactAt ${compactAt}; n2 acknowledges everything and then loses its log; ${more} more requests and 20 heartbeats follow`
       same(endOf(n2.node.log), endOf(cluster.n1.node.log), `${scenario}: where n2's log ends`)
     }
   })
 
   /** n1 leads three servers with a snapshot of about six parts. n3 is down and lacks it. */
-  function withLongSnapshot(): Cluster {
-    const cluster = new Cluster(3, { compactAt: 8 })
+  function withLongSnapshot(): ReplicaCluster {
+    const cluster = new ReplicaCluster(3, { compactAt: 8 })
     cluster.up.delete("n3")
     cluster.beat(60)
     for (let i = 0; i < 20; i++) {
@@ -184,14 +203,19 @@ group("11h", "Followers that are behind", () => {
     () => {
       const cluster = withLongSnapshot()
       const n3 = cluster.start("n3")
+
       // With smaller parts, the log may reach ten times `compactAt` first, and then the leader need not wait any
       // longer.
       const hasWaitedEnough = (): boolean => cluster.n1.node.lastApplied - cluster.n1.node.log.base.index >= 76
       for (let round = 0; round < 60 && n3.node.lastApplied === 0; round++) {
         if (hasWaitedEnough()) return
-        cluster.n1.take(["a: INCR n", "b: INCR n", ...(round % 4 === 0 ? ["heartbeatTimeout"] : [])])
+
+        const inputs = ["a: INCR n", "b: INCR n"]
+        if (round % 4 === 0) inputs.push("heartbeatTimeout")
+        cluster.n1.take(inputs)
         cluster.deliver()
       }
+
       const scenario =
         "compactAt 8; n3 needs a snapshot of seven parts; four requests arrive while each part is on its way"
       holds(n3.node.lastApplied > 0, scenario, "n3 installs a snapshot", "it has none after 30 parts")

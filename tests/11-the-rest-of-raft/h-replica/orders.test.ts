@@ -1,3 +1,4 @@
+// The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
 import { check, forSeeds, group, holds, same, show } from "#suite"
 import { Random } from "../../../workshop/lib/random.ts"
 import { addresses } from "../../10-the-system/project.ts"
@@ -10,7 +11,8 @@ import { compactedAfter, inSession, leader3, snapshotOf } from "./rows.ts"
 class Leader {
   readonly n1: Server
   readonly #story: string[]
-  #seen = 0
+  /** How many of the operator's replies have been checked. */
+  #checkedReplies = 0
 
   constructor(count = 3, cluster = addresses) {
     this.n1 = new Server("n1", { chapters: ["membership", "transfer"], voters: servers(count), cluster }).lead()
@@ -18,15 +20,19 @@ class Leader {
     this.#story = [`n1 leads ${count} servers; \`cluster\` has ${Object.keys(cluster).join(" ")}`]
   }
 
-  /** Gives n1 a batch of inputs, `count` times. */
-  gets(count: number, ...inputs: readonly string[]): this {
+  /** Gives n1 a batch of inputs. */
+  receives(...inputs: readonly string[]): this {
+    return this.receivesTimes(1, ...inputs)
+  }
+
+  receivesTimes(count: number, ...inputs: readonly string[]): this {
     for (let i = 0; i < count; i++) this.n1.take(inputs)
     this.#story.push(`${count}x ${inputs.join(" and ")}`)
     return this
   }
 
   order(line: string): this {
-    return this.gets(1, `o: RAFT ${line}`)
+    return this.receives(`o: RAFT ${line}`)
   }
 
   /** Lets heartbeats pass. The given servers acknowledge everything after each. */
@@ -41,15 +47,17 @@ class Leader {
   /** Checks the operator's new replies. */
   replies(expected: "not yet" | "ERR" | "a bulk string"): this {
     const all = this.n1.answers.filter((answer) => answer.startsWith("o "))
-    const kinds = all.slice(this.#seen).map((answer) => (answer.startsWith('o "') ? "a bulk string" : answer.slice(2)))
-    this.#seen = all.length
+    const newReplies = all.slice(this.#checkedReplies).map((answer) => answer.slice("o ".length))
+    const kinds = newReplies.map((reply) => (reply.startsWith('"') ? "a bulk string" : reply))
+    this.#checkedReplies = all.length
     same(kinds.join(", ") || "not yet", expected, `${this.scenario}\nthe reply to the operator`)
     return this
   }
 
-  hasTold(...ids: readonly string[]): this {
-    const told = this.n1.sent.flatMap(({ type, to }) => (type === "TimeoutNow" ? [to] : []))
-    same(told, ids, `${this.scenario}\nthe servers that were sent TimeoutNow`)
+  /** Checks that n1 has sent TimeoutNow to exactly these servers. */
+  sentTimeoutNowTo(...ids: readonly string[]): this {
+    const notified = this.n1.sent.filter(({ type }) => type === "TimeoutNow").map(({ to }) => to)
+    same(notified, ids, `${this.scenario}\nthe servers that were sent TimeoutNow`)
     return this
   }
 
@@ -66,48 +74,58 @@ class Leader {
 group("11h", "An operator's orders", () => {
   check("11h.64", [67], "an order waits ten heartbeats for the servers that it needs, and no longer", () => {
     const waiting = () => new Leader().beats(12, "n2 n3").order("transfer n3").beats(9, "n2").replies("not yet")
-    waiting().gets(1, "p: RAFT transfer n3").beats(2, "n2").replies("ERR").beats(1, "n2").hasTold()
+    waiting().receives("p: RAFT transfer n3").beats(2, "n2").replies("ERR").beats(1, "n2").sentTimeoutNowTo()
     waiting()
-      .gets(2, "heartbeatTimeout", "heartbeatTimeout", "heartbeatTimeout")
+      .receivesTimes(2, "heartbeatTimeout", "heartbeatTimeout", "heartbeatTimeout")
       .replies("ERR")
       .beats(2, "n2 n3")
-      .hasTold()
-    waiting().gets(1, "success all, from n3").beats(2, "n2").replies("a bulk string").hasTold("n3")
+      .sentTimeoutNowTo()
+    waiting().receives("success all, from n3").beats(2, "n2").replies("a bulk string").sentTimeoutNowTo("n3")
     for (const message of ["success false", "ConfirmResponse", "received 10"]) {
-      waiting().gets(1, `${message}, from n3`).beats(2, "n2").replies("a bulk string")
+      waiting().receives(`${message}, from n3`).beats(2, "n2").replies("a bulk string")
     }
-    waiting().gets(5, "minimumElectionTimeout", "electionTimeout", "success all").replies("not yet")
+    waiting().receivesTimes(5, "minimumElectionTimeout", "electionTimeout", "success all").replies("not yet")
+
     const change = () => new Leader().order("members n1 n3").beats(8, "n2").replies("not yet")
     change().beats(3, "n2").replies("ERR").hasConfigurations(0)
-    const five = new Leader(5).order("members n1 n2 n3 n4 n5").beats(1, "n4").gets(3, "heartbeatTimeout")
+
+    const five = new Leader(5).order("members n1 n2 n3 n4 n5").beats(1, "n4").receivesTimes(3, "heartbeatTimeout")
     five.replies("not yet").beats(2, "n5").replies("a bulk string")
+
     new Leader().order("members n1 n3 n4").beats(2, "n2").replies("a bulk string")
     change().beats(6, "n2 n3").replies("a bulk string").hasConfigurations(2)
   })
 
   check("11h.65", [67], "a message that arrives just before an order does not count as a response", () => {
-    const n1 = new Leader().gets(1, "heartbeatTimeout", "success all, from n3", "o: RAFT transfer n3")
-    n1.beats(12, "n2").replies("ERR").hasTold()
+    const n1 = new Leader().receives("heartbeatTimeout", "success all, from n3", "o: RAFT transfer n3")
+    n1.beats(12, "n2").replies("ERR").sentTimeoutNowTo()
   })
 
   check("11h.86", [67], "a server that only sends requests does not count as responding", () => {
     for (const request of ["PreVote, from n3, term 2", "RequestVote, from n3, term 1"]) {
-      new Leader().order("members n1 n3").gets(12, "heartbeatTimeout", "success all, from n2", request).replies("ERR")
+      new Leader()
+        .order("members n1 n3")
+        .receivesTimes(12, "heartbeatTimeout", "success all, from n2", request)
+        .replies("ERR")
     }
   })
 
   check("11h.66", [67], "an order is refused if Raft would decline it by the time it can be carried out", () => {
     for (const line of ["members", "members n2 n2"]) {
-      new Leader().order(line).beats(12, "n2 n3").replies("ERR").hasTold()
+      new Leader().order(line).beats(12, "n2 n3").replies("ERR").sentTimeoutNowTo()
     }
-    const deposed = new Leader().order("transfer n3").gets(1, "heartbeatTimeout", "success false, from n3, term 2")
-    deposed.gets(12, "heartbeatTimeout").replies("ERR")
+
+    const deposed = new Leader().order("transfer n3").receives("heartbeatTimeout", "success false, from n3, term 2")
+    deposed.receivesTimes(12, "heartbeatTimeout").replies("ERR")
+
     const transfers = new Leader().order("transfer n3").beats(2, "n2 n3").replies("a bulk string")
-    transfers.order("transfer n2").beats(12, "n2 n3").replies("ERR").hasTold("n3")
-    const changes = new Leader().gets(1, "changeMembership n1 n3").order("members n1 n2")
+    transfers.order("transfer n2").beats(12, "n2 n3").replies("ERR").sentTimeoutNowTo("n3")
+
+    const changes = new Leader().receives("changeMembership n1 n3").order("members n1 n2")
     changes.beats(12, "n2").replies("ERR").hasConfigurations(1)
-    const uncommitted = new Leader().gets(1, "changeMembership n1 n2 n3").gets(1, "success 2").order("members n1 n2")
-    uncommitted.gets(12, "heartbeatTimeout", "success 2").replies("ERR").hasConfigurations(2)
+
+    const uncommitted = new Leader().receives("changeMembership n1 n2 n3").receives("success 2").order("members n1 n2")
+    uncommitted.receivesTimes(12, "heartbeatTimeout", "success 2").replies("ERR").hasConfigurations(2)
   })
 
   check("11h.67", [52, 67], "a change that replaces one whose new server never catches up is not refused", () => {
@@ -128,19 +146,21 @@ group("11h", "An operator's orders", () => {
   })
 
   check("11h.68", [52, 67], "clients are served while an order waits, and can give up without ending it", () => {
-    const leader = new Leader().order("transfer n3").gets(1, "a: INCR n", "b: INCR n", "b gives up").beats(1, "n2")
+    const leader = new Leader().order("transfer n3").receives("a: INCR n", "b: INCR n", "b gives up").beats(1, "n2")
     same(leader.n1.answers, ["b UNKNOWN", "a 1"], `${leader.scenario}\nthe replies`)
     leader.beats(2, "n2 n3").replies("a bulk string")
   })
 
   check("11h.84", [53, 67], "other requests on its connection do not put an order into the log, or the reverse", () => {
-    for (const [inputs, count] of [
-      [["a: INCR n (on 1)", "o: RAFT transfer n3 (on 1)"], 1],
-      [["o: RAFT transfer n3 (on 1)", "a: GET n (on 1)"], 0],
-    ] as const) {
+    const cases = [
+      { inputs: ["a: INCR n (on 1)", "o: RAFT transfer n3 (on 1)"], count: 1 },
+      { inputs: ["o: RAFT transfer n3 (on 1)", "a: GET n (on 1)"], count: 0 },
+    ] as const
+
+    for (const { inputs, count } of cases) {
       const leader = new Leader()
       const before = endOf(leader.n1.node.log)
-      leader.gets(1, ...inputs).beats(4, "n2 n3")
+      leader.receives(...inputs).beats(4, "n2 n3")
       same(endOf(leader.n1.node.log) - before, count, `${leader.scenario}\nthe number of new entries`)
       leader.replies("a bulk string")
     }
@@ -153,25 +173,33 @@ group("11h", "An operator's orders", () => {
   check("11h.70", [63], "the successor is the voter on the new list that has the most of the log", () => {
     // n5 has even more, but is not on the list, or has stopped responding.
     for (const list of ["n2 n3 n4", "n2 n3 n4 n5"]) {
-      const leader = new Leader(5).gets(1, ...Array.from({ length: 11 }, () => "a: INCR n"))
+      const leader = new Leader(5).receives(...Array.from({ length: 11 }, () => "a: INCR n"))
       const replies = ["success 11, from n5", "success 10, from n3", "success 2, from n2", "success 9, from n4"]
-      leader.gets(1, ...replies).order(`members ${list}`)
-      leader.gets(list.includes("n5") ? 12 : 2, "heartbeatTimeout", ...replies.slice(list.includes("n5") ? 1 : 0))
-      leader.replies("a bulk string").beats(2, "n2 n3 n4 n5").hasTold("n3").hasConfigurations(0)
+      leader.receives(...replies).order(`members ${list}`)
+
+      const isN5Silent = list.includes("n5")
+      if (isN5Silent) leader.receivesTimes(12, "heartbeatTimeout", ...replies.slice(1))
+      else leader.receivesTimes(2, "heartbeatTimeout", ...replies)
+      leader.replies("a bulk string").beats(2, "n2 n3 n4 n5").sentTimeoutNowTo("n3").hasConfigurations(0)
+
       const reply = leader.n1.answers.find((answer) => answer.startsWith("o ")) ?? ""
       holds(reply.includes("n3"), leader.scenario, "a reply that names n3", show(reply))
     }
   })
 
   check("11h.71", [63, 67], "a server that is not a voter yet cannot be the successor", () => {
-    new Leader().order("members n4 n3 n5").beats(3, "n2 n3").replies("a bulk string").hasTold("n3")
-    new Leader().order("members n3").beats(3, "n2 n3").replies("a bulk string").hasTold("n3")
-    new Leader().order("members n4 n3 n5").beats(12, "n2").replies("ERR").hasTold()
-    const adding = new Leader().gets(1, "a: INCR n", "b: INCR n", "changeMembership n1 n2 n3 n4").order("members n3 n4")
-    adding.gets(3, "heartbeatTimeout", "success 2, from n4", "success 1, from n3").replies("a bulk string")
-    adding.beats(2, "n3").hasTold("n3")
+    new Leader().order("members n4 n3 n5").beats(3, "n2 n3").replies("a bulk string").sentTimeoutNowTo("n3")
+    new Leader().order("members n3").beats(3, "n2 n3").replies("a bulk string").sentTimeoutNowTo("n3")
+    new Leader().order("members n4 n3 n5").beats(12, "n2").replies("ERR").sentTimeoutNowTo()
+
+    const adding = new Leader()
+      .receives("a: INCR n", "b: INCR n", "changeMembership n1 n2 n3 n4")
+      .order("members n3 n4")
+    adding.receivesTimes(3, "heartbeatTimeout", "success 2, from n4", "success 1, from n3").replies("a bulk string")
+    adding.beats(2, "n3").sentTimeoutNowTo("n3")
+
     const moves = new Leader().order("members n4 n5").beats(2, "n2 n3").replies("a bulk string")
-    moves.beats(1, "n4 n5").hasTold().hasConfigurations(1)
+    moves.beats(1, "n4 n5").sentTimeoutNowTo().hasConfigurations(1)
   })
 
   check("11h.79", [51, 63, 67], "random orders, while some servers are silent or another order is carried out", () => {
@@ -183,15 +211,21 @@ group("11h", "An operator's orders", () => {
     const end = snapshot.lastIncludedIndex
     const first = ["a: INCR n (on 1)", "b: GET n (on 1)", "c: GET n (on 2)", "d: GET n", "e: GET n", "f: GET n"]
     const second = ["g: INCR n (on 2)", "o: RAFT transfer n3", "p: RAFT members n1 n3"]
-    for (const [between, hasSnapshot] of [
-      ["heartbeatTimeout", true],
-      ["transferLeadership to n3", false],
-    ] as const) {
+
+    const cases = [
+      { between: "heartbeatTimeout", hasSnapshot: true },
+      { between: "transferLeadership to n3", hasSnapshot: false },
+    ] as const
+
+    for (const { between, hasSnapshot } of cases) {
       const n1 = leader3({ chapters: ["snapshots", "membership", "reads", "transfer"] })
       for (const inputs of [["success all"], first, [between], second]) n1.take(inputs)
+
       if (hasSnapshot) n1.handle(snapshot)
-      n1.take([`n2 leads 2: open; open ${hasSnapshot ? `(commit ${end + 1}, after ${end}/2)` : "(commit 2)"}`])
+      const commit = hasSnapshot ? `commit ${end + 1}, after ${end}/2` : "commit 2"
+      n1.take([`n2 leads 2: open; open (${commit})`])
       for (let i = 0; i < 12; i++) n1.take(["heartbeatTimeout"])
+
       const deposed = `n2 sends ${hasSnapshot ? "a snapshot and " : ""}committed entries in term 2`
       const scenario = ["n1 leads", ...first, between, ...second, deposed, "12 heartbeats: the replies"].join("\n")
       const expected = [...first, ...second].map((request) => `${request[0]} error`)
@@ -214,49 +248,99 @@ group("11h", "An operator's orders", () => {
   })
 })
 
-/** Gives one order to a leader in a random situation, and works out from rules 63 and 67 what must happen. */
-function runOrder(random: Random): void {
-  const some = (chance: number) => servers(5).filter(() => random.chance(chance))
+const randomServers = (random: Random, chance: number) => servers(5).filter(() => random.chance(chance))
+
+interface Situation {
+  readonly leader: Leader
+  readonly voters: readonly string[]
+  /** The server that has no address in `cluster`, if any. */
+  readonly missing: string | null
+  /** What the leader is doing when the order arrives. */
+  readonly state: "calm" | "adding" | "joint" | "transfer"
+  /** The servers that reply to heartbeats. */
+  readonly responding: readonly string[]
+}
+
+/** `RAFT transfer` or `RAFT members`, and the servers that it names. */
+interface Order {
+  readonly isTransfer: boolean
+  readonly named: readonly string[]
+}
+
+function randomSituation(random: Random): Situation {
   const count = random.pick([3, 4, 4, 5])
   const voters = servers(count)
   const missing = random.chance(0.2) ? random.pick(["n2", "n3", "n5"]) : null
-  const leader = new Leader(count, Object.fromEntries(Object.entries(addresses).filter(([id]) => id !== missing)))
-  leader.gets(1, "a: INCR n", "b: INCR n", "c: INCR n")
-  const state = random.pick(["calm", "calm", "adding", "adding", "joint", "transfer"] as const)
-  const isAdding = state === "adding" && count < 5
-  if (isAdding) leader.gets(1, "changeMembership n1 n2 n3 n4 n5")
-  if (state === "joint") leader.gets(1, `changeMembership ${voters.join(" ")}`)
-  if (state === "transfer") leader.gets(1, "transferLeadership to n2")
-  const responding = some(random.pick([0.4, 0.8])).filter((id) => id !== "n1" && (isAdding || voters.includes(id)))
+  const cluster = Object.fromEntries(Object.entries(addresses).filter(([id]) => id !== missing))
+  const leader = new Leader(count, cluster)
+  leader.receives("a: INCR n", "b: INCR n", "c: INCR n")
+
+  let state = random.pick(["calm", "calm", "adding", "adding", "joint", "transfer"] as const)
+  if (state === "adding" && count === 5) state = "calm" // there is no server left to add
+  if (state === "adding") leader.receives("changeMembership n1 n2 n3 n4 n5")
+  if (state === "joint") leader.receives(`changeMembership ${voters.join(" ")}`)
+  if (state === "transfer") leader.receives("transferLeadership to n2")
+
+  const isFollower = (id: string) => id !== "n1" && (state === "adding" || voters.includes(id))
+  const responding = randomServers(random, random.pick([0.4, 0.8])).filter(isFollower)
+  return { leader, voters, missing, state, responding }
+}
+
+function randomOrder(random: Random, { state, responding }: Situation): Order {
   const isTransfer = random.chance(state === "joint" ? 0.8 : 0.15)
   // What a change does during a transfer is left open, unless it needs another successor.
-  const list = some(0.65).filter((id) => state !== "transfer" || (id !== "n1" && id !== "n2"))
-  const named = isTransfer
-    ? [random.pick([...responding, random.pick(servers(5))])]
-    : random.chance(0.5)
-      ? list
-      : list.toReversed()
+  const list = randomServers(random, 0.65).filter((id) => state !== "transfer" || (id !== "n1" && id !== "n2"))
+  if (!isTransfer) return { isTransfer, named: random.chance(0.5) ? list : list.toReversed() }
+
+  const anyServer = random.pick(servers(5))
+  return { isTransfer, named: [random.pick([...responding, anyServer])] }
+}
+
+/** Works out from rules 63 and 67 what must become of an order. */
+function predictOutcome({ voters, missing, state, responding }: Situation, { isTransfer, named }: Order) {
   const staying = named.filter((id) => voters.includes(id))
-  if (state === "transfer" && staying.length === 0) return
-  const counted = named.filter((id) => id === "n1" || responding.includes(id) || !voters.includes(id))
   const handsOver = isTransfer || (staying.length > 0 && !named.includes("n1"))
   const successors = staying.filter((id) => responding.includes(id))
-  const isAccepted =
-    !named.some((id) => id === missing) &&
-    state !== "transfer" &&
-    (isTransfer || (state !== "joint" && counted.length * 2 > named.length)) &&
-    (!handsOver || successors.length > 0)
+  const lacksSuccessor = handsOver && successors.length === 0
+
+  const counted = named.filter((id) => id === "n1" || responding.includes(id) || !voters.includes(id))
+  const canChange = state !== "joint" && counted.length * 2 > named.length
+  const canStart = state !== "transfer" && (isTransfer || canChange)
+  const namesStranger = named.some((id) => id === missing)
+
+  return { isAccepted: canStart && !namesStranger && !lacksSuccessor, handsOver, successors }
+}
+
+/** Gives a random order to a leader in a random situation, and checks the outcome. */
+function runOrder(random: Random): void {
+  const situation = randomSituation(random)
+  const { leader, voters, state, responding } = situation
+  const { isTransfer, named } = randomOrder(random, situation)
+  if (state === "transfer" && !named.some((id) => voters.includes(id))) return // the rules leave this case open
 
   leader.order(`${isTransfer ? "transfer" : "members"} ${named.join(" ")}`.trim())
   // Nobody has the whole log yet, and the servers that are being added have the most.
   const beat = ["heartbeatTimeout", ...responding.map((id) => `success ${voters.includes(id) ? 1 : 3}, from ${id}`)]
-  for (let i = 0; i < 12 && leader.n1.replies.length === 0; i++) leader.gets(1, ...beat)
-  leader.replies(isAccepted ? "a bulk string" : "ERR").beats(isAdding || state === "joint" ? 5 : 2, "n2 n3 n4 n5")
-  const expected = isAccepted && !handsOver ? named : isAdding ? servers(5) : voters
+  for (let i = 0; i < 12 && leader.n1.replies.length === 0; i++) leader.receives(...beat)
+
+  const { isAccepted, handsOver, successors } = predictOutcome(situation, { isTransfer, named })
+  leader.replies(isAccepted ? "a bulk string" : "ERR")
+
+  const isChanging = state === "adding" || state === "joint"
+  leader.beats(isChanging ? 5 : 2, "n2 n3 n4 n5")
+  const votersWithoutOrder = state === "adding" ? servers(5) : voters
+  const expected = isAccepted && !handsOver ? named : votersWithoutOrder
   same(leader.n1.node.voters.toSorted(), expected.toSorted(), `${leader.scenario}\nthe voters`)
-  if (!isAccepted || !handsOver) return void leader.hasTold(...(state === "transfer" ? ["n2"] : []))
+
+  if (state === "transfer") leader.sentTimeoutNowTo("n2")
+  else if (isAccepted && handsOver) requireHandover(leader, successors, isTransfer)
+  else leader.sentTimeoutNowTo()
+}
+
+function requireHandover(leader: Leader, successors: readonly string[], isTransfer: boolean): void {
+  const notified = leader.n1.sent.find(({ type }) => type === "TimeoutNow")?.to ?? "nobody"
+  holds(successors.includes(notified), leader.scenario, `TimeoutNow to ${successors.join(" or ")}`, notified)
+
   const reply = leader.n1.answers[0] ?? ""
-  const told = leader.n1.sent.find(({ type }) => type === "TimeoutNow")?.to ?? "nobody"
-  holds(successors.includes(told), leader.scenario, `TimeoutNow to ${successors.join(" or ")}`, told)
-  if (!isTransfer) holds(reply.includes(told), leader.scenario, `a reply that names ${told}`, show(reply))
+  if (!isTransfer) holds(reply.includes(notified), leader.scenario, `a reply that names ${notified}`, show(reply))
 }

@@ -1,3 +1,7 @@
+/**
+ * Rules 53 and 61. Several connections read and increment one counter, so each reply shows when its request took
+ * effect. `./rows.ts` explains the notation of the inputs.
+ */
 import { holds } from "#suite"
 import type { Random } from "../../../workshop/lib/random.ts"
 import { endOf } from "../../raft/build.ts"
@@ -5,27 +9,25 @@ import { stepWith } from "../project.ts"
 import type { Server } from "./replicas.ts"
 import { leader3 } from "./rows.ts"
 
-/**
- * Rules 53 and 61. Several connections read and increment one counter, so each reply shows when its request took
- * effect.
- */
+/** The connection that only reads. Its `get` is the only command in lower case. Connections 0 and 1 have a session. */
+const readOnlyConnection = 2
 
-/** Connections 0 and 1 have a session. This one only reads, and its `get` is the only command in lower case. */
-const reader = 2
+/** A reply such as `#3 7` or `#3 "7"`. */
+const numericReply = /^\S+ "?(\d+)"?$/
 
-interface Asked {
+interface SentRequest {
   readonly client: string
   readonly connection: number | null
   readonly isWrite: boolean
   /** The number of replies before the request's batch. */
-  readonly after: number
+  readonly repliesBefore: number
 }
 
 class Pipelines {
   readonly #random: Random
   readonly #n1: Server
   readonly #story: string[]
-  #asked: Asked[] = []
+  #requests: SentRequest[] = []
   #batch: string[] = []
   #count = 0
 
@@ -34,6 +36,7 @@ class Pipelines {
     this.#story = [
       `n1 leads three servers, ${lease === null ? "without" : "with"} a lease, and has answered all requests`,
     ]
+
     this.#n1 = leader3({ step: stepWith(["reads"], lease) })
     this.#n1.take(["a: open", "b: open", "c: SET n 0", "d: GET n (at 0)", "heartbeatTimeout"])
     this.#n1.take(["success all", "ConfirmResponse"])
@@ -42,7 +45,7 @@ class Pipelines {
 
   /** A read without a time needs a round. One with a time is within the lease, if there is one. */
   read(connection: number | null, hasTime = this.#random.chance(0.5)): void {
-    this.#request(connection, connection === reader ? "get" : "GET", hasTime)
+    this.#request(connection, connection === readOnlyConnection ? "get" : "GET", hasTime)
   }
 
   write(connection: number | null): void {
@@ -51,14 +54,17 @@ class Pipelines {
 
   #request(connection: number | null, name: string, hasTime: boolean): void {
     if (this.#random.chance(0.25)) this.endBatch()
+
     const client = `#${++this.#count}`
     const isWrite = name === "INCR"
-    const hasSession = connection !== null && connection !== reader && this.#random.chance(isWrite ? 0.4 : 0.05)
-    const line = `${hasSession ? `${connection + 1}.${this.#count} ` : ""}${name} n`
-    this.#asked.push({ client, connection, isWrite, after: this.#n1.replies.length })
-    this.#batch.push(
-      `${client}: ${line}${hasTime ? ` (at ${this.#count})` : ""}${connection === null ? "" : ` (on ${connection})`}`,
-    )
+    const hasSession =
+      connection !== null && connection !== readOnlyConnection && this.#random.chance(isWrite ? 0.4 : 0.05)
+    this.#requests.push({ client, connection, isWrite, repliesBefore: this.#n1.replies.length })
+
+    const session = hasSession ? `${connection + 1}.${this.#count} ` : ""
+    const time = hasTime ? ` (at ${this.#count})` : ""
+    const origin = connection === null ? "" : ` (on ${connection})`
+    this.#batch.push(`${client}: ${session}${name} n${time}${origin}`)
   }
 
   endBatch(): void {
@@ -85,32 +91,43 @@ class Pipelines {
   finish(): void {
     const { replies } = this.#n1
     this.endBatch()
-    for (let i = 0; i < 2 * this.#asked.length && replies.length < this.#asked.length; i++) {
+    for (let i = 0; i < 2 * this.#requests.length && replies.length < this.#requests.length; i++) {
       this.#batch.push("success all", "ConfirmResponse", "heartbeatTimeout")
       this.endBatch()
     }
+
     this.#requireOrder()
-    const isLogged = JSON.stringify(this.#n1.node.log.entries.slice(-this.#asked.length)).includes('"get"')
-    this.#require(!isLogged, `no read from connection ${reader} in the log, as it never writes`, "there is one")
+    const newEntries = this.#n1.node.log.entries.slice(-this.#requests.length)
+    const isLogged = JSON.stringify(newEntries).includes('"get"')
+    this.#require(
+      !isLogged,
+      `no read from connection ${readOnlyConnection} in the log, as it never writes`,
+      "there is one",
+    )
+
     this.#story.length = 1
-    this.#asked = []
+    this.#requests = []
     replies.length = 0
   }
 
   #requireOrder(): void {
     const { answers } = this.#n1
     const all = answers.join(", ")
-    this.#require(answers.length === this.#asked.length, "one reply to each request", all)
-    const results = this.#asked.map((each) => {
-      const at = answers.findIndex((answer) => answer.startsWith(`${each.client} `))
-      const value = Number(/^\S+ "?(\d+)"?$/.exec(answers[at] ?? "")?.[1])
-      this.#require(value >= 0, `a number for ${each.client}`, all)
-      return { ...each, at, value }
+    this.#require(answers.length === this.#requests.length, "one reply to each request", all)
+
+    const results = this.#requests.map((request) => {
+      const position = answers.findIndex((answer) => answer.startsWith(`${request.client} `))
+      const value = Number(numericReply.exec(answers[position] ?? "")?.[1])
+      this.#require(value >= 0, `a number for ${request.client}`, all)
+      return { ...request, position, value }
     })
+
     for (const [i, later] of results.entries()) {
       for (const earlier of results.slice(0, i)) {
-        const wasAnswered = earlier.at < later.after
-        if (!wasAnswered && (later.connection === null || later.connection !== earlier.connection)) continue
+        const wasAnswered = earlier.position < later.repliesBefore
+        const isSameConnection = later.connection !== null && later.connection === earlier.connection
+        if (!wasAnswered && !isSameConnection) continue
+
         const why = wasAnswered ? "was answered before it was sent" : "is before it on its connection"
         const expected = `${later.client} takes effect after ${earlier.client}, which ${why}`
         this.#require(later.value >= earlier.value + Number(later.isWrite), expected, all)
@@ -130,38 +147,45 @@ type Move = () => void
  */
 export function runPipelines(random: Random, lease: number | null): void {
   const n1 = new Pipelines(random, lease)
-  const read = (connection: number | null, hasTime?: boolean) => () => n1.read(connection, hasTime)
+  const read = (connection: number | null) => () => n1.read(connection)
+  const timedRead = (connection: number | null) => () => n1.read(connection, true)
+  const untimedRead = (connection: number | null) => () => n1.read(connection, false)
   const write = (connection: number | null) => () => n1.write(connection)
   const commit = (count?: number) => () => n1.commit(count)
   const confirm = () => n1.confirm()
   const endBatch = () => n1.endBatch()
-  const others = [...[0, 1, reader, null].map((each) => read(each)), ...[0, 1, null].map(write), commit(1), confirm]
-  const ways = (a: number, b: number): readonly (readonly Move[])[] => [
+
+  const reads = [0, 1, readOnlyConnection, null].map(read)
+  const writes = [0, 1, null].map(write)
+  const extraMoves = [...reads, ...writes, commit(1), confirm]
+
+  const scenarios = (a: number, b: number): readonly (readonly Move[])[] => [
     // A read overtakes a write, which may be far back in the log, or be followed by other inputs.
     [write(a), read(a), confirm],
     [write(b), endBatch, write(a), write(b), write(null), commit(1), read(a), confirm],
     // A read overtakes a read that is in the log.
     [write(a), write(null), read(a), commit(1), endBatch, read(a), confirm],
-    [read(a, false), write(a), write(b), read(a), commit(2), endBatch, read(a), confirm],
+    [untimedRead(a), write(a), write(b), read(a), commit(2), endBatch, read(a), confirm],
     // A write overtakes a read.
-    [read(a, false), read(reader, false), read(b, false), write(a), write(b), commit()],
+    [untimedRead(a), untimedRead(readOnlyConnection), untimedRead(b), write(a), write(b), commit()],
     // A read within the lease overtakes one that waits.
     [
-      read(a, false),
-      read(b, false),
+      untimedRead(a),
+      untimedRead(b),
       endBatch,
-      read(null, false),
+      untimedRead(null),
       endBatch,
-      read(b, true),
-      read(a, true),
+      timedRead(b),
+      timedRead(a),
       write(null),
       commit(),
     ],
-    Array.from({ length: 10 }, () => random.pick(others)),
+    Array.from({ length: 10 }, () => random.pick(extraMoves)),
   ]
-  for (const moves of [...ways(0, 1), ...ways(1, 0)]) {
+
+  for (const moves of [...scenarios(0, 1), ...scenarios(1, 0)]) {
     for (const move of moves) {
-      if (random.chance(0.1)) random.pick(others)()
+      if (random.chance(0.1)) random.pick(extraMoves)()
       move()
     }
     n1.finish()

@@ -1,3 +1,4 @@
+// The notation of the rows and inputs is explained in `./rows.ts`.
 import { check, group, holds, show } from "#suite"
 import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
 import { leader3, startWith } from "./rows.ts"
@@ -64,7 +65,8 @@ group("11h", "Reads", () => {
     const n1 = leader3({ chapters: ["reads"] })
     n1.take(["a: GET k", "b: GET k"])
     n1.take(["n2 leads 2:"])
-    const isRefused = n1.answers.length === 2 && n1.answers.every((each) => /^[ab] (MOVED|CLUSTERDOWN)/.test(each))
+
+    const isRefused = n1.answers.length === 2 && n1.answers.every((answer) => /^[ab] (MOVED|CLUSTERDOWN)/.test(answer))
     holds(
       isRefused,
       "clients a and b are waiting for their reads; n2 is the leader in term 2",

@@ -1,3 +1,4 @@
+// The notation of the rows and inputs is explained in `./rows.ts`.
 import { check, group, holds, matches, same, show } from "#suite"
 import type { FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { integer, plain } from "../../10-the-system/project.ts"
@@ -15,9 +16,11 @@ group("11h", "The replica", () => {
       votedFor: "n1",
     })
     const replica = project.startFullReplica<string>(node)
+
     same(replica.node, node, "startFullReplica: the node")
     same(replica.service.waiting, [], "startFullReplica: the waiting clients")
     same(Object.keys(replica.reads), [], "startFullReplica: the waiting reads")
+
     const { applied, opened, sessions } = replica.service.machine
     same({ applied, opened, sessions: Object.keys(sessions) }, { applied: 0, opened: 0, sessions: [] }, "the machine")
   })
@@ -91,7 +94,11 @@ group("11h", "The replica", () => {
     const n1 = new Server("n1")
     const outputs = n1.handle(requestVote("n2", "n1", 1), requestVote("n3", "n1", 2), requestVote("n2", "n1", 3))
     const types = outputs.map(({ type }) => type)
-    const votes = n1.sent.map((m) => `${m.to} ${m.term} ${"voteGranted" in m && m.voteGranted}`)
+    const votes = n1.sent.map((message) => {
+      const isGranted = "voteGranted" in message && message.voteGranted
+      return `${message.to} ${message.term} ${isGranted}`
+    })
+
     same(votes, ["n2 1 true", "n3 2 true", "n2 3 true"], "vote requests for terms 1, 2, 3 in one batch: the replies")
     same(types.filter((type) => type === "save").length, 1, "the number of saves")
     same([n1.node.currentTerm, n1.node.votedFor], [3, "n2"], "its term and its vote")
@@ -102,8 +109,10 @@ group("11h", "The replica", () => {
     const requests = ["open", "1.1 INCR n", "1.1 INCR n", "SET k v"]
     const leads = alone()
     for (const request of requests) leads.take([`a: ${request}`])
+
     const follower = new Server("n1")
     follower.take(["n2 leads 1: open; 1.1 INCR n (commit 1)", `n2 leads 1: ${requests.join("; ")} (commit 4)`])
+
     same(follower.machine, leads.machine, "both servers' machines after `open`, a repeated INCR and a SET")
     same(follower.machine.applied, 4, "how many entries are applied")
     same(follower.replies, [], "the follower's replies")
@@ -113,10 +122,12 @@ group("11h", "The replica", () => {
     const n1 = alone({ chapters: ["membership"] })
     n1.ask("a", plain("INCR n"))
     const { machine, node } = n1
+
     n1.handle({ type: "changeMembership", voters: ["n1"] })
     const more = n1.node.log.entries.length - node.log.entries.length
     holds(more > 0 && n1.node.lastApplied > node.lastApplied, "the membership changes", "new entries", String(more))
     same(JSON.stringify(n1.machine), JSON.stringify(machine), "a configuration is committed: the machine")
+
     n1.ask("b", plain("INCR n"))
     matches(
       n1.replies,
@@ -133,8 +144,10 @@ group("11h", "The replica", () => {
     const n1 = new Server("n1", { chapters: ["membership", "transfer"] })
     n1.handle({ type: "changeMembership", voters: ["n1"] })
     same(n1.operatorTexts.length, 1, "a follower is asked to change the membership: the number of operator messages")
+
     n1.handle({ type: "transferLeadership", to: "n2" })
     same(n1.operatorTexts.length, 2, "then it is asked to transfer leadership: the number of operator messages")
+
     const why = "because the suite says so"
     const step: FullStep = (node) => {
       return { state: node, effects: [{ type: "declined", what: "changeMembership", why }], because: [] }

@@ -30,6 +30,9 @@ export interface ServerOptions {
   readonly cluster?: Cluster
 }
 
+/** Matches `a: GET k (at 1050) (on 1)`. Both parentheses are optional. */
+const inputPattern = /^(?<request>.+?)(?: \(at (?<now>\d+)\))?(?: \(on (?<connection>\d+)\))?$/
+
 /** A server under test, and what it has sent to clients, servers and the operator. */
 export class Server {
   readonly replies: { readonly client: string; readonly reply: RespValue }[] = []
@@ -62,6 +65,7 @@ export class Server {
     const { replica, outputs } = project.handleAll(this.#options, this.#replica, inputs)
     requireSave(this.node, replica.node, inputs, outputs)
     this.#replica = replica
+
     for (const output of outputs) {
       if (output.type === "reply") this.replies.push(output)
       if (output.type === "send") this.sent.push(output.message)
@@ -70,24 +74,26 @@ export class Server {
     return outputs
   }
 
-  /**
-   * Handles inputs that arrive together, written as in project 10's `b-replica/rows.ts`. After `n2 follows`, n2 has
-   * n1's log and has confirmed that n1 is the leader.
-   */
+  /** Handles inputs that arrive together. `./rows.ts` explains their notation. */
   take(inputs: readonly string[]): readonly FullOutput<string>[] {
     if (inputs[0] !== "n2 follows") return this.handle(...inputs.flatMap((text) => this.#inputsOf(text)))
+
     const beat = () => [...this.take(["heartbeatTimeout"]), ...this.take(["success all", "ConfirmResponse"])]
     return [...beat(), ...beat(), ...beat()]
   }
 
-  /**
-   * A read may have a time: `a: GET k (at 1050)`, and any request may have a connection: `a: GET k (at 1050) (on 1)`.
-   */
   #inputsOf(text: string): readonly FullInput<string>[] {
-    const [, request = text, now, on] = /^(.+?)(?: \(at (\d+)\))?(?: \(on (\d+)\))?$/.exec(text) ?? []
+    const { request = text, now, connection } = inputPattern.exec(text)?.groups ?? {}
     const input = clientInput(request, this.node)
-    if (input) return [{ ...input, ...(now && { now: Number(now) }), ...(on && { connection: Number(on) }) }]
-    const rounds = new Set(this.sent.flatMap((message) => (message.type === "Confirm" ? [message.round] : [])))
+    if (input) {
+      const options: { now?: number; connection?: number } = {}
+      if (now) options.now = Number(now)
+      if (connection) options.connection = Number(connection)
+      return [{ ...input, ...options }]
+    }
+
+    const confirms = this.sent.filter((message) => message.type === "Confirm")
+    const rounds = new Set(confirms.map(({ round }) => round))
     return eventsOf(text, { node: () => this.node, rounds, machines: new Machines() }, this.node.id).filter(isInput)
   }
 
@@ -125,20 +131,24 @@ function requireSave(
   const saves = outputs.filter(({ type }) => type === "save").length
   const save = saves === 1 && first?.type === "save" ? first : undefined
   const isUnchanged = isIdentical(before, after)
-  if (isUnchanged ? saves === 0 : save && isIdentical(save.before, before) && isIdentical(save.after, after)) return
-  const types = (some: readonly { readonly type: string }[]) =>
-    some
-      .slice(0, 12)
-      .map(({ type }) => type)
-      .join(", ")
-  const scenario = `${before.id} handles a batch: ${types(inputs)}`
+  const savesBothStates = save && isIdentical(save.before, before) && isIdentical(save.after, after)
+  if (isUnchanged ? saves === 0 : savesBothStates) return
+
+  const scenario = `${before.id} handles a batch: ${formatTypes(inputs)}`
   if (saves === 0) {
     return same(savedOf(after), savedOf(before), `${scenario}\nthere is no save, so by rule 51 this is unchanged`)
   }
+
   const expected = isUnchanged ? "no save, as nothing has changed (rule 51)" : "one save, as the first output (rule 51)"
-  if (isUnchanged || !save) return holds(false, scenario, expected, types(outputs))
+  if (isUnchanged || !save) return holds(false, scenario, expected, formatTypes(outputs))
+
   same(savedOf(save.before), savedOf(before), `${scenario}\n\`before\` in the save (rule 51)`)
   same(savedOf(save.after), savedOf(after), `${scenario}\n\`after\` in the save (rule 51)`)
+}
+
+function formatTypes(items: readonly { readonly type: string }[]): string {
+  const shown = items.slice(0, 12)
+  return shown.map(({ type }) => type).join(", ")
 }
 
 /** Whether an event can be an input. The replica creates the other events itself, from requests. */

@@ -1,3 +1,4 @@
+// The notation of the rows and inputs is explained in `./rows.ts`.
 import { check, group, holds, same, show } from "#suite"
 import type { Request } from "../../../projects/10-the-system/contract.ts"
 import type { FullInput } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -95,6 +96,7 @@ group("11h", "Requests, as in project 10", () => {
       { type: "once", session: "1", sequence: 999_999_999_999_999, command },
       { type: "plain", command },
     ]
+
     const n1 = leader3()
     n1.handle(...requests.map((request) => ({ type: "request" as const, client: "a", request, connection: 7, now: 9 })))
     const commands = n1.node.log.entries.map((entry) => entry.command)
@@ -104,6 +106,7 @@ group("11h", "Requests, as in project 10", () => {
   check("11h.62", [52, 53], "any value can identify a client, and two that look alike are different clients", () => {
     const clients: readonly unknown[] = [0, "", false, "0", { id: 1 }, { id: 1 }, () => 1]
     const options = { ...roomy, step: stepWith(["reads"]), cluster: addresses, compactAt: 1_000 }
+
     for (const line of ["INCR n", "GET n"]) {
       for (const gone of [0, 4]) {
         const inputs: readonly FullInput<unknown>[] = [
@@ -111,36 +114,48 @@ group("11h", "Requests, as in project 10", () => {
           { type: "giveUp", client: clients[gone] },
           { type: "heartbeatTimeout" },
         ]
-        const first = project.handleAll(options, project.startFullReplica<unknown>(leader3(options).node), inputs)
-        const confirms = first.outputs.flatMap((it) =>
-          it.type === "send" && it.message.type === "Confirm" ? [it.message] : [],
-        )
+        const start = project.startFullReplica<unknown>(leader3(options).node)
+        const first = project.handleAll(options, start, inputs)
+
+        const messages = first.outputs.filter((output) => output.type === "send").map(({ message }) => message)
+        const confirms = messages.filter((message) => message.type === "Confirm")
         const second = project.handleAll(options, first.replica, [
           accepted("n2", "n1", 1, first.replica.node.log.entries.length),
-          ...confirms.map((each) => ({ ...each, type: "ConfirmResponse" as const, from: each.to, to: "n1" })),
+          ...confirms.map((confirm) => ({ ...confirm, type: "ConfirmResponse" as const, from: confirm.to, to: "n1" })),
           { ...accepted("n2", "n1", 2, 0), success: false },
         ])
-        const places = ({ outputs }: typeof first) =>
-          outputs.flatMap((output) => (output.type === "reply" ? [clients.indexOf(output.client)] : [])).toSorted()
+
+        const answeredPositions = ({ outputs }: typeof first) => {
+          const replies = outputs.filter((output) => output.type === "reply")
+          return replies.map(({ client }) => clients.indexOf(client)).toSorted()
+        }
         const scenario = `the clients ${show(clients)} send ${line}, and the one at position ${gone} gives up`
-        same(places(first), [gone], `${scenario}: the positions of those that get a reply`)
+        same(answeredPositions(first), [gone], `${scenario}: the positions of those that get a reply`)
         const rest = [...clients.keys()].filter((i) => i !== gone)
-        same(places(second), rest, `${scenario}; the others reply, and n1 steps down: those that get a reply now`)
+        same(
+          answeredPositions(second),
+          rest,
+          `${scenario}; the others reply, and n1 steps down: those that get a reply now`,
+        )
       }
     }
   })
 
   check("11h.63", [51, 52, 53], "more than a thousand requests can arrive and wait together", { timeFactor: 3 }, () => {
-    for (const [line, batches, size] of [
-      ["INCR n", 1, 1_100],
-      ["ECHO #", 1, 1_100],
-      ["ECHO #", 150, 1],
-    ] as const) {
+    // `#` stands for the client's number.
+    const cases = [
+      { line: "INCR n", batches: 1, size: 1_100 },
+      { line: "ECHO #", batches: 1, size: 1_100 },
+      { line: "ECHO #", batches: 150, size: 1 },
+    ] as const
+
+    for (const { line, batches, size } of cases) {
       const n1 = leader3({ chapters: ["reads"] })
       const numbers = Array.from({ length: batches * size }, (_, i) => String(i + 1))
       const inputs = numbers.map((number) => asks(number, plain(line.replace("#", number))))
       for (let i = 0; i < batches; i++) n1.handle(...inputs.slice(i * size, (i + 1) * size))
       n1.take(["n2 follows"])
+
       const right = n1.replies.filter(({ client, reply }) => "value" in reply && String(reply.value) === client)
       const scenario = `${numbers.length} clients send ${line.replace("#", "with their number")}, ${size} at a time; then n2 replies`
       holds(

@@ -1,30 +1,41 @@
+/**
+ * What project 11 adds to the rows for replicas, header `tests/10-the-system/b-replica/rows.ts` explains.
+ *
+ *     leads, lease 100 | a: GET k (at 1050) (on 1) then n2 follows | a null
+ *
+ * Read: n1 leads three servers, with a lease of 100 ms. A read from client a arrives at time 1050, on connection 1.
+ * Then n2 acknowledges n1's whole log and confirms that n1 is the leader. Client a gets a null reply.
+ *
+ * The first cell is `n1` (a new server), `leads` or `alone` (the leader of a cluster of one), optionally with
+ * `compactAt 4`, `lease 100`, or `voters` and `oldVoters`. Messages and timeouts are written as in `../rows/rows.ts`.
+ */
 import { fail } from "#suite"
 import type { Request } from "../../../projects/10-the-system/contract.ts"
 import type { Chapter, InstallSnapshot } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { once, open, plain } from "../../10-the-system/project.ts"
 import { servers } from "../../raft/build.ts"
-import { natural, phrasesOf } from "../../raft/notation.ts"
+import { natural, phrasesOf, valuesByName } from "../../raft/notation.ts"
 import { stepWith } from "../project.ts"
-import { alone, Server } from "./replicas.ts"
+import { alone, Server, type ServerOptions } from "./replicas.ts"
 import { savedAs } from "../rows/starts.ts"
 
-/**
- * Parses a row's first cell: `n1` (a new server), `leads` (of three servers) or `alone`, optionally with `compactAt 4`,
- * `lease 100`, or `voters` and `oldVoters`.
- */
+/** Returns a function that starts the server in a row's first cell. */
 export const startWith = (chapters: readonly Chapter[]) => (text: string) => {
-  const given = new Map(phrasesOf(text))
+  const given = valuesByName(phrasesOf(text))
   const number = (name: string) => (given.has(name) ? natural(given.get(name)?.[0]) : undefined)
   const step = stepWith(chapters, number("lease") ?? null)
-  const [voters, oldVoters = []] = [given.get("voters"), given.get("oldVoters")]
-  const saved = voters && savedAs({ currentTerm: 0, voters, oldVoters })
-  const options = { step, compactAt: number("compactAt") ?? 1_000_000, ...(saved && { saved }) }
+  let options: ServerOptions = { step, compactAt: number("compactAt") ?? 1_000_000 }
+
+  const voters = given.get("voters")
+  const oldVoters = given.get("oldVoters") ?? []
+  if (voters) options = { ...options, saved: savedAs({ currentTerm: 0, voters, oldVoters }) }
+
   if (given.has("alone")) return alone(options)
   return given.has("leads") ? leader3(options) : new Server("n1", options)
 }
 
 /** Returns n1 as the leader of three servers. The only reply it has received so far is n2's vote. */
-export function leader3(options: ConstructorParameters<typeof Server>[1] = {}): Server {
+export function leader3(options: ServerOptions = {}): Server {
   return new Server("n1", options).lead()
 }
 
@@ -32,8 +43,8 @@ export function leader3(options: ConstructorParameters<typeof Server>[1] = {}): 
 export function snapshotOf(donor: Server, lastIncludedTerm: number): InstallSnapshot {
   const { lastIncludedIndex, data } = donor.node.snapshot
   const configuration = { voters: servers(3), oldVoters: [] }
-  const which = { lastIncludedIndex, lastIncludedTerm, configuration }
-  return { type: "InstallSnapshot", from: "n2", to: "n1", term: 2, ...which, offset: 0, data, done: true }
+  const header = { lastIncludedIndex, lastIncludedTerm, configuration }
+  return { type: "InstallSnapshot", from: "n2", to: "n1", term: 2, ...header, offset: 0, data, done: true }
 }
 
 /**
@@ -50,6 +61,7 @@ export function compactedAfter(requests: readonly Request[]): {
     donor.ask(String(i), request)
     machines.push(donor.machine)
   }
+
   const machine = machines[donor.node.snapshot.lastIncludedIndex]
   if (donor.node.snapshot.lastIncludedIndex === 0 || !machine) {
     return fail("broken", "a log with 4 or more applied entries is not compacted (compactAt 4)", {
@@ -59,4 +71,5 @@ export function compactedAfter(requests: readonly Request[]): {
   return { donor, machine }
 }
 
+/** A command in a session, followed by enough writes for that command to end up in a snapshot. */
 export const inSession = [open, once("1", 1, "INCR n"), ...Array.from({ length: 8 }, (_, i) => plain(`SET k${i} v`))]

@@ -1,3 +1,4 @@
+// The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
 import { check, forSeeds, group, holds, matches, same } from "#suite"
 import type { FullInput, FullMessage, FullOutput, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { once, open, plain } from "../../10-the-system/project.ts"
@@ -13,8 +14,9 @@ group("11h", "The replica", () => {
       const n1 = alone({ chapters: ["snapshots"], compactAt })
       let base = 0
       for (let i = 1; i <= 4 * compactAt; i++) {
-        const had = n1.node.lastApplied - base + 1
+        const appliedBefore = n1.node.lastApplied - base + 1
         n1.ask(String(i), plain("INCR n"))
+
         const { log, lastApplied, snapshot } = n1.node
         const left = lastApplied - log.base.index
         const label = `compactAt ${compactAt}, ${i} requests`
@@ -22,11 +24,13 @@ group("11h", "The replica", () => {
         // A replica may compact with the next inputs.
         holds(left <= compactAt, label, `at most ${compactAt} applied entries in the log`, String(left))
         if (log.base.index === base) continue
+
         holds(left >= compactAt / 4, `${label}: compacted`, "at least compactAt / 4 entries left", String(left))
         const expected = "at least compactAt / 2 entries before compaction"
-        holds(had >= compactAt / 2, `${label}: compacted`, expected, `${had} entries`)
+        holds(appliedBefore >= compactAt / 2, `${label}: compacted`, expected, `${appliedBefore} entries`)
         base = log.base.index
       }
+
       const scenario = `compactAt ${compactAt}, four times as many requests`
       holds(base >= 2 * compactAt, scenario, "repeated compaction", String(base))
     }
@@ -41,6 +45,7 @@ group("11h", "The replica", () => {
         same(follower.node.log.base.index, 0, "40 entries, 3 committed, compactAt 8: where its log starts")
       }
     }
+
     const { log, lastApplied } = follower.node
     const left = lastApplied - log.base.index
     const scenario = "40 entries, 34 committed one by one, compactAt 8"
@@ -61,6 +66,7 @@ group("11h", "The replica", () => {
       const random = new Random(seed)
       const withoutSnapshots = alone()
       let n1 = alone({ chapters: ["snapshots"], compactAt: 4 + random.below(6) })
+
       for (let i = 0; i < 50; i++) {
         const session = String(1 + random.below(3))
         const request = random.pick([open, once(session, 1 + random.below(6), "INCR n"), plain(`SET k${session} ${i}`)])
@@ -68,6 +74,7 @@ group("11h", "The replica", () => {
         n1.ask(String(i), request)
         if (random.chance(0.1)) n1 = alone({ chapters: ["snapshots"], saved: n1.saved, compactAt: 4 })
       }
+
       n1.ask("last", open)
       withoutSnapshots.ask("last", open)
       same(n1.answers.at(-1), withoutSnapshots.answers.at(-1), "`open` after 50 requests with compactions and restarts")
@@ -82,15 +89,18 @@ group("11h", "The replica", () => {
     n1.handle(snapshotOf(donor, 1))
     same(n1.machine, machine, "a snapshot with a session and some keys is installed: the machine")
     same(n1.node.lastApplied, donor.node.snapshot.lastIncludedIndex, "lastApplied")
+
     const from = n1.node.lastApplied
     for (let i = from; i < from + 30; i++) {
       const after = `${i}/${i === from ? "1" : "2"}`
       n1.take([`n2 leads 2: SET m${i} x (commit ${i + 1}, after ${after})`])
     }
+
     const { snapshot } = n1.node
     const upTo = snapshot.lastIncludedIndex
     holds(upTo > from, "30 more entries, compactAt 8", "another compaction", String(upTo))
-    const counted = project.startFullReplica<string>(project.startNode("n1", n1.saved)).service.machine.applied
+    const restarted = project.startFullReplica<string>(project.startNode("n1", n1.saved))
+    const counted = restarted.service.machine.applied
     same(counted, machine.applied + upTo - from, "the `applied` count in the server's own snapshot")
   })
 
@@ -99,9 +109,12 @@ group("11h", "The replica", () => {
     const index = donor.node.snapshot.lastIncludedIndex
     const next = String(index + 1)
     const clients = Array.from({ length: index + 2 }, (_, i) => String(i + 1))
+
+    // A snapshot that ends in term 2 conflicts with the log, so later entries are gone. In term 1, they are kept.
     const gone = leader3({ chapters: ["snapshots"] })
     const kept = leader3({ chapters: ["snapshots"] })
     for (const server of [gone, kept]) server.take(clients.map((client) => `${client}: INCR other`))
+
     gone.handle(snapshotOf(donor, 2))
     const unknown = clients.slice(0, index).map((client) => `${client} UNKNOWN`)
     same(
@@ -109,9 +122,11 @@ group("11h", "The replica", () => {
       unknown.toSorted(),
       `${index + 2} clients are waiting; a snapshot up to ${index} arrives`,
     )
+
     same(gone.take(["1 gives up"]), [], "the first client then gives up: the outputs")
     gone.take([`n2 leads 2: INCR theirs (commit ${next}, after ${index}/2)`])
     same(gone.answers[index], `${next} TRYAGAIN`, "another entry is committed after the snapshot")
+
     kept.handle(snapshotOf(donor, 1))
     kept.take([`n2 leads 2: (commit ${next}, after ${next}/1)`])
     const last = kept.replies.at(-1)
@@ -122,23 +137,26 @@ group("11h", "The replica", () => {
     const { donor } = compactedAfter(inSession)
     const index = donor.node.snapshot.lastIncludedIndex
     const clients = Array.from({ length: index + 3 }, (_, i) => String(i + 1))
-    const past = clients.slice(0, index)
-    const all = leader3({ chapters: ["snapshots"] })
-    const some = leader3({ chapters: ["snapshots"] })
-    all.take(past.map((client) => `${client}: INCR n`))
-    all.handle(snapshotOf(donor, 1))
-    const unknown = past.map((client) => `${client} UNKNOWN`)
+    const covered = clients.slice(0, index)
+    const unknown = covered.map((client) => `${client} UNKNOWN`)
+
+    const allCovered = leader3({ chapters: ["snapshots"] })
+    allCovered.take(covered.map((client) => `${client}: INCR n`))
+    allCovered.handle(snapshotOf(donor, 1))
     same(
-      all.answers.toSorted(),
+      allCovered.answers.toSorted(),
       unknown.toSorted(),
       `${index} clients are waiting, and a snapshot covering all their entries arrives`,
     )
-    some.take(clients.map((client) => `${client}: INCR n`))
-    some.take(past.map((client) => `${client} gives up`))
-    some.handle(snapshotOf(donor, 1))
+
+    const noneCovered = leader3({ chapters: ["snapshots"] })
+    noneCovered.take(clients.map((client) => `${client}: INCR n`))
+    noneCovered.take(covered.map((client) => `${client} gives up`))
+    noneCovered.handle(snapshotOf(donor, 1))
     const end = String(index + 3)
-    some.take([`n2 leads 2: (commit ${end}, after ${end}/1)`])
-    const answers = some.replies.slice(index).map(({ client, reply }) => ({ client, type: reply.type }))
+    noneCovered.take([`n2 leads 2: (commit ${end}, after ${end}/1)`])
+
+    const answers = noneCovered.replies.slice(index).map(({ client, reply }) => ({ client, type: reply.type }))
     const expected = clients.slice(index).map((client) => ({ client, type: "integer" }))
     same(answers, expected, "three clients are waiting for entries after the snapshot: their replies")
   })
@@ -154,21 +172,30 @@ group("11h", "The replica", () => {
 function runTwins(random: Random): void {
   const chapters = project.chapters
   const step = stepWith(chapters)
-  const pairs = servers(3).map((id) => [new Server(id, { chapters }), new Server(id, { chapters })] as const)
+  const pairs = servers(3).map((id) => ({
+    batched: new Server(id, { chapters }),
+    single: new Server(id, { chapters }),
+  }))
+
   let inFlight: readonly FullMessage[] = []
   for (let i = 0; i < 60; i++) {
-    const [batched, single] = random.pick(pairs)
+    const { batched, single } = random.pick(pairs)
     const { id } = batched.node
-    const mine = inFlight.filter(({ to }) => to === id).slice(0, 1 + random.below(6))
-    inFlight = inFlight.filter((message) => !mine.includes(message))
-    const inputs: FullInput<string>[] = [...mine]
+    const arriving = inFlight.filter(({ to }) => to === id).slice(0, 1 + random.below(6))
+    inFlight = inFlight.filter((message) => !arriving.includes(message))
+
+    const inputs: FullInput<string>[] = [...arriving]
     // At most one read, because reads that arrive together may be confirmed together, while the twin would confirm them
     // separately.
-    for (let more = random.below(4); more > 0; more--) inputs.push(randomInput(random, `${i}.${more}`, more === 1))
-    const before = new Map([batched, single].map(({ sent }) => [sent, sent.length]))
+    for (let remaining = random.below(4); remaining > 0; remaining--) {
+      const mayRead = remaining === 1
+      inputs.push(randomInput(random, `${i}.${remaining}`, mayRead))
+    }
+
     const together = batched.handle(...inputs)
     const apart = inputs.flatMap((input) => handleLikeStep(single, step, input))
-    inFlight = [...inFlight, ...batched.sent.slice(before.get(batched.sent))]
+    inFlight = [...inFlight, ...sent(together)]
+
     const label = `${i} batches so far; the last one, at ${id}: ${inputs.map(({ type }) => type).join(", ")}`
     matches(
       batched.saved,
@@ -182,15 +209,16 @@ function runTwins(random: Random): void {
       restartsTimer(apart),
       `${label}\nwhether the timer is restarted, compared with its twin`,
     )
+
     // The entries may be divided differently among the messages.
-    const others = ({ sent }: Server): readonly FullMessage[] =>
-      sent.slice(before.get(sent)).filter(({ type }) => type !== "AppendEntries")
-    matches(others(batched), others(single), `${label}\nmessages other than AppendEntries, compared with its twin's`)
+    const others = (outputs: readonly FullOutput<string>[]) =>
+      sent(outputs).filter(({ type }) => type !== "AppendEntries")
+    matches(others(together), others(apart), `${label}\nmessages other than AppendEntries, compared with its twin's`)
   }
 }
 
-const restartsTimer = (some: readonly { readonly type: string }[]): boolean =>
-  some.some(({ type }) => type === "resetElectionTimer")
+const restartsTimer = (outputs: readonly { readonly type: string }[]): boolean =>
+  outputs.some(({ type }) => type === "resetElectionTimer")
 
 /** Handles one input. If it is one of Raft's events, its messages and `resetElectionTimer` must be passed on. */
 function handleLikeStep(server: Server, step: FullStep, input: FullInput<string>): readonly FullOutput<string>[] {
@@ -198,6 +226,7 @@ function handleLikeStep(server: Server, step: FullStep, input: FullInput<string>
   const outputs = server.handle(input)
   const isRefusal = input.type === "AppendEntriesResponse" && !input.success // rule 68
   if (input.type === "request" || input.type === "giveUp" || isRefusal) return outputs
+
   const { effects } = step(node, input)
   const scenario = `${node.id}, a ${node.role}, receives ${input.type}`
   same(sent(outputs), sent(effects), `${scenario}: the messages, compared with those from \`step\``)

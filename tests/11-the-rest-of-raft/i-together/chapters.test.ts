@@ -1,3 +1,4 @@
+// The notation of `schedules` is explained in `../clusters/schedule.ts`.
 import { check, forSeeds, group } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
@@ -17,12 +18,12 @@ group("11i", "Everything at once", () => {
 
   check("11i.3", [57], "random combinations of chapters", { timeFactor: 5 }, () => {
     forSeeds(201, 80, (seed) => {
-      runFullSchedule({ seed, voters: 3, spare: 1, steps: 200, chapters: someChapters(new Random(seed)) })
+      runFullSchedule({ seed, voters: 3, spare: 1, steps: 200, chapters: randomChapters(new Random(seed)) })
     })
   })
 })
 
-function someChapters(random: Random): readonly Chapter[] {
+function randomChapters(random: Random): readonly Chapter[] {
   const chosen = project.chapters.filter(() => random.chance(0.5))
   return chosen.length > 0 ? chosen : [random.pick(project.chapters)]
 }

@@ -25,7 +25,7 @@ export class CountingClients {
   seen = 0
   readonly #pending = new Map<string, Pending>()
   readonly #sessions = new Map<string, { readonly name: string; sequence: number }>()
-  readonly #numbers = new Set<number>()
+  readonly #incrementResults = new Set<number>()
   #tries = 0
 
   /** Returns the client's next request to server `at`: a retry of the pending request, or a new one. */
@@ -55,7 +55,10 @@ export class CountingClients {
     const pending = this.#pending.get(client)
     if (pending?.waits?.name !== name) return // the client has since tried another server
     pending.waits = null
-    if (["MOVED", "CLUSTERDOWN", "TRYAGAIN", "UNKNOWN"].some((word) => isError(reply, word))) return
+
+    const mustRetry = ["MOVED", "CLUSTERDOWN", "TRYAGAIN", "UNKNOWN"].some((word) => isError(reply, word))
+    if (mustRetry) return
+
     this.#pending.delete(client)
     this.#checkReply(client, pending, reply)
   }
@@ -65,6 +68,7 @@ export class CountingClients {
     const common = { floor: this.seen, waits: null }
     if (prefersReading) return { ...common, kind: "read", request: plain("GET n") }
     if (!session) return { ...common, kind: "open", request: open }
+
     this.begun++
     session.sequence++
     return { ...common, kind: "count", request: once(session.name, session.sequence, "INCR n") }
@@ -72,21 +76,29 @@ export class CountingClients {
 
   #checkReply(client: string, { kind, floor }: Pending, reply: RespValue): void {
     if (kind === "open") {
-      if (reply.type !== "bulk") return wrong(`${client} opens a session`, "the session's name", reply)
+      if (reply.type !== "bulk") return failWithReply(`${client} opens a session`, "the session's name", reply)
       this.#sessions.set(client, { name: reply.value, sequence: 0 })
       return
     }
-    const value = reply.type === "null" ? 0 : Number("value" in reply ? reply.value : Number.NaN)
-    const what = `${client} ${kind === "count" ? "increments" : "reads"} the counter; before that, a client had seen ${floor}; by now, ${this.begun} increments have started`
-    const isOnce = kind === "read" || (value > floor && !this.#numbers.has(value))
-    if (!(value >= floor && value <= this.begun && isOnce)) {
-      return wrong(what, "a valid count that no other client received", reply)
+
+    const value = countIn(reply)
+    const isInRange = value >= floor && value <= this.begun
+    const isUnique = kind === "read" || (value > floor && !this.#incrementResults.has(value))
+    if (!isInRange || !isUnique) {
+      const what = `${client} ${kind === "count" ? "increments" : "reads"} the counter; before that, a client had seen ${floor}; by now, ${this.begun} increments have started`
+      return failWithReply(what, "a valid count that no other client received", reply)
     }
-    if (kind === "count") this.#numbers.add(value)
+
+    if (kind === "count") this.#incrementResults.add(value)
     this.seen = Math.max(this.seen, value)
   }
 }
 
-function wrong(scenario: string, expected: string, reply: RespValue): never {
+function countIn(reply: RespValue): number {
+  if (reply.type === "null") return 0
+  return "value" in reply ? Number(reply.value) : Number.NaN
+}
+
+function failWithReply(scenario: string, expected: string, reply: RespValue): never {
   return fail("broken", `a client got ${show(reply)}`, { scenario, expected, got: show(reply) })
 }

@@ -16,17 +16,19 @@ interface Size {
 
 const clients = ["ann", "bob", "cyd", "dan"]
 
+/** Runs a random schedule with clients and power failures. Then all servers restart, and no increment may be lost. */
 export function runOnDisks(seed: number, { voters, spare, steps }: Size): void {
   const random = new Random(seed)
   const names = servers(voters + spare)
-  let isCalm = false
+  let haveFaultsEnded = false
   const cluster = new DiskCluster(names, {
     voters: servers(voters),
     compactAt: random.pick([4, 8, 16]),
     sendsFirst: seed % 2 === 0,
-    dies: () => !isCalm && random.chance(0.004),
+    dies: () => !haveFaultsEnded && random.chance(0.004),
     left: (disk) => disk.outcome(random).files,
   })
+
   const counting = new CountingClients()
   cluster.onReply = (client, reply) => {
     counting.answer(client, reply)
@@ -34,13 +36,15 @@ export function runOnDisks(seed: number, { voters, spare, steps }: Size): void {
   cluster.onCrash = (server) => {
     counting.crashed(server)
   }
+
   const rates = {
     loss: random.pick([0.02, 0.1]),
     crashes: random.pick([1, 3, 6]),
     changes: spare > 0 ? 3 : 0,
   }
-  for (let step = 0; step < steps; step++) act(cluster, counting, random, rates)
-  isCalm = true
+  for (let step = 0; step < steps; step++) takeRandomStep(cluster, counting, random, rates)
+
+  haveFaultsEnded = true
   for (const id of cluster.up) cluster.crash(id)
   for (const id of names) cluster.boot(id)
   recover(
@@ -52,66 +56,86 @@ export function runOnDisks(seed: number, { voters, spare, steps }: Size): void {
 }
 
 interface FaultRates {
+  /** The probability that a message is lost. */
   readonly loss: number
+  /** The percentage of steps that schedule a power failure. */
   readonly crashes: number
+  /** The percentage of a leader's steps with a change of membership. Transfers are half as frequent. */
   readonly changes: number
 }
 
 /** Delivers one server's pending messages, or injects a fault. */
-function act(cluster: DiskCluster, counting: CountingClients, random: Random, rates: FaultRates): void {
+function takeRandomStep(cluster: DiskCluster, counting: CountingClients, random: Random, rates: FaultRates): void {
   for (const id of cluster.down) {
-    if (random.chance(0.15)) cluster.boot(id, random.chance(0.2) ? random.below(3) : undefined)
+    if (!random.chance(0.15)) continue
+    const crashAt = random.chance(0.2) ? random.below(3) : undefined
+    cluster.boot(id, crashAt)
   }
   if (cluster.up.length === 0) return
+
   const leading = cluster.nodes.filter(({ role }) => role === "leader").map(({ id }) => id)
   const id = leading.length > 0 && random.chance(0.4) ? random.pick(leading) : random.pick(cluster.up)
   if (random.below(100) < rates.crashes) {
     const { disk } = cluster.process(id)
     disk.crashAt = disk.changes + random.below(5)
   }
-  const late = random.chance(0.1) ? random.below(4) : 0
-  const arriving = cluster.take(id, 1 + random.below(5), late).filter(() => !random.chance(rates.loss))
-  const inputs: FullInput<string>[] = [...arriving]
+
+  const overtaken = random.chance(0.1) ? random.below(4) : 0
+  const messages = cluster.take(id, 1 + random.below(5), overtaken)
+  const inputs: FullInput<string>[] = messages.filter(() => !random.chance(rates.loss))
+
   const isLeading = leading.includes(id)
   if (random.chance(isLeading ? 0.3 : 0)) inputs.push({ type: "heartbeatTimeout" })
   if (random.chance(isLeading ? 0.02 : 0.25)) inputs.push({ type: "minimumElectionTimeout" })
-  if (random.chance(isLeading ? 0.02 : leading.length > 0 ? 0.03 : 0.2)) inputs.push({ type: "electionTimeout" })
-  if (isLeading || random.chance(0.1)) inputs.push(...asked(counting, random, id))
+  const followerTimeoutChance = leading.length > 0 ? 0.03 : 0.2
+  if (random.chance(isLeading ? 0.02 : followerTimeoutChance)) inputs.push({ type: "electionTimeout" })
+
+  if (isLeading || random.chance(0.1)) inputs.push(...randomClientInputs(counting, random, id))
   if (isLeading && random.below(100) < rates.changes) {
-    const some = cluster.ids.filter(() => random.chance(0.7))
-    inputs.push({ type: "changeMembership", voters: some.length > 0 ? some : cluster.ids })
+    const chosen = cluster.ids.filter(() => random.chance(0.7))
+    inputs.push({ type: "changeMembership", voters: chosen.length > 0 ? chosen : cluster.ids })
   }
   if (isLeading && random.below(200) < rates.changes) {
     inputs.push({ type: "transferLeadership", to: random.pick(cluster.ids) })
   }
+
   if (inputs.length > 0) cluster.handle(id, ...inputs)
 }
 
 /** Returns random client inputs for the given server: requests, and `giveUp` from some waiting clients. */
-function asked(counting: CountingClients, random: Random, id: ServerId): readonly FullInput<string>[] {
-  return clients.flatMap((client): readonly FullInput<string>[] => {
-    if (!random.chance(0.4)) return []
-    const waits = counting.waits(client)
-    if (waits?.at === id && random.chance(0.1)) return [{ type: "giveUp", client: waits.name }]
-    if (waits !== null && !random.chance(0.1)) return []
-    return [counting.ask(client, id, random.chance(0.3))]
-  })
+function randomClientInputs(counting: CountingClients, random: Random, id: ServerId): readonly FullInput<string>[] {
+  const inputs: FullInput<string>[] = []
+  for (const client of clients) {
+    if (!random.chance(0.4)) continue
+
+    const attempt = counting.waits(client)
+    if (attempt?.at === id && random.chance(0.1)) {
+      inputs.push({ type: "giveUp", client: attempt.name })
+    } else if (attempt === null || random.chance(0.1)) {
+      const prefersReading = random.chance(0.3)
+      inputs.push(counting.ask(client, id, prefersReading))
+    }
+  }
+  return inputs
 }
 
 /** Has the current leader execute all pending requests, then has one client read the counter. */
 function finish(cluster: DiskCluster, counting: CountingClients): boolean {
-  const last = "eve"
+  const finalReader = "eve"
   for (let round = 0; round < 12; round++) {
-    const first = cluster.leader()
-    if (!first) return false
-    const wanting = clients.filter((client) => counting.wants(client))
-    for (const client of wanting) cluster.handle(first.id, counting.ask(client, first.id, false))
-    cluster.beat(first.id, 3)
+    const leader = cluster.leader()
+    if (!leader) return false
+
+    const unanswered = clients.filter((client) => counting.wants(client))
+    for (const client of unanswered) cluster.handle(leader.id, counting.ask(client, leader.id, false))
+    cluster.beat(leader.id, 3)
     if (clients.some((client) => counting.wants(client))) continue
-    if (!cluster.isUp(first.id) || cluster.node(first.id).role !== "leader") return false
-    cluster.handle(first.id, counting.ask(last, first.id, true))
-    cluster.beat(first.id, 3)
-    if (counting.wants(last)) continue
+    if (!cluster.isUp(leader.id) || cluster.node(leader.id).role !== "leader") return false
+
+    cluster.handle(leader.id, counting.ask(finalReader, leader.id, true))
+    cluster.beat(leader.id, 3)
+    if (counting.wants(finalReader)) continue
+
     same(counting.seen, counting.begun, `${cluster.story()}\nthe final count, once every request has a reply`)
     return true
   }

@@ -11,26 +11,27 @@ import type { DiskClusterOptions } from "../clusters/disk-cluster.ts"
 const three: DiskClusterOptions = { chapters: [], voters: servers(3) }
 
 /**
- * After each crash, as after any step, the cluster compares the server's state with what other servers could have
- * observed.
+ * Crashes n1 at every point of a batch. No assertion is needed: after each crash, the cluster itself compares the
+ * server's state with what other servers could have observed.
  */
-const survives = (...batch: readonly FullMessage[]) => Array.from(everyCrash(three, [], batch))
+const checkEveryCrash = (...batch: readonly FullMessage[]) => Array.from(everyCrash(three, [], batch))
 
 group("11i", "Everything at once", () => {
   check("11i.20", [58], "after any crash, a server remembers every vote it has sent", () => {
-    survives(requestVote("n2", "n1", 1))
+    checkEveryCrash(requestVote("n2", "n1", 1))
   })
 
   check("11i.21", [58], "after any crash, a server remembers the newest term and the last vote it sent", () => {
-    survives(requestVote("n2", "n1", 1), requestVote("n3", "n1", 2), requestVote("n2", "n1", 3))
+    checkEveryCrash(requestVote("n2", "n1", 1), requestVote("n3", "n1", 2), requestVote("n2", "n1", 3))
   })
 
   check("11i.22", [58], "acknowledged entries survive any crash", () => {
     const n2 = leader("n2", { log: logOf(1, 1, 1) })
     const earlier = [[appendEntries(n2, "n1", 0, 1)]]
     const batch = [appendEntries(n2, "n1", 1, 1), appendEntries(n2, "n1", 2, 1)]
+
     for (const { sent, node, description } of everyCrash(three, earlier, batch)) {
-      const acknowledged = Math.max(1, ...sent.map((m) => ("matchIndex" in m ? m.matchIndex : 0)))
+      const acknowledged = Math.max(1, ...sent.map((message) => ("matchIndex" in message ? message.matchIndex : 0)))
       const end = endOf(node.log)
       const expected = `the entries up to ${acknowledged}, which n1 has acknowledged`
       holds(end >= acknowledged, description, expected, String(end))
@@ -41,6 +42,7 @@ group("11i", "Everything at once", () => {
     const only: DiskClusterOptions = { chapters: [], voters: ["n1"] }
     const earlier = [[{ type: "electionTimeout" as const }], [asks("a", open)]]
     const batch = [asks("b", once("1", 1, "INCR n")), asks("c", plain("INCR n"))]
+
     for (const { replies, cluster, description } of everyCrash(only, earlier, batch)) {
       const done = replies.filter((reply) => reply.includes("integer")).length
       let value = 0
@@ -48,6 +50,7 @@ group("11i", "Everything at once", () => {
         value = Number("value" in reply ? reply.value : 0)
       }
       cluster.handle("n1", { type: "electionTimeout" }, asks("d", plain("INCR n")))
+
       const scenario = `two INCRs are sent, ${done} acknowledged; ${description}\nthen one more INCR is sent`
       holds(value > done && value <= 3, scenario, `more than ${done}`, String(value))
     }
@@ -58,17 +61,15 @@ group("11i", "Everything at once", () => {
     const { lastIncludedIndex, lastIncludedTerm } = donor.node.snapshot
     const batch = [snapshotOf(donor, lastIncludedTerm)]
     const options: DiskClusterOptions = { chapters: ["snapshots"], voters: servers(3) }
+
     for (const { sent, node, cluster, description } of everyCrash(options, [[requestVote("n3", "n1", 1)]], batch)) {
-      const isInstalled = sent.some((m) => m.type === "InstallSnapshotResponse" && m.installed)
-      const has = node.snapshot.lastIncludedIndex
-      holds(
-        has === lastIncludedIndex || (!isInstalled && has === 0),
-        description,
-        "the snapshot, if n1 has acknowledged it",
-        String(has),
-      )
-      same(node.log.base.index, has, `${description}\nwhere the log starts`)
-      if (has === 0) continue
+      const isInstalled = sent.some((message) => message.type === "InstallSnapshotResponse" && message.installed)
+      const restoredIndex = node.snapshot.lastIncludedIndex
+      const isAllowed = restoredIndex === lastIncludedIndex || (!isInstalled && restoredIndex === 0)
+      holds(isAllowed, description, "the snapshot, if n1 has acknowledged it", String(restoredIndex))
+      same(node.log.base.index, restoredIndex, `${description}\nwhere the log starts`)
+      if (restoredIndex === 0) continue
+
       const { machine } = cluster.process("n1").replica.service
       matches(machine.sessions["1"]?.reply, integer(1), `${description}\nthe session's stored reply`)
     }

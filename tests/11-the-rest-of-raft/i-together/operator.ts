@@ -1,3 +1,4 @@
+/** What an operator does to a cluster of real servers: start clients, and send console commands. */
 import type { After } from "#suite"
 import { linkClient } from "../../../workshop/raft/link/link.ts"
 import { reference } from "../../../workshop/run/code-source.ts"

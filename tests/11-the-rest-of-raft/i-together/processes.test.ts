@@ -7,18 +7,22 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true, startsProgr
     const cluster = await startProcesses(after, { flags: ["--compact-at", "40"] })
     const clients = load(after, cluster)
     await clients.progress(80)
+
     const first = await leaderOf(cluster)
     cluster.kill(first)
     await clients.progress(80)
     await start(cluster, [first])
+
     const second = await leaderOf(cluster)
     const follower = cluster.ids.find((id) => id !== first && id !== second) ?? first
     cluster.kill(follower)
     await clients.progress(60)
     await start(cluster, [follower])
+
     for (const id of cluster.ids) cluster.kill(id)
     await start(cluster, cluster.ids)
     await clients.progress(40)
+
     await clients.judge(
       "the leader, a follower and then all three servers are killed under load; logs are compacted at 40 entries",
     )

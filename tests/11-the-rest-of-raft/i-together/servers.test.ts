@@ -9,31 +9,34 @@ import { logEndName } from "../../../projects/11-the-rest-of-raft/given/internal
 import type { FullServerOptions } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { askStatus, type Status } from "../../../workshop/raft/cluster/status.ts"
 import { frame } from "../../03-planning/wire.ts"
-import { calm, layOut, TestCluster, until } from "../../10-the-system/sockets/cluster.ts"
+import { calm, layOut, TestCluster, until, pollUntil } from "../../10-the-system/sockets/cluster.ts"
 import { load, members, operate } from "./operator.ts"
 import { project } from "../project.ts"
 
 /** Starts servers in this process, which is faster than starting separate processes. */
-function start(after: After, more: Partial<FullServerOptions> = {}, count = 3): Promise<TestCluster> {
+function startCluster(after: After, more: Partial<FullServerOptions> = {}, count = 3): Promise<TestCluster> {
   return TestCluster.start(after, count, calm, (options) => project.startFullServer({ ...options, ...more }))
 }
 
-const stateOf = (cluster: TestCluster, id: string): Promise<Status | null> => askStatus(cluster.port(id), 1_000)
+const statusOf = (cluster: TestCluster, id: string): Promise<Status | null> => askStatus(cluster.port(id), 1_000)
 
 group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
   check("11i.31", [59], "a server that was down for a long time catches up from a snapshot", async ({ after }) => {
-    const cluster = await start(after, { compactAt: 40 })
+    const cluster = await startCluster(after, { compactAt: 40 })
     const leader = await cluster.leader()
     const away = cluster.ids.find((id) => id !== leader) ?? ""
     await cluster.stop(away)
+
     const clients = load(after, cluster)
-    const before = (await stateOf(cluster, leader))?.lastIndex ?? 0
+    const before = (await statusOf(cluster, leader))?.lastIndex ?? 0
     await clients.progress(200)
+
     await cluster.start(away)
-    await until(`${away} to catch up`, async () => {
-      const state = await stateOf(cluster, away)
-      return state !== null && state.lastApplied > before + 100 ? true : undefined
+    await pollUntil(`${away} to catch up`, async () => {
+      const state = await statusOf(cluster, away)
+      return state !== null && state.lastApplied > before + 100
     })
+
     const text = await cluster.console(away, "snapshot")
     const scenario = `${away} was down while clients received 200 replies, and was then restarted`
     holds(!text.startsWith("up to entry 0 "), `${scenario}: its snapshot`, "a non-empty snapshot", show(text))
@@ -41,92 +44,108 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
   })
 
   check("11i.32", [59], "a cluster moves to other servers under load", async ({ after }) => {
-    const cluster = await start(after, { compactAt: 60, voters: ["n1", "n2", "n3"] }, 5)
+    const cluster = await startCluster(after, { compactAt: 60, voters: ["n1", "n2", "n3"] }, 5)
     const clients = load(after, cluster)
     await clients.progress(40)
+
     await members(cluster, "n1", "n2", "n3", "n4", "n5")
     await clients.progress(20)
+
     await operate(cluster, ["transfer", "n4"], async (leader) => Promise.resolve(leader === "n4"))
     await members(cluster, "n3", "n4", "n5")
     await clients.progress(40)
+
     for (const gone of ["n1", "n2"]) await cluster.stop(gone)
     await cluster.stop("n3")
     await clients.progress(40)
     const isNew = ["n4", "n5"].includes(await cluster.leader())
     same(isNew, true, "n1 and n2 are removed, and n3 is stopped: whether n4 or n5 is the leader")
+
     await cluster.start("n3")
     await clients.judge("n4 and n5 are added, n4 is made leader, n1 and n2 are removed and stopped, and n3 is stopped")
   })
 
   check("11i.33", [60], "with a secret, servers accept messages only from each other", async ({ after }) => {
-    const cluster = await start(after, { secret: "a secret of this cluster" })
+    const cluster = await startCluster(after, { secret: "a secret of this cluster" })
     const leader = await cluster.leader()
     const other = cluster.ids.find((id) => id !== leader) ?? ""
+
     // Packets are not encrypted, so an outsider can read the members' ids.
-    const [from = "", to = ""] = [other, leader].map((id) => {
+    const memberIdOf = (id: string): string => {
       const identity = readIdentity(join(cluster.data, id))
       return identity && identity !== "outdated" ? identity.member : ""
-    })
-    const forged = { from: other, to: leader, term: 99, stamp: { cluster: null, from, to } }
-    for (const message of [
+    }
+    const stamp = { cluster: null, from: memberIdOf(other), to: memberIdOf(leader) }
+    const forged = { from: other, to: leader, term: 99, stamp }
+    const messages = [
       { type: "RequestVote", ...forged, lastLogIndex: 99, lastLogTerm: 99 },
       { type: "AppendEntriesResponse", ...forged, success: false, matchIndex: 0 },
       { type: "TimeoutNow", ...forged },
-    ] as const) {
+    ] as const
+
+    for (const message of messages) {
       const body = fullCodec().encode(message)
       const forgeries = [body, Buffer.concat([Buffer.alloc(32, 7), body]), Buffer.alloc(8)]
       for (const bytes of forgeries) await sendBytes(cluster.cluster[leader]?.raft.port ?? 0, frame(bytes))
     }
-    const state = await stateOf(cluster, leader)
+
+    const state = await statusOf(cluster, leader)
     holds(
       state !== null && state.currentTerm < 99,
       "the leader's status after outsiders send it forged messages with term 99",
       "it still responds, and its term is below 99",
       show(state),
     )
+
     const clients = load(after, cluster)
     await clients.progress(20)
     await clients.judge("outsiders send forged messages to the leader")
   })
 
   check("11i.34", [62], "a server that lost its folder cannot start but can be added back", async ({ after }) => {
-    const cluster = await start(after, { compactAt: 40 })
+    const cluster = await startCluster(after, { compactAt: 40 })
     const clients = load(after, cluster)
     await clients.progress(60)
+
     const leader = await cluster.leader()
     const [lost = "", other = ""] = cluster.ids.filter((id) => id !== leader)
     await cluster.stop(lost)
     rmSync(join(cluster.data, lost), { recursive: true })
-    const said = await cluster.start(lost).then(() => "it starts", String)
+    const output = await cluster.start(lost).then(() => "it starts", String)
     const scenario = `${lost} loses its folder and is restarted`
-    holds(said.includes("is empty"), scenario, "an error saying why it cannot start", show(said))
+    holds(output.includes("is empty"), scenario, "an error saying why it cannot start", show(output))
+
     await members(cluster, ...cluster.ids.filter((id) => id !== lost))
     await cluster.start(lost, { voters: [] })
     await members(cluster, ...cluster.ids)
     await clients.progress(20)
+
     await cluster.stop(other)
     await clients.progress(40)
     await clients.judge(`${lost} loses its folder and is added as a new member; then ${other} stops`)
   })
 
   check("11i.37", [62], "a server does not start on a folder without a log, or on another's", async ({ after }) => {
-    const cluster = await start(after, {}, 2)
+    const cluster = await startCluster(after, {}, 2)
     await cluster.stopAll()
     const n1 = join(cluster.data, "n1")
     const n2 = join(cluster.data, "n2")
+
     const files = project.openFolder(n1)
     for (const name of files.list()) files.remove(name)
     await rejects(cluster.start("n1"), "Error", [n1, "--join"], "n1's log is deleted, but not its folder")
+
     for (const name of readdirSync(n1)) rmSync(join(n1, name))
     mkdirSync(join(n1, "lost+found"))
     await rejects(cluster.start("n1"), "Error", [n1, "--join"], "n1's folder holds only lost+found")
+
     rmSync(n1, { recursive: true })
     renameSync(n2, n1)
     await rejects(cluster.start("n1"), "Error", [n1, "n2"], "n1 is started on n2's folder")
   })
 
   check("11i.38", [70], "a second server does not start on a folder that is in use", async ({ after }) => {
-    const { data } = await start(after, {}, 1)
+    const { data } = await startCluster(after, {}, 1)
     const second = project.startFullServer({ cluster: await layOut(1), id: "n1", data })
     after(() => second.then((server) => server.close(), String))
     await rejects(second, "Error", ["in use"], "n1 is running; another n1 starts on its folder, with other ports")
@@ -134,34 +153,42 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
 
   check("11i.39", [71], "a server says what it drops from the end of its log", async ({ after }) => {
     const lines: string[] = []
-    const cluster = await start(after, { log: (line) => lines.push(line) }, 1)
-    const set = async (value: string) => (await cluster.wire(await cluster.leader())).ask("SET", "k", value)
+    const cluster = await startCluster(after, { log: (line) => lines.push(line) }, 1)
+    const set = async (value: string) => {
+      const wire = await cluster.wire(await cluster.leader())
+      await wire.ask("SET", "k", value)
+    }
+
     await set("1")
     const files = project.openFolder(join(cluster.data, "n1"))
     after(() => files.close())
     const sizes = new Map(files.list().map((name) => [name, files.read(name).length]))
     await set("2")
+
     await cluster.stop("n1")
     rmSync(join(cluster.data, "n1", logEndName)) // as if it had crashed
     for (const [name, size] of sizes) {
       if (files.list().includes(name) && files.read(name).length > size + 3) files.truncate(name, size + 3)
     }
+
     await cluster.start("n1")
     await cluster.leader()
-    const said = lines.filter((line) => line.includes("dropped"))
-    holds(said.length > 0, "a server starts with three bytes of its last save", "a line with `dropped`", show(lines))
+    const output = lines.filter((line) => line.includes("dropped"))
+    holds(output.length > 0, "a server starts with three bytes of its last save", "a line with `dropped`", show(lines))
   })
 
   check("11i.35", [63], "a leader being removed hands over first and redirects its clients", async ({ after }) => {
-    const cluster = await start(after)
+    const cluster = await startCluster(after)
     const first = await cluster.leader()
     const others = cluster.ids.filter((id) => id !== first)
     await members(cluster, ...others)
+
     const wire = await cluster.wire(first)
     const moved = await until(`${first} to know the new leader`, async () => {
       const reply = await wire.ask("SET", "k", "v")
       return reply.startsWith("-MOVED") ? reply : undefined
     })
+
     const port = cluster.port(await cluster.leader())
     same(
       moved.replace(/MOVED \d+/, "MOVED"),
@@ -171,21 +198,23 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
   })
 
   check("11i.36", [63], "a leader being removed does not hand over to a server that is down", async ({ after }) => {
-    const cluster = await start(after, {}, 4)
+    const cluster = await startCluster(after, {}, 4)
     const first = await cluster.leader()
     const gone = cluster.ids.find((id) => id !== first) ?? ""
     await cluster.stop(gone)
-    await until(`a handover after RAFT members omits the leader and lists ${gone} first`, async () => {
+
+    await pollUntil(`a handover after RAFT members omits the leader and lists ${gone} first`, async () => {
       // On a busy machine, the leader may change on its own.
       const leader = await cluster.leader()
-      const there = cluster.ids.filter((id) => id !== leader)
-      const said = await cluster.console(leader, "members", gone, ...there)
-      if (said.startsWith("refused")) return undefined
+      const running = cluster.ids.filter((id) => id !== leader)
+      const output = await cluster.console(leader, "members", gone, ...running)
+      if (output.startsWith("refused")) return false
+
       holds(
-        there.some((id) => said.includes(id)) && !said.includes(gone),
-        `${leader} is the leader, and ${gone} is stopped; RAFT members ${gone} ${there.join(" ")}`,
-        `${there.join(" or ")} to take over`,
-        show(said),
+        running.some((id) => output.includes(id)) && !output.includes(gone),
+        `${leader} is the leader, and ${gone} is stopped; RAFT members ${gone} ${running.join(" ")}`,
+        `${running.join(" or ")} to take over`,
+        show(output),
       )
       return true
     })

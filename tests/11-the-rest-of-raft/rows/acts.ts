@@ -1,3 +1,4 @@
+/** Plays the events of a row, and defines the actions that a row can name. `rows.ts` explains the notation. */
 import { fail, same } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type {
@@ -13,8 +14,6 @@ import { configurationsIn } from "./configurations.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
 import { eventsOf, handleText } from "./notation.ts"
 
-/** Runs a row's events and the actions in `acts`. */
-
 /** A cluster, and the results of the most recent cell's events. */
 export interface Scene {
   readonly cluster: FullCluster
@@ -26,27 +25,39 @@ export interface Scene {
   request: FullEvent | undefined
 }
 
+/** Matches `3x: propose then beat`, a cell that is repeated. */
+const repeatedCell = /^(?<rounds>\d+)x: (?<text>.+)$/
+
+/** Matches `3x n2 electionTimeout`. The count and the server are optional. */
+const eventPattern = /^(?:(?<times>\d+)x )?(?:(?<target>n\d|all) )?(?<event>.+)$/
+
+/** Plays the events in a cell, and records their results in `scene`. */
 export function happen(scene: Scene, cell: string): void {
-  const [, rounds = "1", text = cell] = /^(\d+)x: (.+)$/.exec(cell) ?? []
   scene.before = scene.cluster.nodes
   scene.effects = []
+
+  const { rounds = "1", text = cell } = repeatedCell.exec(cell)?.groups ?? {}
+  const events = text.split(" then ").filter((event) => event !== "")
   for (let round = 0; round < natural(rounds); round++) {
-    for (const each of text.split(" then ").filter((it) => it !== "")) {
-      const [, times = "1", id = "n1", what = ""] = /^(?:(\d+)x )?(?:(n\d|all) )?(.+)$/.exec(each) ?? []
-      for (let time = 0; time < natural(times); time++) {
-        for (const one of id === "all" ? scene.cluster.ids : [id]) handle(scene, one, what)
-      }
-    }
+    for (const event of events) playEvent(scene, event)
+  }
+}
+
+function playEvent(scene: Scene, text: string): void {
+  const { times = "1", target = "n1", event = "" } = eventPattern.exec(text)?.groups ?? {}
+  const ids = target === "all" ? scene.cluster.ids : [target]
+  for (let time = 0; time < natural(times); time++) {
+    for (const id of ids) handle(scene, id, event)
   }
 }
 
 function handle(scene: Scene, id: ServerId, text: string): void {
   const [name = "", ...words] = text.split(" ")
-  const effects = acts[name]?.(scene.cluster, id, words) ?? eventsOn(scene, id, text)
+  const effects = acts[name]?.(scene.cluster, id, words) ?? deliverEvents(scene, id, text)
   scene.effects = [...scene.effects, ...effects]
 }
 
-function eventsOn(scene: Scene, id: ServerId, text: string): readonly FullEffect[] {
+function deliverEvents(scene: Scene, id: ServerId, text: string): readonly FullEffect[] {
   const { cluster } = scene
   return eventsOf(text, cluster, id).flatMap((event) => {
     scene.last = event
@@ -67,13 +78,15 @@ const withoutEffects =
 
 const acts: Readonly<Record<string, Act>> = {
   timeout: (cluster, id) => cluster.timeout(id),
+
   /** Sends a read, optionally with a time. If the read's round has not started yet, a heartbeat starts it. */
   read: (cluster, id, [now]) => {
     const effects = cluster.read(id, now === undefined ? undefined : natural(now))
-    const isAsked =
+    const hasStarted =
       cluster.machines.readResults.has(cluster.reads) || cluster.inFlight.some(({ type }) => type === "Confirm")
-    return isAsked ? effects : [...effects, ...cluster.heartbeat(id)]
+    return hasStarted ? effects : [...effects, ...cluster.heartbeat(id)]
   },
+
   /** `answered heartbeat`, as in project 5: a heartbeat may be empty, so that the entries follow only on the reply. */
   answered: (cluster, id) => {
     const effects = cluster.heartbeat(id)
@@ -81,15 +94,19 @@ const acts: Readonly<Record<string, Act>> = {
     const replies = empty.map(({ to, term, prevLogIndex }) => accepted(to, id, term, prevLogIndex))
     return [...effects, ...replies.flatMap((reply) => cluster.handle(id, reply))]
   },
+
   /** The server learns that another server is in a newer term. */
   deposed: (cluster, id) => cluster.handle(id, vote("n3", id, cluster.node(id).currentTerm + 1, false)),
   compact: (cluster, id, [index]) => cluster.compact(id, index === undefined ? undefined : natural(index)),
+
   /** `n2 has 5`: n2 replies to n1 as if it had n1's log up to index 5. */
   has: (cluster, id, [end]) => answerAs(cluster, id, natural(end)),
+
   /** The server is sent a snapshot from the beginning and acknowledges every part except the last one. */
-  collects: (cluster, id) => collect(cluster, id),
+  collects: (cluster, id) => acknowledgeParts(cluster, id),
+
   /** `rest 7/4`: n2 sends the remaining parts of that snapshot, after those the server already has. */
-  rest: (cluster, id, [place]) => sendRest(cluster, id, String(place)),
+  rest: (cluster, id, [position]) => sendRest(cluster, id, String(position)),
 
   beat: withoutEffects((cluster, id) => cluster.beat(id, 1)),
   elect: withoutEffects((cluster, id) => cluster.elect(id)),
@@ -97,18 +114,22 @@ const acts: Readonly<Record<string, Act>> = {
   settle: withoutEffects((cluster) => cluster.settleOrFail()),
   cut: withoutEffects((cluster, _, ids) => cluster.cut(...ids)),
   heal: withoutEffects((cluster) => cluster.cut()),
+
   /** Drops the messages in flight that have the given types or receivers (default: all messages). */
-  lose: withoutEffects((cluster, _, some) =>
-    cluster.loseWhere(({ type, to }) => some.length === 0 || some.includes(type) || some.includes(to)),
+  lose: withoutEffects((cluster, _, names) =>
+    cluster.loseWhere(({ type, to }) => names.length === 0 || names.includes(type) || names.includes(to)),
   ),
+
   /** Delivers copies of all messages in flight, newest first; the originals stay in flight. */
   copies: withoutEffects((cluster) => {
     for (let at = cluster.inFlight.length - 1; at >= 0; at--) cluster.deliver(at, { keep: true })
   }),
+
   /** Delivers all messages in flight, except those with the given types or receivers. */
-  "all-but": withoutEffects((cluster, _, some) =>
-    cluster.deliverWhere(({ type, to }) => !some.includes(type) && !some.includes(to)),
+  "all-but": withoutEffects((cluster, _, names) =>
+    cluster.deliverWhere(({ type, to }) => !names.includes(type) && !names.includes(to)),
   ),
+
   /** `until 2 configurations`: delivers messages until the server's log has that many configurations. */
   until: withoutEffects((cluster, id, [count]) => {
     for (let i = 0; i < 200 && configurationsIn(cluster.node(id)).length < natural(count); i++) {
@@ -119,7 +140,7 @@ const acts: Readonly<Record<string, Act>> = {
 }
 
 /** Removes and returns the oldest message to the given server. */
-function take(cluster: FullCluster, id: ServerId): FullMessage | undefined {
+function takeMessageTo(cluster: FullCluster, id: ServerId): FullMessage | undefined {
   const at = cluster.inFlight.findIndex(({ to }) => to === id)
   const message = cluster.inFlight[at]
   if (message) cluster.lose(at)
@@ -130,18 +151,22 @@ function take(cluster: FullCluster, id: ServerId): FullMessage | undefined {
 function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly FullEffect[] {
   const effects: FullEffect[] = []
   for (let tries = 0; tries < 60; tries++) {
-    const message = take(cluster, id)
+    const message = takeMessageTo(cluster, id)
     const { currentTerm } = cluster.node("n1")
     if (!message) effects.push(...cluster.heartbeat("n1"))
     if (message?.type === "InstallSnapshot") return effects
     if (message?.type !== "AppendEntries") continue
+
     const { prevLogIndex, entries } = message
-    if (prevLogIndex > end) {
-      effects.push(...cluster.handle("n1", { ...rejected(id, "n1", currentTerm), refusedIndex: prevLogIndex }))
-    } else {
-      return [...effects, ...cluster.handle("n1", accepted(id, "n1", currentTerm, prevLogIndex + entries.length))]
+    if (prevLogIndex <= end) {
+      const success = accepted(id, "n1", currentTerm, prevLogIndex + entries.length)
+      return [...effects, ...cluster.handle("n1", success)]
     }
+
+    const refusal = { ...rejected(id, "n1", currentTerm), refusedIndex: prevLogIndex }
+    effects.push(...cluster.handle("n1", refusal))
   }
+
   return fail("broken", `${id} has n1's log up to ${end}, but never receives the entries after that`, {
     scenario: cluster.story(),
     expected: `${id} to be sent matching entries or an InstallSnapshot`,
@@ -153,22 +178,27 @@ function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly Ful
 function partInProgress(cluster: FullCluster, id: ServerId): InstallSnapshot | undefined {
   const [message] = sentOf(cluster.heartbeat("n1"), "InstallSnapshot", id)
   if (message?.probe === undefined) return message
+
   const { term, lastIncludedIndex, offset, probe } = message
   const missing = { term, lastIncludedIndex, received: offset, installed: false, probe }
   const effects = cluster.handle("n1", { type: "InstallSnapshotResponse", from: id, to: "n1", ...missing })
   return sentOf(effects, "InstallSnapshot", id)[0]
 }
 
-function collect(cluster: FullCluster, id: ServerId): readonly FullEffect[] {
+function acknowledgeParts(cluster: FullCluster, id: ServerId): readonly FullEffect[] {
   cluster.loseAll()
-  for (let parts = 0, end = 0; parts < 40; parts++) {
+
+  let end = 0
+  for (let parts = 0; parts < 40; parts++) {
     const message = partInProgress(cluster, id)
     if (!message) break
     same(message.offset, end, `${cluster.story()}\nwhere the next part for ${id} starts`)
     if (message.done) return []
+
     end += message.data.length
     handleText(cluster, "n1", `received ${end}, from ${id}`)
   }
+
   return fail("broken", `${id} acknowledges each part of the snapshot, but never receives the last one`, {
     scenario: cluster.story(),
     expected: "a part with `done` set",
@@ -176,13 +206,14 @@ function collect(cluster: FullCluster, id: ServerId): readonly FullEffect[] {
   })
 }
 
-function sendRest(cluster: FullCluster, id: ServerId, place: string): readonly FullEffect[] {
+function sendRest(cluster: FullCluster, id: ServerId, position: string): readonly FullEffect[] {
   const effects: FullEffect[] = []
   for (let tries = 0; tries < 5; tries++) {
     const answer = cluster.inFlight.findLast((message) => message.type === "InstallSnapshotResponse")
     if (!answer || answer.installed) break
+
     const part = `${answer.received}-${Math.min(answer.received + 100, 300)}`
-    effects.push(...handleText(cluster, id, `InstallSnapshot ${place} ${part}`))
+    effects.push(...handleText(cluster, id, `InstallSnapshot ${position} ${part}`))
   }
   return effects
 }

@@ -17,21 +17,29 @@ export interface Kind {
   readonly fits: (row: string) => boolean
 }
 
-/** No server counts votes or replies. */
+/** Whether no server counts votes or replies in this row. */
 const onlyFollows = (row: string): boolean =>
   !/\b(leads|elect|elected|flowing|asking|timeout|electionTimeout|TimeoutNow)\b/.test(row)
 
 /**
- * Only n1 counts, and it counts itself, so a list with only n1 always agrees. (A successor would have to be in both
- * lists.)
+ * Whether only n1 counts votes and replies. It counts itself, so a second list with only n1 always has a majority.
  */
-const onlyN1Counts = (row: string): boolean =>
-  !/\b(n[2-9]|all) (elect|timeout|electionTimeout|TimeoutNow)\b|transferLeadership|\b(leads|servers) 1/.test(row)
+function onlyN1Counts(row: string): boolean {
+  const anotherCampaigns = /\b(n[2-9]|all) (elect|timeout|electionTimeout|TimeoutNow)\b/.test(row)
+  const hasTransfer = row.includes("transferLeadership") // a successor would have to be in both lists
+  const isAlone = /\b(leads|servers) 1/.test(row)
+  return !anotherCampaigns && !hasTransfer && !isAlone
+}
 
-/** There are three servers, and n2 is in every majority, so a list with only n2 agrees whenever they do. */
-const n2Decides = (row: string): boolean =>
-  onlyFollows(row) ||
-  !/\b(from|to|cut) n[3-9]|\bn[3-9] has|\b(cut|lose|all-but)( \w+)? n2|\b(leads|servers) [^3]/.test(row)
+/** Whether n2 is in every majority of three servers. If so, a second list with only n2 changes nothing. */
+function n2Decides(row: string): boolean {
+  if (onlyFollows(row)) return true
+
+  const involvesOthers = /\b(from|to|cut) n[3-9]|\bn[3-9] has/.test(row)
+  const silencesN2 = /\b(cut|lose|all-but)( \w+)? n2/.test(row)
+  const hasOtherSize = /\b(leads|servers) [^3]/.test(row)
+  return !involvesOthers && !silencesN2 && !hasOtherSize
+}
 
 const kinds: readonly Kind[] = [
   { name: "n1 is leaving", of: (all) => ({ voters: ["n2"], oldVoters: all }), fits: n2Decides },
@@ -51,7 +59,9 @@ const only = (voters: readonly ServerId[]): Configuration => ({ voters, oldVoter
  * @param row  its first cell and its events, without the results
  */
 export function inOtherKinds(row: string, run: (kind: Kind) => void): void {
-  if (/\b(voters|oldVoters|configured)\b/.test(row)) return
+  const namesVoters = /\b(voters|oldVoters|configured)\b/.test(row)
+  if (namesVoters) return
+
   for (const kind of kinds.filter(({ fits }) => fits(row))) {
     try {
       run(kind)
@@ -64,6 +74,7 @@ export function inOtherKinds(row: string, run: (kind: Kind) => void): void {
 /** The configuration in which a random schedule starts: a joint one for every other seed. */
 export function configurationFor(seed: number, all: readonly ServerId[]): Configuration {
   if (seed % 2 === 0 || all.length < 3) return only(all)
+
   const choices = [
     { voters: all.slice(1), oldVoters: all },
     { voters: all.slice(1), oldVoters: all.slice(0, -1) },

@@ -1,12 +1,11 @@
+/** Formats servers and events for failure messages. */
 import { show } from "#suite"
 import type { RaftEvent } from "../../../projects/03-planning/contract.ts"
 import type { FullEvent, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { isFlowing } from "../../../projects/11-the-rest-of-raft/given/flowing.ts"
 import { formatEvent, formatNode, hasUsualVoters } from "../../raft/format.ts"
 
-/** Formats servers and events for failure messages. */
-
-const old = new Set<string>([
+const basicEventTypes = new Set<string>([
   "AppendEntries",
   "AppendEntriesResponse",
   "RequestVote",
@@ -18,11 +17,11 @@ const old = new Set<string>([
 
 /** Whether this event type also exists in projects 3 to 7. */
 export function isOld<E extends FullEvent>(event: E): event is E & RaftEvent {
-  return old.has(event.type)
+  return basicEventTypes.has(event.type)
 }
 
 export function formatFullNode(node: FullNode): string {
-  // They can change, so they are always shown.
+  // `formatNode` leaves out the usual voters. In this project they can change, so they are always shown.
   const voters = hasUsualVoters(node) ? `, voters ${node.voters.join(" ")}` : ""
   const peers = node.role === "leader" ? Object.keys(node.nextIndex).filter((peer) => isFlowing(node, peer)) : []
   const flowing = peers.length > 0 ? `, flowing: ${peers.join(" ")}` : ""
@@ -31,12 +30,14 @@ export function formatFullNode(node: FullNode): string {
 
 export function formatFullEvent(event: FullEvent): string {
   if (isOld(event)) {
-    const flag = "leadershipTransfer" in event && event.leadershipTransfer
+    const isTransfer = "leadershipTransfer" in event && event.leadershipTransfer
     if ("refusedIndex" in event) return `${formatEvent(event)}, refusedIndex ${event.refusedIndex}`
-    return formatEvent(event) + (flag ? ", at the leader's request" : "")
+    return formatEvent(event) + (isTransfer ? ", at the leader's request" : "")
   }
+
   const { type, ...fields } = event
   if (!("from" in event)) return `${type} ${show(fields)}`
+
   const { from, to, term, ...rest } = fields as typeof event
   const data = "data" in rest ? { ...rest, data: `${rest.data.length} characters` } : rest
   return `${type} from ${from} to ${to} (term ${term}, ${show(data)})`

@@ -1,4 +1,5 @@
-import type { AppendEntriesResponse, Conflict, ServerId } from "../../../projects/03-planning/contract.ts"
+/** Parses the events and fields that project 11 adds to `tests/raft/notation.ts`. `rows.ts` explains the notation. */
+import type { AppendEntriesResponse, Conflict, RaftEvent, ServerId } from "../../../projects/03-planning/contract.ts"
 import type {
   Configuration,
   FullEffect,
@@ -7,10 +8,8 @@ import type {
   FullRequestVote,
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { endOf, servers } from "../../raft/build.ts"
-import { eventOf, natural, phrasesOf, positionOf, type Phrase } from "../../raft/notation.ts"
+import { eventOf, natural, phrasesOf, positionOf, valuesByName, type Phrase } from "../../raft/notation.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
-
-/** The events from `tests/raft/notation.ts`, plus those added by project 11. */
 
 /** The fields that project 11 adds to the Figure 2 messages. */
 type Added = Pick<AppendEntriesResponse, "conflict"> & Pick<FullRequestVote, "leadershipTransfer">
@@ -24,23 +23,28 @@ interface Context extends Pick<FullCluster, "node"> {
 /** Parses `text` as an event for server `id`. A message from several servers becomes one event per sender. */
 export function eventsOf(text: string, cluster: Context, id: ServerId): readonly FullEvent[] {
   const node = cluster.node(id)
-  const [[name, values] = ["", []], ...fields] = phrasesOf(text.replace("success all", `success ${endOf(node.log)}`))
-  const given = new Map(fields)
-  return (given.get("from") ?? ["n2"]).map((from) => {
-    const event = newEvents({ values, given, from, node, cluster })[name]?.()
+  const [head, ...details] = phrasesOf(text.replace("success all", `success ${endOf(node.log)}`))
+  const { name, values } = head ?? { name: "", values: [] }
+  const given = valuesByName(details)
+
+  const senders = given.get("from") ?? ["n2"]
+  return senders.map((from) => {
+    const words = { values, given, from, node, cluster }
+    const parse = eventParsers(words)[name]
+    const event = parse?.()
     if (event) return event
-    const own = fields.filter(([field]) => !["from", "conflict", "refusedIndex", "leadershipTransfer"].includes(field))
-    const phrases = [[name, values] as const, ...own, ["from", [from]] as const].map(([field, more]) =>
-      [field, ...more].join(" "),
-    )
-    const old = {
-      ...eventOf(/^[a-z]+Timeout$|^propose$/.test(name) ? text : phrases.join(", "), node),
-      ...added(given),
-    }
-    if (old.type !== "AppendEntriesResponse" || old.success) return old
-    // Unless the row says otherwise, it refuses what a heartbeat would ask now.
-    return { ...old, refusedIndex: natural(given.get("refusedIndex")?.[0] ?? String((node.nextIndex[from] ?? 1) - 1)) }
+
+    const hasSender = name !== "propose" && !name.endsWith("Timeout")
+    const basicText = hasSender ? formatBasicMessage({ name, values }, details, from) : text
+    return withAddedFields(eventOf(basicText, node), words)
   })
+}
+
+/** Writes a message as `tests/raft/notation.ts` reads it: with one sender, and without project 11's fields. */
+function formatBasicMessage(head: Phrase, details: readonly Phrase[], from: ServerId): string {
+  const basic = details.filter(({ name }) => !["from", "conflict", "refusedIndex", "leadershipTransfer"].includes(name))
+  const phrases = [head, ...basic].map(({ name, values }) => [name, ...values].join(" "))
+  return `${phrases.join(", ")}, from ${from}`
 }
 
 /** Delivers the events described by `text` to a server. */
@@ -48,12 +52,18 @@ export function handleText(cluster: FullCluster, id: ServerId, text: string): re
   return eventsOf(text, cluster, id).flatMap((event) => cluster.handle(id, event))
 }
 
-function added(given: ReadonlyMap<string, readonly string[]>): Added {
+function withAddedFields(basic: RaftEvent, { given, from, node }: Words): FullEvent {
   const [conflict] = given.get("conflict") ?? []
-  return {
-    ...(conflict && { conflict: conflictOf(conflict) }),
-    ...(given.has("leadershipTransfer") && { leadershipTransfer: true }),
-  }
+  let added: Added = {}
+  if (conflict) added = { conflict: conflictOf(conflict) }
+  if (given.has("leadershipTransfer")) added = { ...added, leadershipTransfer: true }
+
+  const event = { ...basic, ...added }
+  if (event.type !== "AppendEntriesResponse" || event.success) return event
+
+  // Unless the row says otherwise, a refusal answers the heartbeat that the leader would send now.
+  const prevLogIndex = (node.nextIndex[from] ?? 1) - 1
+  return { ...event, refusedIndex: natural(given.get("refusedIndex")?.[0] ?? String(prevLogIndex)) }
 }
 
 interface Words {
@@ -65,16 +75,19 @@ interface Words {
   readonly cluster: Context
 }
 
-function newEvents(words: Words): Readonly<Record<string, () => FullEvent | undefined>> {
+/** Returns a parser for each event that project 11 adds, by the event's first word. */
+function eventParsers(words: Words): Readonly<Record<string, () => FullEvent | undefined>> {
   const { values, given, from, node, cluster } = words
   const number = (field: string, otherwise: number) => natural(given.get(field)?.[0] ?? String(otherwise))
   const envelope = { from, to: node.id, term: number("term", node.currentTerm) }
   const proposedTerm = number("proposedTerm", envelope.term + 1)
   const round = (otherwise: number) => roundOf(given.get("round")?.[0] ?? String(otherwise), cluster)
-  const answer = (received: number, installed: boolean): FullEvent => {
+
+  const snapshotReply = (received: number, installed: boolean): FullEvent => {
     const lastIncludedIndex = number("lastIncludedIndex", node.snapshot.lastIncludedIndex)
     return { type: "InstallSnapshotResponse", ...envelope, lastIncludedIndex, received, installed }
   }
+
   return {
     minimumElectionTimeout: () => ({ type: "minimumElectionTimeout" }),
     transferLeadership: () => ({ type: "transferLeadership", to: values[1] ?? "" }),
@@ -89,19 +102,18 @@ function newEvents(words: Words): Readonly<Record<string, () => FullEvent | unde
     },
     PreVoteResponse: () => ({ type: "PreVoteResponse", ...envelope, proposedTerm, voteGranted: values[0] !== "false" }),
     InstallSnapshot: () => ({ type: "InstallSnapshot", ...envelope, ...partOf(words) }),
-    received: () => answer(natural(values[0]), false),
-    installed: () => answer(0, true),
+    received: () => snapshotReply(natural(values[0]), false),
+    installed: () => snapshotReply(0, true),
   }
 }
 
-/**
- * `InstallSnapshot 7/4`: a whole snapshot; `InstallSnapshot 7/4 0-100`: the first 100 of its 300 characters;
- * `0-0 of 0`: an empty one.
- */
-function partOf({ values: [place = "3/1", part = "0-300", , length = "300"], given, from, node, cluster }: Words) {
-  const [lastIncludedIndex, lastIncludedTerm] = positionOf(place)
+/** Parses the values of `InstallSnapshot 7/4 0-100 of 300`. */
+function partOf({ values, given, from, node, cluster }: Words) {
+  const [position = "3/1", part = "0-300", _of, length = "300"] = values
+  const [lastIncludedIndex, lastIncludedTerm] = positionOf(position)
   const [offset = 0, end = 0] = part.split("-").map(natural)
   const data = cluster.machines.writtenElsewhere(from, lastIncludedIndex, lastIncludedTerm, natural(length))
+
   const voters = given.get("voters")
   const configuration = voters ? { voters, oldVoters: given.get("oldVoters") ?? [] } : usualConfiguration(node)
   const done = end === data.length
@@ -120,14 +132,22 @@ function usualConfiguration({ snapshot: { configuration } }: FullNode): Configur
 export const commandOf = (length: number): string =>
   "x".repeat(length - JSON.stringify({ term: 5, command: "" }).length)
 
-const roundOf = (text: string, { rounds }: Pick<Context, "rounds">): number =>
-  text.startsWith("#") ? ([...rounds][natural(text.slice(1)) - 1] ?? 0) : natural(text)
+/** Parses a round's number. `#2` stands for the number of the second round so far. */
+function roundOf(text: string, { rounds }: Pick<Context, "rounds">): number {
+  if (!text.startsWith("#")) return natural(text)
+
+  const ordinal = natural(text.slice(1))
+  return [...rounds][ordinal - 1] ?? 0
+}
 
 /** `3/2`: index 3 and term 2; `4/null` if there is no entry. */
 function conflictOf(text: string): Conflict {
   const [index, term] = text.split("/")
   return { index: natural(index), term: term === "null" ? null : natural(term) }
 }
+
+const spaceBeforeFieldName = / (?=[a-z][A-Za-z]+\b)(?!true|false|null)/
+const jsonLiteral = /^(\d+|true|false|null)$/
 
 /**
  * The fields of an expected message or effect: `to n2 n3 term 5 lastLog 4/2`. A field without a value must be absent.
@@ -136,15 +156,22 @@ export function fieldsOf(
   words: readonly string[],
   cluster: Pick<Context, "rounds">,
 ): Readonly<Record<string, unknown>> {
-  const phrases = words.join(" ").split(/ (?=[a-z][A-Za-z]+\b)(?!true|false|null)/)
-  return Object.assign({}, ...phrases.map((phrase) => expectedField(phrasesOf(phrase)[0], cluster)))
+  const phrases = words.join(" ").split(spaceBeforeFieldName).flatMap(phrasesOf)
+  const fields = {}
+  for (const phrase of phrases) Object.assign(fields, expectedField(phrase, cluster))
+  return fields
 }
 
-function expectedField([name, values]: Phrase = ["", []], cluster: Pick<Context, "rounds">): object {
+function expectedField({ name, values }: Phrase, cluster: Pick<Context, "rounds">): object {
   const [value = ""] = values
   if (name === "") return {}
-  if (name === "lastLog") return { lastLogIndex: positionOf(value)[0], lastLogTerm: positionOf(value)[1] }
+  if (name === "lastLog") {
+    const [lastLogIndex, lastLogTerm] = positionOf(value)
+    return { lastLogIndex, lastLogTerm }
+  }
   if (name === "round") return { round: roundOf(value, cluster) }
+
   if (values.length > 1) return { [name]: values }
-  return { [name]: value === "" ? undefined : /^(\d+|true|false|null)$/.test(value) ? JSON.parse(value) : value }
+  if (value === "") return { [name]: undefined }
+  return { [name]: jsonLiteral.test(value) ? JSON.parse(value) : value }
 }

@@ -1,3 +1,7 @@
+/**
+ * The things that take time on a leader, each as a list of stages. A check lets each begin and end between any two
+ * stages of another, while a model follows the steps. A random walk reaches most of these orders too rarely (ADR 35).
+ */
 import { rethrow, show } from "#suite"
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -7,18 +11,13 @@ import { project, stepWith } from "../project.ts"
 import { savedAs } from "./starts.ts"
 import { Walk, type Taken } from "../walks/walk.ts"
 
-/**
- * The things that take time on a leader, each as a list of stages. A check lets each begin and end between any two
- * stages of another, while a model follows the steps. A random walk reaches most of these orders too rarely (ADR 35).
- */
-
 /** The other servers. They reply only when they are told to, and only to what n1 has really sent. */
 class Followers {
   readonly #walk: Walk
   /** How much of n1's log each server has. */
-  readonly #has = new Map<ServerId, Index>(["n2", "n4"].map((id) => [id, 2]))
+  readonly #logLengths = new Map<ServerId, Index>(["n2", "n4"].map((id) => [id, 2]))
   /** For each server, the last entries or part, and the last Confirm, that it has not answered. */
-  readonly #logs = new Map<ServerId, FullMessage>()
+  readonly #unanswered = new Map<ServerId, FullMessage>()
   readonly #confirms = new Map<ServerId, FullMessage>()
 
   constructor(walk: Walk) {
@@ -28,7 +27,9 @@ class Followers {
   observe({ effects }: Taken): void {
     for (const message of sent(effects)) {
       if (message.type === "Confirm") this.#confirms.set(message.to, message)
-      if (message.type === "AppendEntries" || message.type === "InstallSnapshot") this.#logs.set(message.to, message)
+      if (message.type === "AppendEntries" || message.type === "InstallSnapshot") {
+        this.#unanswered.set(message.to, message)
+      }
     }
   }
 
@@ -48,32 +49,34 @@ class Followers {
 
   /** The server replies until it is sent a part of the snapshot. */
   askForSnapshot(id: ServerId): void {
-    this.#replyUntil(id, () => this.#logs.get(id)?.type === "InstallSnapshot")
+    this.#replyUntil(id, () => this.#unanswered.get(id)?.type === "InstallSnapshot")
   }
 
   reply(from: ServerId): void {
-    const message = this.#logs.get(from)
-    this.#logs.delete(from)
-    const has = this.#has.get(from) ?? 0
+    const message = this.#unanswered.get(from)
+    this.#unanswered.delete(from)
+    const has = this.#logLengths.get(from) ?? 0
+
     if (message?.type === "AppendEntries") {
       const { term, prevLogIndex, entries } = message
       if (prevLogIndex > has) return this.#walk.handle({ ...rejected(from, "n1", term), refusedIndex: prevLogIndex })
-      this.#has.set(from, Math.max(has, prevLogIndex + entries.length))
+      this.#logLengths.set(from, Math.max(has, prevLogIndex + entries.length))
       this.#walk.handle(accepted(from, "n1", term, prevLogIndex + entries.length))
     }
+
     if (message?.type !== "InstallSnapshot") return
     const { term, lastIncludedIndex, offset, data, done } = message
-    if (done) this.#has.set(from, Math.max(has, lastIncludedIndex))
+    if (done) this.#logLengths.set(from, Math.max(has, lastIncludedIndex))
     const fields = { lastIncludedIndex, received: offset + data.length, installed: done }
     this.#walk.handle({ type: "InstallSnapshotResponse", from, to: "n1", term, ...fields })
   }
 
-  /** A leader that makes no progress is the business of other checks, so this only gives up. */
+  /** Gives up silently if the leader makes no progress: other checks report that. */
   #replyUntil(id: ServerId, isDone: () => boolean): void {
     const walk = this.#walk
     const isFollower = (): boolean => walk.node.role === "leader" && id in walk.node.nextIndex
     for (let tries = 0; tries < 30 && isFollower() && !isDone(); tries++) {
-      if (this.#logs.has(id)) this.reply(id)
+      if (this.#unanswered.has(id)) this.reply(id)
       else walk.handle({ type: "heartbeatTimeout" })
     }
   }
@@ -173,41 +176,44 @@ function ordersOf<T>(outer: readonly T[], inner: readonly T[]): readonly (readon
  * Adds the models of those chapters to a new walk.
  * @returns a function to call after each stage, if the model needs one
  */
-type Follow = (walk: Walk, chapters: readonly Chapter[]) => (() => void) | undefined
+type AddModels = (walk: Walk, chapters: readonly Chapter[]) => (() => void) | undefined
 
 /** Plays the named activity together with each one from another chapter. */
-export function overlaps(name: keyof typeof activities, follow: Follow): void {
+export function overlaps(name: keyof typeof activities, addModels: AddModels): void {
   const own: Activity = activities[name]
   for (const other of Object.values<Activity>(activities)) {
     if (other.chapters.some((chapter) => own.chapters.includes(chapter))) continue
+
     const chapters = [...own.chapters, ...other.chapters]
     const step = stepWith(chapters)
-    const a = Object.entries(own.stages)
-    const b = Object.entries(other.stages)
-    for (const stages of [...ordersOf(a, b), ...ordersOf(b, a)]) {
-      const walk = new Walk(
-        project.startNode("n1", savedAs({ currentTerm: 2, log: logOf(1, 2), voters: servers(4) })),
-        step,
-      )
+    const ownStages = stagesOf(own)
+    const otherStages = stagesOf(other)
+
+    for (const stages of [...ordersOf(ownStages, otherStages), ...ordersOf(otherStages, ownStages)]) {
+      const saved = savedAs({ currentTerm: 2, log: logOf(1, 2), voters: servers(4) })
+      const walk = new Walk(project.startNode("n1", saved), step)
       const followers = new Followers(walk)
       walk.models.push(followers)
-      const afterStage = follow(walk, own.chapters)
+      const afterStage = addModels(walk, own.chapters)
+
       try {
-        lead(walk, followers)
-        for (const [, play] of stages) {
+        becomeLeader(walk, followers)
+        for (const { play } of stages) {
           play(walk, followers)
-          walk.handle({ type: "heartbeatTimeout" }) // many rules let a leader wait for it
+          walk.handle({ type: "heartbeatTimeout" }) // many rules let a leader wait for the next heartbeat
           afterStage?.()
         }
       } catch (failure) {
-        const plan = stages.map(([what]) => what).join("; ")
+        const plan = stages.map(({ description }) => description).join("; ")
         rethrow(failure, `with the chapters ${show(chapters)}, in this order: ${plan}\n${walk.story()}`)
       }
     }
   }
 }
 
-function lead(walk: Walk, followers: Followers): void {
+const stagesOf = ({ stages }: Activity) => Object.entries(stages).map(([description, play]) => ({ description, play }))
+
+function becomeLeader(walk: Walk, followers: Followers): void {
   walk.elect()
   walk.handle({ type: "propose", command: "a" })
   followers.catchUp("n2", "n4")

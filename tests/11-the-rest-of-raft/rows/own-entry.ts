@@ -10,15 +10,18 @@ export function withoutOwnEntry(step: FullStep): FullStep {
   return (before, event) => {
     const stepped = step(before, event)
     if (before.role === "leader" || stepped.state.role !== "leader") return stepped
+
     const { log, commitIndex, lastApplied } = before
     const end = endOf(log)
     if (endOf(stepped.state.log) !== end + 1) return stepped
+
     const nextIndex = Object.fromEntries(Object.keys(stepped.state.nextIndex).map((peer) => [peer, end + 1]))
     const heartbeat = { prevLogIndex: end, prevLogTerm: termIn(log, end) ?? 0, entries: [], leaderCommit: commitIndex }
-    const effects = stepped.effects.flatMap((effect): readonly FullEffect[] => {
-      if (effect.type === "apply") return []
+
+    const notApplied = stepped.effects.filter(({ type }) => type !== "apply")
+    const effects = notApplied.map((effect): FullEffect => {
       const isAppend = effect.type === "send" && effect.message.type === "AppendEntries"
-      return [isAppend ? { ...effect, message: { ...effect.message, ...heartbeat } } : effect]
+      return isAppend ? { ...effect, message: { ...effect.message, ...heartbeat } } : effect
     })
     return { ...stepped, state: { ...stepped.state, log, commitIndex, lastApplied, nextIndex }, effects }
   }

@@ -1,15 +1,14 @@
+/** Brings clusters and single servers into a check's starting state, using only events. */
 import type { Log, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { endOf, logOf, servers, termIn, vote } from "../../raft/build.ts"
-import { fieldOf, natural, phrasesOf } from "../../raft/notation.ts"
+import { fieldOf, natural, phrasesOf, valuesByName, type Phrase } from "../../raft/notation.ts"
 import type { Kind } from "./every-configuration.ts"
 import { FullCluster } from "../clusters/full-cluster.ts"
 import { textOf } from "../clusters/machines.ts"
 import { handleText } from "./notation.ts"
 import { project } from "../project.ts"
 import { checkedStepWith } from "../walks/step-rules.ts"
-
-/** Brings clusters and single servers into a check's starting state, using only events. */
 
 export interface Past {
   readonly currentTerm?: Term
@@ -49,8 +48,8 @@ function clusterOf(
 }
 
 /** A cluster of `n` servers led by n1. No message is in flight, and everything is committed. */
-export function led(chapters: readonly Chapter[], n = 3, past: Past = {}): FullCluster {
-  const cluster = clusterOf(chapters, servers(n), savedAs({ voters: servers(n), ...past, currentTerm: 0 }), past)
+export function led(chapters: readonly Chapter[], n = 3, options: Past = {}): FullCluster {
+  const cluster = clusterOf(chapters, servers(n), savedAs({ voters: servers(n), ...options, currentTerm: 0 }), options)
   cluster.elect("n1")
   cluster.propose("n1", "first")
   cluster.beat("n1", 3)
@@ -61,13 +60,17 @@ export function led(chapters: readonly Chapter[], n = 3, past: Past = {}): FullC
  * `n` servers without a leader. Their logs end with the given configuration, and no server knows whether it is
  * committed.
  */
-function configured(chapters: readonly Chapter[], n: number, past: Past): FullCluster {
-  const { voters = servers(n), oldVoters = [] } = past
+function configured(chapters: readonly Chapter[], n: number, options: Past): FullCluster {
+  const { voters = servers(n), oldVoters = [] } = options
   const command = { type: "configuration", voters: [...voters], oldVoters: [...oldVoters] }
-  const entries = [null, command].map((each) => ({ term: 1, command: each }))
+  const entries = [
+    { term: 1, command: null },
+    { term: 1, command },
+  ]
+
   const first = project.firstSaved(oldVoters.length > 0 ? oldVoters : servers(n))
   const saved = { ...first, currentTerm: 1, log: { ...first.log, entries } }
-  return clusterOf(chapters, servers(n), saved, past)
+  return clusterOf(chapters, servers(n), saved, options)
 }
 
 const keywords = [
@@ -82,27 +85,37 @@ const keywords = [
   "flowing",
 ] as const
 
+/** Collects the fields and settings in a row's first cell. */
+function parseOptions(phrases: readonly Phrase[]): Past {
+  const options: Past = {}
+  for (const { name, values } of phrases) {
+    const isKeyword = keywords.some((keyword) => keyword === name)
+    if (!isKeyword) Object.assign(options, fieldOf({ name, values }, keywords))
+    if (name === "lease" || name === "snapshotLength") Object.assign(options, { [name]: natural(values[0]) })
+  }
+  return options
+}
+
 /** Builds the cluster described by a row's first cell (see `rows.ts`), optionally in another kind of configuration. */
 export function startOf(chapters: readonly Chapter[], text: string, kind?: Kind): FullCluster {
   const phrases = phrasesOf(text)
-  const given = new Map(phrases)
-  const fields = phrases
-    .filter(([name]) => !keywords.some((each) => each === name))
-    .map((each) => fieldOf(each, keywords))
+  const given = valuesByName(phrases)
   const number = (name: (typeof keywords)[number]) => (given.has(name) ? natural(given.get(name)?.[0]) : undefined)
-  const lease = number("lease")
-  const snapshotLength = number("snapshotLength")
-  const n = number("leads")
-  const past = Object.assign({}, ...fields, lease && { lease }, snapshotLength !== undefined && { snapshotLength })
-  if (kind) Object.assign(past, kind.of(past.voters ?? servers(n ?? 3)))
-  if (n !== undefined) return led(chapters, n, past)
-  if (given.has("configured")) return configured(chapters, number("configured") ?? 0, past)
-  const cluster = clusterOf(chapters, ["n1"], savedAs(past), past) // n1 on its own: no server receives what it sends
-  if ("commitIndex" in past) commitUpTo(cluster, natural(given.get("commitIndex")?.[0]))
+
+  const clusterSize = number("leads")
+  const options = parseOptions(phrases)
+  if (kind) Object.assign(options, kind.of(options.voters ?? servers(clusterSize ?? 3)))
+
+  if (clusterSize !== undefined) return led(chapters, clusterSize, options)
+  if (given.has("configured")) return configured(chapters, number("configured") ?? 0, options)
+
+  // n1 is on its own: no server receives what it sends.
+  const cluster = clusterOf(chapters, ["n1"], savedAs(options), options)
+  if ("commitIndex" in options) commitUpTo(cluster, natural(given.get("commitIndex")?.[0]))
   if (/undisturbed|asking/.test(text)) cluster.handle("n1", { type: "minimumElectionTimeout" })
   if (/asking|elected|flowing/.test(text)) cluster.handle("n1", { type: "electionTimeout" })
-  if (/elected|flowing/.test(text)) voteFor(cluster)
-  if (given.has("flowing")) flow(cluster, given.get("flowing") ?? [])
+  if (/elected|flowing/.test(text)) grantAllVotes(cluster)
+  if (given.has("flowing")) startFlowing(cluster, given.get("flowing") ?? [])
   return cluster
 }
 
@@ -113,7 +126,7 @@ function commitUpTo(cluster: FullCluster, index: number): void {
 }
 
 /** Makes all other servers vote for n1. */
-function voteFor(cluster: FullCluster): void {
+function grantAllVotes(cluster: FullCluster): void {
   const { voters, oldVoters, currentTerm } = cluster.node("n1")
   for (const id of new Set([...voters, ...oldVoters].toSorted())) {
     if (id !== "n1") cluster.handle("n1", vote(id, "n1", currentTerm))
@@ -121,14 +134,16 @@ function voteFor(cluster: FullCluster): void {
 }
 
 /** Has the given followers acknowledge n1's whole log, then sends them one more entry, which stays unacknowledged. */
-function flow(cluster: FullCluster, followers: readonly ServerId[]): void {
+function startFlowing(cluster: FullCluster, followers: readonly ServerId[]): void {
   for (const id of followers) {
     const { nextIndex, log } = cluster.node("n1")
     // The probe comes before the leader's own entry, if it has one.
-    for (const index of new Set([(nextIndex[id] ?? 1) - 1, endOf(log)])) {
+    const probedIndex = (nextIndex[id] ?? 1) - 1
+    for (const index of new Set([probedIndex, endOf(log)])) {
       handleText(cluster, "n1", `success ${index}, from ${id}`)
     }
   }
+
   cluster.propose("n1", "first")
   cluster.heartbeat("n1")
 }

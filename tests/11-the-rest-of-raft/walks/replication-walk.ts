@@ -21,10 +21,10 @@ export function walksInReplication(
     meanwhile,
     count,
     begin: (walk) => {
-      const others = new Others(walk, chapters)
-      walk.models.push(others)
+      const environment = new Environment(walk, chapters)
+      walk.models.push(environment)
       followReplication(walk, chapters)
-      return (random) => others.move(random)
+      return (random) => environment.move(random)
     },
   })
 }
@@ -38,8 +38,43 @@ export function followReplication(walk: Walk, chapters: readonly Chapter[]): und
 const longData = "0123456789 ".repeat(0.25 * maxPart)
 const longCommands = [20_000, 40_000, 70_000, 70_000, 250_000].map((length) => "x".repeat(length))
 
+/** The snapshots that n1 receives have three parts of this many characters. */
+const partLength = 20
+
+/** How likely each move is while n1 leads. */
+const leaderWeights = (chapters: readonly Chapter[]) => ({
+  elect: 0,
+  timeOut: 0.5,
+  minimumTimeout: 0,
+  entries: 0.7,
+  part: 0.5,
+  compact: 5,
+  reply: 25,
+  heartbeat: 5.5,
+  propose: chapters.includes("flow") ? 12 : 4,
+  change: 4.5,
+  transfer: 1,
+  timeoutNow: 0,
+})
+
+/** How likely each move is while n1 is a follower or a candidate. */
+const followerWeights = (chapters: readonly Chapter[]) => ({
+  elect: chapters.includes("flow") ? 44 : 4,
+  timeOut: 1.5,
+  minimumTimeout: 1,
+  entries: chapters.includes("membership") ? 12.7 : 4.7,
+  part: chapters.includes("membership") ? 6.5 : 16.5,
+  compact: 2,
+  reply: 1,
+  heartbeat: 0.5,
+  propose: 0,
+  change: 0.5,
+  transfer: 0,
+  timeoutNow: 1,
+})
+
 /** The other servers, an operator and some clients. */
-class Others {
+class Environment {
   readonly #walk: Walk
   readonly #chapters: readonly Chapter[]
   /** The latest entries and parts that n1 has sent. Any of them may get a reply, or several. */
@@ -64,35 +99,40 @@ class Others {
 
   move(random: Random): void {
     const walk = this.#walk
-    const has = (chapter: Chapter): number => (this.#chapters.includes(chapter) ? 1 : 0)
-    const [leads, follows] = walk.node.role === "leader" ? [1, 0] : [0, 1]
+    const { role } = walk.node
+    const weights = role === "leader" ? leaderWeights(this.#chapters) : followerWeights(this.#chapters)
+    const ifIncluded = (chapter: Chapter, weight: number) => (this.#chapters.includes(chapter) ? weight : 0)
+
     oneOf(random, [
-      [follows * (4 + 40 * has("flow")), () => walk.elect()],
-      [0.5 + follows, () => walk.timeOut()],
-      [follows, () => walk.handle({ type: "minimumElectionTimeout" })],
-      [0.7 + follows * (4 + 8 * has("membership")), () => this.#sendEntries(random)],
-      [has("snapshots") * (0.5 + follows * (16 - 10 * has("membership"))), () => this.#sendPart(random)],
-      [has("snapshots") * (2 + 3 * leads), () => this.#compact(random)],
-      [1 + 24 * leads, () => this.#reply(random)],
-      [0.5 + 5 * leads, () => walk.handle({ type: "heartbeatTimeout" })],
-      [leads * (4 + 8 * has("flow")), () => this.#propose(random)],
-      [
-        has("membership") * (0.5 + 4 * leads),
-        () => walk.handle({ type: "changeMembership", voters: someVoters(walk, random) }),
-      ],
-      [has("transfer") * leads, () => walk.handle("transferLeadership to n2")],
-      [has("transfer") * follows, () => walk.handle(`TimeoutNow, term ${this.#leadersTerm(random)}`)],
+      { weight: weights.elect, move: () => walk.elect() },
+      { weight: weights.timeOut, move: () => walk.timeOut() },
+      { weight: weights.minimumTimeout, move: () => walk.handle({ type: "minimumElectionTimeout" }) },
+      { weight: weights.entries, move: () => this.#sendEntries(random) },
+      { weight: ifIncluded("snapshots", weights.part), move: () => this.#sendPart(random) },
+      { weight: ifIncluded("snapshots", weights.compact), move: () => this.#compact(random) },
+      { weight: weights.reply, move: () => this.#reply(random) },
+      { weight: weights.heartbeat, move: () => walk.handle({ type: "heartbeatTimeout" }) },
+      { weight: weights.propose, move: () => this.#propose(random) },
+      {
+        weight: ifIncluded("membership", weights.change),
+        move: () => walk.handle({ type: "changeMembership", voters: someVoters(walk, random) }),
+      },
+      { weight: ifIncluded("transfer", weights.transfer), move: () => walk.handle("transferLeadership to n2") },
+      {
+        weight: ifIncluded("transfer", weights.timeoutNow),
+        move: () => walk.handle(`TimeoutNow, term ${this.#leadersTerm(random)}`),
+      },
     ])
   }
 
+  /** Picks the term of a message from another leader. It is not n1's current term if n1 has led that term. */
   #leadersTerm(random: Random): Term {
     const step = random.pick([-1, 0, 0, 0, 0, 0, 0, 0, 1])
     return this.#walk.node.currentTerm + (step === 0 && this.#walk.hasLed ? 1 : step)
   }
 
   #propose(random: Random): void {
-    const some = this.#chapters.includes("flow") ? ["small", ...longCommands] : ["small"]
-    const command = random.pick(some)
+    const command = random.pick(this.#chapters.includes("flow") ? ["small", ...longCommands] : ["small"])
     const commands = Array.from({ length: random.pick([1, 1, 1, 2, 6]) }, () => command)
     this.#walk.handle({ type: "proposeAll", commands })
   }
@@ -106,6 +146,7 @@ class Others {
   #reply(random: Random): void {
     const message = this.#sent[random.below(random.pick([2, 4, 16]))]
     if (!message) return
+
     const { to: from, term } = message
     if (message.type === "AppendEntries") {
       const isRefused = random.chance(from === this.#walk.name("n3") ? 0.6 : 0.1)
@@ -113,10 +154,12 @@ class Others {
       const refusal = { ...rejected(from, "n1", term), refusedIndex: message.prevLogIndex }
       this.#walk.handle(isRefused ? refusal : accepted(from, "n1", term, end))
     }
+
     if (message.type !== "InstallSnapshot") return
     const { lastIncludedIndex, offset, data, done } = message
     const installed = random.chance(done ? 0.6 : 0.1)
-    const received = random.pick([0, offset, ...(done ? [] : [offset + data.length, offset + data.length])])
+    const end = offset + data.length
+    const received = random.pick(done ? [0, offset] : [0, offset, end, end])
     this.#walk.handle({ type: "InstallSnapshotResponse", from, to: "n1", term, lastIncludedIndex, received, installed })
   }
 
@@ -127,6 +170,7 @@ class Others {
     const end = endOf(node.log)
     const isReplaced = (termIn(node.log, end) ?? 0) < term
     const prevLogIndex = isReplaced ? Math.max(node.commitIndex, end - random.below(5)) : end
+
     const entries: Entry[] = []
     let last = configurationUpTo(node, prevLogIndex).configuration
     for (let count = random.below(4); count > 0; count--) {
@@ -134,6 +178,7 @@ class Others {
       if (isChange) last = configurationAfter(this.#walk, last, random)
       entries.push({ term, command: isChange ? commandFor(last) : null })
     }
+
     const leaderCommit = Math.max(0, prevLogIndex + entries.length - random.below(6))
     const fields = { prevLogIndex, prevLogTerm: termIn(node.log, prevLogIndex) ?? 0, entries, leaderCommit }
     this.#walk.handle({ type: "AppendEntries", from: "n2", to: "n1", term, ...fields })
@@ -144,16 +189,24 @@ class Others {
     const { node } = this.#walk
     const { log, commitIndex } = node
     const term = this.#leadersTerm(random)
+
+    // Snapshots end at multiples of 3, so that successive parts often belong to the same one.
     const lastIncludedIndex = 3 * (Math.floor(commitIndex / 3) + random.pick([0, 1, 1, 1, 1, 1, 2, 3]))
-    const own = termIn(log, lastIncludedIndex) ?? null
-    const isShared = lastIncludedIndex <= commitIndex || lastIncludedIndex % 2 === 0 || termIn(log, endOf(log)) === term
-    const lastIncludedTerm = own !== null && isShared ? own : term
-    const mine = configurationUpTo(node, lastIncludedIndex).configuration
-    const isOther = lastIncludedTerm !== own && this.#chapters.includes("membership")
-    const configuration = isOther ? configurationAfter(this.#walk, mine, random) : mine
-    const offset = random.chance(0.7) ? this.#received % 60 : 20 * random.below(3)
-    const data = `${offset} of ${lastIncludedIndex}, ${term}`.padEnd(20)
-    const fields = { lastIncludedIndex, lastIncludedTerm, configuration, offset, data, done: offset === 40 }
+    const termInLog = termIn(log, lastIncludedIndex) ?? null
+    const agreesWithLog =
+      lastIncludedIndex <= commitIndex || lastIncludedIndex % 2 === 0 || termIn(log, endOf(log)) === term
+    const lastIncludedTerm = termInLog !== null && agreesWithLog ? termInLog : term
+
+    const configurationInLog = configurationUpTo(node, lastIncludedIndex).configuration
+    const hasOtherVoters = lastIncludedTerm !== termInLog && this.#chapters.includes("membership")
+    const configuration = hasOtherVoters
+      ? configurationAfter(this.#walk, configurationInLog, random)
+      : configurationInLog
+
+    const isInSequence = random.chance(0.7)
+    const offset = isInSequence ? this.#received % (3 * partLength) : partLength * random.below(3)
+    const data = `${offset} of ${lastIncludedIndex}, ${term}`.padEnd(partLength)
+    const fields = { lastIncludedIndex, lastIncludedTerm, configuration, offset, data, done: offset === 2 * partLength }
     this.#walk.handle({ type: "InstallSnapshot", from: "n2", to: "n1", term, ...fields })
   }
 }

@@ -6,13 +6,15 @@ import { stepWith } from "../project.ts"
 import { checkSnapshots } from "../c-snapshots/rules.ts"
 
 /** Returns the functions that compare a step with the rules of chapters 2, 3 and 4, if they are included. */
-export const stepRules = (chapters: readonly Chapter[]): readonly ((step: FullStepped) => void)[] => [
-  ...(chapters.includes("backtracking") ? [checkBacktracking] : []),
-  ...(chapters.includes("snapshots") ? [checkSnapshots] : []),
-  ...(chapters.includes("membership") ? [checkMembership] : []),
-]
+export function stepRules(chapters: readonly Chapter[]): readonly ((step: FullStepped) => void)[] {
+  const rules = []
+  if (chapters.includes("backtracking")) rules.push(checkBacktracking)
+  if (chapters.includes("snapshots")) rules.push(checkSnapshots)
+  if (chapters.includes("membership")) rules.push(checkMembership)
+  return rules
+}
 
-/** Like `stepWith`, but every step is compared with those rules. */
+/** Like `stepWith`, but every step is checked by `stepRules`. */
 export function checkedStepWith(chapters: readonly Chapter[], lease: number | null = null): FullStep {
   const step = stepWith(chapters, lease)
   const rules = stepRules(chapters)

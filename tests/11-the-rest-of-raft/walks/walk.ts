@@ -1,3 +1,7 @@
+/**
+ * A walk gives one server, n1, random events. A model follows it from the outside and compares every step with a
+ * chapter's rules. A walk that fails is made as short as possible.
+ */
 import fc from "fast-check"
 import { forAll, holds, rethrow, show } from "#suite"
 import type { Index, ServerId, Term } from "../../../projects/03-planning/contract.ts"
@@ -20,11 +24,6 @@ import { eventsOf } from "../rows/notation.ts"
 import { project, stepWith } from "../project.ts"
 import { savedAs } from "../rows/starts.ts"
 
-/**
- * A walk gives one server, n1, random events. A model follows it from the outside and compares every step with a
- * chapter's rules. A walk that fails is made as short as possible.
- */
-
 export interface Taken {
   readonly before: FullNode
   readonly event: FullEvent
@@ -42,8 +41,8 @@ interface Setting {
 const plain: Setting = { name: (id) => id, term: 99_998, base: 70_000 }
 
 /**
- * The names contain each other. The numbers are about to gain a digit, and fit neither in 32 bits nor together in one
- * number.
+ * A setting that exposes careless comparisons. The names contain each other. The numbers are about to gain a digit, and
+ * fit neither in 32 bits nor together in one number.
  */
 const unusual: Setting = {
   name: (id) => ({ n3: "n21", n4: "n12", n5: "n212", n6: "N1", n7: "N2" })[id] ?? id,
@@ -58,9 +57,9 @@ export class Walk {
   node: FullNode
   readonly name: Setting["name"]
   /** The models that see every step. */
-  readonly models: { observe(taken: Taken): void }[] = []
+  readonly models: { observe(step: Taken): void }[] = []
   readonly #step: FullStep
-  readonly #taken: Taken[] = []
+  readonly #history: Taken[] = []
   readonly #context = { node: () => this.node, rounds: new Set<number>(), machines: { writtenElsewhere } }
 
   constructor(node: FullNode, step: FullStep, { name } = plain) {
@@ -69,20 +68,22 @@ export class Walk {
     this.#step = step
   }
 
-  /** Delivers an event, or the events that a text describes (see `rows.ts`). */
+  /** Delivers an event, or the events that a text describes. `../rows/rows.ts` explains the notation. */
   handle(event: FullEvent | string): void {
     if (typeof event === "string") {
-      for (const each of eventsOf(event, this.#context, "n1")) this.handle(each)
+      for (const parsed of eventsOf(event, this.#context, "n1")) this.handle(parsed)
       return
     }
+
     const before = this.node
     const { state: after, effects } = this.#step(before, event)
-    const taken = { before, event, after, effects }
+    const step = { before, event, after, effects }
     this.node = after
-    this.#taken.push(taken)
+    this.#history.push(step)
     for (const { round } of sentOf(effects, "Confirm")) this.#context.rounds.add(round)
+
     obeyLaws({ before, after, effects: effects.flatMap(toHistoryEffects) })
-    for (const model of this.models) model.observe(taken)
+    for (const model of this.models) model.observe(step)
   }
 
   /** Fires both election timeouts, in their order. */
@@ -96,7 +97,9 @@ export class Walk {
     this.timeOut()
     const { currentTerm } = this.node
     const peers = peersOf(this.node)
-    if (this.#taken.at(-1)?.before.currentTerm === currentTerm) {
+
+    const isInPreVote = this.#history.at(-1)?.before.currentTerm === currentTerm
+    if (isInPreVote) {
       for (const id of peers) if (this.node.currentTerm === currentTerm) this.handle(`PreVoteResponse, from ${id}`)
     }
     for (const id of peers) if (this.node.role === "candidate") this.handle(`voteGranted, from ${id}`)
@@ -110,94 +113,98 @@ export class Walk {
 
   /** Whether n1 has led its current term. If so, no other server can. */
   get hasLed(): boolean {
-    return this.#taken.some(({ after }) => after.role === "leader" && after.currentTerm === this.node.currentTerm)
+    return this.#history.some(({ after }) => after.role === "leader" && after.currentTerm === this.node.currentTerm)
   }
 
   /** Fails unless the last step did what `expected` says. */
   require(isTrue: boolean, expected: string): void {
     if (isTrue) return
-    const effects = this.#taken.at(-1)?.effects ?? []
+    const effects = this.#history.at(-1)?.effects ?? []
     holds(false, `now ${formatFullNode(this.node)}`, expected, formatEffects(effects) || "no effects")
   }
 
   story(): string {
-    const lines = this.#taken.map(({ event, before, after, effects }) => {
+    const lines = this.#history.map(({ event, before, after, effects }) => {
       const role = before.role === after.role ? "" : `; now a ${after.role}`
       const lists = formatLists(before) === formatLists(after) ? "" : `; now ${formatLists(after)}`
-      return `n1 receives ${formatFullEvent(event)}${effects.length > 0 ? ": " : ""}${formatEffects(effects)}${role}${lists}`
+      const reaction = effects.length > 0 ? `: ${formatEffects(effects)}` : ""
+      return `n1 receives ${formatFullEvent(event)}${reaction}${role}${lists}`
     })
-    return [formatFullNode(this.#taken[0]?.before ?? this.node), ...lines].join("\n")
+    return [formatFullNode(this.#history[0]?.before ?? this.node), ...lines].join("\n")
   }
 }
 
-const formatLists = ({ voters, oldVoters }: Configuration): string =>
-  `voters ${voters.join(" ")}${oldVoters.length > 0 ? `, oldVoters ${oldVoters.join(" ")}` : ""}`
+function formatLists({ voters, oldVoters }: Configuration): string {
+  const text = `voters ${voters.join(" ")}`
+  return oldVoters.length > 0 ? `${text}, oldVoters ${oldVoters.join(" ")}` : text
+}
 
-function formatEffects(effects: readonly FullEffect[]): string {
-  const format = (effect: FullEffect): string => {
-    if (effect.type === "apply") return `apply ${effect.index}`
-    if (effect.type !== "send") return Object.values(effect).map(String).join(" ")
-    const { message } = effect
-    const detail =
-      "round" in message ? ` (round ${message.round})` : "voteGranted" in message ? ` (${message.voteGranted})` : ""
-    return `${message.type}${detail} to ${message.to}`
-  }
-  return effects.map(format).join(", ")
+const formatEffects = (effects: readonly FullEffect[]): string => effects.map(formatEffect).join(", ")
+
+function formatEffect(effect: FullEffect): string {
+  if (effect.type === "apply") return `apply ${effect.index}`
+  if (effect.type !== "send") return Object.values(effect).map(String).join(" ")
+
+  const { message } = effect
+  if ("round" in message) return `${message.type} (round ${message.round}) to ${message.to}`
+  if ("voteGranted" in message) return `${message.type} (${message.voteGranted}) to ${message.to}`
+  return `${message.type} to ${message.to}`
 }
 
 /** The other servers in both lists. */
 export const peersOf = ({ id, voters, oldVoters }: FullNode): readonly ServerId[] =>
   [...new Set([...voters, ...oldVoters])].filter((server) => server !== id)
 
-export function isMajority({ voters, oldVoters }: Configuration, some: ReadonlySet<ServerId>): boolean {
-  const isEnough = (list: readonly ServerId[]) => list.filter((id) => some.has(id)).length * 2 > list.length
+export function isMajority({ voters, oldVoters }: Configuration, ids: ReadonlySet<ServerId>): boolean {
+  const isEnough = (list: readonly ServerId[]) => list.filter((id) => ids.has(id)).length * 2 > list.length
   return isEnough(voters) && (oldVoters.length === 0 || isEnough(oldVoters))
 }
 
 /** Rules 27 and 28: a server without a vote starts elections only until its removal is committed. */
 export function mayStand(node: FullNode): boolean {
   const { index } = configurationUpTo(node)
-  const open = index > node.commitIndex ? [node, configurationUpTo(node, index - 1).configuration] : [node]
-  return open.some(({ voters, oldVoters }) => [...voters, ...oldVoters].includes(node.id))
+  const possible = index > node.commitIndex ? [node, configurationUpTo(node, index - 1).configuration] : [node]
+  return possible.some(({ voters, oldVoters }) => [...voters, ...oldVoters].includes(node.id))
 }
 
-type Lists = readonly [voters: readonly ServerId[], oldVoters: readonly ServerId[]]
-
-/** n1 stays, joins, leaves, or is a list on its own. */
-const configurations: readonly Lists[] = [
-  ...[1, 2, 3, 3, 4, 5, 7].map((count) => [servers(count), []] as const),
-  [["n1", "n4", "n5"], servers(3)],
-  [servers(4), servers(3)],
-  [["n2", "n3", "n4"], servers(3)],
-  [servers(3), ["n2", "n3", "n4"]],
-  [["n1"], servers(3)],
-  [servers(3), ["n1"]],
-  [["n2"], ["n1"]],
+/** The configurations in which a walk starts. In the joint ones, n1 stays, joins, leaves, or is a list on its own. */
+const configurations: readonly Configuration[] = [
+  ...[1, 2, 3, 3, 4, 5, 7].map((count) => ({ voters: servers(count), oldVoters: [] })),
+  { voters: ["n1", "n4", "n5"], oldVoters: servers(3) },
+  { voters: servers(4), oldVoters: servers(3) },
+  { voters: ["n2", "n3", "n4"], oldVoters: servers(3) },
+  { voters: servers(3), oldVoters: ["n2", "n3", "n4"] },
+  { voters: ["n1"], oldVoters: servers(3) },
+  { voters: servers(3), oldVoters: ["n1"] },
+  { voters: ["n2"], oldVoters: ["n1"] },
 ]
 
 /** With chapter 4, n1 may lead although it is in neither list, until that configuration is committed. */
-const withoutN1: readonly Lists[] = [2, 3, 3, 4, 5].map((count) => [servers(count).slice(1), []])
+const withoutN1 = [2, 3, 3, 4, 5].map((count) => ({ voters: servers(count).slice(1), oldVoters: [] }))
 
 /**
- * The last entry of n1's log is its configuration, and is not known to be committed. Half of the logs are long and
- * compacted.
+ * Returns a random first state for n1. Its last entry is its configuration, and is not known to be committed. Half of
+ * the logs are long and compacted.
  */
-function someStart(random: Random, chapters: readonly Chapter[], { name, ...long }: Setting): FullNode {
-  const lists = random.pick([...configurations, ...(chapters.includes("membership") ? withoutN1 : [])])
-  const voters = lists[0].map(name)
-  const oldVoters = lists[1].map(name)
-  const [currentTerm, { base, entries }] = random.chance(0.5)
-    ? [8, logOf(2)]
-    : [long.term, compacted(long.base, 99_000)]
+function randomStart(random: Random, chapters: readonly Chapter[], setting: Setting): FullNode {
+  const choices = chapters.includes("membership") ? [...configurations, ...withoutN1] : configurations
+  const configuration = random.pick(choices)
+  const voters = configuration.voters.map(setting.name)
+  const oldVoters = configuration.oldVoters.map(setting.name)
+
+  const isShort = random.chance(0.5)
+  const currentTerm = isShort ? 8 : setting.term
+  const { base, entries } = isShort ? logOf(2) : compacted(setting.base, 99_000)
   const command = { type: "configuration", voters: [...voters], oldVoters: [...oldVoters] }
   const log = { base, entries: [...entries, { term: currentTerm, command }] }
+
   const earlier = oldVoters.length > 0 ? oldVoters : [...new Set(["n1", ...voters])]
   return project.startNode("n1", savedAs({ currentTerm, log, voters: earlier }))
 }
 
 export function someVoters({ name }: Walk, random: Random): readonly ServerId[] {
-  const some = servers(5).filter(() => random.chance(0.5))
-  return some.length > 0 ? some.map(name) : ["n1"]
+  const chosen = servers(5).filter(() => random.chance(0.5))
+  return chosen.length > 0 ? chosen.map(name) : ["n1"]
 }
 
 /**
@@ -208,6 +215,7 @@ const bystanders = {
     const { role, currentTerm, log, lastApplied, nextIndex } = walk.node
     const term = currentTerm + (walk.hasLed ? 1 : 0)
     if (role !== "leader") return walk.handle(`InstallSnapshot ${endOf(log) + 5}/${term} 0-100, term ${term}`)
+
     walk.handle({ type: "compact", index: lastApplied, data: "a snapshot" })
     const peer = random.pick([...Object.keys(nextIndex), "n2"])
     for (let i = 0; i < 3; i++) walk.handle(`success false, from ${peer}`)
@@ -221,7 +229,7 @@ const bystanders = {
 
 export type Bystander = keyof typeof bystanders
 
-interface Walks {
+interface WalkOptions {
   readonly chapters: readonly Chapter[]
   /** More chapters, which no model follows. Their events arrive between the moves, and must make no difference. */
   readonly meanwhile?: readonly Bystander[]
@@ -234,21 +242,28 @@ interface Walks {
   readonly begin: (walk: Walk) => (random: Random) => void
 }
 
-export function walks({ chapters: own, meanwhile = [], lease = null, count, begin }: Walks): void {
-  const chapters = [...own, ...meanwhile]
+/** Runs `count` random walks, of up to 100 moves each. */
+export function walks({ chapters: modelled, meanwhile = [], lease = null, count, begin }: WalkOptions): void {
+  const chapters = [...modelled, ...meanwhile]
   const step = stepWith(chapters, lease)
+
   // Each move has its own seed, so that a move can be left out.
   const seed = fc.noShrink(fc.noBias(fc.nat()))
   const moves = fc.noBias(fc.array(seed, { maxLength: 100, size: "max" }))
+  // The plain setting is first, so a failure is reported in that setting if it happens there too.
+  const settings = fc.noBias(fc.constantFrom(plain, unusual, unusual, unusual))
+  const leaseText = lease === null ? "" : ` and a lease of ${lease} ms`
+
   forAll(
-    // A failure is told in the plain setting if it happens there too.
-    fc.tuple(seed, moves, fc.noBias(fc.constantFrom(plain, unusual, unusual, unusual))),
-    ([first, seeds, setting]) => {
-      const walk = new Walk(someStart(new Random(first), chapters, setting), step, setting)
+    fc.tuple(seed, moves, settings),
+    ([startSeed, moveSeeds, setting]) => {
+      const start = randomStart(new Random(startSeed), chapters, setting)
+      const walk = new Walk(start, step, setting)
       const move = begin(walk)
+
       try {
-        for (const each of seeds) {
-          const random = new Random(each)
+        for (const moveSeed of moveSeeds) {
+          const random = new Random(moveSeed)
           for (const chapter of meanwhile) if (random.chance(0.15)) bystanders[chapter](walk, random)
           move(random)
           // A leader that has been removed may wait for a heartbeat before it steps down (rule 24).
@@ -258,13 +273,22 @@ export function walks({ chapters: own, meanwhile = [], lease = null, count, begi
         rethrow(failure, walk.story())
       }
     },
-    () => `one server with the chapters ${show(chapters)}${lease === null ? "" : ` and a lease of ${lease} ms`}`,
+    () => `one server with the chapters ${show(chapters)}${leaseText}`,
     count,
   )
 }
 
-/** Makes one of the moves. The number before each says how likely it is. */
-export function oneOf(random: Random, moves: readonly (readonly [weight: number, move: () => void])[]): void {
-  let left = random.next() * moves.reduce((sum, [weight]) => sum + weight, 0)
-  moves.find(([weight]) => (left -= weight) < 0)?.[1]()
+interface WeightedMove {
+  readonly weight: number
+  readonly move: () => void
+}
+
+/** Makes one of the moves, each with a probability in proportion to its weight. */
+export function oneOf(random: Random, moves: readonly WeightedMove[]): void {
+  const total = moves.reduce((sum, { weight }) => sum + weight, 0)
+  let remaining = random.next() * total
+  for (const { weight, move } of moves) {
+    remaining -= weight
+    if (remaining < 0) return move()
+  }
 }
