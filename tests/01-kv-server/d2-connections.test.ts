@@ -14,7 +14,7 @@ group("1d", "The server", () => {
       const { port } = await startServer(after)
       const other = await Wire.open(port, after)
       const value = "x".repeat(32_768)
-      await other.ask("SET", "big", value)
+      await other.command("SET", "big", value)
 
       const slow = openHalfClosable(after, port).end(request("GET", "big").repeat(200))
       await other.roundTrips(10)
@@ -46,7 +46,7 @@ group("1d", "The server", () => {
         socket.write("INCR n\r\n")
         await other.roundTrips(3)
         same(
-          await other.ask("GET", "n"),
+          await other.command("GET", "n"),
           "$-1\r\n",
           `one client sends ${last}, INCR n, and later INCR n again; another sends GET n`,
         )
@@ -68,7 +68,7 @@ group("1d", "The server", () => {
     same(received.slice(-10), "_\r\n+PONG\r\n", "HELLO 3, GET none, PING: the last two replies")
 
     const older = await Wire.open(port, after)
-    same(await older.ask("GET", "none"), "$-1\r\n", "one client has sent HELLO 3; another sends GET none")
+    same(await older.command("GET", "none"), "$-1\r\n", "one client has sent HELLO 3; another sends GET none")
   })
 
   check("1d.18", [33], "the server listens only on 127.0.0.1, so other machines cannot connect", async ({ after }) => {

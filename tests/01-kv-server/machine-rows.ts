@@ -9,14 +9,14 @@
  */
 import { same } from "#suite"
 import type { RespValue } from "../../projects/01-kv-server/contract.ts"
-import { checksOf, reader } from "../raft/rows.ts"
+import { checksOf, withCells } from "../raft/rows.ts"
 
 /** Starts a state machine, and returns a function that runs one request on it. */
 type StartMachine = () => (request: string) => RespValue
 
 /** Returns a function that checks a single row. */
 export function machineRow(start: StartMachine) {
-  return reader((cells) => {
+  return withCells((cells) => {
     const execute = start()
     const requests: string[] = []
 

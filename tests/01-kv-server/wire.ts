@@ -53,7 +53,7 @@ export class Wire {
    * Sends a command the way clients do, as an array of bulk strings.
    * @returns the next reply
    */
-  async ask(...words: readonly string[]): Promise<string> {
+  async command(...words: readonly string[]): Promise<string> {
     this.#awaited = `a reply to ${words.join(" ").slice(0, 40)}`
     this.send(request(...words))
     return await this.reply()
@@ -61,7 +61,7 @@ export class Wire {
 
   /** Exchanges PINGs, which gives the server time to handle what has arrived on its other connections. */
   async roundTrips(count: number): Promise<void> {
-    for (let i = 0; i < count; i++) await this.ask("PING")
+    for (let i = 0; i < count; i++) await this.command("PING")
   }
 
   /** Returns the next complete reply, unparsed. If the connection ends first, returns whatever has arrived. */

@@ -1,6 +1,7 @@
 import fc from "fast-check"
 import { check, fail, forSeeds, group, holds, same, show } from "#suite"
-import { commands, endOf, leader, logOf, server, servers } from "../raft/build.ts"
+import { commands, leader, logOf, server, servers } from "../raft/build.ts"
+import { lastIndex } from "../raft/reference.ts"
 import { makeLogsEqual, oddCommands, runLongPartition } from "../raft/schedule.ts"
 import { Cluster } from "../raft/stepped-cluster.ts"
 import { figure7, logPairs } from "../raft/two-logs.ts"
@@ -183,7 +184,7 @@ group("5g", "The whole cluster", () => {
     for (const id of ["n2", "n3", "n4"]) {
       const next = nextIndex[id] ?? 0
       const match = matchIndex[id] ?? 0
-      const isRight = next > match && match <= endOf(log)
+      const isRight = next > match && match <= lastIndex(log)
       const expected = `${id}'s nextIndex above its matchIndex`
       holds(isRight, `${scenario}\n${cluster.story(4)}`, expected, show({ nextIndex: next, matchIndex: match }))
     }

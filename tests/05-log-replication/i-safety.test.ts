@@ -1,6 +1,7 @@
 // Safety checks judge every step of generated runs. `tests/raft/safety/check.ts` explains `Danger` and `Work`.
 import { group } from "#suite"
-import { endOf, sentOf } from "../raft/build.ts"
+import { sentOf } from "../raft/build.ts"
+import { lastIndex } from "../raft/reference.ts"
 import { anyOf, checkSafety, type Danger, type Work } from "../raft/safety/check.ts"
 import {
   anyStep,
@@ -28,7 +29,7 @@ const selfAppointment: Danger<WatchedStep> = (step) => {
   return after.role === "leader" && !isElected ? `it makes itself the leader of term ${after.currentTerm}` : null
 }
 
-const grows = ({ before, after }: WatchedStep): boolean => endOf(after.log) > endOf(before.log)
+const grows = ({ before, after }: WatchedStep): boolean => lastIndex(after.log) > lastIndex(before.log)
 
 const leads: Work<WatchedStep> = {
   what: "makes a server the leader",

@@ -1,5 +1,6 @@
 import { check, forSeeds, group, same } from "#suite"
-import { endOf, leader, logOf, server, servers } from "../raft/build.ts"
+import { leader, logOf, server, servers } from "../raft/build.ts"
+import { lastIndex } from "../raft/reference.ts"
 import { Cluster } from "../raft/stepped-cluster.ts"
 import { formatSizes, makeLeader, runLongPartition, runSchedule, runSchedules } from "../raft/schedule.ts"
 import { quick } from "./project.ts"
@@ -106,7 +107,7 @@ group("6d", "The whole cluster", () => {
     cluster.loseAll()
     replicateAmong(cluster, "n1", ["n1", "n2", "n3"])
     same(
-      endOf(cluster.node("n3").log),
+      lastIndex(cluster.node("n3").log),
       2,
       `n1 leads in term 4 and sends its term 2 entry\n${cluster.format()}\nn3's last index (n1 can reach n3)`,
     )
@@ -118,7 +119,7 @@ group("6d", "The whole cluster", () => {
     cluster.beat("n5", 6)
     requireAppliedUpTo(
       cluster,
-      endOf(cluster.node("n5").log),
+      lastIndex(cluster.node("n5").log),
       "n5, which lacks the term 2 entry, leads in term 5, accepts a command and sends heartbeats",
     )
   })
@@ -135,7 +136,7 @@ group("6d", "The whole cluster", () => {
 
       const { log, commitIndex, lastApplied } = cluster.node("n1")
       const scenario = `n1 leads in term 4 and sends n2 and n3 its entries from terms 2 and 4\n${cluster.format()}\nn1's commitIndex and lastApplied`
-      same([commitIndex, lastApplied], [endOf(log), endOf(log)], scenario)
+      same([commitIndex, lastApplied], [lastIndex(log), lastIndex(log)], scenario)
     },
   )
 
@@ -153,7 +154,11 @@ group("6d", "The whole cluster", () => {
     () => {
       const cluster = runLongPartition(quick, "suite")
       cluster.beat("n1", 2)
-      requireAppliedUpTo(cluster, endOf(cluster.node("n1").log), "n3 misses 2,000 commands, then n1 sends heartbeats")
+      requireAppliedUpTo(
+        cluster,
+        lastIndex(cluster.node("n1").log),
+        "n3 misses 2,000 commands, then n1 sends heartbeats",
+      )
     },
   )
 

@@ -6,8 +6,7 @@ import * as z from "zod"
 import { show } from "#suite"
 import type { Effect, Index, Json } from "../../projects/03-planning/contract.ts"
 import type { Answer, Project, Service, StateMachine, Waiting } from "../../projects/06-consensus/contract.ts"
-import { endOf, termIn } from "../raft/build.ts"
-import { termsOf } from "../raft/reference.ts"
+import { lastIndex, termAt, termsOf } from "../raft/reference.ts"
 import { lenientSubject, unexamined, type Observation, type Story } from "../raft/safety/check.ts"
 import type { Choices } from "../raft/safety/choices.ts"
 import { Leaders } from "../raft/safety/leaders.ts"
@@ -102,7 +101,7 @@ class ServiceRun {
   /** Whether a proposal's entry is committed, or still can be. */
   survives({ index, term }: Waiting<string>): boolean {
     const { committed, logs } = this.#leaders
-    if (index <= endOf(committed)) return termIn(committed, index) === term
+    if (index <= lastIndex(committed)) return termAt(committed, index) === term
 
     const log = logs.get(term)
     return log !== undefined && this.#leaders.isComplete(log)
@@ -128,8 +127,8 @@ class ServiceRun {
         this.#story.push(() => "serve gets `refused`, for another proposal")
         return yield this.#serve([{ type: "refused", leader: this.#choose.pick([null, "n2"]) }], refusedProposal)
       case "apply": {
-        const end = endOf(leaders.logOf(leaders.latest))
-        const uncommitted = end - endOf(leaders.committed)
+        const end = lastIndex(leaders.logOf(leaders.latest))
+        const uncommitted = end - lastIndex(leaders.committed)
         const leftUncommitted = this.#choose.pick([0, this.#choose.upTo(uncommitted)])
         const applies = this.#commit(end - leftUncommitted, "serve")
         yield this.#serve([{ type: "resetElectionTimer" }, ...applies])
@@ -140,7 +139,7 @@ class ServiceRun {
   /** The server accepts a batch of proposals. A lone server also commits each entry in the step that accepts it. */
   *#accept(): Generator<Served> {
     const term = this.#leaders.latest
-    const first = endOf(this.#leaders.logOf(term)) + 1
+    const first = lastIndex(this.#leaders.logOf(term)) + 1
     const { base, entries } = this.#leaders.grow(term)
     const added = entries.slice(first - base.index - 1).slice(0, maxWaiting)
     const isLone = this.#choose.chance(0.1)
@@ -169,7 +168,7 @@ class ServiceRun {
   /** Commits entries, and returns their `apply` effects. `call` is what the story calls the receiver of the effects. */
   #commit(upTo: Index, call: string): readonly Effect[] {
     const leaders = this.#leaders
-    const first = endOf(leaders.committed) + 1
+    const first = lastIndex(leaders.committed) + 1
     leaders.commit(leaders.logOf(leaders.latest), upTo)
     const entries = leaders.committed.entries.slice(first - leaders.committed.base.index - 1)
 

@@ -13,7 +13,7 @@ import { same } from "#suite"
 import type { Effect, Json } from "../../projects/03-planning/contract.ts"
 import type { Answer, Service, StateMachine } from "../../projects/06-consensus/contract.ts"
 import { orNull, phrasesOf, positionOf, unreadable } from "../raft/notation.ts"
-import { checksOf, reader } from "../raft/rows.ts"
+import { checksOf, withCells } from "../raft/rows.ts"
 import { project } from "./project.ts"
 
 /** A state machine that stores every command. Its result is the number of commands so far. */
@@ -52,7 +52,7 @@ function formatAnswer(answer: Answer<string, number>): string {
 }
 
 /** Checks a single row. */
-export const serveRow = reader(([before = "", input = "", expected = ""]) => {
+export const serveRow = withCells(([before = "", input = "", expected = ""]) => {
   // `proposal` is empty if the cell has no prefix such as `p: `.
   const [effects = "", ...proposal] = input.split(": ").toReversed()
   const { service, answers } = project.serve(machine, waitingFor(before), parseEffects(effects), ...proposal)

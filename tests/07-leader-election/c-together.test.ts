@@ -1,5 +1,6 @@
 import { check, forSeeds, group, holds, same } from "#suite"
-import { commands, endOf, logOf, server, servers } from "../raft/build.ts"
+import { commands, logOf, server, servers } from "../raft/build.ts"
+import { lastIndex } from "../raft/reference.ts"
 import { Cluster } from "../raft/stepped-cluster.ts"
 import { formatSizes, runLongPartition, runSchedule, runSchedules } from "../raft/schedule.ts"
 import { elect, quick } from "./project.ts"
@@ -14,13 +15,13 @@ function newCluster(n: number): Cluster {
 function requireAllFollow(cluster: Cluster, leader: string, expected: readonly string[], what: string): void {
   for (const node of cluster.nodes) {
     const scenario = `${what}\n${cluster.format()}\n${node.id}'s leader, commands and commitIndex`
-    same([node.leader, commands(node), node.commitIndex], [leader, expected, endOf(node.log)], scenario)
+    same([node.leader, commands(node), node.commitIndex], [leader, expected, lastIndex(node.log)], scenario)
   }
 }
 
 /** Checks that every server has committed its whole log. */
 function requireAllCommitted(cluster: Cluster): void {
-  const late = cluster.nodes.filter(({ commitIndex, log }) => commitIndex !== endOf(log)).map(({ id }) => id)
+  const late = cluster.nodes.filter(({ commitIndex, log }) => commitIndex !== lastIndex(log)).map(({ id }) => id)
   same(late, [], `after heartbeats\n${cluster.format()}\nservers that have not committed everything`)
 }
 
@@ -43,11 +44,11 @@ group("7g", "The whole cluster", () => {
       const next = `n${1 + (term % 3)}`
       elect(cluster, next)
       for (let i = 0; i < 4; i++) cluster.propose(next, `set x ${term}.${i}`)
-      cluster.beat(next, 8, ({ commitIndex }) => commitIndex === endOf(cluster.node(next).log))
+      cluster.beat(next, 8, ({ commitIndex }) => commitIndex === lastIndex(cluster.node(next).log))
     }
 
     for (const node of cluster.nodes) {
-      const got = [commands(node).length, endOf(node.log) - node.commitIndex]
+      const got = [commands(node).length, lastIndex(node.log) - node.commitIndex]
       const what = `the number of commands and of uncommitted entries on ${node.id}`
       same(got, [240, 0], `60 leaders, 4 commands each\n${cluster.format()}\n${what}`)
     }

@@ -9,9 +9,9 @@ import type {
   SearchProgress,
   Searched,
 } from "../../projects/08-testing/contract.ts"
-import { endOf, servers } from "../raft/build.ts"
+import { servers } from "../raft/build.ts"
+import { figure3, lastIndex, replay } from "../raft/reference.ts"
 import { watched } from "../raft/toy.ts"
-import { figure3, replay } from "../raft/reference.ts"
 import { reloadProject } from "../../workshop/suite/load-project.ts"
 import { happens, noServer, observer, sometimesNames, stateProperty } from "./laws.ts"
 import { affectedServer, project } from "./project.ts"
@@ -56,7 +56,7 @@ const twoBugs = planted.filter(({ id }) => ["log-dup-append", "vote-twice"].incl
 const quickBugs = planted.filter(({ id }) => ["log-gap", "rep-match-guess", "vote-twice"].includes(id))
 
 /** A property that nearly every schedule breaks within a few dozen actions. */
-const noProgress = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + endOf(log) >= 10)
+const noProgress = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + lastIndex(log) >= 10)
 
 /**
  * A property that is broken once entries have been committed in two terms. Used to test whether a search gets that far.
@@ -345,7 +345,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       ["n3 leads term 1", ({ history }) => history.leaders[1] === "n3"],
       ["n2 leads term 2", ({ history }) => history.leaders[2] === "n2"],
       ["two leaders at once", ({ nodes }) => nodes.filter(({ role }) => role === "leader").length > 1],
-      ["a log of 8", ({ after }) => endOf(after.log) >= 8],
+      ["a log of 8", ({ after }) => lastIndex(after.log) >= 8],
       ["five committed", ({ history }) => history.committed.length >= 5],
       ["a leader crashes", isCrash],
       ["term minus one", ({ after }) => after.currentTerm === -1],

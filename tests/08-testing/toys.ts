@@ -4,7 +4,8 @@
  */
 import type { Json, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
-import { accepted, appendEntries, endOf, requestVote, vote } from "../raft/build.ts"
+import { accepted, appendEntries, requestVote, vote } from "../raft/build.ts"
+import { lastIndex } from "../raft/reference.ts"
 import { toy, type Reaction } from "../raft/toy.ts"
 import { Random } from "../../workshop/lib/random.ts"
 
@@ -186,7 +187,7 @@ export function randomProtocol(seed: number): Raft {
   return toy((node, event) => {
     const column = kinds.indexOf(kindOf(event))
     const transition = table[node.commitIndex]?.[column]
-    if (!transition || endOf(node.log) > maxEntries) return undefined
+    if (!transition || lastIndex(node.log) > maxEntries) return undefined
 
     return react(node, event, transition)
   })

@@ -1,7 +1,7 @@
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { check, group, holds, matches, same, show } from "#suite"
 import type { Effect } from "../../projects/03-planning/contract.ts"
-import { endOf } from "../raft/build.ts"
+import { lastIndex } from "../raft/reference.ts"
 import { expectRun, oneClient } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { constant, between, crash, every, linesOf, pause, run, stepTimes } from "./runs.ts"
@@ -165,7 +165,7 @@ group("9e", "The run", () => {
       count++
       if (count % 2 === 0) return applyAtOnce(self, event)
 
-      const index = endOf(self.log) + 1
+      const index = lastIndex(self.log) + 1
       const entry = { term: self.currentTerm + 1, command: null }
       const accepted = { type: "accepted", index, term: self.currentTerm } as const
       const set = { log: { ...self.log, entries: [...self.log.entries, entry] } }

@@ -4,7 +4,8 @@ import { check, group, holds, matches, same, show } from "#suite"
 import type { Fault, SimulateOptions } from "../../projects/09-simulation/contract.ts"
 import { stateProperty } from "../08-testing/laws.ts"
 import { correct as raft } from "../08-testing/rafts.ts"
-import { endOf, logOf, termIn } from "../raft/build.ts"
+import { logOf } from "../raft/build.ts"
+import { lastIndex, termAt } from "../raft/reference.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { project } from "./project.ts"
@@ -77,8 +78,8 @@ group("9f", "The trace", () => {
     for (const [i, { before, event, after }] of seen.entries()) {
       const { role, votedFor, log, commitIndex, currentTerm: term } = after
       const { id } = before
-      const lastTerm = termIn(log, endOf(log))
-      const summary = { role, term, votedFor, lastIndex: endOf(log), lastTerm, commitIndex }
+      const lastTerm = termAt(log, lastIndex(log))
+      const summary = { role, term, votedFor, lastIndex: lastIndex(log), lastTerm, commitIndex }
       const because = event.type === "heartbeatTimeout" ? ["election.some", "part.of it"] : []
       const scenario = `${id} handled a ${event.type}: its trace line`
       matches(lines[i], { server: id, event: event.type, because, node: summary }, scenario)

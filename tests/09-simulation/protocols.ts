@@ -1,6 +1,7 @@
 import type { RaftEvent } from "../../projects/03-planning/contract.ts"
 import type { SimulateOptions } from "../../projects/09-simulation/contract.ts"
-import { endOf, logOf } from "../raft/build.ts"
+import { logOf } from "../raft/build.ts"
+import { lastIndex } from "../raft/reference.ts"
 import {
   applyAtOnce,
   counter,
@@ -96,7 +97,7 @@ export const protocols = {
 
       const entries = node.log.entries.slice(node.lastApplied)
       return {
-        set: { lastApplied: endOf(node.log) },
+        set: { lastApplied: lastIndex(node.log) },
         effects: entries.map((entry, i) => ({ type: "apply", index: node.lastApplied + i + 1, entry })),
       }
     }),

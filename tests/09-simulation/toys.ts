@@ -4,7 +4,8 @@
  */
 import type { Effect, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
-import { endOf, vote } from "../raft/build.ts"
+import { vote } from "../raft/build.ts"
+import { lastIndex } from "../raft/reference.ts"
 import * as base from "../raft/toy.ts"
 
 /** With `save`, the step also changes persistent state by incrementing the term. */
@@ -59,7 +60,7 @@ export const gossip = toy((node, { type }) => {
 export function applyAtOnce(node: RaftNode, event: RaftEvent): Reaction | undefined {
   if (event.type !== "propose") return undefined
 
-  const index = endOf(node.log) + 1
+  const index = lastIndex(node.log) + 1
   const entry = { term: node.currentTerm, command: event.command }
   return {
     set: { log: { ...node.log, entries: [...node.log.entries, entry] } },

@@ -3,7 +3,7 @@ import { CheckFailure, forSeeds, rethrow, settings, show } from "#suite"
 import type { Effect, RaftEvent, RaftNode, Stepped } from "../../projects/03-planning/contract.ts"
 import { pick, random } from "../../projects/08-testing/given/random.ts"
 import { formatActed, formatNode, formatStep } from "./format.ts"
-import { obeyLaws } from "./history.ts"
+import { checkLaws } from "./history.ts"
 import { withOffsets, boundaryOffsets } from "./offsets.ts"
 import {
   brokenRule,
@@ -62,7 +62,7 @@ function checkStep(project: Stepper, before: RaftNode, event: RaftEvent): RaftNo
   try {
     const { state, effects, because } = project.step(before, event)
     acted = because
-    obeyLaws({ before, after: state, effects })
+    checkLaws({ before, after: state, effects })
     requireFigure2(before, event, state, effects)
     return state
   } catch (failure) {

@@ -13,7 +13,7 @@ import type {
   ServerId,
   Term,
 } from "../../projects/03-planning/contract.ts"
-import { lastIndex as endOf, termAt as termIn } from "./reference.ts"
+import { lastIndex, termAt } from "./reference.ts"
 
 /** The ids of `n` servers: n1, n2, … */
 export function servers(n: number): readonly ServerId[] {
@@ -88,7 +88,7 @@ export function leader(id: ServerId, fields: Partial<RaftNode> = {}): RaftNode {
     leader: id,
     votedFor: id,
     votesGranted: node.voters,
-    nextIndex: { ...forPeers(endOf(node.log) + 1), ...fields.nextIndex },
+    nextIndex: { ...forPeers(lastIndex(node.log) + 1), ...fields.nextIndex },
     matchIndex: { ...forPeers(0), ...fields.matchIndex },
   }
 }
@@ -105,8 +105,6 @@ export function restarted({ id, voters, oldVoters, currentTerm, votedFor, log }:
 
 // ---- Reading logs without using the project's own functions. ----
 
-export { endOf, termIn }
-
 /** The commands that clients proposed. A leader's own entries, whose command is null, are skipped. */
 export function commands(node: RaftNode): readonly unknown[] {
   return node.log.entries.map(({ command }) => command).filter((command) => command !== null)
@@ -119,7 +117,7 @@ export function appendEntries(
   from: RaftNode,
   to: ServerId,
   prevLogIndex: Index,
-  count = endOf(from.log) - prevLogIndex,
+  count = lastIndex(from.log) - prevLogIndex,
 ): AppendEntries {
   const first = prevLogIndex - from.log.base.index
   return {
@@ -128,7 +126,7 @@ export function appendEntries(
     to,
     term: from.currentTerm,
     prevLogIndex,
-    prevLogTerm: termIn(from.log, prevLogIndex) ?? 0,
+    prevLogTerm: termAt(from.log, prevLogIndex) ?? 0,
     entries: from.log.entries.slice(first, first + count),
     leaderCommit: from.commitIndex,
   }

@@ -1,10 +1,10 @@
 /** The phrases that say what must be true after an event. `rows.ts` explains the notation. */
 import { exactly, show } from "#suite"
 import type { Effect, Index, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
-import { endOf, sent, sentOf } from "./build.ts"
+import { sent, sentOf } from "./build.ts"
+import { findInconsistency, lastIndex } from "./reference.ts"
 import { differing, formatMessage } from "./format.ts"
 import { fieldOf, successOf, type Phrase } from "./notation.ts"
-import { findInconsistency } from "./reference.ts"
 
 /** The result of an event, or of several events joined by `then`, with their effects combined. */
 export interface RowOutcome {
@@ -87,8 +87,8 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
   "indexes reset": ({ before, state }) => {
     // A new leader may append an entry of its own and set nextIndex past that entry.
     const { nextIndex, matchIndex } = withoutOwnIndexes(state)
-    const isPastNewLog = Object.values(nextIndex)[0] === endOf(state.log) + 1
-    const end = endOf(isPastNewLog ? state.log : before.log)
+    const isPastNewLog = Object.values(nextIndex)[0] === lastIndex(state.log) + 1
+    const end = lastIndex(isPastNewLog ? state.log : before.log)
 
     const peers = [...state.voters, ...state.oldVoters].filter((id) => id !== state.id)
     const forPeers = (index: Index) => Object.fromEntries(peers.map((id) => [id, index]))
@@ -105,7 +105,7 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
     }
   },
 
-  "all committed": ({ state }) => ({ what: "commitIndex", got: state.commitIndex, expected: endOf(state.log) }),
+  "all committed": ({ state }) => ({ what: "commitIndex", got: state.commitIndex, expected: lastIndex(state.log) }),
 
   /** `success`, `success 4` or `success false`: the reply to an AppendEntries. */
   success: (outcome, values) => replyClaim(outcome, successOf(values)),

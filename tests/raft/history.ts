@@ -29,7 +29,7 @@ export class History {
     this.#history = remember(this.#history, after)
 
     const cluster = { before, after, effects: [], nodes: [...this.#nodes.values()], history: this.#history }
-    obeyLaws(step)
+    checkLaws(step)
     requireNone(inspect(figure3, cluster))
 
     for (const effect of step.effects) {
@@ -48,20 +48,20 @@ export class History {
     if (different === null) return
 
     const what = `${id} replies that it has everything up to entry ${matchIndex}, but its entry ${different} differs from the leader's`
-    broken("A follower confirms only entries that its leader has", what)
+    failProperty("A follower confirms only entries that its leader has", what)
   }
 }
 
 /** Checks one step of a server, independently of the other servers. */
-export function obeyLaws(step: Stepped): void {
+export function checkLaws(step: Stepped): void {
   requireNone(brokenLaw(step))
 }
 
 function requireNone(violation: Violation | null): void {
-  if (violation) broken(meanings.get(violation.property) ?? violation.property, violation.what)
+  if (violation) failProperty(meanings.get(violation.property) ?? violation.property, violation.what)
 }
 
 /** Fails the check, reporting that `what` breaks `property`. */
-export function broken(property: string, what: string): never {
+export function failProperty(property: string, what: string): never {
   return fail("broken", what, { expected: property, got: what })
 }

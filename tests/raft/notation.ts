@@ -1,6 +1,7 @@
 /** Parses servers and events from text, in the notation described in `rows.ts`. */
 import type { Index, RaftEvent, RaftNode, ServerId, Term } from "../../projects/03-planning/contract.ts"
 import * as build from "./build.ts"
+import { lastIndex } from "./reference.ts"
 
 /** A name and its values, such as `votedFor n3`. */
 export interface Phrase {
@@ -73,7 +74,7 @@ export function eventOf(text: string, { id, log, currentTerm }: RaftNode): RaftE
   const term = natural(valueOf("term", String(currentTerm)))
 
   const events: Readonly<Record<string, () => RaftEvent>> = {
-    propose: () => ({ type: "propose", command: build.entryOf(build.endOf(log) + 1, currentTerm).command ?? "x" }),
+    propose: () => ({ type: "propose", command: build.entryOf(lastIndex(log) + 1, currentTerm).command ?? "x" }),
     heartbeatTimeout: () => ({ type: "heartbeatTimeout" }),
     electionTimeout: () => ({ type: "electionTimeout" }),
     AppendEntries: () => {

@@ -1,7 +1,8 @@
 /** Drives a cluster through random events and faults, and checks that it recovers afterwards. */
 import { fail, forSeeds, holds, settings, show } from "#suite"
 import type { Envelope, Json, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
-import { endOf, leader, logOf, server, servers, termIn } from "./build.ts"
+import { leader, logOf, server, servers } from "./build.ts"
+import { lastIndex, termAt } from "./reference.ts"
 import type { Network } from "./network.ts"
 import { Cluster, inTerm, type Stepper } from "./stepped-cluster.ts"
 import { Random } from "../../workshop/lib/random.ts"
@@ -50,7 +51,7 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
   const elect = (id?: ServerId) =>
     schedule.elections === "suite" ? appointLeader(cluster, random) : cluster.timeout(id ?? random.pick(cluster.ids))
 
-  const runEvent = eventsOf(cluster, random, [
+  const runEvent = randomEventRunner(cluster, random, [
     {
       chance: random.pick([6, 12]),
       happen: (step) => cluster.propose(random.pick(leadersOf(cluster)), someCommand(random, step)),
@@ -135,7 +136,7 @@ export function makeLogsEqual(cluster: Cluster): void {
   cluster.propose("n1", "one more")
   cluster.settleOrFail()
 
-  const rounds = maxHeartbeats + 2 * endOf(cluster.node("n1").log)
+  const rounds = maxHeartbeats + 2 * lastIndex(cluster.node("n1").log)
   for (let round = 0; round < rounds && !cluster.hasEqualLogs(); round++) cluster.beat("n1", 1)
 
   const terms = cluster.node("n1").log.entries.map(({ term }) => term)
@@ -164,7 +165,7 @@ export interface Kind {
  * are cut off, and events of the given kinds happen. Each schedule has its own probabilities, since different mixes
  * reveal different bugs.
  */
-export function eventsOf(cluster: AnyCluster, random: Random, kinds: readonly Kind[]): (step: number) => void {
+export function randomEventRunner(cluster: AnyCluster, random: Random, kinds: readonly Kind[]): (step: number) => void {
   const loss = random.pick([0.02, 0.1, 0.25])
   const disorder = random.pick([0.1, 0.4])
 
@@ -244,8 +245,8 @@ export function makeLeader(cluster: Cluster, id: ServerId, electorate: readonly 
 }
 
 function mostUpToDateFirst(a: RaftNode, b: RaftNode): number {
-  const lastTerm = ({ log }: RaftNode) => termIn(log, endOf(log)) ?? 0
-  return lastTerm(b) - lastTerm(a) || endOf(b.log) - endOf(a.log)
+  const lastTerm = ({ log }: RaftNode) => termAt(log, lastIndex(log)) ?? 0
+  return lastTerm(b) - lastTerm(a) || lastIndex(b.log) - lastIndex(a.log)
 }
 
 /**
@@ -281,7 +282,7 @@ function commitsEverywhere(cluster: Cluster, id: ServerId): boolean {
   for (let round = 0; round < maxHeartbeats; round++) {
     cluster.beat(id, 1)
     const { log } = cluster.node(id)
-    if (cluster.hasEqualLogs() && cluster.nodes.every(({ commitIndex }) => commitIndex === endOf(log))) return true
+    if (cluster.hasEqualLogs() && cluster.nodes.every(({ commitIndex }) => commitIndex === lastIndex(log))) return true
   }
   return false
 }

@@ -1,7 +1,8 @@
 import type { Effect, Json, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import { fail, rethrow, show } from "#suite"
 import { requireFigure2, type Stepper } from "./any-step.ts"
-import { accepted, endOf, restarted, sent, termIn } from "./build.ts"
+import { accepted, restarted, sent } from "./build.ts"
+import { lastIndex, termAt } from "./reference.ts"
 import { Network } from "./network.ts"
 import { differing, formatActed, formatEvent, formatNode } from "./format.ts"
 
@@ -119,7 +120,7 @@ export class Cluster extends Network<RaftNode, Message> {
 
   /** Whether all logs are the same. Log Matching holds at every step, so it is enough to compare the last entries. */
   hasEqualLogs(): boolean {
-    const ends = this.nodes.map(({ log }) => `${endOf(log)}/${termIn(log, endOf(log))}`)
+    const ends = this.nodes.map(({ log }) => `${lastIndex(log)}/${termAt(log, lastIndex(log))}`)
     return new Set(ends).size === 1
   }
 }

@@ -126,7 +126,7 @@ export class ComparedMachine {
 
   #expect(request: Json | Request, text: string, reply: RespValue): void {
     this.#history.push(`entry ${this.#history.length + 1}: ${text}`)
-    requireReply(this.#machine.do(request), reply, this.#scenario("the reply"))
+    requireReply(this.#machine.apply(request), reply, this.#scenario("the reply"))
   }
 
   #compare(name: string): void {

@@ -1,6 +1,6 @@
 import { machineRows } from "../../01-kv-server/machine-rows.ts"
 import { Machine } from "../project.ts"
-import { requestOf } from "../b-replica/rows.ts"
+import { parseRequest } from "../b-replica/rows.ts"
 
 /**
  * Defines checks that send requests to a new machine. `tests/01-kv-server/machine-rows.ts` explains the rows, and
@@ -8,5 +8,5 @@ import { requestOf } from "../b-replica/rows.ts"
  */
 export const rows = machineRows(() => {
   const machine = new Machine()
-  return (text) => machine.do(requestOf(text))
+  return (text) => machine.apply(parseRequest(text))
 })

@@ -13,14 +13,14 @@ import { bulk, integer, isError, Machine, ok, once, open, plain, project } from 
 /** A machine with one session, `1`. */
 function machineWithSession(): Machine {
   const machine = new Machine()
-  machine.answers(open, bulk("1"), "the first session is opened")
+  machine.expectReply(open, bulk("1"), "the first session is opened")
   return machine
 }
 
 /** Fails unless the reply is `word` and a reason, the entry is counted, and nothing else has changed. */
 function requireRefusal(machine: Machine, request: Json | Request, word: string, scenario: string): void {
   const { store, sessions, opened, applied } = machine.state
-  const reply = machine.do(request)
+  const reply = machine.apply(request)
   const hasReason = reply.type === "error" && reply.value.trim() !== word
   holds(isError(reply, word) && hasReason, scenario, `an error reply: ${word} and the reason`, show(reply))
 
@@ -85,8 +85,8 @@ group("10a", "The machine, with sessions", () => {
   check("10a.2", [2], "sessions are named 1, 2, 3, …", () => {
     const machine = new Machine()
     for (const name of ["1", "2", "3"]) {
-      machine.answers(open, bulk(name), `session ${name} is opened`)
-      machine.do(plain("SET k v"))
+      machine.expectReply(open, bulk(name), `session ${name} is opened`)
+      machine.apply(plain("SET k v"))
     }
 
     same(machine.state.opened, 3, "the value of `opened` after three sessions are opened")
@@ -95,10 +95,10 @@ group("10a", "The machine, with sessions", () => {
 
   check("10a.3", [3], "in a session, a command with a new number is executed", () => {
     const machine = machineWithSession()
-    machine.answers(once("1", 1, "SET k v"), ok, "session 1, number 1: SET k v")
-    machine.answers(once("1", 2, "GET k"), bulk("v"), "then number 2: GET k")
-    machine.answers(once("1", 7, "INCR n"), integer(1), "then number 7: INCR n; numbers may be skipped")
-    machine.answers(once("1", 8, "INCR n"), integer(2), "then number 8: INCR n")
+    machine.expectReply(once("1", 1, "SET k v"), ok, "session 1, number 1: SET k v")
+    machine.expectReply(once("1", 2, "GET k"), bulk("v"), "then number 2: GET k")
+    machine.expectReply(once("1", 7, "INCR n"), integer(1), "then number 7: INCR n; numbers may be skipped")
+    machine.expectReply(once("1", 8, "INCR n"), integer(2), "then number 8: INCR n")
     matches(machine.state.sessions["1"], { sequence: 8, reply: integer(2) }, "what the state stores for session 1")
   })
 
@@ -137,17 +137,21 @@ group("10a", "The machine, with sessions", () => {
       ]
       for (const { name, args, reply } of cases) {
         const command = { name, args }
-        machine.answers({ type: "plain", command }, reply, `the plain command ${show(command)}`)
+        machine.expectReply({ type: "plain", command }, reply, `the plain command ${show(command)}`)
 
         sequence++
         const request = { ...once("1", sequence, ""), command }
-        machine.answers(request, reply, `in a session, ${show(command)}`)
-        machine.answers(once("1", sequence, "ECHO other"), reply, `${show(command)}; ECHO other, with the same number`)
+        machine.expectReply(request, reply, `in a session, ${show(command)}`)
+        machine.expectReply(
+          once("1", sequence, "ECHO other"),
+          reply,
+          `${show(command)}; ECHO other, with the same number`,
+        )
       }
     }
 
     for (const request of [plain(""), once("1", sequence + 1, "")]) {
-      requireReply(machine.do(request), error("ERR unknown command"), show(request))
+      requireReply(machine.apply(request), error("ERR unknown command"), show(request))
     }
   })
 
@@ -163,12 +167,12 @@ group("10a", "The machine, with sessions", () => {
     for (const [i, request] of [plainRequest, sessionRequest].entries()) {
       const key = ` Key ${i}`
       const value = " Value\xff "
-      machine.answers(request("set", key, value), ok, `set ${show(key)} ${show(value)}`)
-      machine.answers(request("Get", key), bulk(value), `Get ${show(key)}`)
-      matches(machine.do(request(" GET", key)), { type: "error" }, "a command whose name starts with a space")
+      machine.expectReply(request("set", key, value), ok, `set ${show(key)} ${show(value)}`)
+      machine.expectReply(request("Get", key), bulk(value), `Get ${show(key)}`)
+      matches(machine.apply(request(" GET", key)), { type: "error" }, "a command whose name starts with a space")
 
       // In upper case, these bytes turn into characters that `encode` refuses.
-      const reply = machine.do(request("\xff\xb5"))
+      const reply = machine.apply(request("\xff\xb5"))
       holds(
         isBytes(reply),
         "a command whose name is the bytes 255 and 181",
@@ -180,7 +184,7 @@ group("10a", "The machine, with sessions", () => {
 
   check("10a.19", [5], "a command with a lower number changes nothing, and is not a use of its session", () => {
     const machine = machineWithSession()
-    machine.do(once("1", 10, "INCR n"))
+    machine.apply(once("1", 10, "INCR n"))
     requireRefusal(machine, once("1", 9, "INCR n"), "ERR", "session 1, number 10: INCR n; then number 9")
   })
 
@@ -194,7 +198,7 @@ group("10a", "The machine, with sessions", () => {
         `session 1 is open; a command in session ${show(name)}`,
       )
     }
-    machine.answers(plain("GET n"), { type: "null" }, "GET n")
+    machine.expectReply(plain("GET n"), { type: "null" }, "GET n")
   })
 
   check("10a.40", [6], "a client cannot use `constructor` or `__proto__`, which every object has, as a session", () => {
@@ -208,7 +212,7 @@ group("10a", "The machine, with sessions", () => {
         `a client names the session ${show(name)}\n(${trap})`,
       )
     }
-    machine.answers(plain("GET n"), { type: "null" }, "GET n")
+    machine.expectReply(plain("GET n"), { type: "null" }, "GET n")
   })
 
   check("10a.10", [7], "with too many sessions, the least recently used one is evicted", { timeFactor: 5 }, () => {
@@ -216,25 +220,29 @@ group("10a", "The machine, with sessions", () => {
     same(maxSessions, 1000, "maxSessions")
 
     const machine = new Machine()
-    for (let i = 0; i < maxSessions; i++) machine.do(open)
-    machine.do(once("1", 1, "INCR n")) // so that session 2 is the least recently used
+    for (let i = 0; i < maxSessions; i++) machine.apply(open)
+    machine.apply(once("1", 1, "INCR n")) // so that session 2 is the least recently used
 
-    machine.answers(open, bulk(String(maxSessions + 1)), "1,000 sessions exist; session 1 is used; another is opened")
+    machine.expectReply(
+      open,
+      bulk(String(maxSessions + 1)),
+      "1,000 sessions exist; session 1 is used; another is opened",
+    )
     same(Object.keys(machine.state.sessions).length, maxSessions, "the number of stored sessions")
     requireRefusal(machine, once("2", 1, "INCR n"), "NOSESSION", "a command in session 2, the least recently used")
-    machine.answers(once("1", 1, "INCR n"), integer(1), "session 1 still exists, with its last reply")
-    machine.answers(once("3", 1, "INCR n"), integer(2), "session 3 still exists as well")
+    machine.expectReply(once("1", 1, "INCR n"), integer(1), "session 1 still exists, with its last reply")
+    machine.expectReply(once("3", 1, "INCR n"), integer(2), "session 3 still exists as well")
 
-    machine.answers(open, bulk(String(maxSessions + 2)), "one more session is opened")
+    machine.expectReply(open, bulk(String(maxSessions + 2)), "one more session is opened")
     requireRefusal(machine, once("4", 1, "INCR n"), "NOSESSION", "after that, a command in session 4")
-    machine.answers(once("1", 1, "INCR n"), integer(1), "session 1 still exists")
+    machine.expectReply(once("1", 1, "INCR n"), integer(1), "session 1 still exists")
   })
 
   check("10a.16", [7], "a repeated command counts as a use of its session", () => {
     const machine = new Machine()
-    for (const request of [open, open, once("1", 1, "INCR n"), once("2", 1, "INCR n")]) machine.do(request)
+    for (const request of [open, open, once("1", 1, "INCR n"), once("2", 1, "INCR n")]) machine.apply(request)
     const scenario = "sessions 1 and 2 are used in turn; then session 1 again, with the same number"
-    machine.answers(once("1", 1, "INCR n"), integer(1), scenario)
+    machine.expectReply(once("1", 1, "INCR n"), integer(1), scenario)
 
     const first = machine.state.sessions["1"]?.used ?? 0
     const second = machine.state.sessions["2"]?.used ?? 0
@@ -243,24 +251,24 @@ group("10a", "The machine, with sessions", () => {
 
   check("10a.25", [2, 7, 9], "a session is not evicted by age alone, and the counters have no limit", () => {
     const machine = machineWithSession()
-    machine.do(once("1", 1, "INCR n"))
+    machine.apply(once("1", 1, "INCR n"))
 
     const many = 2 ** 32
     machine.state = { ...machine.state, applied: 2 * many, opened: many }
 
     const scenario = `session 1 was last used by entry 2; now \`applied\` is ${2 * many} and \`opened\` is ${many}`
-    machine.answers(open, bulk(String(many + 1)), `${scenario}; a second session is opened`)
-    machine.answers(once("1", 1, "INCR n"), integer(1), `${scenario}; session 1 repeats its command`)
+    machine.expectReply(open, bulk(String(many + 1)), `${scenario}; a second session is opened`)
+    machine.expectReply(once("1", 1, "INCR n"), integer(1), `${scenario}; session 1 repeats its command`)
     same(machine.state.applied, 2 * many + 2, `${scenario}; \`applied\` after two more entries`)
   })
 
   check("10a.11", [8], "an entry that is not a request gets an error reply and changes nothing", () => {
     const machine = machineWithSession()
-    machine.do(plain("SET k v"))
+    machine.apply(plain("SET k v"))
     for (const json of [null, "SET k 1", "open", 7, true, [], ["SET", "k", "1"], {}, ...brokenRequests()]) {
       requireRefusal(machine, json, "ERR", `an entry with the command ${show(json)}`)
     }
-    machine.answers(plain("GET k"), bulk("v"), "GET k afterwards")
+    machine.expectReply(plain("GET k"), bulk("v"), "GET k afterwards")
   })
 
   check("10a.12", [2, 3, 9], "two servers that apply the same entries have identical states", () => {
@@ -278,8 +286,8 @@ group("10a", "The machine, with sessions", () => {
     const one = new Machine()
     const other = new Machine()
     for (const [i, request] of requests.entries()) {
-      const reply: RespValue = one.do(request)
-      same(reply, other.do(request), `the same ${i + 1} requests on two machines: the last reply from each`)
+      const reply: RespValue = one.apply(request)
+      same(reply, other.apply(request), `the same ${i + 1} requests on two machines: the last reply from each`)
     }
 
     const json = JSON.stringify(one.state)
@@ -299,7 +307,7 @@ group("10a", "The machine, with sessions", () => {
   function requireEachCounted(requests: readonly Request[]): void {
     const machine = new Machine()
     for (const [i, request] of requests.entries()) {
-      machine.do(request)
+      machine.apply(request)
       const scenario = `after ${i + 1} requests, ending with ${show(request)}: \`applied\``
       same(machine.state.applied, i + 1, scenario)
     }
@@ -328,21 +336,21 @@ group("10a", "The machine, with sessions", () => {
 
     for (const { what, before, read, reply } of cases) {
       const machine = machineWithSession()
-      for (const line of before) machine.do(plain(line))
-      machine.do(once("1", 1, "EXISTS n"))
+      for (const line of before) machine.apply(plain(line))
+      machine.apply(once("1", 1, "EXISTS n"))
 
       for (const scenario of [`session 1, number 2: ${what}`, `session 1, number 2, twice: ${what}`]) {
-        machine.answers(once("1", 2, read), reply, scenario)
+        machine.expectReply(once("1", 2, read), reply, scenario)
         requireNotStored(machine, scenario)
         matches(machine.state.sessions["1"], { sequence: 2, reply: null }, `${scenario}\nsession 1 in the state`)
       }
 
-      machine.do(once("1", 3, "INCR n"))
-      machine.answers(once("1", 3, "INCR n"), integer(1), `${what}; then INCR n, twice with the same number`)
+      machine.apply(once("1", 3, "INCR n"))
+      machine.expectReply(once("1", 3, "INCR n"), integer(1), `${what}; then INCR n, twice with the same number`)
     }
 
     const machine = machineWithSession()
-    machine.do(once("1", 1, x + y))
+    machine.apply(once("1", 1, x + y))
     requireNotStored(machine, "in a session, an unknown command with a name of 1,500 bytes")
   })
 
@@ -350,15 +358,15 @@ group("10a", "The machine, with sessions", () => {
     const machine = machineWithSession()
     const x = "x".repeat(1_500)
     const y = "y".repeat(1_500)
-    for (const request of [plain(`SET k ${x}`), once("1", 1, "GET k"), plain(`SET k ${y}`)]) machine.do(request)
+    for (const request of [plain(`SET k ${x}`), once("1", 1, "GET k"), plain(`SET k ${y}`)]) machine.apply(request)
 
     const scenario = "session 1, number 1: GET k, with a long reply; another client sets k; number 1 again"
-    machine.answers(once("1", 1, "GET k"), bulk(y), scenario)
+    machine.expectReply(once("1", 1, "GET k"), bulk(y), scenario)
 
     const { state } = machine
     for (const write of ["DEL k", "SET k v", "INCR n", "INCRBY n 2", `CAS k ${y} v`]) {
       machine.state = state
-      machine.do(once("1", 1, write))
+      machine.apply(once("1", 1, write))
       same(machine.state.store, state.store, `${scenario}; number 1 again, but with ${write.slice(0, 12)}: the store`)
     }
   })
@@ -366,8 +374,8 @@ group("10a", "The machine, with sessions", () => {
   check("10a.21", [4, 45], "a reply of 700 bytes is still stored", () => {
     const machine = machineWithSession()
     const value = "v".repeat(700)
-    for (const request of [plain(`SET k ${value}`), once("1", 1, "GET k"), plain("DEL k")]) machine.do(request)
-    machine.answers(once("1", 1, "GET k"), bulk(value), "number 1: GET k, with 700 bytes; DEL k; number 1 again")
+    for (const request of [plain(`SET k ${value}`), once("1", 1, "GET k"), plain("DEL k")]) machine.apply(request)
+    machine.expectReply(once("1", 1, "GET k"), bulk(value), "number 1: GET k, with 700 bytes; DEL k; number 1 again")
   })
 
   check(

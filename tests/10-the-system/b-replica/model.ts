@@ -1,9 +1,8 @@
 import { exactly, holds, matches, same, show } from "#suite"
 import type { Effect, Index, RaftEvent, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, RespValue } from "../../../projects/10-the-system/contract.ts"
-import { endOf } from "../../raft/build.ts"
+import { brokenRule, figure2, lastIndex } from "../../raft/reference.ts"
 import { formatEvent, formatNode } from "../../raft/format.ts"
-import { brokenRule, figure2 } from "../../raft/reference.ts"
 import { addresses, Machine, project, sampled } from "../project.ts"
 import { formatReply, jsonOf } from "./rows.ts"
 
@@ -54,7 +53,7 @@ export class ModelledReplica {
     if (input.type !== "request") return []
 
     if (node.role === "leader") {
-      this.#waiting.set(input.client, { index: endOf(node.log) + 1, term: node.currentTerm })
+      this.#waiting.set(input.client, { index: lastIndex(node.log) + 1, term: node.currentTerm })
       return []
     }
 
@@ -68,7 +67,7 @@ export class ModelledReplica {
     const applied = after.log.entries.slice(before.lastApplied, after.lastApplied)
     for (const [i, { term, command }] of applied.entries()) {
       const index = before.lastApplied + 1 + i
-      const result = command === null ? null : this.#machine.do(command)
+      const result = command === null ? null : this.#machine.apply(command)
 
       for (const [client, awaited] of this.#waiting) {
         const mayStillCommit = awaited.index > index && awaited.term >= term
@@ -138,7 +137,7 @@ function requireStep(
   if (event.type === "propose") {
     effects.push(
       before.role === "leader"
-        ? { type: "accepted", index: endOf(after.log), term: after.currentTerm }
+        ? { type: "accepted", index: lastIndex(after.log), term: after.currentTerm }
         : { type: "refused", leader: before.leader },
     )
   }

@@ -3,12 +3,13 @@ import { check, forSeeds, group, same } from "#suite"
 import type { Message, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, Request } from "../../../projects/10-the-system/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
-import { endOf, sent, sentOf, server, servers } from "../../raft/build.ts"
+import { sent, sentOf, server, servers } from "../../raft/build.ts"
+import { lastIndex } from "../../raft/reference.ts"
 import { formatNode } from "../../raft/format.ts"
 import { serverOf } from "../../raft/notation.ts"
 import { addresses, once, open, plain, project, sampled } from "../project.ts"
 import { formatInput, ModelledReplica, repliesIn, requireSave, serviceOf } from "./model.ts"
-import { inputOf } from "./rows.ts"
+import { parseInput } from "./rows.ts"
 
 group("10b", "The replica", { timeFactor: 5 }, () => {
   const rules = [11, 12, 13, 14, 15, 16, 17, 18, 19, 20]
@@ -70,7 +71,7 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
     let before = project.startReplica<string>(serverOf("leader, log 1 2"))
     for (const texts of history) {
       for (const text of texts.split(" and ")) {
-        before = project.handle(addresses, before, inputOf(text, before.node)).replica
+        before = project.handle(addresses, before, parseInput(text, before.node)).replica
       }
 
       for (const pair of pairs) {
@@ -80,7 +81,7 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
           const isImpossible = node.role === "leader" && text.startsWith("AppendEntries") // a term has one leader
           if (isImpossible) continue
 
-          const input = inputOf(text.replace("END", String(endOf(node.log))), node)
+          const input = parseInput(text.replace("END", String(lastIndex(node.log))), node)
           batch.add(input)
         }
         batch.handleTogether()

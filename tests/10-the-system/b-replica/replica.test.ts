@@ -5,7 +5,7 @@ import type { Input, Output, Replica, Request, RespValue } from "../../../projec
 import { accepted, appendEntries, leader, logOf, requestVote, sent, sentOf, server } from "../../raft/build.ts"
 import { serverOf } from "../../raft/notation.ts"
 import { serviceOf } from "./model.ts"
-import { inputOf, jsonOf, replicaRows } from "./rows.ts"
+import { parseInput, jsonOf, replicaRows } from "./rows.ts"
 import { addresses, type Machine, integer, plain, project } from "../project.ts"
 
 /** The servers that are sent at least one entry. */
@@ -45,11 +45,11 @@ class Server {
   }
 
   /** Handles inputs that arrive together, written as in `rows.ts`. */
-  take(texts: readonly string[]): readonly Output<string>[] {
-    return this.handle(...texts.map((text) => inputOf(text, this.node)))
+  handleText(texts: readonly string[]): readonly Output<string>[] {
+    return this.handle(...texts.map((text) => parseInput(text, this.node)))
   }
 
-  ask(client: string, request: Request): readonly Output<string>[] {
+  request(client: string, request: Request): readonly Output<string>[] {
     return this.handle({ type: "request", client, request })
   }
 }
@@ -58,7 +58,7 @@ const repliesOf = (server: Server) => server.replies.map(({ client, reply }) => 
 
 /** Gives n1 some requests and 20 heartbeats, and delivers the messages between n1 and n2. n3 is down. */
 function replicate(n1: Server, n2: Server, requests: number): void {
-  for (let i = 0; i < requests; i++) n1.ask("a", plain("INCR n"))
+  for (let i = 0; i < requests; i++) n1.request("a", plain("INCR n"))
 
   for (let beat = 0; beat < 20; beat++) {
     let messages = sent(n1.handle({ type: "heartbeatTimeout" }))
@@ -239,7 +239,7 @@ group("10b", "The replica", () => {
     const n1 = new Server(leader("n1"))
     const n2 = new Server(server("n2", { currentTerm: 1, leader: "n1" }))
     const lines = ["INCR n", "INCR n", "NOPE", "SET k v"]
-    for (const [i, line] of lines.entries()) n1.ask(String(i), plain(line))
+    for (const [i, line] of lines.entries()) n1.request(String(i), plain(line))
     n1.handle(accepted("n3", "n1", 1, 4))
     n2.handle(appendEntries(n1.node, "n2", 0))
 
@@ -250,8 +250,18 @@ group("10b", "The replica", () => {
 
   check("10b.17", [47], "inputs that arrive together are handled in order; the only save comes first", () => {
     const start = project.startReplica<string>(leader("n1"))
-    const ask = (client: string): Input<string> => ({ type: "request", client, request: plain(`SET k ${client}`) })
-    const inputs = [accepted("n2", "n1", 1, 0), ask("a"), ask("b"), { type: "heartbeatTimeout" } as const, ask("c")]
+    const setRequest = (client: string): Input<string> => ({
+      type: "request",
+      client,
+      request: plain(`SET k ${client}`),
+    })
+    const inputs = [
+      accepted("n2", "n1", 1, 0),
+      setRequest("a"),
+      setRequest("b"),
+      { type: "heartbeatTimeout" } as const,
+      setRequest("c"),
+    ]
     const { replica, outputs } = project.handleAll(addresses, start, inputs)
 
     const scenario = "n1 leads; SET k a, SET k b and SET k c arrive together"
@@ -296,7 +306,7 @@ group("10b", "The replica", () => {
 
   check("10b.18", [50], "a follower that comes back with less than it acknowledged gets the entries again", () => {
     const n1 = new Server(serverOf("leader, log 5 5 5, commitIndex 3, matchIndex n2=3 n3=3"))
-    const retries = sentOf(n1.take(["success false"]), "AppendEntries", "n2")
+    const retries = sentOf(n1.handleText(["success false"]), "AppendEntries", "n2")
     const goesBack = retries.some(({ prevLogIndex }) => prevLogIndex < 3)
     const isBack = goesBack || (n1.node.nextIndex.n2 ?? 0) <= 3
     same(

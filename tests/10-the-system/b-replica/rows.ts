@@ -33,13 +33,13 @@ import { appendEntries, leader } from "../../raft/build.ts"
 import { formatValue } from "../../01-kv-server/machine-rows.ts"
 import { eventOf, natural, phrasesOf, positionOf } from "../../raft/notation.ts"
 import { claimOf } from "../../raft/claims.ts"
-import { checksOf, reader } from "../../raft/rows.ts"
+import { checksOf, withCells } from "../../raft/rows.ts"
 import { once, open, plain } from "../project.ts"
 
 /** Returns a function that defines checks from rows. `start` creates the server in a row's first cell. */
 export const replicaRows = (start: (text: string) => RowServer) =>
   checksOf(
-    reader(([text = "", ...cells]) => {
+    withCells(([text = "", ...cells]) => {
       const server = start(text)
       let scenario = text
       for (let at = 0; at < cells.length; at += 2) {
@@ -55,7 +55,7 @@ interface RowServer {
   readonly machine: unknown
   readonly replies: readonly Reply[]
   /** Handles inputs, given as text, that arrive together. */
-  take(inputs: readonly string[]): readonly Output[]
+  handleText(inputs: readonly string[]): readonly Output[]
 }
 
 interface Reply {
@@ -88,7 +88,7 @@ function handleCell(server: RowServer, cell: string): CellResult {
 
   const batches = cell.split(" then ").map((batch) => {
     const before = server.node
-    const outputs = server.take(batch.split(" and ").filter((input) => input !== ""))
+    const outputs = server.handleText(batch.split(" and ").filter((input) => input !== ""))
     return { before, after: server.node, outputs }
   })
   return { server, old, batches, replies: server.replies.slice(earlierReplies) }
@@ -124,7 +124,7 @@ function checkPhrase({ server, old, batches }: CellResult, phrase: string, scena
     same(server.machine, old.machine, `${scenario}\nthe machine`)
   } else if (name === "appended") {
     const appended = state.log.entries.slice(old.node.log.entries.length).map(({ command }) => command)
-    matches(appended, words.join(" ").split("; ").map(requestOf), `${scenario}\nthe new commands in the log`)
+    matches(appended, words.join(" ").split("; ").map(parseRequest), `${scenario}\nthe new commands in the log`)
   } else if (words[0] === "waits") {
     const replies = server.replies.filter(({ client }) => client === name)
     same(replies, [], `${scenario}\nthe replies to ${name}`)
@@ -146,16 +146,16 @@ function requireSaved(batch: Batch, scenario: string): void {
 }
 
 /** Parses any input of a row. */
-export function inputOf(text: string, node: RaftNode): Input<string> {
-  const event = clientInput(text, node) ?? eventOf(text, node)
+export function parseInput(text: string, node: RaftNode): Input<string> {
+  const event = parseClientInput(text, node) ?? eventOf(text, node)
   if (event.type === "propose") throw new SyntaxError("the replica makes its own proposals; write a request instead")
   return event
 }
 
 /** Parses a client input or a message containing requests. Returns undefined for any other text. */
-export function clientInput(text: string, { id }: RaftNode): Input<string> | undefined {
+export function parseClientInput(text: string, { id }: RaftNode): Input<string> | undefined {
   const [, client, request] = /^(\S+): (.+)$/.exec(text) ?? []
-  if (client !== undefined && request !== undefined) return { type: "request", client, request: requestOf(request) }
+  if (client !== undefined && request !== undefined) return { type: "request", client, request: parseRequest(request) }
 
   const [, gone] = /^(\S+) gives up$/.exec(text) ?? []
   if (gone !== undefined) return { type: "giveUp", client: gone }
@@ -173,7 +173,7 @@ function parseLeaderMessage(text: string, to: string): Input<string> | undefined
 
   const [index, baseTerm] = positionOf(after)
   const lines = requests.split("; ").filter((line) => line !== "")
-  const entries = lines.map((line) => ({ term: natural(term), command: jsonOf(requestOf(line)) }))
+  const entries = lines.map((line) => ({ term: natural(term), command: jsonOf(parseRequest(line)) }))
   const log = { base: { index, term: baseTerm }, entries }
 
   const sender = leader(from, { currentTerm: natural(term), log, commitIndex: natural(commit) })
@@ -181,7 +181,7 @@ function parseLeaderMessage(text: string, to: string): Input<string> | undefined
 }
 
 /** Parses a request such as `open`, `1.2 INCR n` or `INCR n`. */
-export function requestOf(text: string): Request {
+export function parseRequest(text: string): Request {
   const [, session, sequence, line] = /^(\d+)\.(\d+) (.+)$/.exec(text) ?? []
   if (session !== undefined && line !== undefined) return once(session, natural(sequence), line)
   return text === "open" ? open : plain(text)

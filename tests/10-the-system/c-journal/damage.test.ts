@@ -8,21 +8,21 @@ import {
   both,
   crashesOf,
   fileName,
-  history,
+  statesAfter,
   isRestored,
   newTerm,
   openIn,
   partsOf,
   replace,
   states,
-  where,
+  folderName,
 } from "./journals.ts"
 
 /** No name or command has a digit, so every number in a line is a term, an index or the like. */
 const voters = ["n1", "left", "right"]
 const command = "SET key value"
 
-const saved = history(
+const saved = statesAfter(
   [
     ...Array.from({ length: 9 }, (_, i) => newTerm(21 + i, "left")),
     append(...Array<string>(6).fill(command)),
@@ -68,8 +68,8 @@ function openDamaged(text: string, lines: LineRange | null, scenario: string): R
     const numbers = (message.replaceAll(fileName, "").match(/\d+/g) ?? []).map(Number)
     const hasLine = !lines || numbers.some((number) => number >= lines.first && number <= lines.last)
     const andLine = lines ? ` and line ${lines.first}` : ""
-    const expected = `an error that mentions ${where}, ${fileName}${andLine}`
-    holds(message.includes(where) && message.includes(fileName) && hasLine, scenario, expected, message)
+    const expected = `an error that mentions ${folderName}, ${fileName}${andLine}`
+    holds(message.includes(folderName) && message.includes(fileName) && hasLine, scenario, expected, message)
 
     same(textOn(disk), text, `${scenario}; opening fails: the file`)
     return null

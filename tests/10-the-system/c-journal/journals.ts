@@ -7,13 +7,13 @@ import { restarted, server, servers } from "../../raft/build.ts"
 import { Crashes } from "../disk/crashes.ts"
 import type { Disk, Hazards } from "../disk/disk.ts"
 import { addresses, project } from "../project.ts"
-import type { Opened } from "../disk/stores.ts"
+import type { OpenStore } from "../disk/stores.ts"
 
-export const where = "data-of-a-server"
+export const folderName = "data-of-a-server"
 export const fileName = "n1.journal"
 
 export function openIn(folder: Folder, id: ServerId = "n1", voters: readonly ServerId[] = servers(3)): Journal {
-  return project.openJournal({ folder, where, id, voters })
+  return project.openJournal({ folder, where: folderName, id, voters })
 }
 
 /** The fields in the contract, the persistent ones first. A follower's nextIndex and matchIndex may have any value. */
@@ -39,7 +39,7 @@ const lostEnd: Hazards = { zeros: false, names: false }
 
 /** @param states  successive states of one server, starting with that of a new one */
 export function crashesOf(states: readonly RaftNode[], hazards = lostEnd): Crashes<RaftNode> {
-  const open = (disk: Disk): Opened<RaftNode> => {
+  const open = (disk: Disk): OpenStore<RaftNode> => {
     const journal = openIn(disk.open(), states[0]?.id, states[0]?.voters)
     return { saved: journal.node, save: (before, after) => journal.save(before, after) }
   }
@@ -47,40 +47,40 @@ export function crashesOf(states: readonly RaftNode[], hazards = lostEnd): Crash
 }
 
 /** Changes a node as `step` does: what is unchanged is the same object as before. */
-export type Change = (node: RaftNode) => RaftNode
+export type NodeChange = (node: RaftNode) => RaftNode
 
 export const newTerm =
-  (currentTerm: number, votedFor: ServerId | null = null): Change =>
+  (currentTerm: number, votedFor: ServerId | null = null): NodeChange =>
   (node) => ({ ...node, currentTerm, votedFor })
 
 export const voteFor =
-  (votedFor: ServerId): Change =>
+  (votedFor: ServerId): NodeChange =>
   (node) => ({ ...node, votedFor })
 
 /** Keeps the first `kept` entries, and adds entries from the given term (default: the current one). */
 export const replace =
-  (kept: number, commands: readonly Json[], term?: number): Change =>
+  (kept: number, commands: readonly Json[], term?: number): NodeChange =>
   (node) => {
     const added = commands.map((command) => ({ term: term ?? node.currentTerm, command }))
     return { ...node, log: { ...node.log, entries: [...node.log.entries.slice(0, kept), ...added] } }
   }
 
-export const append = (...commands: readonly Json[]): Change => replace(Number.POSITIVE_INFINITY, commands)
+export const append = (...commands: readonly Json[]): NodeChange => replace(Number.POSITIVE_INFINITY, commands)
 
 export const both =
-  (first: Change, second: Change): Change =>
+  (first: NodeChange, second: NodeChange): NodeChange =>
   (node) =>
     second(first(node))
 
 /** The state of a new server, followed by its state after each change. */
-export function history(changes: readonly Change[], first = server("n1")): readonly RaftNode[] {
+export function statesAfter(changes: readonly NodeChange[], first = server("n1")): readonly RaftNode[] {
   const states = [first]
   for (const change of changes) states.push(change(states.at(-1) ?? first))
   return states
 }
 
 /** Every kind of save. Most commands have characters of two, three or four bytes. */
-export const states = history([
+export const states = statesAfter([
   newTerm(1, "n2"),
   append("SET Zoë ☃𝄞"),
   append("SET sky ☃☃", null, "SET clef 𝄞"),

@@ -2,7 +2,7 @@
 import type { After } from "#suite"
 import { settle, WatchedEngine } from "./watched-engine.ts"
 
-export const types = ["message", "electionTimeout", "heartbeatTimeout"] as const
+export const inputTypes = ["message", "electionTimeout", "heartbeatTimeout"] as const
 
 /**
  * `run` lets the event loop run. `inputs` are a message or timeout, a request that gets a reply, and one that does not.
@@ -15,18 +15,18 @@ export function sequences(actions: readonly Action[], length = 4): readonly (rea
   return sequences(actions, length - 1).flatMap((start) => actions.map((last) => [...start, last]))
 }
 
-export function act(watched: WatchedEngine, action: Exclude<Action, "run">): void {
+export function performAction(watched: WatchedEngine, action: Exclude<Action, "run">): void {
   const n = watched.actions.length // makes the names of the inputs unique
   if (action === "put" || action === "request") return watched[action](`x${n}`)
   if (action !== "inputs") return watched[action]()
 
-  watched.put(`m${n}`, types[n % 3])
+  watched.put(`m${n}`, inputTypes[n % 3])
   watched.request(`r${n}`)
   watched.request(`slow${n}`)
 }
 
 /** Tries each sequence on an engine of its own, followed by `resume`. The engines share the turns of the event loop. */
-export async function tryAll(after: After, all: readonly (readonly Action[])[]): Promise<void> {
+export async function trySequences(after: After, all: readonly (readonly Action[])[]): Promise<void> {
   let runs = all.map((actions) => ({
     watched: new WatchedEngine(after),
     remaining: [...actions, "run", "resume"] satisfies Action[],
@@ -44,6 +44,6 @@ function performUntilRun(watched: WatchedEngine, queue: Action[]): void {
   for (;;) {
     const action = queue.shift()
     if (action === undefined || action === "run") return
-    act(watched, action)
+    performAction(watched, action)
   }
 }

@@ -1,10 +1,18 @@
 import { setTimeout as wait } from "node:timers/promises"
 import { awaiting, check, group, holds, same, show, turns } from "#suite"
 import { leader } from "../../raft/build.ts"
-import { calm, folder, layOut, pollUntil, startOnDisks, TestCluster, until } from "../sockets/cluster.ts"
+import {
+  relaxedTiming,
+  tempFolder,
+  freeAddresses,
+  pollUntil,
+  startOnDisks,
+  TestCluster,
+  pollFor,
+} from "../sockets/cluster.ts"
 import { Disk } from "../disk/disk.ts"
 import { addresses, project } from "../project.ts"
-import { begins, requireFreePorts, startFirst, status } from "./servers.ts"
+import { requirePrefix, requireFreePorts, startFirst, fetchStatus } from "./servers.ts"
 import { passesInputsTogether } from "./watched-engine.ts"
 import { request, Wire } from "../sockets/resp.ts"
 
@@ -13,33 +21,33 @@ const showsLeaderChange = (reply: string): boolean => /^-(UNKNOWN|TRYAGAIN|MOVED
 group("10d", "The server", { timeFactor: 4 }, () => {
   check("10d.1", [26], "three servers elect a leader, and a client gets replies", async ({ after }) => {
     const test = await TestCluster.start(after)
-    const wire = await test.wire(await test.leader())
-    same(await wire.ask("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
-    same(await wire.ask("GET", "k"), "$1\r\nv\r\n", "GET k at the leader")
-    begins(await wire.ask("NOPE"), "-ERR unknown command", "NOPE at the leader: project 1's reply")
+    const wire = await test.connect(await test.leader())
+    same(await wire.command("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
+    same(await wire.command("GET", "k"), "$1\r\nv\r\n", "GET k at the leader")
+    requirePrefix(await wire.command("NOPE"), "-ERR unknown command", "NOPE at the leader: project 1's reply")
 
-    same(await wire.ask("SESSION", "OPEN"), "$1\r\n1\r\n", "SESSION OPEN at the leader")
-    same(await wire.ask("SESSION", "ONCE", "1", "1", "INCR", "n"), ":1\r\n", "INCR n in the session")
-    same(await wire.ask("SESSION", "ONCE", "1", "1", "INCR", "n"), ":1\r\n", "the same number again")
+    same(await wire.command("SESSION", "OPEN"), "$1\r\n1\r\n", "SESSION OPEN at the leader")
+    same(await wire.command("SESSION", "ONCE", "1", "1", "INCR", "n"), ":1\r\n", "INCR n in the session")
+    same(await wire.command("SESSION", "ONCE", "1", "1", "INCR", "n"), ":1\r\n", "the same number again")
 
-    const wrong = await wire.ask("SESSION", "CLOSE")
-    begins(wrong, "-ERR ", "SESSION CLOSE")
+    const wrong = await wire.command("SESSION", "CLOSE")
+    requirePrefix(wrong, "-ERR ", "SESSION CLOSE")
     holds(!wrong.startsWith("-ERR unknown command"), "SESSION CLOSE", "the error from `toRequest`", show(wrong))
   })
 
   check("10d.2", [26], "replies are in command order, however many commands are sent at once", async ({ after }) => {
-    const test = await TestCluster.start(after, 3, { ...calm, patience: 10_000 })
+    const test = await TestCluster.start(after, 3, { ...relaxedTiming, patience: 10_000 })
     const counts = Array.from({ length: 40 }, (_, i) => i + 1)
     const expected = counts.flatMap((i) => (i % 10 === 0 ? [`:${i}\r\n`, "+PONG\r\n"] : [`:${i}\r\n`]))
 
     let tries = 0
     // On a busy machine, the leader may change midway. If so, the old leader replies with errors and the check retries.
-    const got = await until("replies from one leader", async () => {
+    const got = await pollFor("replies from one leader", async () => {
       tries++
       const increment = request("INCR", `n${tries}`)
       const commands = counts.map((i) => (i % 10 === 0 ? increment + request("PING") : increment))
 
-      const wire = await test.wire(await test.leader())
+      const wire = await test.connect(await test.leader())
       wire.send(commands.join(""))
       const replies = await wire.replies(expected.length)
       return replies.some(showsLeaderChange) ? undefined : replies
@@ -50,100 +58,105 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   check("10d.3", [14, 27], "a follower redirects clients to the leader and replies to PING", async ({ after }) => {
     const test = await TestCluster.start(after)
     const leader = await test.leader()
-    const wire = await test.wire(await test.follower())
+    const wire = await test.connect(await test.follower())
 
-    const moved = await until("a follower that knows the leader", async () => {
-      const reply = await wire.ask("SET", "k", "v")
+    const moved = await pollFor("a follower that knows the leader", async () => {
+      const reply = await wire.command("SET", "k", "v")
       return reply.startsWith("-MOVED") ? reply : undefined
     })
     const [, slot, ...where] = moved.split(" ")
     same(where, [`127.0.0.1:${test.port(leader)}\r\n`], "SET k v at a follower: the redirect address")
     holds(/^\d+$/.test(slot ?? ""), "SET k v at a follower", "-MOVED <slot> host:port", show(moved))
 
-    same(await wire.ask("PING"), "+PONG\r\n", "PING at a follower")
-    same(await wire.ask("PING", "hello"), "$5\r\nhello\r\n", "PING hello at a follower")
-    same(await wire.ask("ECHO", "hello"), "$5\r\nhello\r\n", "ECHO hello at a follower")
+    same(await wire.command("PING"), "+PONG\r\n", "PING at a follower")
+    same(await wire.command("PING", "hello"), "$5\r\nhello\r\n", "PING hello at a follower")
+    same(await wire.command("ECHO", "hello"), "$5\r\nhello\r\n", "ECHO hello at a follower")
   })
 
   check("10d.4", [15, 27], "a lone server has no known leader but replies to PING", async ({ after }) => {
-    const cluster = await layOut(3)
+    const cluster = await freeAddresses(3)
     await startFirst(after, { cluster })
     const wire = await Wire.open(cluster.n1?.client.port ?? 0, after)
-    same(await wire.ask("PING"), "+PONG\r\n", "one of three servers is running; PING")
-    const down = await wire.ask("SET", "k", "v")
-    begins(down, "-CLUSTERDOWN ", "one of three servers is running; SET k v")
+    same(await wire.command("PING"), "+PONG\r\n", "one of three servers is running; PING")
+    const down = await wire.command("SET", "k", "v")
+    requirePrefix(down, "-CLUSTERDOWN ", "one of three servers is running; SET k v")
   })
 
   check("10d.5", [28], "when the leader stops, a new one is elected and no write is lost", async ({ after }) => {
     const test = await TestCluster.start(after)
     const first = await test.leader()
-    const wire = await test.wire(first)
-    same(await wire.ask("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
+    const wire = await test.connect(first)
+    same(await wire.command("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
 
     await test.stop(first)
     const second = await test.leader()
-    const again = await test.wire(second)
-    same(await again.ask("GET", "k"), "$1\r\nv\r\n", "GET k at the new leader")
-    same(await again.ask("SET", "k", "w"), "+OK\r\n", "SET k w at the new leader")
+    const again = await test.connect(second)
+    same(await again.command("GET", "k"), "$1\r\nv\r\n", "GET k at the new leader")
+    same(await again.command("SET", "k", "w"), "+OK\r\n", "SET k w at the new leader")
 
     await test.start(first)
-    const { commitIndex } = await status(test, second)
+    const { commitIndex } = await fetchStatus(test, second)
     await pollUntil("the restarted former leader to apply the committed entries", async () => {
-      const { lastApplied } = await status(test, first)
+      const { lastApplied } = await fetchStatus(test, first)
       return lastApplied >= commitIndex
     })
   })
 
   check("10d.6", [22, 28], "after all servers restart, acknowledged writes are still there", async ({ after }) => {
     const test = await TestCluster.start(after)
-    const wire = await test.wire(await test.leader())
-    for (let i = 1; i <= 20; i++) same(await wire.ask("INCR", "n"), `:${i}\r\n`, `INCR n, number ${i}`)
+    const wire = await test.connect(await test.leader())
+    for (let i = 1; i <= 20; i++) same(await wire.command("INCR", "n"), `:${i}\r\n`, `INCR n, number ${i}`)
 
     const ids = test.ids
     await test.stopAll()
     for (const id of ids) await test.start(id)
 
-    const later = await test.wire(await test.leader())
-    same(await later.ask("INCR", "n"), ":21\r\n", "the next INCR after 20 INCRs and a restart of all servers")
+    const later = await test.connect(await test.leader())
+    same(await later.command("INCR", "n"), ":21\r\n", "the next INCR after 20 INCRs and a restart of all servers")
   })
 
   check("10d.8", [30], "a paused leader is replaced, and becomes a follower when resumed", async ({ after }) => {
     const test = await TestCluster.start(after)
     const first = await test.leader()
-    const before = (await status(test, first)).currentTerm
+    const before = (await fetchStatus(test, first)).currentTerm
     same(await test.console(first, "pause"), "paused", "RAFT pause, at the leader")
 
-    const waiting = await test.wire(first)
+    const waiting = await test.connect(first)
     waiting.send(request("INCR", "n"))
 
-    const second = await until("another leader", async () => {
+    const second = await pollFor("another leader", async () => {
       for (const id of test.ids.filter((other) => other !== first)) {
-        if ((await status(test, id)).role === "leader") return id
+        if ((await fetchStatus(test, id)).role === "leader") return id
       }
       return undefined
     })
-    same((await status(test, first)).role, "leader", "the paused server still believes it is the leader")
+    same((await fetchStatus(test, first)).role, "leader", "the paused server still believes it is the leader")
 
-    const wire = await test.wire(second)
-    same(await wire.ask("INCR", "n"), ":1\r\n", "INCR n at the new leader")
+    const wire = await test.connect(second)
+    same(await wire.command("INCR", "n"), ":1\r\n", "INCR n at the new leader")
 
     await test.console(first, "resume")
     await pollUntil("the resumed server to become a follower in a later term", async () => {
-      const { role, currentTerm } = await status(test, first)
+      const { role, currentTerm } = await fetchStatus(test, first)
       return role !== "leader" && currentTerm > before
     })
     const late = await waiting.reply()
-    begins(late, "-", "INCR n, sent to the paused leader, which is then resumed")
+    requirePrefix(late, "-", "INCR n, sent to the paused leader, which is then resumed")
   })
 
   check("10d.9", [30], "after a stepdown, a new term starts and the service continues", async ({ after }) => {
     const test = await TestCluster.start(after)
     const first = await test.leader()
-    const before = (await status(test, first)).currentTerm
+    const before = (await fetchStatus(test, first)).currentTerm
 
     await test.console(first, "stepdown")
     const next = await test.leader()
-    holds((await status(test, next)).currentTerm > before, "RAFT stepdown, at the leader", "a later term", "the same")
+    holds(
+      (await fetchStatus(test, next)).currentTerm > before,
+      "RAFT stepdown, at the leader",
+      "a later term",
+      "the same",
+    )
 
     const follower = test.ids.find((id) => id !== next) ?? ""
     const answer = await test.console(follower, "stepdown")
@@ -151,9 +164,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   check("10d.10", [31], "without a majority, a client gets UNKNOWN when `patience` runs out", async ({ after }) => {
-    const test = await TestCluster.start(after, 3, { ...calm, patience: 150 })
+    const test = await TestCluster.start(after, 3, { ...relaxedTiming, patience: 150 })
     const leader = await test.leader()
-    const wire = await test.wire(leader)
+    const wire = await test.connect(leader)
     for (const id of test.ids.filter((each) => each !== leader)) await test.stop(id)
 
     wire.send(request("SET", "k", "v"))
@@ -161,29 +174,33 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     void wire.reply().then((text) => (reply = text))
     // Many short waits, since a busy machine delays them as much as the server. They end before the default `patience`.
     for (let i = 0; i < 120 && reply === undefined; i++) await wait(25)
-    begins(reply ?? "no reply in 3 s", "-UNKNOWN ", "SET k v with both followers stopped and a `patience` of 150 ms")
+    requirePrefix(
+      reply ?? "no reply in 3 s",
+      "-UNKNOWN ",
+      "SET k v with both followers stopped and a `patience` of 150 ms",
+    )
   })
 
   check("10d.11", [26], "a client that does not speak RESP gets an error; others are unaffected", async ({ after }) => {
     const test = await TestCluster.start(after)
     const leader = await test.leader()
 
-    const invalid = await test.wire(leader)
+    const invalid = await test.connect(leader)
     invalid.send("*x\r\n")
     const reply = await invalid.reply()
-    begins(reply, "-ERR ", "`*x` instead of a command")
+    requirePrefix(reply, "-ERR ", "`*x` instead of a command")
     same(await invalid.untilEnd(), "", "`*x` instead of a command: what follows the error")
 
-    const vanishing = await test.wire(leader)
+    const vanishing = await test.connect(leader)
     vanishing.send(request("INCR", "n").repeat(20))
     vanishing.socket.destroy()
-    const wire = await test.wire(leader)
-    same(await wire.ask("PING"), "+PONG\r\n", "a client disconnected after 20 commands; PING from another client")
-    same(await wire.ask("SET", "k", "v"), "+OK\r\n", "SET from the other client")
+    const wire = await test.connect(leader)
+    same(await wire.command("PING"), "+PONG\r\n", "a client disconnected after 20 commands; PING from another client")
+    same(await wire.command("SET", "k", "v"), "+OK\r\n", "SET from the other client")
 
-    const long = await wire.ask("SET", "k", "x".repeat(20_000))
-    begins(long, "-ERR ", "SET with a value of 20,000 bytes")
-    same(await wire.ask("GET", "k"), "$1\r\nv\r\n", "GET k after that")
+    const long = await wire.command("SET", "k", "x".repeat(20_000))
+    requirePrefix(long, "-ERR ", "SET with a value of 20,000 bytes")
+    same(await wire.command("GET", "k"), "$1\r\nv\r\n", "GET k after that")
   })
 
   check("10d.12", [32], "close ends pending requests, frees both ports, and can be called twice", async ({ after }) => {
@@ -192,17 +209,17 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const others = test.ids.filter((id) => id !== leader)
     for (const id of others) await test.stop(id)
 
-    const wire = await test.wire(leader)
+    const wire = await test.connect(leader)
     wire.send(request("SET", "k", "v"))
     await test.stop(leader)
     await wire.untilEnd()
     for (const id of Object.keys(test.cluster)) await test.start(id)
 
-    const cluster = await layOut(1)
+    const cluster = await freeAddresses(1)
     const disk = new Disk()
     const server = await startFirst(after, { cluster }, disk.open())
     const idle = await Wire.open(cluster.n1?.client.port ?? 0, after)
-    await idle.ask("GET", "k")
+    await idle.command("GET", "k")
     const state = await Promise.race([server.ended, turns().then(() => "pending")])
     same(state, "pending", "`ended`, before `close`")
 
@@ -224,14 +241,14 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     async ({ after }) => {
       const disk = new Disk()
       const timing = { election: [10, 20] } as const
-      const options = { cluster: await layOut(1), data: folder(after), timing }
+      const options = { cluster: await freeAddresses(1), data: tempFolder(after), timing }
       const server = await startFirst(after, options, disk.open())
       const wire = await Wire.open(options.cluster.n1?.client.port ?? 0, after)
-      await pollUntil("SET k 1 to succeed", async () => (await wire.ask("SET", "k", "1")) === "+OK\r\n")
+      await pollUntil("SET k 1 to succeed", async () => (await wire.command("SET", "k", "1")) === "+OK\r\n")
 
       disk.isFull = true
       const scenario = "the disk of a single server is full; SET k 2"
-      const reply = await wire.ask("SET", "k", "2")
+      const reply = await wire.command("SET", "k", "2")
       holds(!reply.startsWith("+"), scenario, "an error, or no reply", show(reply))
 
       const ended = await awaiting("`ended`, after a save has failed", server.ended)
@@ -254,7 +271,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const replaced = pollUntil(
       "a new election, since `timing.heartbeat` is ten minutes and the leader sends nothing",
       async () => {
-        const { currentTerm, leader } = await status(silent, "n1")
+        const { currentTerm, leader } = await fetchStatus(silent, "n1")
         if (leader !== null) firstLeadersTerm = Math.min(firstLeadersTerm, currentTerm)
         return currentTerm > firstLeadersTerm
       },
@@ -264,9 +281,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     await Promise.all([replaced, defaultTimeoutsPassed])
 
     const scenario = "a single server whose election timeout is ten minutes: its role"
-    same((await status(patient, "n1")).role, "follower", scenario)
+    same((await fetchStatus(patient, "n1")).role, "follower", scenario)
     same(
-      (await status(spread, "n1")).role,
+      (await fetchStatus(spread, "n1")).role,
       "follower",
       "the election timeout is between 1 ms and three weeks: its role",
     )
@@ -274,13 +291,13 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   check("10d.18", [43], "writes that could not be saved are not acknowledged", async ({ after }) => {
     const writeWithFullFollowers = async () => {
-      const { test, diskOf } = await startOnDisks(after, { ...calm, patience: 1_500 })
+      const { test, diskOf } = await startOnDisks(after, { ...relaxedTiming, patience: 1_500 })
       const leader = await test.leader()
-      const wire = await test.wire(leader)
-      same(await wire.ask("SET", "k", "1"), "+OK\r\n", "SET k 1 at the leader")
+      const wire = await test.connect(leader)
+      same(await wire.command("SET", "k", "1"), "+OK\r\n", "SET k 1 at the leader")
 
       for (const id of test.ids) diskOf(id).isFull = id !== leader
-      return { test, diskOf, leader, reply: await wire.ask("SET", "k", "2") }
+      return { test, diskOf, leader, reply: await wire.command("SET", "k", "2") }
     }
 
     let attempt = await writeWithFullFollowers()
@@ -292,19 +309,19 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     holds(!reply.startsWith("+"), scenario, "UNKNOWN, or any other error", show(reply))
 
     diskOf(leader).isFull = true
-    const alone = await test.wire(leader)
-    const last = await alone.ask("SET", "k", "3") // there may be no reply, because the server may stop
+    const alone = await test.connect(leader)
+    const last = await alone.command("SET", "k", "3") // there may be no reply, because the server may stop
     holds(!last.startsWith("+"), `${scenario}; then the leader's disk also fills up`, "an error", show(last))
   })
 
   check("10d.19", [26, 44], "a leader with hundreds of pending writes answers them all", async ({ after }) => {
-    const test = await TestCluster.start(after, 3, { ...calm, patience: 30_000 })
+    const test = await TestCluster.start(after, 3, { ...relaxedTiming, patience: 30_000 })
     const expected = Array.from({ length: 200 }, (_, i) => `:${i + 1}\r\n`)
 
     let tries = 0
     // On a busy machine, the leader may change. If so, the check retries.
-    const got = await until("replies from one leader", async () => {
-      const wire = await test.wire(await test.leader())
+    const got = await pollFor("replies from one leader", async () => {
+      const wire = await test.connect(await test.leader())
       tries++
       wire.send(request("INCR", `n${tries}`).repeat(expected.length))
       const replies = await wire.replies(expected.length)
@@ -318,9 +335,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     project.handleAll(addresses, project.startReplica<string>(leader("n1")), [])
     if (!(await passesInputsTogether(after))) return
 
-    const { test, diskOf } = await startOnDisks(after, { ...calm, patience: 30_000 })
-    const wire = await test.wire(await test.leader())
-    await wire.ask("SET", "n", "0")
+    const { test, diskOf } = await startOnDisks(after, { ...relaxedTiming, patience: 30_000 })
+    const wire = await test.connect(await test.leader())
+    await wire.command("SET", "n", "0")
 
     const syncs = (): number => test.ids.reduce((sum, id) => sum + diskOf(id).syncs, 0)
     const before = syncs()
@@ -333,7 +350,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   check("10d.15", [26], "a client that half-closes its connection gets all its replies", async ({ after }) => {
     const test = await TestCluster.start(after)
-    const wire = await test.wire(await test.leader())
+    const wire = await test.connect(await test.leader())
     wire.send(request("SET", "k", "v") + request("INCR", "n") + request("GET", "k"))
     wire.socket.end()
     const got = [await wire.reply(), await wire.reply(), await wire.reply()]

@@ -2,7 +2,7 @@
 import { setTimeout as wait } from "node:timers/promises"
 import { check, group, holds, isEqual, matches, same } from "#suite"
 import { plain } from "../project.ts"
-import { act, sequences, tryAll, types } from "./action-sequences.ts"
+import { performAction, sequences, trySequences, inputTypes } from "./action-sequences.ts"
 import { settle, WatchedEngine, type CounterOutput } from "./watched-engine.ts"
 
 /** Calls `body` from the engine's callback, whenever the engine executes `trigger`. */
@@ -28,7 +28,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       await watched.settle()
 
       for (const name of ["b", "slow-c", "d"]) watched.request(name)
-      for (const [i, type] of [...types, ...types, "message" as const].entries()) watched.put(`m${i + 2}`, type)
+      for (const [i, type] of [...inputTypes, ...inputTypes, "message" as const].entries()) {
+        watched.put(`m${i + 2}`, type)
+      }
       for (const name of ["twin", "twin"]) watched.put(name)
       await watched.settle()
 
@@ -113,7 +115,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         watched.isBusy = !isPaused // until the first heartbeat has released some requests
         if (isPaused) watched.pause()
         for (let i = 1; i <= requests; i++) watched.request(`r${i}`)
-        for (let i = 1; i <= puts; i++) watched.put(`m${i}`, types[i % 3])
+        for (let i = 1; i <= puts; i++) watched.put(`m${i}`, inputTypes[i % 3])
         if (isPaused) watched.resume()
 
         let inThisTurn = 0
@@ -129,7 +131,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         const tick = (): void => {
           inThisTurn = 0
           ticks++
-          if (ticks <= 3 && !isPaused) watched.put(`late${ticks}`, types[ticks % 3])
+          if (ticks <= 3 && !isPaused) watched.put(`late${ticks}`, inputTypes[ticks % 3])
           ticking = setImmediate(tick)
         }
         let ticking = setImmediate(tick)
@@ -155,7 +157,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       watched.isBusy = true
       watched.actions.push("isBusy returns true")
 
-      for (const [i, together] of [types.slice(2), types, types.toReversed()].entries()) {
+      for (const [i, together] of [inputTypes.slice(2), inputTypes, inputTypes.toReversed()].entries()) {
         watched.request(`a${i}`)
         watched.put(`m${i}`)
         await watched.settle()
@@ -180,19 +182,19 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   check("10d.27", [30], "a paused engine only queues; a resumed one continues, with its timers", async ({ after }) => {
     const alone = sequences(["put", "request", "pause", "run"], 3).filter((actions) => actions.includes("pause"))
-    await tryAll(after, [...sequences(["inputs", "pause", "resume", "run"]), ...alone])
+    await trySequences(after, [...sequences(["inputs", "pause", "resume", "run"]), ...alone])
   })
 
   check("10d.30", [26, 32], "close is final, and every client gets exactly one reply", async ({ after }) => {
     const all = sequences(["inputs", "pause", "resume", "run", "close"])
     const withClose = all.filter((actions) => actions.includes("close"))
-    await tryAll(after, withClose)
+    await trySequences(after, withClose)
 
     const engines: WatchedEngine[] = []
     for (const trigger of ["reply a OK", "reply slow-c UNKNOWN"]) {
       for (const action of ["close", "inputs", "pause", "resume"] as const) {
         const watched = new WatchedEngine(after)
-        reactTo(watched, trigger, () => act(watched, action))
+        reactTo(watched, trigger, () => performAction(watched, action))
         for (const name of ["a", "b", "slow-c", "slow-d"]) watched.request(name)
         engines.push(watched)
       }
@@ -248,7 +250,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         for (const name of ["b", "c"]) watched.request(name)
         await watched.settle()
         watched.resume()
-        act(watched, "inputs")
+        performAction(watched, "inputs")
         await watched.settle()
 
         const { scenario, errors, executed, engine } = watched

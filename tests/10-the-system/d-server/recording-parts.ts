@@ -3,7 +3,7 @@ import * as z from "zod"
 import { turn, type After } from "#suite"
 import type { Cluster } from "../../../projects/10-the-system/contract.ts"
 import { server } from "../../raft/build.ts"
-import { folder } from "../sockets/cluster.ts"
+import { tempFolder } from "../sockets/cluster.ts"
 import { project } from "../project.ts"
 
 interface Options {
@@ -52,7 +52,7 @@ export async function startParts(
   }
 
   const started = await project.startWith<Note, typeof disk, typeof engine>(
-    { cluster, id, data: folder(after) },
+    { cluster, id, data: tempFolder(after) },
     {
       codec: {
         encode: (message) => Buffer.from(JSON.stringify(message)),

@@ -4,7 +4,7 @@ import type { Message, Ping } from "../../../projects/03-planning/contract.ts"
 import type { Timing } from "../../../projects/10-the-system/contract.ts"
 import { frame, FrameReceiver, portOf, RawSender } from "../../03-planning/wire.ts"
 import { appendEntries, leader, logOf, requestVote, vote } from "../../raft/build.ts"
-import { layOut } from "../sockets/cluster.ts"
+import { freeAddresses } from "../sockets/cluster.ts"
 import { Disk } from "../disk/disk.ts"
 import { startFirst } from "./servers.ts"
 
@@ -12,7 +12,7 @@ type Packet = Message | Ping
 
 /** Starts n1, and connects to it as n2. */
 async function startPair(after: After, election: Timing["election"]) {
-  const cluster = await layOut(2)
+  const cluster = await freeAddresses(2)
   const disk = new Disk()
   const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
   const server = await startFirst(after, { cluster, timing: { election } }, disk.open())

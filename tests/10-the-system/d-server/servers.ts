@@ -2,15 +2,15 @@ import { holds, same, show, type After } from "#suite"
 import type { Cluster, Folder, RaftServer, ServerOptions } from "../../../projects/10-the-system/contract.ts"
 import { isFree } from "../../../workshop/lib/ports.ts"
 import type { Status } from "../../../workshop/raft/cluster/status.ts"
-import { calm, folder, layOut, type TestCluster } from "../sockets/cluster.ts"
+import { relaxedTiming, tempFolder, freeAddresses, type TestCluster } from "../sockets/cluster.ts"
 import { project } from "../project.ts"
 
 /** Fails unless `reply` starts with `beginning`. */
-export function begins(reply: string, beginning: string, scenario: string): void {
+export function requirePrefix(reply: string, beginning: string, scenario: string): void {
   holds(reply.startsWith(beginning), scenario, `a reply starting with ${beginning}`, show(reply.slice(0, 200)))
 }
 
-export async function status(test: TestCluster, id: string): Promise<Status> {
+export async function fetchStatus(test: TestCluster, id: string): Promise<Status> {
   return JSON.parse(await test.console(id, "status")) as Status
 }
 
@@ -20,7 +20,14 @@ export async function startFirst(
   overrides: Partial<ServerOptions> = {},
   disk?: Folder,
 ): Promise<RaftServer> {
-  const options = { cluster: await layOut(1), id: "n1", data: folder(after), timing: calm, isNew: true, ...overrides }
+  const options = {
+    cluster: await freeAddresses(1),
+    id: "n1",
+    data: tempFolder(after),
+    timing: relaxedTiming,
+    isNew: true,
+    ...overrides,
+  }
   const server = await project.startServer(options, disk)
   after(() => server.close())
   return server

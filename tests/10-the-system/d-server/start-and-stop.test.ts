@@ -3,7 +3,7 @@ import * as z from "zod"
 import { awaiting, check, group, holds, rejects, rethrow, same, show } from "#suite"
 import type { ServerOptions } from "../../../projects/10-the-system/contract.ts"
 import { listen } from "../../01-kv-server/sockets.ts"
-import { folder, layOut, until } from "../sockets/cluster.ts"
+import { tempFolder, freeAddresses, pollFor } from "../sockets/cluster.ts"
 import { Disk } from "../disk/disk.ts"
 import { fileName, openIn } from "../c-journal/journals.ts"
 import { startParts } from "./recording-parts.ts"
@@ -15,8 +15,8 @@ const diskWith = (text: string): Disk => new Disk(new Map([[fileName, Buffer.fro
 
 group("10d", "The server", { timeFactor: 4 }, () => {
   check("10d.13", [46], "a server that cannot start says why, and leaves nothing in use", async ({ after }) => {
-    const cluster = await layOut(1)
-    const options = { cluster, data: folder(after), timing: { election: [5, 10] } as const }
+    const cluster = await freeAddresses(1)
+    const options = { cluster, data: tempFolder(after), timing: { election: [5, 10] } as const }
     const failedStarts: { readonly scenario: string; readonly disk: Disk; readonly changes: number }[] = []
 
     /** Requires an error with `words`, and that a server can start afterwards, once `free` has removed the cause. */
@@ -75,7 +75,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   check("10d.39", [46], "if a part fails to start, startWith says why and closes the others", async ({ after }) => {
-    const cluster = await layOut(1)
+    const cluster = await freeAddresses(1)
     const seen: string[] = []
     const unknown = "startWith with the id n7, which is not in the cluster"
     await rejects(startParts(after, cluster, "n7", { calls: seen }), "Error", ["n7"], unknown)
@@ -99,7 +99,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   check("10d.41", [25], "a server with a damaged journal says where it is, even if it is new", async ({ after }) => {
-    const data = folder(after)
+    const data = tempFolder(after)
     for (const isNew of [true, false]) {
       const starting = startFirst(after, { data, isNew }, diskWith("#\n").open())
       await rejects(starting, "Error", [data, fileName], `the journal is "#\\n"; startServer with ${show({ isNew })}`)
@@ -107,10 +107,10 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   check("10d.43", [28, 43], "the last of five servers, alone, saves its terms and does not lead", async ({ after }) => {
-    const cluster = await layOut(5)
+    const cluster = await freeAddresses(5)
     const disk = new Disk()
     const { commands } = await startFirst(after, { cluster, id: "n5", timing: { election: [5, 10] } }, disk.open())
-    const { currentTerm, role } = await until("n5 to start three elections", async () => {
+    const { currentTerm, role } = await pollFor("n5 to start three elections", async () => {
       const json = (await commands.status?.run([])) ?? ""
       const now = statusShape.parse(JSON.parse(json))
       return now.currentTerm >= 3 || now.role === "leader" ? now : undefined
@@ -126,7 +126,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   check("10d.42", [26], "no message reaches `parts.receive` before there is an engine", async ({ after }) => {
     await startFirst(after) // if the server is not written, say so first
-    const cluster = await layOut(2)
+    const cluster = await freeAddresses(2)
     const n1 = await startParts(after, cluster, "n1")
     const sending = setInterval(() => n1.send({ type: "Note", from: "n1", to: "n2" }), 5)
     after(() => clearInterval(sending))
@@ -142,7 +142,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     "an engine that breaks while the server is starting leaves nothing in use",
     async ({ after }) => {
       await startFirst(after) // if the server is not written, say so first
-      const cluster = await layOut(1)
+      const cluster = await freeAddresses(1)
       const calls: string[] = []
       const scenario = "startWith; onBroken is called right after `parts.start` has resolved"
 
@@ -160,7 +160,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   check("10d.46", [32], "a server ends, and releases its lock, even if closing its disk throws", async ({ after }) => {
     await startFirst(after) // if the server is not written, say so first
-    const { server, calls } = await startParts(after, await layOut(1), "n1", { fails: "close throws" })
+    const { server, calls } = await startParts(after, await freeAddresses(1), "n1", { fails: "close throws" })
     const scenario = 'startWith; the server is closed, and the disk\'s `close` throws (the message is "no luck")'
 
     await server.close().catch(() => undefined) // it may report the error too
@@ -168,7 +168,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const ended = await awaiting("`ended`", server.ended)
     holds(String(ended).includes("no luck"), `${scenario}: the result of \`ended\``, "that error", show(ended))
 
-    const broken = await startParts(after, await layOut(1), "n1", { fails: "close throws" })
+    const broken = await startParts(after, await freeAddresses(1), "n1", { fails: "close throws" })
     broken.breakWith(new Error("disk full"))
     const cause = await awaiting("`ended`", broken.server.ended)
     const twice = 'startWith; onBroken is called ("disk full"), and then the disk\'s `close` throws too ("no luck")'
@@ -181,7 +181,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     "whatever `onBroken` is given, the server closes its parts before `ended` resolves",
     async ({ after }) => {
       await startFirst(after) // if the server is not written, say so first
-      const cluster = await layOut(1)
+      const cluster = await freeAddresses(1)
       for (const thrown of [new Error("no luck"), "no luck"]) {
         const { server, calls, breakWith } = await startParts(after, cluster, "n1")
         const scenario = `startWith; onBroken is called with ${show(thrown)}, and then the server is closed`

@@ -2,12 +2,12 @@ import { appendFileSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { check, group, holds, matches, rejects, same, show } from "#suite"
 import { server } from "../../raft/build.ts"
-import { calm, folder, layOut, pollUntil, TestCluster } from "../sockets/cluster.ts"
+import { relaxedTiming, tempFolder, freeAddresses, pollUntil, TestCluster } from "../sockets/cluster.ts"
 import { Disk } from "../disk/disk.ts"
 import { append, both, newTerm, openIn } from "../c-journal/journals.ts"
 import { startParts } from "./recording-parts.ts"
 import { project } from "../project.ts"
-import { begins, startAndClose, startFirst, status } from "./servers.ts"
+import { requirePrefix, startAndClose, startFirst, fetchStatus } from "./servers.ts"
 import { request, Wire } from "../sockets/resp.ts"
 
 /** Timing for a server that starts no election, and so saves nothing, during a check. */
@@ -19,11 +19,11 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     [27, 29],
     "even a paused server answers PING, ECHO, CLUSTER and RAFT, and nothing else",
     async ({ after }) => {
-      const cluster = await layOut(3)
+      const cluster = await freeAddresses(3)
       const { commands } = await startFirst(after, { cluster, timing: noElections })
       const wire = await Wire.open(cluster.n1?.client.port ?? 0, after)
       for (const line of ["GET k", "KEYS *", "EXISTS k", "SESSION OPEN"]) {
-        begins(await wire.ask(...line.split(" ")), "-CLUSTERDOWN ", `no leader is known; ${line}`)
+        requirePrefix(await wire.command(...line.split(" ")), "-CLUSTERDOWN ", `no leader is known; ${line}`)
       }
 
       await commands.pause?.run([])
@@ -42,27 +42,27 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       ] as const
 
       for (const { words, reply } of cases) {
-        begins(await wire.ask(...words), reply, `a paused server; ${show(words)}`)
+        requirePrefix(await wire.command(...words), reply, `a paused server; ${show(words)}`)
       }
 
-      const nodes = await wire.ask("CLUSTER", "NODES")
+      const nodes = await wire.command("CLUSTER", "NODES")
       const isAlone = !nodes.includes(`:${cluster.n2?.client.port}@`)
       holds(isAlone, "n2 is not running; CLUSTER NODES at n1", "a list without n2, which is not connected", show(nodes))
     },
   )
 
   check("10d.17", [27], "an oversized command is rejected, even if its arguments are empty", async ({ after }) => {
-    const test = await TestCluster.start(after, 1, { ...calm, election: [10, 20] })
-    const wire = await test.wire(await test.leader())
+    const test = await TestCluster.start(after, 1, { ...relaxedTiming, election: [10, 20] })
+    const wire = await test.connect(await test.leader())
     const longValue = ["SET", "k", "v".repeat(20_000)]
     const manyEmptyKeys = ["DEL", ...Array<string>(20_000).fill("")]
 
     for (const words of [longValue, manyEmptyKeys]) {
       wire.send(request(...words))
       const reply = await wire.reply()
-      begins(reply, "-ERR ", `${words[0]} with ${words.length - 1} arguments`)
+      requirePrefix(reply, "-ERR ", `${words[0]} with ${words.length - 1} arguments`)
     }
-    same(await wire.ask("PING"), "+PONG\r\n", "PING after these commands")
+    same(await wire.command("PING"), "+PONG\r\n", "PING after these commands")
   })
 
   check("10d.7", [29], "RAFT commands are handled by the console", async ({ after }) => {
@@ -74,12 +74,12 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const isNamed = state.includes(leader) && state.includes("leader")
     holds(isNamed, "RAFT state, at the leader", "its name and its role", show(state))
 
-    const wire = await test.wire(leader)
-    await wire.ask("SET", "some-key", "v")
+    const wire = await test.connect(leader)
+    await wire.command("SET", "some-key", "v")
     const log = await test.console(leader, "log")
     holds(log.includes("some-key"), "SET some-key v; RAFT log", "a list that includes the new entry", show(log))
 
-    const { role, lastIndex, commitIndex } = await status(test, leader)
+    const { role, lastIndex, commitIndex } = await fetchStatus(test, leader)
     const got = [role, lastIndex >= 2, commitIndex >= 2]
     same(got, ["leader", true, true], "RAFT status: the role, and whether lastIndex and commitIndex are at least 2")
 
@@ -99,26 +99,26 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   check("10d.14", [41], "a second server on the same journal fails to start and changes nothing", async ({ after }) => {
-    const data = folder(after)
-    const first = await startFirst(after, { cluster: await layOut(3), data, timing: noElections })
+    const data = tempFolder(after)
+    const first = await startFirst(after, { cluster: await freeAddresses(3), data, timing: noElections })
     const journal = join(data, "n1.journal")
     const torn = readFileSync(journal, "utf8") + '{"currentTerm":' // as if the first server were still writing
     writeFileSync(journal, torn)
 
     const scenario = "startServer, while n1 is running in the same folder on different ports"
     for (const isNew of [true, false]) {
-      await rejects(startFirst(after, { cluster: await layOut(3), data, isNew }), "Error", [], scenario)
+      await rejects(startFirst(after, { cluster: await freeAddresses(3), data, isNew }), "Error", [], scenario)
     }
     const now = readFileSync(journal, "utf8")
     holds(now === torn, scenario, "an unchanged journal", show(now.slice(-80)))
 
-    await startFirst(after, { cluster: await layOut(3), data, id: "n2" }) // its journal is another file
+    await startFirst(after, { cluster: await freeAddresses(3), data, id: "n2" }) // its journal is another file
     await first.close()
-    await startFirst(after, { cluster: await layOut(3), data })
+    await startFirst(after, { cluster: await freeAddresses(3), data })
   })
 
   check("10d.16", [42], "a server that has lost its journal does not start; a new server does", async ({ after }) => {
-    const options = { cluster: await layOut(1), id: "n1", data: folder(after), timing: noElections }
+    const options = { cluster: await freeAddresses(1), id: "n1", data: tempFolder(after), timing: noElections }
     const journal = join(options.data, "n1.journal")
     const requireRefusal = async (state: string): Promise<void> => {
       for (const more of [{ isNew: false }, {}]) {
@@ -143,13 +143,13 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   check("10d.37", [42], "`isNew` does not erase a journal that is there", async ({ after }) => {
     const test = await TestCluster.start(after, 1, { election: [10, 20] })
     for (const expected of [":1\r\n", ":2\r\n"]) {
-      const wire = await test.wire(await test.leader())
-      same(await wire.ask("INCR", "n"), expected, "INCR n, before and after a restart with `isNew`")
+      const wire = await test.connect(await test.leader())
+      same(await wire.command("INCR", "n"), expected, "INCR n, before and after a restart with `isNew`")
 
-      const before = await status(test, "n1")
+      const before = await fetchStatus(test, "n1")
       await test.stop("n1")
       await test.start("n1", { isNew: true, timing: noElections })
-      const { currentTerm, lastIndex } = await status(test, "n1")
+      const { currentTerm, lastIndex } = await fetchStatus(test, "n1")
       same(
         [currentTerm, lastIndex],
         [before.currentTerm, before.lastIndex],
@@ -162,7 +162,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   check("10d.38", [42], "a journal with only a term, or a vote, is neither lost nor changed", async ({ after }) => {
-    const options = { cluster: await layOut(3), data: folder(after), timing: noElections }
+    const options = { cluster: await freeAddresses(3), data: tempFolder(after), timing: noElections }
     const cases = [
       { saved: { currentTerm: 1 }, isNew: false },
       { saved: { currentTerm: 2 }, isNew: true },
@@ -181,7 +181,11 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   check("10d.22", [49], "a server says what it drops from the end of its journal", async ({ after }) => {
     const lines: string[] = []
-    const options = { cluster: await layOut(3), data: folder(after), log: (line: string) => lines.push(line) }
+    const options = {
+      cluster: await freeAddresses(3),
+      data: tempFolder(after),
+      log: (line: string) => lines.push(line),
+    }
     const reports = () => lines.filter((line) => line.includes("n1.journal") && line.includes("dropped")).length
 
     for (const isNew of [true, false]) await startAndClose(after, { ...options, isNew })
@@ -209,13 +213,13 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     openIn(disk.open()).save(server("n1"), change(server("n1")))
     for (const torn of ["", "{"]) {
       disk.open().append("n1.journal", Buffer.from(torn))
-      await startAndClose(after, { ...options, cluster: await layOut(3), data: folder(after) }, disk.open())
+      await startAndClose(after, { ...options, cluster: await freeAddresses(3), data: tempFolder(after) }, disk.open())
       same(reports(), 3 + torn.length, `a journal in a given folder has "Zoë ☃", then ${show(torn)}: ${mentions}`)
     }
   })
 
   check("10d.36", [27, 29], "startWith uses the parts that it is given", async ({ after }) => {
-    const cluster = await layOut(2)
+    const cluster = await freeAddresses(2)
     const n1 = await startParts(after, cluster, "n1")
     const n2 = await startParts(after, cluster, "n2")
     await pollUntil("a message from n1 to reach n2's `receive`, through the given codec", () => {
@@ -226,7 +230,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const port = cluster.n1?.client.port ?? 0
     const a = await Wire.open(port, after)
     const b = await Wire.open(port, after)
-    const numbers = [await a.ask("WHO"), await a.ask("WHO"), await b.ask("WHO")]
+    const numbers = [await a.command("WHO"), await a.command("WHO"), await b.command("WHO")]
     const scenario = "`parts.ask` replies with its `connection`; two commands on one connection, then one on another"
     const [first, again, other] = numbers
     const isRight = numbers.every((reply) => /^:\d/.test(reply)) && first === again && first !== other
@@ -234,16 +238,26 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
     const utf8Bytes = (text: string) => Buffer.from(text).toString("latin1")
     same(
-      await a.ask("RAFT", "greet", "You", utf8Bytes("Zoë")),
+      await a.command("RAFT", "greet", "You", utf8Bytes("Zoë")),
       `$18\r\n${utf8Bytes("hello You,Zoë ☃")}\r\n`,
       "RAFT greet You Zoë, in UTF-8; `greet`, from `parts.commands`, returns `hello You,Zoë ☃`",
     )
-    same(await a.ask("RAFT", "quiet"), "$0\r\n\r\n", "RAFT quiet, from `parts.commands`, which returns an empty text")
-    for (const name of ["PINGS", "RAFTS"]) begins(await a.ask(name), ":", `${name}, which is for \`parts.ask\``)
+    same(
+      await a.command("RAFT", "quiet"),
+      "$0\r\n\r\n",
+      "RAFT quiet, from `parts.commands`, which returns an empty text",
+    )
+    for (const name of ["PINGS", "RAFTS"]) {
+      requirePrefix(await a.command(name), ":", `${name}, which is for \`parts.ask\``)
+    }
 
     n1.engine.node = server("n1", { currentTerm: 3, leader: "n2", voters: ["n1", "n2"] })
-    begins(await a.ask("CLUSTER", "SLOTS"), "*", "the engine's `node` now knows a leader; CLUSTER SLOTS")
-    begins(await a.ask("WHO", "x".repeat(20_000)), ":", "a command of 20,000 bytes, with a `maxCommandBytes` of 30,000")
+    requirePrefix(await a.command("CLUSTER", "SLOTS"), "*", "the engine's `node` now knows a leader; CLUSTER SLOTS")
+    requirePrefix(
+      await a.command("WHO", "x".repeat(20_000)),
+      ":",
+      "a command of 20,000 bytes, with a `maxCommandBytes` of 30,000",
+    )
 
     await n1.server.close()
     const expected = ["open", "start", "close the engine", "close the disk", "unlock"]

@@ -1,14 +1,22 @@
 import { describeDifference, holds, rethrow, show } from "#suite"
 import type { Random } from "../../../workshop/lib/random.ts"
-import { Disk, type Files, type Outcome } from "./disk.ts"
-import { formatSaves, unlessFailed, until, type Opened, type Save, type Store, type Vote } from "./stores.ts"
+import { Disk, type Files, type CrashOutcome } from "./disk.ts"
+import {
+  formatSaves,
+  unlessFailed,
+  runUntilPowerFails,
+  type OpenStore,
+  type Save,
+  type StoreUnderTest,
+  type TermAndVote,
+} from "./stores.ts"
 
 /** Saves a sequence of states on a `Disk`, with crashes and failures at every point, and checks what is restored. */
-export class Crashes<S extends Vote> {
+export class Crashes<S extends TermAndVote> {
   readonly saves: readonly Save<S>[]
-  readonly #store: Store<S>
+  readonly #store: StoreUnderTest<S>
 
-  constructor(store: Store<S>) {
+  constructor(store: StoreUnderTest<S>) {
     this.#store = store
 
     const saves: Save<S>[] = []
@@ -47,7 +55,7 @@ export class Crashes<S extends Vote> {
   }
 
   /** Checks that another process restores a state in `allowed`, and can save. */
-  canContinue(disk: Disk, allowed: readonly S[], scenario: string): void {
+  checkCanContinue(disk: Disk, allowed: readonly S[], scenario: string): void {
     const opened = this.#reopen(disk, allowed, `${scenario}; reopened`)
     this.#saveNewerTerm(disk, opened, `${scenario}; reopened`)
   }
@@ -64,7 +72,7 @@ export class Crashes<S extends Vote> {
    * Yields every disk state that can result if the power fails before one of the changes made by `body`, or after the
    * last one.
    */
-  *crashes(files: Files, body: (disk: Disk) => void): Generator<Outcome> {
+  *everyCrashIn(files: Files, body: (disk: Disk) => void): Generator<CrashOutcome> {
     const seen = new Set<string>()
     for (const { disk, when } of this.#stopBeforeEachChange(files, body)) {
       for (const { files, what } of disk.outcomes()) {
@@ -128,7 +136,7 @@ export class Crashes<S extends Vote> {
 
   /** The power fails while an empty folder is opened. */
   crashInFirstOpen(): void {
-    for (const { files, what } of this.crashes(new Map(), this.#store.open)) {
+    for (const { files, what } of this.everyCrashIn(new Map(), this.#store.open)) {
       this.#resumeSaving(files, this.#store.states.slice(0, 1), 0, `an empty folder is opened; ${what}`)
     }
   }
@@ -150,7 +158,7 @@ export class Crashes<S extends Vote> {
   /** The power fails during one of the given saves, and again while the next process opens the folder. */
   crashInRecovery(saveNumbers: readonly number[]): void {
     for (const { before, after, files, what } of this.#crashedSaves(saveNumbers)) {
-      for (const again of this.crashes(files, this.#store.open)) {
+      for (const again of this.everyCrashIn(files, this.#store.open)) {
         this.#reopen(this.disk(again.files), [before, after], `${what}; while reopening, ${again.what}`)
       }
     }
@@ -165,7 +173,7 @@ export class Crashes<S extends Vote> {
           const left = rest === "zeros" ? Uint8Array.from(bytes).fill(0, size) : bytes.subarray(0, size)
           const scenario = `${formatSaves(count)}; ${size - length} of the last save's ${bytes.length - length} bytes are on disk, followed by ${rest}`
           const disk = this.disk(new Map(files).set(name, left))
-          this.canContinue(disk, [before, after], scenario)
+          this.checkCanContinue(disk, [before, after], scenario)
         }
       }
     }
@@ -180,7 +188,7 @@ export class Crashes<S extends Vote> {
     for (let boot = 0; boot < 12; boot++) {
       const disk = this.disk(files)
       disk.crashAt = random.below(12)
-      const when = until(disk, () => {
+      const when = runUntilPowerFails(disk, () => {
         const opened = this.#reopen(disk, allowed, scenario)
         let before = opened.saved
         for (let saves = 0; saves < 6; saves++) {
@@ -192,7 +200,7 @@ export class Crashes<S extends Vote> {
         }
       })
 
-      const outcome = disk.outcome(random)
+      const outcome = disk.randomOutcome(random)
       files = outcome.files
       scenario = `${scenario}\nthe power fails ${when}: ${outcome.what}`
     }
@@ -220,7 +228,7 @@ export class Crashes<S extends Vote> {
   killThenCrash(): void {
     const check = (files: Files, body: (disk: Disk) => void, allowed: readonly S[], what: string): void => {
       for (const { disk, when } of this.#stopBeforeEachChange(files, body)) {
-        disk.keepOn()
+        disk.keepPowerOn()
         const scenario = `${what}; the process is killed ${when}; the next process reads a state`
         const opened = this.#reopen(disk, allowed, scenario)
         this.checkDurable(disk, [opened.saved], `${scenario}; then the power fails`)
@@ -238,7 +246,7 @@ export class Crashes<S extends Vote> {
    * Each change that a save makes fails once.
    * @param onThrow  called after a save has thrown
    */
-  failInSave(onThrow?: (opened: Opened<S>, save: Save<S>, scenario: string) => void): void {
+  failInSave(onThrow?: (opened: OpenStore<S>, save: Save<S>, scenario: string) => void): void {
     for (const save of this.saves) {
       const { before, after, count } = save
       const files = this.filesAfter(count - 1)
@@ -258,7 +266,7 @@ export class Crashes<S extends Vote> {
 
         const allowed = isSaved ? [after] : [before, after]
         this.checkDurable(disk, allowed, `${scenario}; the power fails`)
-        this.canContinue(disk, allowed, scenario)
+        this.checkCanContinue(disk, allowed, scenario)
       }
     }
   }
@@ -288,8 +296,8 @@ export class Crashes<S extends Vote> {
   }
 
   /** Opens the disk, and fails unless a state in `allowed` is restored. */
-  #reopen(disk: Disk, allowed: readonly S[], scenario: string): Opened<S> {
-    let opened: Opened<S>
+  #reopen(disk: Disk, allowed: readonly S[], scenario: string): OpenStore<S> {
+    let opened: OpenStore<S>
     try {
       opened = this.#store.open(disk)
     } catch (failure) {
@@ -299,7 +307,7 @@ export class Crashes<S extends Vote> {
     return opened
   }
 
-  #saveNewerTerm(disk: Disk, opened: Opened<S>, scenario: string): void {
+  #saveNewerTerm(disk: Disk, opened: OpenStore<S>, scenario: string): void {
     const { saved } = opened
     const later = { ...saved, currentTerm: saved.currentTerm + 1, votedFor: null }
     opened.save(saved, later)
@@ -327,7 +335,7 @@ export class Crashes<S extends Vote> {
     for (let crashAt = 0; !isDone; crashAt++) {
       const disk = this.disk(files)
       disk.crashAt = crashAt
-      const when = until(disk, () => body(disk))
+      const when = runUntilPowerFails(disk, () => body(disk))
       isDone = !disk.isDown
       yield { disk, when }
     }
@@ -340,7 +348,7 @@ export class Crashes<S extends Vote> {
   *#crashedSaves(saveNumbers?: readonly number[]) {
     for (const save of this.#selectSaves(saveNumbers)) {
       const start = this.filesAfter(save.count - 1)
-      for (const { files, what } of this.crashes(start, this.saveOn(save.before, save.after))) {
+      for (const { files, what } of this.everyCrashIn(start, this.saveOn(save.before, save.after))) {
         yield { ...save, files, what: `save ${save.count} of the sequence; ${what}` }
       }
     }

@@ -5,7 +5,7 @@ import type { Random } from "../../../workshop/lib/random.ts"
 export type Files = ReadonlyMap<string, Uint8Array>
 
 /** One possible result of a crash, with a description. */
-export interface Outcome {
+export interface CrashOutcome {
   readonly files: Files
   readonly what: string
 }
@@ -136,13 +136,13 @@ export class Disk {
   }
 
   /** Simulates a killed process: the power stays on, so the next process finds all data, synced or not. */
-  keepOn(): void {
+  keepPowerOn(): void {
     this.crashAt = Number.POSITIVE_INFINITY
     this.isDown = false
   }
 
   /** Yields every possible result of a crash at this point. */
-  *outcomes(): Generator<Outcome> {
+  *outcomes(): Generator<CrashOutcome> {
     for (const [at, names] of this.#nameVersions.entries()) {
       const lost = this.#nameVersions.length - 1 - at
       for (const outcome of combinations([...names], this.#hazards)) {
@@ -153,7 +153,7 @@ export class Disk {
   }
 
   /** Picks one possible result of a crash at this point, at random. */
-  outcome(random: Random): Outcome {
+  randomOutcome(random: Random): CrashOutcome {
     const all = [...this.outcomes()]
     if (!random.chance(0.3)) return random.pick(all)
 

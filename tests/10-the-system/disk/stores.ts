@@ -4,7 +4,7 @@ import type { Json, Log } from "../../../projects/03-planning/contract.ts"
 import type { Disk, Hazards } from "./disk.ts"
 
 /** An open journal or storage. */
-export interface Opened<S> {
+export interface OpenStore<S> {
   readonly saved: S
   save(before: S, after: S): void
 }
@@ -17,8 +17,8 @@ export interface Save<S> {
 }
 
 /** @typeParam S  the saved state */
-export interface Store<S> {
-  readonly open: (disk: Disk) => Opened<S>
+export interface StoreUnderTest<S> {
+  readonly open: (disk: Disk) => OpenStore<S>
   /** Whether a restored state is right, given the one that was saved. */
   readonly isSame: (got: S, saved: S) => boolean
   /** What a saved state is after a restart. Default: the same. */
@@ -34,7 +34,7 @@ export interface Store<S> {
  * Runs `body` until it ends or the disk loses power.
  * @returns when it stopped, for messages
  */
-export function until(disk: Disk, body: () => void): string {
+export function runUntilPowerFails(disk: Disk, body: () => void): string {
   try {
     body()
   } catch (failure) {
@@ -57,7 +57,7 @@ export function formatSaves(count: number): string {
   return count === 1 ? "1 state saved" : `${count} states saved, one after another`
 }
 
-export interface Vote {
+export interface TermAndVote {
   readonly currentTerm: number
   readonly votedFor: string | null
 }
@@ -97,7 +97,7 @@ export const oddCommands: readonly Json[] = [
 /** Saves `next`, which differs little from `saved`. Fails if the save writes, reads or compares much more than that. */
 export function checkCost<S extends { readonly log: Log }>(
   disk: Disk,
-  opened: Pick<Opened<S>, "save">,
+  opened: Pick<OpenStore<S>, "save">,
   saved: S,
   next: S,
   scenario: string,

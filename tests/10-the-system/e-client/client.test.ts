@@ -3,12 +3,12 @@ import { setTimeout as wait } from "node:timers/promises"
 import { awaiting, check, group, holds, matches, rejects, same, show, until, type After } from "#suite"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import {
-  client,
-  commands,
+  connectClient,
+  commandsSentTo,
   everyCommand,
   failures,
   increment,
-  inTurn,
+  replyInOrder,
   mayRepeat,
   moved,
   noLeader,
@@ -29,7 +29,7 @@ async function sendMany(after: After): Promise<void> {
   const server = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
   const wire = await Wire.open(server.address.port, after)
   for (let i = 0; i < 300; i++) {
-    await wire.ask("PING")
+    await wire.command("PING")
     await wait(0)
   }
 }
@@ -46,50 +46,54 @@ const numberPosition = 3
 group("10e", "The client", () => {
   check("10e.1", [35, 37], "all commands share one session and have increasing numbers", async ({ after }) => {
     const server = await startLeader(after, () => "+OK\r\n")
-    const it = client(after, { addresses: [server.address] })
-    for (const line of everyCommand) matches(await awaiting("a command", it.command(...line.split(" "))), ok, line)
+    const client = connectClient(after, { addresses: [server.address] })
+    for (const line of everyCommand) matches(await awaiting("a command", client.command(...line.split(" "))), ok, line)
 
     same(
-      server.asked.map((words) => words.toSpliced(numberPosition, 1).join(" ")),
+      server.received.map((words) => words.toSpliced(numberPosition, 1).join(" ")),
       ["SESSION OPEN", ...everyCommand.map((line) => `SESSION ONCE 7 ${line}`)],
       `${everyCommand.length} commands: what was sent, without the numbers`,
     )
 
-    const numbers = server.asked.slice(1).map((words) => Number(words[numberPosition]))
+    const numbers = server.received.slice(1).map((words) => Number(words[numberPosition]))
     const isIncreasing = numbers.every((number, i) => number > (numbers[i - 1] ?? 0))
     holds(isIncreasing, `${everyCommand.length} commands`, "positive, increasing numbers", numbers.join(", "))
   })
 
   check("10e.2", [36, 39], "without a session, commands and replies are passed on unchanged", async ({ after }) => {
-    const server = await ScriptedServer.start(after, inTurn("$1\r\nv\r\n", "-ERR no such thing\r\n", "$-1\r\n"))
-    const it = client(after, { addresses: [server.address], once: false })
+    const server = await ScriptedServer.start(after, replyInOrder("$1\r\nv\r\n", "-ERR no such thing\r\n", "$-1\r\n"))
+    const client = connectClient(after, { addresses: [server.address], once: false })
 
-    matches(await it.command("GET", "k"), bulk("v"), "GET k")
-    matches(await it.command("NOPE"), { type: "error", value: "ERR no such thing" }, "NOPE, which gets an error reply")
-    matches(await it.command("GET", "x"), { type: "null" }, "GET x")
-    same(commands(server), ["GET k", "NOPE", "GET x"], "the commands sent")
+    matches(await client.command("GET", "k"), bulk("v"), "GET k")
+    matches(
+      await client.command("NOPE"),
+      { type: "error", value: "ERR no such thing" },
+      "NOPE, which gets an error reply",
+    )
+    matches(await client.command("GET", "x"), { type: "null" }, "GET x")
+    same(commandsSentTo(server), ["GET k", "NOPE", "GET x"], "the commands sent")
   })
 
   check("10e.3", [33], "the client follows MOVED, even to an address it was not given", async ({ after }) => {
     const leader = await startLeader(after, () => ":1\r\n")
     const follower = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${leader.address.port}\r\n`)
-    const it = client(after, { addresses: [follower.address] })
-    matches(await increment(it), integer(1), "INCR n at a follower that redirects to the leader")
+    const client = connectClient(after, { addresses: [follower.address] })
+    matches(await increment(client), integer(1), "INCR n at a follower that redirects to the leader")
 
-    await it.command("INCR", "n")
-    same(follower.asked.length, 1, "two commands: how many times the follower was asked")
+    await client.command("INCR", "n")
+    same(follower.received.length, 1, "two commands: how many times the follower was asked")
   })
 
   check("10e.29", [33], "after MOVED, the client goes straight to that address", async ({ after }) => {
     const leader = await startLeader(after, () => ":1\r\n")
     const start = () => ScriptedServer.start(after, () => moved(leader.address))
     const followers = [await start(), await start(), await start()]
-    const asked = () => followers.flatMap((follower) => follower.asked).length
+    const asked = () => followers.flatMap((follower) => follower.received).length
     const others = followers.map(({ address }) => address)
 
     for (const addresses of [others, others.toSpliced(2, 0, leader.address), [...others, leader.address]]) {
       const before = asked()
-      await increment(client(after, { addresses }))
+      await increment(connectClient(after, { addresses }))
       const scenario = `INCR n; the client is given ${addresses.length} addresses; three servers redirect to the leader`
       holds(asked() - before <= 1, scenario, "at most one attempt at a follower", String(asked() - before))
     }
@@ -99,9 +103,11 @@ group("10e", "The client", () => {
     const dead = await freePort()
     const lost = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
     const leader = await startLeader(after, () => ":1\r\n")
-    const it = client(after, { addresses: [{ host: "127.0.0.1", port: dead }, lost.address, leader.address] })
+    const client = connectClient(after, {
+      addresses: [{ host: "127.0.0.1", port: dead }, lost.address, leader.address],
+    })
     matches(
-      await increment(it),
+      await increment(client),
       integer(1),
       "INCR n; one server is down, one has no known leader, and one is the leader",
     )
@@ -109,12 +115,12 @@ group("10e", "The client", () => {
 
   check("10e.5", [34], "clients retry after CLUSTERDOWN and TRYAGAIN, even without a session", async ({ after }) => {
     for (const once of [true, false]) {
-      const script = inTurn("-CLUSTERDOWN wait\r\n", "-TRYAGAIN overwritten\r\n", ":5\r\n")
+      const script = replyInOrder("-CLUSTERDOWN wait\r\n", "-TRYAGAIN overwritten\r\n", ":5\r\n")
       const server = await startLeader(after, script)
-      const it = client(after, { addresses: [server.address], once })
-      matches(await increment(it), integer(5), `once: ${once}; CLUSTERDOWN, TRYAGAIN, then 5: INCR n`)
+      const client = connectClient(after, { addresses: [server.address], once })
+      matches(await increment(client), integer(5), `once: ${once}; CLUSTERDOWN, TRYAGAIN, then 5: INCR n`)
 
-      const asked = commands(server)
+      const asked = commandsSentTo(server)
       same(asked.length, 3, `once: ${once}: how many times the command was sent`)
       same([...new Set(asked)].length, 1, `once: ${once}: the number of distinct commands among:\n${asked.join("\n")}`)
     }
@@ -128,13 +134,13 @@ group("10e", "The client", () => {
     async ({ after }) => {
       const server = await ScriptedServer.start(after, () => noLeader)
       await withEnoughPatience("repeated CLUSTERDOWN", "NotDone", async (patience) => {
-        const it = client(after, { addresses: [server.address], once: false, patience })
-        const outcome = await outcomeOf(it.command("INCR", "n"))
+        const client = connectClient(after, { addresses: [server.address], once: false, patience })
+        const outcome = await outcomeOf(client.command("INCR", "n"))
         return outcome === "NotDone" ? null : outcome
       })
 
       const dead = await freePort()
-      const unreachable = client(after, { addresses: [{ host: "127.0.0.1", port: dead }], patience: 50 })
+      const unreachable = connectClient(after, { addresses: [{ host: "127.0.0.1", port: dead }], patience: 50 })
       await rejects(unreachable.command("INCR", "n"), "NotDone", [], "no server is listening; `patience` is 50 ms")
     },
   )
@@ -153,8 +159,8 @@ group("10e", "The client", () => {
         }
 
         const addresses = circle.slice(0, 1).map(({ address }) => address)
-        const it = client(after, { addresses, once: false, patience: 5_000 })
-        it.command("INCR", "n").catch(() => undefined) // deliberately not awaited
+        const client = connectClient(after, { addresses, once: false, patience: 5_000 })
+        client.command("INCR", "n").catch(() => undefined) // deliberately not awaited
         return circle
       }
 
@@ -162,7 +168,7 @@ group("10e", "The client", () => {
       await sendMany(after)
 
       for (const circle of circles) {
-        const tries = circle.flatMap(({ asked }) => asked).length
+        const tries = circle.flatMap(({ received }) => received).length
         const got = `${tries} attempts in the time it takes to make 300 without pausing`
         const expected = "a few attempts, with increasing pauses between them"
         holds(tries >= 2 && tries <= 150, `${circle.length} servers keep redirecting in a circle`, expected, got)
@@ -171,12 +177,12 @@ group("10e", "The client", () => {
   )
 
   check("10e.8", [35], "in a session, the client retries a lost command with the same number", async ({ after }) => {
-    const server = await startLeader(after, inTurn("hang up", "-UNKNOWN not in time\r\n", ":1\r\n", ":2\r\n"))
-    const it = client(after, { addresses: [server.address] })
-    matches(await increment(it), integer(1), "the server hangs up, then replies UNKNOWN, then 1: INCR n")
-    await it.command("INCR", "n")
+    const server = await startLeader(after, replyInOrder("hang up", "-UNKNOWN not in time\r\n", ":1\r\n", ":2\r\n"))
+    const client = connectClient(after, { addresses: [server.address] })
+    matches(await increment(client), integer(1), "the server hangs up, then replies UNKNOWN, then 1: INCR n")
+    await client.command("INCR", "n")
 
-    const asked = commands(server)
+    const asked = commandsSentTo(server)
     const [first, second, third, nextCommand] = asked
     const scenario = `the commands sent:\n${asked.join("\n")}`
     same(asked.length, 4, `${scenario}\nthe number of commands`)
@@ -186,13 +192,13 @@ group("10e", "The client", () => {
 
   check("10e.9", [36], "without a session, a lost reply causes OutcomeUnknown, not a retry", async ({ after }) => {
     for (const lost of ["hang up", "-UNKNOWN not in time\r\n"]) {
-      const server = await ScriptedServer.start(after, inTurn(...everyCommand.map(() => lost), ":1\r\n"))
-      const it = client(after, { addresses: [server.address], once: false })
+      const server = await ScriptedServer.start(after, replyInOrder(...everyCommand.map(() => lost), ":1\r\n"))
+      const client = connectClient(after, { addresses: [server.address], once: false })
       for (const [i, line] of everyCommand.entries()) {
-        await rejects(it.command(...line.split(" ")), "OutcomeUnknown", [], `the reply to ${line} is ${show(lost)}`)
-        same(commands(server), everyCommand.slice(0, i + 1), `each reply is ${show(lost)}: the commands sent`)
+        await rejects(client.command(...line.split(" ")), "OutcomeUnknown", [], `the reply to ${line} is ${show(lost)}`)
+        same(commandsSentTo(server), everyCommand.slice(0, i + 1), `each reply is ${show(lost)}: the commands sent`)
       }
-      matches(await increment(it), integer(1), "the next command")
+      matches(await increment(client), integer(1), "the next command")
     }
   })
 
@@ -206,11 +212,11 @@ group("10e", "The client", () => {
         withEnoughPatience(scenario, "all these attempts", async (patience) => {
           const server = await startLeader(after, () => "silence")
           const replies = answers.map((answer) => (answer === "MOVED" ? moved(server.address) : answer))
-          server.script = withSessions(inTurn(...replies))
+          server.script = withSessions(replyInOrder(...replies))
 
-          const it = client(after, { addresses: [server.address], patience })
-          const outcome = await outcomeOf(it.command("INCR", "n"))
-          if (commands(server).length < answers.length) return outcome
+          const client = connectClient(after, { addresses: [server.address], patience })
+          const outcome = await outcomeOf(client.command("INCR", "n"))
+          if (commandsSentTo(server).length < answers.length) return outcome
           same(outcome, "OutcomeUnknown", `${scenario}; \`patience\` is ${patience} ms`)
           return null
         })
@@ -243,17 +249,17 @@ group("10e", "The client", () => {
         return `$1\r\n${sessions}\r\n`
       })
 
-      const it = client(after, { addresses: [server.address] })
+      const client = connectClient(after, { addresses: [server.address] })
       for (const evicted of ["session 1", "session 1, and then session 2,"]) {
         await rejects(
-          it.command("INCR", "n"),
+          client.command("INCR", "n"),
           "OutcomeUnknown",
           [],
           `${evicted} was evicted; INCR n; every other SESSION OPEN gets UNKNOWN`,
         )
       }
 
-      matches(await increment(it), integer(1), "the next INCR n")
+      matches(await increment(client), integer(1), "the next INCR n")
       same(sessions, 3, "how many sessions were opened")
     },
   )
@@ -268,11 +274,11 @@ group("10e", "The client", () => {
       return "+OK\r\n"
     })
 
-    const it = client(after, { addresses: [server.address] })
+    const client = connectClient(after, { addresses: [server.address] })
     const values = Array.from({ length: 10 }, (_, i) => String(i))
-    await awaiting("ten commands", Promise.all(values.map((value) => it.command("SET", "k", value))))
+    await awaiting("ten commands", Promise.all(values.map((value) => client.command("SET", "k", value))))
 
-    const sent = server.asked.filter((words) => words[1] === "ONCE").map((words) => words.at(-1))
+    const sent = server.received.filter((words) => words[1] === "ONCE").map((words) => words.at(-1))
     same(sent, values, "ten commands at once: the order they were sent in")
     same(maxInFlight, 1, "the maximum number of commands in flight at once")
   })
@@ -280,23 +286,23 @@ group("10e", "The client", () => {
   check("10e.13", [39], "close ends every connection; later commands are rejected", async ({ after }) => {
     for (const once of [true, false]) {
       const server = await startLeader(after, () => "+OK\r\n")
-      const it = client(after, { addresses: [server.address], once })
-      await it.command("SET", "k", "v")
+      const client = connectClient(after, { addresses: [server.address], once })
+      await client.command("SET", "k", "v")
 
-      await awaiting("close", it.close())
+      await awaiting("close", client.close())
       await until("every connection to close", () => server.connections === 0)
-      await rejects(it.command("SET", "k", "w"), "NotDone", [], `once: ${once}; a command after close`)
+      await rejects(client.command("SET", "k", "w"), "NotDone", [], `once: ${once}; a command after close`)
     }
   })
 
   check("10e.32", [34, 39], "a command that `close` ends while its session is opened is NotDone", async ({ after }) => {
     const server = await ScriptedServer.start(after, () => "silence")
-    const it = client(after, { addresses: [server.address] })
-    const outcome = outcomeOf(it.command("INCR", "n"))
+    const client = connectClient(after, { addresses: [server.address] })
+    const outcome = outcomeOf(client.command("INCR", "n"))
     outcome.catch(() => undefined) // it is awaited below
 
-    await until("SESSION OPEN to be sent", () => server.asked.length > 0)
-    await awaiting("close", it.close())
+    await until("SESSION OPEN to be sent", () => server.received.length > 0)
+    await awaiting("close", client.close())
     same(await awaiting("INCR n to reject", outcome), "NotDone", "INCR n; SESSION OPEN gets no reply; close")
   })
 
@@ -304,14 +310,14 @@ group("10e", "The client", () => {
     const test = await TestCluster.start(after)
     const { addresses } = test
     const clients = [0, 1, 2].map((i) =>
-      client(after, { addresses: [...addresses.slice(i), ...addresses.slice(0, i)], patience: 60_000 }),
+      connectClient(after, { addresses: [...addresses.slice(i), ...addresses.slice(0, i)], patience: 60_000 }),
     )
 
     let ending = false
-    const counted = clients.map(async (it) => {
+    const counted = clients.map(async (client) => {
       let done = 0
       while (!ending) {
-        await it.command("INCR", "n")
+        await client.command("INCR", "n")
         done++
       }
       return done

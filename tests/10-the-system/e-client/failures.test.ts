@@ -5,15 +5,15 @@ import { freePort } from "../../../workshop/lib/ports.ts"
 import { array, nothing, simple } from "../../01-kv-server/project.ts"
 import { error } from "../../01-kv-server/store-model.ts"
 import {
-  client,
-  commands,
+  connectClient,
+  commandsSentTo,
   failures,
   increment,
-  inTurn,
-  isOpen,
+  replyInOrder,
+  isSessionOpen,
   mayRepeat,
   moved,
-  nameOf,
+  errorNameOf,
   noLeader,
   outcomeOf,
   startLeader,
@@ -68,18 +68,18 @@ group("10e", "The client", () => {
 
       const run = async (once: boolean, both: typeof kinds): Promise<void> => {
         const key = `k${scripts.size}`
-        scripts.set(key, inTurn(...both.map(({ answer }) => answer), ":5\r\n"))
+        scripts.set(key, replyInOrder(...both.map(({ answer }) => answer), ":5\r\n"))
         const scenario = `once: ${once}; INCR ${key} gets ${both.map(({ name }) => name).join(", then ")}, then 5`
-        const it = client(after, { addresses: servers.map(({ address }) => address), once })
+        const client = connectClient(after, { addresses: servers.map(({ address }) => address), once })
 
         // Without a session, the client must stop at the first failure after which the command may have run.
         const lostAt = once ? -1 : both.findIndex(({ mayBeDone }) => mayBeDone)
         const begin = performance.now()
-        const result = it.command("INCR", key)
-        const following = once ? it.command("GET", key).catch(nameOf) : undefined // it must wait for its turn
+        const result = client.command("INCR", key)
+        const following = once ? client.command("GET", key).catch(errorNameOf) : undefined // it must wait for its turn
         if (lostAt >= 0) await rejects(result, "OutcomeUnknown", [], scenario)
-        else matches(await result.catch(nameOf), integer(5), scenario)
-        matches(await (following ?? it.command("GET", key)), ok, `${scenario}; the next command, GET ${key}`)
+        else matches(await result.catch(errorNameOf), integer(5), scenario)
+        matches(await (following ?? client.command("GET", key)), ok, `${scenario}; the next command, GET ${key}`)
 
         const sentForKey = sent.filter((line) => line.endsWith(` ${key}`))
         // On a busy machine, an attempt that the client has given up after a second may arrive behind later ones.
@@ -102,12 +102,12 @@ group("10e", "The client", () => {
       const leading = withSessions(() => ":1\r\n")
       const start = (i: number) => ScriptedServer.start(after, (words) => (i === leader ? leading(words) : noLeader))
       const servers = [await start(0), await start(1), await start(2)]
-      const it = client(after, { addresses: servers.map(({ address }) => address), once })
+      const client = connectClient(after, { addresses: servers.map(({ address }) => address), once })
 
       for (const nextLeader of [2, 0, 2, 1]) {
         leader = nextLeader
         const scenario = `once: ${once}; server ${leader + 1} of 3 is now the leader; the others reply CLUSTERDOWN; INCR n`
-        matches(await awaiting(`the reply (${scenario})`, it.command("INCR", "n")), integer(1), scenario)
+        matches(await awaiting(`the reply (${scenario})`, client.command("INCR", "n")), integer(1), scenario)
       }
     }
   })
@@ -119,13 +119,13 @@ group("10e", "The client", () => {
     async ({ after }) => {
       const leader = await startLeader(after, () => ":1\r\n")
       const second = await ScriptedServer.start(after, () => moved(leader.address))
-      const first = await startLeader(after, inTurn(moved(await deadAddress()), moved(second.address)))
-      const it = client(after, { addresses: [first.address] })
+      const first = await startLeader(after, replyInOrder(moved(await deadAddress()), moved(second.address)))
+      const client = connectClient(after, { addresses: [first.address] })
 
       const scenario =
         "the only known server redirects INCR n to a dead server, then to one that redirects to the leader"
-      matches(await awaiting(`the reply (${scenario})`, it.command("INCR", "n")), integer(1), scenario)
-      requireNumbers([...commands(first), ...commands(second), ...commands(leader)], scenario)
+      matches(await awaiting(`the reply (${scenario})`, client.command("INCR", "n")), integer(1), scenario)
+      requireNumbers([...commandsSentTo(first), ...commandsSentTo(second), ...commandsSentTo(leader)], scenario)
     },
   )
 
@@ -136,12 +136,12 @@ group("10e", "The client", () => {
       const scenario = `once: ${once}; INCR n; the only server starts after two attempts to connect`
 
       let hasEnded = false
-      const it = client(after, { addresses: [address], once })
-      const result = it.command("INCR", "n").catch(nameOf)
+      const client = connectClient(after, { addresses: [address], once })
+      const result = client.command("INCR", "n").catch(errorNameOf)
       void result.then(() => (hasEnded = true))
 
       await until("a second attempt to connect", () => hasEnded || attempts.count >= 2)
-      await ScriptedServer.start(after, withSessions(inTurn(":1\r\n")), address.port)
+      await ScriptedServer.start(after, withSessions(replyInOrder(":1\r\n")), address.port)
       matches(await result, integer(1), scenario)
     }
   })
@@ -153,21 +153,21 @@ group("10e", "The client", () => {
     mayRepeat,
     async ({ after }) => {
       const retries = async ({ name, answer }: (typeof failures)[number]): Promise<void> => {
-        const opening = inTurn(answer, "$1\r\n7\r\n")
-        const server = await ScriptedServer.start(after, (words) => (isOpen(words) ? opening(words) : ":1\r\n"))
-        const it = client(after, { addresses: [server.address] })
-        matches(await increment(it).catch(nameOf), integer(1), `SESSION OPEN gets ${name}, then 7; INCR n`)
+        const opening = replyInOrder(answer, "$1\r\n7\r\n")
+        const server = await ScriptedServer.start(after, (words) => (isSessionOpen(words) ? opening(words) : ":1\r\n"))
+        const client = connectClient(after, { addresses: [server.address] })
+        matches(await increment(client).catch(errorNameOf), integer(1), `SESSION OPEN gets ${name}, then 7; INCR n`)
       }
 
       const givesUp = ({ name, answer }: { name: string; answer: string }): Promise<void> => {
         const scenario = `every SESSION OPEN gets ${name}, so INCR n is never sent`
         return withEnoughPatience(`${scenario}; the server recovers; INCR n`, "a result", async (patience) => {
           const server = await ScriptedServer.start(after, () => answer)
-          const it = client(after, { addresses: [server.address], patience })
-          await rejects(it.command("INCR", "n"), "NotDone", [], scenario)
+          const client = connectClient(after, { addresses: [server.address], patience })
+          await rejects(client.command("INCR", "n"), "NotDone", [], scenario)
 
           server.script = withSessions(() => ":1\r\n")
-          const outcome = await outcomeOf(it.command("INCR", "n"))
+          const outcome = await outcomeOf(client.command("INCR", "n"))
           return outcome === "a result" ? null : outcome
         })
       }
@@ -190,19 +190,19 @@ group("10e", "The client", () => {
         return withEnoughPatience(scenario, both, async (patience) => {
           const dead = await deadAddress()
           const script = withSessions(() => {
-            if (commands(server).length === 1) return answer
+            if (commandsSentTo(server).length === 1) return answer
             setImmediate(() => void server.close())
             return moved(dead)
           })
           const server: ScriptedServer = await ScriptedServer.start(after, script, await freePort())
-          const it = client(after, { addresses: [server.address], once, patience })
+          const client = connectClient(after, { addresses: [server.address], once, patience })
 
-          const outcome = await outcomeOf(it.command("INCR", "n"))
-          if (commands(server).length < 2) return `${outcome} before the second attempt`
+          const outcome = await outcomeOf(client.command("INCR", "n"))
+          if (commandsSentTo(server).length < 2) return `${outcome} before the second attempt`
           if (outcome !== expected) return outcome
 
           // If `patience` has run out just after MOVED, the client may not know yet that its connection is closed.
-          const next = await outcomeOf(it.command("GET", "n"))
+          const next = await outcomeOf(client.command("GET", "n"))
           return next === "NotDone" ? null : `${outcome}, and ${next} for the next command`
         })
       }
@@ -230,12 +230,12 @@ group("10e", "The client", () => {
 
       await withEnoughPatience(scenario, "all four to be sent", async (patience) => {
         const server = await startLeader(after, (words) => answers.get(words.at(-1) ?? "") ?? "silence")
-        const it = client(after, { addresses: [server.address], patience })
-        await Promise.all([...answers.keys()].map((key) => outcomeOf(it.command("INCR", key))))
+        const client = connectClient(after, { addresses: [server.address], patience })
+        await Promise.all([...answers.keys()].map((key) => outcomeOf(client.command("INCR", key))))
 
-        const keys = new Set(commands(server).map((line) => line.at(-1)))
+        const keys = new Set(commandsSentTo(server).map((line) => line.at(-1)))
         if (keys.size < answers.size) return `only ${keys.size}`
-        requireNumbers(commands(server), scenario)
+        requireNumbers(commandsSentTo(server), scenario)
         return null
       })
     },
@@ -247,14 +247,14 @@ group("10e", "The client", () => {
     "after NOSESSION, the command is not resent, and waiting commands use a new session",
     async ({ after }) => {
       for (const before of [[], ["hang up"], [noLeader]]) {
-        const server = await startLeader(after, inTurn(":1\r\n", ...before, "-NOSESSION forgotten\r\n", ":1\r\n"))
-        const it = client(after, { addresses: [server.address] })
+        const server = await startLeader(after, replyInOrder(":1\r\n", ...before, "-NOSESSION forgotten\r\n", ":1\r\n"))
+        const client = connectClient(after, { addresses: [server.address] })
         const answers = [...before.map((answer) => show(answer)), "NOSESSION"]
         const scenario = `INCR a, b, c and d at once; INCR b gets ${answers.join(", then ")}`
-        const outcomes = await Promise.all(["a", "b", "c", "d"].map((key) => outcomeOf(it.command("INCR", key))))
+        const outcomes = await Promise.all(["a", "b", "c", "d"].map((key) => outcomeOf(client.command("INCR", key))))
         same(outcomes, ["a result", "OutcomeUnknown", "a result", "a result"], scenario)
 
-        const sent = commands(server)
+        const sent = commandsSentTo(server)
         const inOldSession = sent.slice(0, -2)
         const inNewSession = sent.slice(-2)
         for (const part of [inOldSession, inNewSession]) requireNumbers(part, scenario)
@@ -275,14 +275,14 @@ group("10e", "The client", () => {
         const leading = withSessions((words) => (words[2] === "7" ? "-NOSESSION forgotten\r\n" : ":1\r\n"))
         let isDown = false
         const server = await ScriptedServer.start(after, (words) => (isDown ? noLeader : leading(words)))
-        const it = client(after, { addresses: [server.address], patience })
+        const client = connectClient(after, { addresses: [server.address], patience })
 
-        await outcomeOf(it.command("INCR", "a"))
+        await outcomeOf(client.command("INCR", "a"))
         isDown = true
-        await outcomeOf(it.command("INCR", "b"))
+        await outcomeOf(client.command("INCR", "b"))
         isDown = false
-        const outcome = await outcomeOf(it.command("INCR", "c"))
-        return outcome === "a result" ? null : `${outcome}, after ${commands(server).join("; ")}`
+        const outcome = await outcomeOf(client.command("INCR", "c"))
+        return outcome === "a result" ? null : `${outcome}, after ${commandsSentTo(server).join("; ")}`
       })
     },
   )
@@ -306,22 +306,22 @@ group("10e", "The client", () => {
       ]
 
       for (const once of [true, false]) {
-        let script = inTurn()
+        let script = replyInOrder()
         const server = await startLeader(after, (words) => script(words))
-        const it = client(after, { addresses: [server.address], once })
+        const client = connectClient(after, { addresses: [server.address], once })
 
         for (const [i, { wire, reply }] of replies.entries()) {
-          script = inTurn(wire, "+sent again\r\n")
-          const got = await it.command("GET", `k${i}`).catch(nameOf)
+          script = replyInOrder(wire, "+sent again\r\n")
+          const got = await client.command("GET", `k${i}`).catch(errorNameOf)
           matches(got, reply, `once: ${once}; the server replies ${show(wire)}`)
         }
-        if (once) requireNumbers(commands(server), `${replies.length} commands, one after another`)
+        if (once) requireNumbers(commandsSentTo(server), `${replies.length} commands, one after another`)
 
         const words = ["set", "", " a  b\r\n\u00ff"]
-        await it.command(...words)
+        await client.command(...words)
         const prefixLength = once ? 4 : 0 // SESSION ONCE <session> <number>
         same(
-          server.asked.at(-1)?.slice(prefixLength),
+          server.received.at(-1)?.slice(prefixLength),
           words,
           `once: ${once}; the words that were sent for ${show(words)}`,
         )
@@ -333,19 +333,19 @@ group("10e", "The client", () => {
     for (const last of ["silence", "-UNKNOWN not in time\r\n"]) {
       const leader = await startLeader(after, () => last)
       const follower = await ScriptedServer.start(after, () => moved(leader.address))
-      const it = client(after, { addresses: [follower.address] })
-      const outcomes = Promise.all(["a", "b"].map((key) => outcomeOf(it.command("INCR", key))))
+      const client = connectClient(after, { addresses: [follower.address] })
+      const outcomes = Promise.all(["a", "b"].map((key) => outcomeOf(client.command("INCR", key))))
       outcomes.catch(() => undefined) // it is awaited below
-      await until("INCR a to reach the leader", () => commands(leader).length > 0)
+      await until("INCR a to reach the leader", () => commandsSentTo(leader).length > 0)
       await turns()
 
-      await awaiting("close", it.close())
+      await awaiting("close", client.close())
       const scenario = `INCR a gets ${show(last)}, and INCR b waits for its turn; close`
       same(await awaiting(`both commands to reject (${scenario})`, outcomes), ["OutcomeUnknown", "NotDone"], scenario)
 
       await turns()
       await until("the connections to both servers to close", () => leader.connections + follower.connections === 0)
-      const attemptsOfB = commands(leader).filter((line) => line.endsWith("b"))
+      const attemptsOfB = commandsSentTo(leader).filter((line) => line.endsWith("b"))
       same(attemptsOfB, [], `${scenario}: attempts to send INCR b`)
     }
   })

@@ -4,7 +4,7 @@ import type { Address, ClusterClient, ClusterClientOptions } from "../../../proj
 import { project } from "../project.ts"
 import { ScriptedServer, type Script } from "../sockets/resp.ts"
 
-export function client(after: After, options: ClusterClientOptions): ClusterClient {
+export function connectClient(after: After, options: ClusterClientOptions): ClusterClient {
   const made = project.connectCluster(options)
   after(() => made.close())
   return made
@@ -19,21 +19,21 @@ export const increment = (client: ClusterClient) => awaiting("the reply to INCR 
  * The name of the error that a command has rejected with. Like `rejects`, it also accepts the name of the error's
  * class.
  */
-export function nameOf(error: unknown): string {
+export function errorNameOf(error: unknown): string {
   if (error instanceof CheckFailure || !(error instanceof Error)) throw error
   return error.name === "Error" ? error.constructor.name.replace(/\d+$/, "") : error.name
 }
 
 /** Resolves to `a result`, or to the name of the error that the command rejects with. */
-export const outcomeOf = (command: Promise<unknown>): Promise<string> => command.then(() => "a result", nameOf)
+export const outcomeOf = (command: Promise<unknown>): Promise<string> => command.then(() => "a result", errorNameOf)
 
-export const isOpen = (words: readonly string[]): boolean => words[1]?.toUpperCase() === "OPEN"
+export const isSessionOpen = (words: readonly string[]): boolean => words[1]?.toUpperCase() === "OPEN"
 
 /** Opens a session with a new name for each SESSION OPEN, and follows `script` for everything else. */
 export function withSessions(script: Script): Script {
   let nextSession = 7
   return (words) => {
-    if (!isOpen(words)) return script(words)
+    if (!isSessionOpen(words)) return script(words)
 
     const name = String(nextSession++)
     return `$${name.length}\r\n${name}\r\n`
@@ -44,7 +44,7 @@ export function withSessions(script: Script): Script {
 export const startLeader = (after: After, script: Script) => ScriptedServer.start(after, withSessions(script))
 
 /** Returns a script that gives the replies in order, then repeats the last one. */
-export function inTurn(...answers: readonly string[]): Script {
+export function replyInOrder(...answers: readonly string[]): Script {
   let calls = 0
   return () => {
     const index = Math.min(calls, answers.length - 1)
@@ -54,8 +54,8 @@ export function inTurn(...answers: readonly string[]): Script {
 }
 
 /** The commands a server received, except those that open sessions. */
-export const commands = (server: ScriptedServer): readonly string[] =>
-  server.asked.filter((words) => !isOpen(words)).map((words) => words.join(" "))
+export const commandsSentTo = (server: ScriptedServer): readonly string[] =>
+  server.received.filter((words) => !isSessionOpen(words)).map((words) => words.join(" "))
 
 export const moved = ({ host, port }: Address): string => `-MOVED 3999 ${host}:${port}\r\n`
 

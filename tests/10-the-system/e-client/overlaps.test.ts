@@ -1,7 +1,7 @@
 /** Another command, or `close`, arrives at each stage of a command (ADR 35). */
 // The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
 import { awaiting, check, group, same, type After } from "#suite"
-import { client, commands, isOpen, noLeader, outcomeOf, withSessions } from "./fake-servers.ts"
+import { connectClient, commandsSentTo, isSessionOpen, noLeader, outcomeOf, withSessions } from "./fake-servers.ts"
 import { inVirtualTime, type VirtualTime } from "./virtual-time.ts"
 import { ScriptedServer } from "../sockets/resp.ts"
 
@@ -30,17 +30,22 @@ type Stage = (typeof stages)[number]
  * Sends INCR a and lets it reach the stage. Afterwards the server works again.
  * @param before  commands that go first, and succeed
  */
-async function reach(after: After, time: VirtualTime, { isOpening, answer }: Stage, before: readonly string[] = []) {
+async function reachStage(
+  after: After,
+  time: VirtualTime,
+  { isOpening, answer }: Stage,
+  before: readonly string[] = [],
+) {
   const working = withSessions(() => ":1\r\n")
   let isReached = false
   const server = await ScriptedServer.start(after, (words) => {
-    const isAtStage = isOpening ? isOpen(words) : words.at(-1) === "a"
+    const isAtStage = isOpening ? isSessionOpen(words) : words.at(-1) === "a"
     if (!isAtStage) return working(words)
 
     isReached = true
     return answer
   })
-  const it = client(after, { addresses: [server.address] })
+  const client = connectClient(after, { addresses: [server.address] })
 
   const outcomes: string[] = []
   const results: Promise<void>[] = []
@@ -54,7 +59,7 @@ async function reach(after: After, time: VirtualTime, { isOpening, answer }: Sta
   const send = (key: string): void => {
     const position = outcomes.length
     outcomes.push("still waiting")
-    const result = outcomeOf(it.command("INCR", key)).then((outcome) => {
+    const result = outcomeOf(client.command("INCR", key)).then((outcome) => {
       outcomes[position] = outcome
     })
     results.push(result)
@@ -80,7 +85,7 @@ async function reach(after: After, time: VirtualTime, { isOpening, answer }: Sta
     return outcomes
   }
 
-  return { server, send, close: () => track(it.close()), finish }
+  return { server, send, close: () => track(client.close()), finish }
 }
 
 group("10e", "The client", { timeFactor: 3 }, () => {
@@ -90,14 +95,14 @@ group("10e", "The client", { timeFactor: 3 }, () => {
         // After a command has succeeded, the session is open already.
         const earlierKeys = stage.isOpening ? [[]] : [[], ["z"]]
         for (const before of earlierKeys) {
-          const { server, send, finish } = await reach(after, time, stage, before)
+          const { server, send, finish } = await reachStage(after, time, stage, before)
           send("b")
 
           const keys = [...before, "a", "b"]
           const scenario = `INCR ${[...before, "a"].join(" and INCR ")}; while ${stage.what}, INCR b; then the server works`
           same(await finish(), Array<string>(keys.length).fill("a result"), scenario)
 
-          const sent = commands(server).map((line) => line.at(-1))
+          const sent = commandsSentTo(server).map((line) => line.at(-1))
           const order = sent.filter((key, i) => key !== sent[i - 1])
           same(order, keys, `${scenario}\nthe keys that the server received, without immediate repeats`)
         }
@@ -108,13 +113,13 @@ group("10e", "The client", { timeFactor: 3 }, () => {
   check("10e.36", [34, 35, 39], "`close` ends a command, whatever it is doing", ({ after }) =>
     inVirtualTime(after, async (time) => {
       for (const stage of stages) {
-        const { server, close, finish } = await reach(after, time, stage)
-        const { length } = server.asked
+        const { server, close, finish } = await reachStage(after, time, stage)
+        const { length } = server.received
         close()
 
         const scenario = `INCR a; while ${stage.what}, close`
         same(await finish(), [stage.ifClosed], scenario)
-        same(server.asked.slice(length), [], `${scenario}\nwhat the server received afterwards`)
+        same(server.received.slice(length), [], `${scenario}\nwhat the server received afterwards`)
       }
     }),
   )

@@ -3,7 +3,7 @@ import { awaiting, check, group, matches, same } from "#suite"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import { secondHost } from "../../01-kv-server/sockets.ts"
 import { error } from "../../01-kv-server/store-model.ts"
-import { client, moved, nameOf, noLeader, withSessions } from "./fake-servers.ts"
+import { connectClient, moved, errorNameOf, noLeader, withSessions } from "./fake-servers.ts"
 import { integer } from "../project.ts"
 import { ScriptedServer } from "../sockets/resp.ts"
 
@@ -31,7 +31,7 @@ group("10e", "The client", () => {
   check("10e.30", [33, 34], "the client tells servers apart by host and port, and forgets none", async ({ after }) => {
     const run = async (given: number, once: boolean): Promise<void> => {
       const addresses = await similarAddresses()
-      const it = client(after, { addresses: addresses.slice(0, given), once })
+      const client = connectClient(after, { addresses: addresses.slice(0, given), once })
       const running = new Map<number, ScriptedServer>()
       let answer = ""
       const leading = withSessions(() => answer)
@@ -59,7 +59,7 @@ group("10e", "The client", () => {
         }
 
         scenario += `\nserver ${leader + 1} leads, and the others ${others}; two commands`
-        const increment = () => awaiting(`a reply (${scenario})`, it.command("INCR", "n").catch(nameOf))
+        const increment = () => awaiting(`a reply (${scenario})`, client.command("INCR", "n").catch(errorNameOf))
         answer = "-ERR no\r\n"
         matches(await increment(), error("ERR no"), `${scenario}\nthe first, which gets an error reply`)
 
@@ -85,9 +85,13 @@ group("10e", "The client", () => {
         return address
       }
 
-      const it = client(after, { addresses: await Promise.all(roles.map(start)) })
+      const client = connectClient(after, { addresses: await Promise.all(roles.map(start)) })
       const scenario = `the servers, in order: ${roles.join(", ")}. An outdated one redirects to the one that is gone`
-      matches(await awaiting(`a reply (${scenario})`, it.command("INCR", "n").catch(nameOf)), integer(1), scenario)
+      matches(
+        await awaiting(`a reply (${scenario})`, client.command("INCR", "n").catch(errorNameOf)),
+        integer(1),
+        scenario,
+      )
     }
 
     await Promise.all([run(["outdated", "leads", "gone"]), run(["outdated", "outdated", "leads", "gone"])])

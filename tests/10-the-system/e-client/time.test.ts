@@ -4,11 +4,11 @@ import { awaiting, check, countConnections, group, holds, hurryTimers, same, typ
 import type { Address, ClusterClient, ClusterClientOptions } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import {
-  client,
-  commands,
+  connectClient,
+  commandsSentTo,
   failures,
-  inTurn,
-  isOpen,
+  replyInOrder,
+  isSessionOpen,
   mayRepeat,
   moved,
   noLeader,
@@ -36,7 +36,7 @@ interface TimedCommand {
  */
 async function timeIncrement(
   time: VirtualTime,
-  it: ClusterClient,
+  client: ClusterClient,
   key: string,
   count = (): number => 0,
 ): Promise<TimedCommand> {
@@ -45,7 +45,7 @@ async function timeIncrement(
   const attempts: number[] = []
 
   let hasEnded = false
-  const outcome = outcomeOf(it.command("INCR", key))
+  const outcome = outcomeOf(client.command("INCR", key))
   const end = (): void => {
     hasEnded = true
   }
@@ -91,7 +91,8 @@ interface SilentServerCase {
 
 /** Of three servers, the first to receive the chosen command never replies again. The client must try another. */
 async function requireRetryElsewhere(after: After, time: VirtualTime, { what, jump, losses = 0 }: SilentServerCase) {
-  const isChosen = (words: readonly string[]) => (what === "SESSION OPEN" ? isOpen(words) : !isOpen(words))
+  const isChosen = (words: readonly string[]) =>
+    what === "SESSION OPEN" ? isSessionOpen(words) : !isSessionOpen(words)
   const earlier = failures.filter(({ mayBeDone }) => mayBeDone).slice(0, losses)
   const leading = withSessions(() => ":1\r\n")
   const sent: string[] = []
@@ -119,7 +120,7 @@ async function requireRetryElsewhere(after: After, time: VirtualTime, { what, ju
   const lost = earlier.map(({ name }) => `an attempt gets ${name}; `).join("")
   const scenario = `INCR n; ${first}${lost}the server that receives ${what} never replies; any other would reply`
 
-  const { outcome, end } = await timeIncrement(time, client(after, { addresses }), "n")
+  const { outcome, end } = await timeIncrement(time, connectClient(after, { addresses }), "n")
   const isOnTime = outcome === "a result" && end >= 800 && end <= 1_500
   holds(isOnTime, scenario, "a retry after about a second", `${outcome} after ${end} ms`)
   const allLikeFirst = sent.map(() => sent[0])
@@ -130,10 +131,10 @@ group("10e", "The client", () => {
   check("10e.26", [34], "`patience` starts when a command's turn comes", mayRepeat, async ({ after }) => {
     const scenario = "INCR a and INCR b at once; a gets no reply; b gets CLUSTERDOWN, then 1"
     await withEnoughPatience(scenario, "a result for b", async (patience) => {
-      const second = inTurn(noLeader, ":1\r\n")
+      const second = replyInOrder(noLeader, ":1\r\n")
       const server = await startLeader(after, (words) => (words.at(-1) === "a" ? "silence" : second(words)))
-      const it = client(after, { addresses: [server.address], patience })
-      const [, outcome = ""] = await Promise.all(["a", "b"].map((key) => outcomeOf(it.command("INCR", key))))
+      const client = connectClient(after, { addresses: [server.address], patience })
+      const [, outcome = ""] = await Promise.all(["a", "b"].map((key) => outcomeOf(client.command("INCR", key))))
       return outcome === "a result" ? null : outcome
     })
   })
@@ -160,7 +161,7 @@ group("10e", "The client", () => {
       await inVirtualTime(after, async (time) => {
         const run = async (what: string, options: ClusterClientOptions, count?: () => number, pauses = 1) => {
           const scenario = `INCR n, with a \`patience\` of 1,200 ms; ${what}`
-          const result = await timeIncrement(time, client(after, { ...options, patience }), "n", count)
+          const result = await timeIncrement(time, connectClient(after, { ...options, patience }), "n", count)
           const { outcome, end } = result
           if (count && outcome === "still waiting") requireGrowingPauses(result, scenario, pauses)
 
@@ -170,14 +171,19 @@ group("10e", "The client", () => {
         }
 
         for (const { name, server } of failing) {
-          await run(`it always gets ${name}`, addressesOf(server), () => commands(server).length)
+          await run(`it always gets ${name}`, addressesOf(server), () => commandsSentTo(server).length)
         }
         await run("no server is listening", { addresses: [dead] }, () => connections.count)
         await run("it never gets a reply", addressesOf(silent))
         await run("the server always redirects to itself", addressesOf(circle))
-        await run("the server always redirects to a dead one", addressesOf(stale), () => commands(stale).length, 2)
+        await run(
+          "the server always redirects to a dead one",
+          addressesOf(stale),
+          () => commandsSentTo(stale).length,
+          2,
+        )
         const plain = { ...addressesOf(...lost), once: false }
-        await run("once: false; three servers reply CLUSTERDOWN", plain, () => lost[0].asked.length, 3)
+        await run("once: false; three servers reply CLUSTERDOWN", plain, () => lost[0].received.length, 3)
 
         const opening = withSessions(() => noLeader)
         const opensAt = time.now + 700
@@ -185,10 +191,10 @@ group("10e", "The client", () => {
         await run("the session is opened after 700 ms; the command always gets CLUSTERDOWN", addressesOf(late))
 
         const refused = (times: number) => [...Array<string>(times).fill(noLeader), ":1\r\n"]
-        const server = await startLeader(after, inTurn(...refused(5), ...refused(2)))
-        const it = client(after, addressesOf(server))
-        await timeIncrement(time, it, "a")
-        const { attempts } = await timeIncrement(time, it, "b", () => commands(server).length)
+        const server = await startLeader(after, replyInOrder(...refused(5), ...refused(2)))
+        const client = connectClient(after, addressesOf(server))
+        await timeIncrement(time, client, "a")
+        const { attempts } = await timeIncrement(time, client, "b", () => commandsSentTo(server).length)
         requireShortFirstPause(attempts, "INCR a gets CLUSTERDOWN five times, then 1; INCR b gets CLUSTERDOWN")
       })
     },
@@ -210,11 +216,11 @@ group("10e", "The client", () => {
         const server = await ScriptedServer.start(after, () => "silence")
         const { outcome, end } = await timeIncrement(
           time,
-          client(after, { ...addressesOf(server), once: false, patience: 3_000 }),
+          connectClient(after, { ...addressesOf(server), once: false, patience: 3_000 }),
           "n",
         )
         const scenario = "once: false; INCR n gets no reply within a `patience` of 3,000 ms"
-        same(commands(server), ["INCR n"], `${scenario}: the commands sent`)
+        same(commandsSentTo(server), ["INCR n"], `${scenario}: the commands sent`)
         const isOnTime = outcome === "OutcomeUnknown" && Math.abs(end - 3_000) <= 400
         holds(isOnTime, scenario, "OutcomeUnknown after about 3,000 ms", `${outcome} after ${end} ms`)
       }),
@@ -230,13 +236,13 @@ group("10e", "The client", () => {
       const run = async (what: string, once: boolean, answer: (server: ScriptedServer) => string): Promise<void> => {
         const end = performance.now() + 300 // a client may pause in another way
         const server: ScriptedServer = await startLeader(after, () => {
-          const keepsFailing = commands(server).length <= 35 && performance.now() < end
+          const keepsFailing = commandsSentTo(server).length <= 35 && performance.now() < end
           return keepsFailing ? answer(server) : ":1\r\n"
         })
 
-        const it = client(after, { addresses: [server.address], once, patience: 60_000 })
-        const outcome = await awaiting(`the reply to INCR n, after ${what}`, outcomeOf(it.command("INCR", "n")))
-        const scenario = `once: ${once}; \`patience\` is a minute; INCR n gets ${what} ${commands(server).length} times`
+        const client = connectClient(after, { addresses: [server.address], once, patience: 60_000 })
+        const outcome = await awaiting(`the reply to INCR n, after ${what}`, outcomeOf(client.command("INCR", "n")))
+        const scenario = `once: ${once}; \`patience\` is a minute; INCR n gets ${what} ${commandsSentTo(server).length} times`
         same(outcome, "a result", scenario)
       }
 
@@ -265,12 +271,12 @@ group("10e", "The client", () => {
      * notice.
      */
     const outcomeAfter = async (jump: number, options: Pick<ClusterClientOptions, "patience">): Promise<string> => {
-      const next = inTurn(noLeader, noLeader, ":1\r\n")
+      const next = replyInOrder(noLeader, noLeader, ":1\r\n")
       const server: ScriptedServer = await startLeader(after, (words) => {
-        if (commands(server).length === 1) ahead += jump
+        if (commandsSentTo(server).length === 1) ahead += jump
         return next(words)
       })
-      return await outcomeOf(client(after, { addresses: [server.address], ...options }).command("INCR", "n"))
+      return await outcomeOf(connectClient(after, { addresses: [server.address], ...options }).command("INCR", "n"))
     }
 
     const scenario = (seconds: number) =>

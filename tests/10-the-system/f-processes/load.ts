@@ -7,7 +7,10 @@ import { project } from "../project.ts"
 /** The pause between a client's commands, in milliseconds: about as long as a command takes. */
 const usualPause = 50
 
-/** Clients that send commands until `judge` is called. They do not pause while a check is waiting for their replies. */
+/**
+ * Clients that send commands until `stopAndCheck` is called. They do not pause while a check is waiting for their
+ * replies.
+ */
 export class SuiteLoad {
   readonly #load: Load
 
@@ -21,14 +24,14 @@ export class SuiteLoad {
   }
 
   /** Waits until the clients have received `more` additional replies. */
-  async progress(more: number): Promise<void> {
+  async waitForReplies(more: number): Promise<void> {
     this.#load.pause = 0
     await eventually(`${more} more replies`, this.#load.progress(more))
     this.#load.pause = usualPause
   }
 
   /** Stops the clients, then checks that their history is linearizable and that no INCR was lost or applied twice. */
-  async judge(scenario: string): Promise<void> {
+  async stopAndCheck(scenario: string): Promise<void> {
     await eventually("the clients to receive their last replies", this.#load.stop(), scenario)
     await eventually("the clients' results to be checked", this.#load.check(), scenario)
   }

@@ -1,7 +1,7 @@
 import { awaiting, fail, settings, type After } from "#suite"
 import { LocalCluster } from "../../../workshop/raft/cluster/local-cluster.ts"
 import { Violation } from "../../../workshop/raft/cluster/violation.ts"
-import { folder } from "../sockets/cluster.ts"
+import { tempFolder } from "../sockets/cluster.ts"
 import { NotImplemented } from "../../../projects/not-implemented.ts"
 
 interface Options {
@@ -15,7 +15,7 @@ interface Options {
 export async function prepare(after: After, { flags = [], canBeCut = false }: Options = {}): Promise<LocalCluster> {
   const { server } = settings()
   if (server.length === 0) fail("missing", "the project has no server.ts")
-  return await LocalCluster.open(after, [...server, ...flags], folder(after), { canBeCut })
+  return await LocalCluster.open(after, [...server, ...flags], tempFolder(after), { canBeCut })
 }
 
 /** Starts three servers and waits until all of them respond. */

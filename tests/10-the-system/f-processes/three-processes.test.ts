@@ -1,6 +1,6 @@
 import { check, group, holds, same, show, type After } from "#suite"
 import type { LocalCluster } from "../../../workshop/raft/cluster/local-cluster.ts"
-import { until } from "../sockets/cluster.ts"
+import { pollFor } from "../sockets/cluster.ts"
 import { SuiteLoad } from "./load.ts"
 import { eventually, leaderOf, prepare, requireWritten, start, startProcesses } from "./processes.ts"
 import { request, Wire } from "../sockets/resp.ts"
@@ -36,52 +36,52 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
   check("10f.3", [40], "nothing is lost or run twice after kill -9 on a leader and a follower", async ({ after }) => {
     const cluster = await startProcesses(after)
     const load = new SuiteLoad(after, cluster.addresses)
-    await load.progress(50)
+    await load.waitForReplies(50)
 
     const first = await leaderOf(cluster)
     cluster.kill(first)
-    await load.progress(50)
+    await load.waitForReplies(50)
     await start(cluster, [first])
 
     const second = await leaderOf(cluster)
     const follower = cluster.ids.find((id) => id !== first && id !== second) ?? first
     cluster.kill(follower)
-    await load.progress(50)
+    await load.waitForReplies(50)
     await start(cluster, [follower])
 
-    await load.progress(20)
-    await load.judge(`the leader and then a follower are killed under load and restarted`)
+    await load.waitForReplies(20)
+    await load.stopAndCheck(`the leader and then a follower are killed under load and restarted`)
   })
 
   check("10f.4", [28, 40], "all servers are killed at once, under load, and recover", async ({ after }) => {
     const cluster = await startProcesses(after)
     const load = new SuiteLoad(after, cluster.addresses)
-    await load.progress(60)
+    await load.waitForReplies(60)
 
     for (const id of cluster.ids) cluster.kill(id)
     await start(cluster, cluster.ids)
-    await load.progress(30)
-    await load.judge("all three servers are killed at once under load and then restarted")
+    await load.waitForReplies(30)
+    await load.stopAndCheck("all three servers are killed at once under load and then restarted")
   })
 
   check("10f.5", [40], "the leader is paused for a while and then resumed", async ({ after }) => {
     const cluster = await startProcesses(after)
     const load = new SuiteLoad(after, cluster.addresses)
-    await load.progress(30)
+    await load.waitForReplies(30)
 
     const first = await leaderOf(cluster)
     cluster.pause(first)
     await leaderOf(cluster, serversExcept(cluster, first))
     cluster.start(first)
 
-    await load.progress(50)
-    await load.judge("the leader is paused until another is elected, then resumed")
+    await load.waitForReplies(50)
+    await load.stopAndCheck("the leader is paused until another is elected, then resumed")
   })
 
   check("10f.6", [13, 40], "a leader cut off from the others sends no stale replies", async ({ after }) => {
     const cluster = await startProcesses(after, { canBeCut: true })
     const load = new SuiteLoad(after, cluster.addresses)
-    await load.progress(30)
+    await load.waitForReplies(30)
 
     const { leader: first, wire } = await askLeader(after, cluster, ["SET", "own", "old"])
     cluster.isolate([first])
@@ -97,8 +97,8 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
       show(late),
     )
 
-    await load.progress(30)
-    await load.judge("the leader is cut off from the others for a while")
+    await load.waitForReplies(30)
+    await load.stopAndCheck("the leader is cut off from the others for a while")
   })
 })
 
@@ -110,10 +110,10 @@ const serversExcept = (cluster: LocalCluster, id: string): readonly string[] =>
  * machine.
  */
 function askLeader(after: After, cluster: LocalCluster, words: readonly string[], among = cluster.ids) {
-  return until(`the leader to reply to ${words.join(" ")}`, async () => {
+  return pollFor(`the leader to reply to ${words.join(" ")}`, async () => {
     const leader = await leaderOf(cluster, among)
     const wire = await Wire.open(cluster.port(leader), after)
-    const reply = await wire.ask(...words)
+    const reply = await wire.command(...words)
     return reply.startsWith("-") ? undefined : { leader, wire, reply }
   })
 }

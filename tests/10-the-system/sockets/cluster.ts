@@ -17,7 +17,7 @@ import { Wire } from "./resp.ts"
 const parent = process.env.TMPDIR === undefined && existsSync("/dev/shm") ? "/dev/shm" : tmpdir()
 
 /** Creates a folder that is removed after the check. */
-export function folder(after: After): string {
+export function tempFolder(after: After): string {
   const path = mkdtempSync(join(parent, "system-"))
   after(() => {
     rmSync(path, { recursive: true, force: true })
@@ -26,10 +26,10 @@ export function folder(after: After): string {
 }
 
 /** Addresses for `count` servers on this machine, on free ports. */
-export const layOut = (count: number): Promise<Cluster> => clusterOf(...servers(count))
+export const freeAddresses = (count: number): Promise<Cluster> => clusterOf(...servers(count))
 
 /** Calls `probe` until it returns a value other than undefined. Fails if the check times out first. */
-export async function until<T>(what: string, probe: () => Promise<T | undefined> | T | undefined): Promise<T> {
+export async function pollFor<T>(what: string, probe: () => Promise<T | undefined> | T | undefined): Promise<T> {
   const waiting = async (): Promise<T> => {
     for (;;) {
       const seen = await probe()
@@ -42,17 +42,17 @@ export async function until<T>(what: string, probe: () => Promise<T | undefined>
 
 /** Calls `condition` until it is true. Fails if the check times out first. */
 export async function pollUntil(what: string, condition: () => Promise<boolean> | boolean): Promise<void> {
-  await until(what, async () => ((await condition()) ? true : undefined))
+  await pollFor(what, async () => ((await condition()) ? true : undefined))
 }
 
 /** Starts one server in this process. */
 type StartServer = (options: ServerOptions) => Promise<Pick<RaftServer, "close">>
 
 /** Timeouts long enough that delays on a busy machine are not mistaken for a dead leader. */
-export const calm: Partial<Timing> = { heartbeat: 40, election: [250, 500], patience: 30_000 }
+export const relaxedTiming: Partial<Timing> = { heartbeat: 40, election: [250, 500], patience: 30_000 }
 
 /** Starts three servers whose journals are on disks that the check controls. `diskOf` returns a server's disk. */
-export async function startOnDisks(after: After, timing: Partial<Timing> = calm) {
+export async function startOnDisks(after: After, timing: Partial<Timing> = relaxedTiming) {
   const disks = new Map<string, Disk>()
   const diskOf = (id: string): Disk => {
     const disk = disks.get(id) ?? new Disk()
@@ -81,10 +81,10 @@ export class TestCluster {
   static async start(
     after: After,
     count = 3,
-    timing: Partial<Timing> = calm,
+    timing: Partial<Timing> = relaxedTiming,
     startServer: StartServer = (options) => project.startServer(options),
   ): Promise<TestCluster> {
-    const test = new TestCluster(await layOut(count), folder(after), timing, after, startServer)
+    const test = new TestCluster(await freeAddresses(count), tempFolder(after), timing, after, startServer)
     for (const id of Object.keys(test.cluster)) await test.start(id)
     return test
   }
@@ -131,14 +131,14 @@ export class TestCluster {
     return this.cluster[id]?.client.port ?? 0
   }
 
-  async wire(id: string): Promise<Wire> {
+  async connect(id: string): Promise<Wire> {
     return await Wire.open(this.port(id), this.#after)
   }
 
   /** Returns a server's reply to a RAFT command. */
   async console(id: string, ...words: readonly string[]): Promise<string> {
-    const wire = await this.wire(id)
-    const reply = await wire.ask("RAFT", ...words)
+    const wire = await this.connect(id)
+    const reply = await wire.command("RAFT", ...words)
     wire.socket.destroy()
 
     const isBulkString = reply.startsWith("$")
@@ -147,10 +147,10 @@ export class TestCluster {
 
   /** Waits until a server is serving requests, and returns its id. */
   async leader(): Promise<string> {
-    return await until("a server that serves requests", async () => {
+    return await pollFor("a server that serves requests", async () => {
       for (const id of this.ids) {
-        const wire = await this.wire(id)
-        const reply = await wire.ask("GET", "no-such-key")
+        const wire = await this.connect(id)
+        const reply = await wire.command("GET", "no-such-key")
         wire.socket.destroy()
         if (reply === "$-1\r\n") return id
       }

@@ -35,7 +35,7 @@ export type Script = (words: readonly string[]) => string
 
 /** A fake server that follows a script and records the commands it receives. */
 export class ScriptedServer {
-  readonly asked: (readonly string[])[] = []
+  readonly received: (readonly string[])[] = []
   readonly address: { readonly host: string; readonly port: number }
   script: Script
   readonly #server: Listener
@@ -74,7 +74,7 @@ export class ScriptedServer {
   }
 
   #answer(socket: Socket, words: readonly string[]): void {
-    this.asked.push(words)
+    this.received.push(words)
     const answer = this.script(words)
     if (answer === "hang up") socket.destroy()
     else if (answer !== "silence") socket.write(answer, "latin1")

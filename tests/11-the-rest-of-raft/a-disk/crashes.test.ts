@@ -2,7 +2,7 @@ import { check, forSeeds, group } from "#suite"
 import type { Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { Disk } from "../../10-the-system/disk/disk.ts"
-import { crashes, isSame, logBehind, openOn, savedStates } from "./saved-states.ts"
+import { crashes, isSame, logAfter, openOn, savedStates } from "./saved-states.ts"
 import { project } from "../project.ts"
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
@@ -30,11 +30,11 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     const before = savedStates[2] ?? project.firstSaved([])
     const base = { index: 1, term: 1 }
     const snapshot = { ...before.snapshot, lastIncludedIndex: 1, lastIncludedTerm: 1 }
-    const saved = (data: string): Saved => ({ ...before, log: logBehind(base), snapshot: { ...snapshot, data } })
+    const saved = (data: string): Saved => ({ ...before, log: logAfter(base), snapshot: { ...snapshot, data } })
     const long = saved("long ".repeat(400))
     const short = saved("short")
 
-    for (const { files, what } of crashes.crashes(crashes.filesAfter(2), crashes.saveOn(before, long))) {
+    for (const { files, what } of crashes.everyCrashIn(crashes.filesAfter(2), crashes.saveOn(before, long))) {
       const disk = new Disk(files)
       const storage = openOn(disk)
       if (isSame(storage.saved, long)) continue

@@ -1,7 +1,7 @@
 import { check, group, holds } from "#suite"
 import { Disk } from "../../10-the-system/disk/disk.ts"
 import { formatSaves } from "../../10-the-system/disk/stores.ts"
-import { changed, refusesOr, startsWith, withFile } from "./damaged-files.ts"
+import { withFlippedBits, checkDamaged, startsWith, withFile } from "./damaged-files.ts"
 import { crashes, openOn } from "./saved-states.ts"
 
 /** In a long file, only every fourth byte is tried. */
@@ -12,9 +12,9 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([2, 6, 10])) {
       for (let at = 0; at < length; at += stride(length)) {
         const mask = [0x01, 0x80, 0xff][at % 3] ?? 1
-        const damaged = changed(bytes, at, mask)
+        const damaged = withFlippedBits(bytes, at, mask)
         const scenario = `${formatSaves(count)}; byte ${at} of ${name} (size ${length} before the last save) has changed`
-        refusesOr(withFile(files, name, damaged), [after], name, scenario)
+        checkDamaged(withFile(files, name, damaged), [after], name, scenario)
       }
     }
   })
@@ -27,7 +27,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
             const damaged = Uint8Array.from(bytes).fill(fill, at, at + size)
             const place = `bytes ${at} to ${at + size} of ${name} (size ${length} before the last save)`
             const scenario = `${formatSaves(count)}; ${place} are all ${fill}`
-            refusesOr(withFile(files, name, damaged), [after], name, scenario)
+            checkDamaged(withFile(files, name, damaged), [after], name, scenario)
           }
         }
       }
@@ -61,9 +61,9 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         for (const at of offsets.filter((offset) => offset >= 0 && offset < lastSaveStart)) {
           const scenario = `four saves, the second with a long entry; at byte ${at} of ${name}`
           const refuses = (damaged: Uint8Array, what: string) =>
-            refusesOr(withFile(disk.files, name, damaged), [saved], name, `${scenario}, ${what}`)
+            checkDamaged(withFile(disk.files, name, damaged), [saved], name, `${scenario}, ${what}`)
 
-          refuses(changed(bytes, at, 0x40), "a bit has changed")
+          refuses(withFlippedBits(bytes, at, 0x40), "a bit has changed")
           if (at + 32 < lastSaveStart) {
             refuses(Uint8Array.from(bytes).fill(0, at, at + 32), "32 bytes are 0")
           }
@@ -78,7 +78,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       for (const [name, bytes] of now) {
         for (let at = 0; at < bytes.length; at += stride(bytes.length)) {
           const scenario = `${formatSaves(count)}; byte ${at} of ${bytes.length} in ${name} has changed`
-          refusesOr(withFile(now, name, changed(bytes, at, 0x81)), [before, after], name, scenario)
+          checkDamaged(withFile(now, name, withFlippedBits(bytes, at, 0x81)), [before, after], name, scenario)
         }
       }
     }
@@ -91,7 +91,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         const damaged = Uint8Array.from(bytes)
         damaged.subarray(at, at + 2).reverse()
         const scenario = `${formatSaves(count)}; bytes ${at} and ${at + 1} of ${name} have changed places`
-        const message = refusesOr(withFile(files, name, damaged), [after], name, scenario)
+        const message = checkDamaged(withFile(files, name, damaged), [after], name, scenario)
         if (message !== null) messages.push(message)
       }
     }
@@ -103,13 +103,13 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   check("11a.28", [5], "a storage that refuses to open does not tidy up after a crash either", () => {
     for (const { before, after, count } of crashes.saves.filter(({ count }) => [6, 7].includes(count))) {
       const old = crashes.filesAfter(count - 1)
-      for (const { files, what } of crashes.crashes(old, crashes.saveOn(before, after))) {
+      for (const { files, what } of crashes.everyCrashIn(old, crashes.saveOn(before, after))) {
         for (const [name, bytes] of files) {
           const synced = old.get(name)
           if (!synced || synced.length <= 20 || !startsWith(bytes, synced)) continue
 
           const scenario = `save ${count} of the sequence; ${what}; byte 20 of ${name} has changed`
-          refusesOr(withFile(files, name, changed(bytes, 20, 1)), [before, after], name, scenario)
+          checkDamaged(withFile(files, name, withFlippedBits(bytes, 20, 1)), [before, after], name, scenario)
         }
       }
     }

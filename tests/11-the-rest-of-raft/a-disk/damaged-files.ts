@@ -1,10 +1,10 @@
 import { CheckFailure, fail, same } from "#suite"
 import type { Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Disk, type Files } from "../../10-the-system/disk/disk.ts"
-import { crashes, openOn, where } from "./saved-states.ts"
+import { crashes, openOn, folderName } from "./saved-states.ts"
 
 /** Returns a copy of `bytes` in which the bits in `mask` are flipped in one byte. */
-export function changed(bytes: Uint8Array, offset: number, mask: number): Uint8Array {
+export function withFlippedBits(bytes: Uint8Array, offset: number, mask: number): Uint8Array {
   const flipped = (bytes[offset] ?? 0) ^ mask
   return new Uint8Array(bytes).fill(flipped, offset, offset + 1)
 }
@@ -13,7 +13,7 @@ export function changed(bytes: Uint8Array, offset: number, mask: number): Uint8A
  * Opens damaged files. Fails unless a state in `allowed` is restored or the files are rejected as rule 5 requires.
  * Returns the error's message.
  */
-export function refusesOr(files: Files, allowed: readonly Saved[], file: string, scenario: string): string | null {
+export function checkDamaged(files: Files, allowed: readonly Saved[], file: string, scenario: string): string | null {
   const disk = new Disk(files)
   try {
     crashes.checkRestored(openOn(disk).saved, allowed, scenario)
@@ -24,10 +24,10 @@ export function refusesOr(files: Files, allowed: readonly Saved[], file: string,
 
     const { message } = cause
     const hasPosition = /\d/.test(message.replaceAll(file, ""))
-    if (!message.includes(where) || !message.includes(file) || !hasPosition) {
+    if (!message.includes(folderName) || !message.includes(file) || !hasPosition) {
       fail("broken", "an error that does not say which file is damaged, or where", {
         scenario,
-        expected: `an error that mentions ${where}, ${file} and the position in the file`,
+        expected: `an error that mentions ${folderName}, ${file} and the position in the file`,
         got: message,
       })
     }

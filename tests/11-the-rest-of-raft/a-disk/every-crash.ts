@@ -1,10 +1,10 @@
 import { show } from "#suite"
 import type { FullInput, FullMessage, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import type { Outcome } from "../../10-the-system/disk/disk.ts"
+import type { CrashOutcome } from "../../10-the-system/disk/disk.ts"
 import { DiskCluster, type DiskClusterOptions } from "../clusters/disk-cluster.ts"
 
 /** What happened before a crash, and the state after it. */
-export interface Crashed {
+export interface CrashResult {
   /** The messages and replies sent before the crash. */
   readonly sent: readonly FullMessage[]
   readonly replies: readonly string[]
@@ -21,7 +21,7 @@ export function* everyCrash(
   options: DiskClusterOptions,
   earlier: readonly (readonly FullInput<string>[])[],
   batch: readonly FullInput<string>[],
-): Generator<Crashed> {
+): Generator<CrashResult> {
   for (const where of ["before a change to the disk", "between two outputs"] as const) {
     let isPastLastPoint = false
     for (let count = 0; !isPastLastPoint; count++) {
@@ -49,13 +49,13 @@ function crashOnce(
   earlier: readonly (readonly FullInput<string>[])[],
   batch: readonly FullInput<string>[],
   { where, count, outcome }: CrashPoint,
-): Crashed & { readonly outcomes: number; readonly isPastLastPoint: boolean } {
-  let diskStates: readonly Outcome[] = []
+): CrashResult & { readonly outcomes: number; readonly isPastLastPoint: boolean } {
+  let diskStates: readonly CrashOutcome[] = []
   let outputsSoFar: number | undefined // counted only during the last batch
   const cluster = new DiskCluster(["n1"], {
     ...options,
-    dies: () => outputsSoFar !== undefined && outputsSoFar++ === count,
-    left: (disk) => {
+    shouldCrash: () => outputsSoFar !== undefined && outputsSoFar++ === count,
+    filesAfterCrash: (disk) => {
       diskStates = [...disk.outcomes()]
       return diskStates[outcome]?.files ?? disk.durable
     },

@@ -1,8 +1,8 @@
 import { check, group, holds, same } from "#suite"
 import { Disk } from "../../10-the-system/disk/disk.ts"
-import { until } from "../../10-the-system/disk/stores.ts"
+import { runUntilPowerFails } from "../../10-the-system/disk/stores.ts"
 import type { Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { changed, refusesOr, withFile } from "./damaged-files.ts"
+import { withFlippedBits, checkDamaged, withFile } from "./damaged-files.ts"
 import { crashes, openOn, withSnapshot } from "./saved-states.ts"
 
 const mebibyte = 1_048_576
@@ -28,7 +28,7 @@ function* interruptedSaves(change: (before: Saved) => Saved) {
     const after = change(before)
 
     disk.crashAt = disk.changes + crashAt
-    const when = until(disk, () => {
+    const when = runUntilPowerFails(disk, () => {
       storage.save(before, after)
       isDone = true
     })
@@ -80,8 +80,8 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     for (const [name, bytes] of disk.durable) {
       const offsets = [Math.floor(bytes.length / 2), bytes.length - 1_000, bytes.length - 1]
       for (const at of offsets.filter((offset) => offset >= 0)) {
-        const files = withFile(disk.durable, name, changed(bytes, at, 1))
-        refusesOr(files, [before, after], name, `${scenario}; byte ${at} of ${bytes.length} in ${name} has changed`)
+        const files = withFile(disk.durable, name, withFlippedBits(bytes, at, 1))
+        checkDamaged(files, [before, after], name, `${scenario}; byte ${at} of ${bytes.length} in ${name} has changed`)
       }
     }
   })

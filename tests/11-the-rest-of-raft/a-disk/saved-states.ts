@@ -5,38 +5,38 @@ import type { Folder, Saved, Snapshot, Storage } from "../../../projects/11-the-
 import { servers } from "../../raft/build.ts"
 import { Crashes } from "../../10-the-system/disk/crashes.ts"
 import type { Disk } from "../../10-the-system/disk/disk.ts"
-import type { Opened } from "../../10-the-system/disk/stores.ts"
+import type { OpenStore } from "../../10-the-system/disk/stores.ts"
 import { project } from "../project.ts"
 
-export const where = "data-of-a-server"
+export const folderName = "data-of-a-server"
 
 export function openOn(disk: Disk, voters: readonly ServerId[] = servers(3)): Storage {
   return openFrom(disk.open(), voters)
 }
 
-export function openFrom(folder: Folder, voters: readonly ServerId[] = servers(3), place = where): Storage {
+export function openFrom(folder: Folder, voters: readonly ServerId[] = servers(3), place = folderName): Storage {
   return project.openStorage({ folder, where: place, voters })
 }
 
-const known = new Map<string, Entry>()
+const entryCache = new Map<string, Entry>()
 
 /**
  * Returns the entry with the given index and term. It is always the same object, since a server does not copy entries.
  */
 function entry(index: Index, term: Term): Entry {
   const name = `${index}.${term}`
-  const found = known.get(name) ?? { term, command: `é=${index}.${term}` }
-  known.set(name, found)
+  const found = entryCache.get(name) ?? { term, command: `é=${index}.${term}` }
+  entryCache.set(name, found)
   return found
 }
 
-const logs = new Map<string, Log>()
+const logCache = new Map<string, Log>()
 
 /** Returns a log with entries from the given terms. Equal logs are the same object, as on a real server. */
-export function logBehind(base: Log["base"], ...terms: readonly Term[]): Log {
+export function logAfter(base: Log["base"], ...terms: readonly Term[]): Log {
   const name = [base.index, base.term, ...terms].join()
-  const log = logs.get(name) ?? { base, entries: terms.map((term, i) => entry(base.index + 1 + i, term)) }
-  logs.set(name, log)
+  const log = logCache.get(name) ?? { base, entries: terms.map((term, i) => entry(base.index + 1 + i, term)) }
+  logCache.set(name, log)
   return log
 }
 
@@ -63,30 +63,30 @@ const last = snapshotAt(next, "…", ["n2", "n4"])
 
 /** Successive states of one server. */
 export const savedStates: readonly Saved[] = [
-  { currentTerm: 0, votedFor: null, log: logBehind(start), snapshot: first },
-  { currentTerm: 1, votedFor: "n2", log: logBehind(start), snapshot: first },
-  { currentTerm: 1, votedFor: "n2", log: logBehind(start, 1), snapshot: first },
-  { currentTerm: 1, votedFor: "n2", log: logBehind(start, 1, 1, 1), snapshot: first },
-  { currentTerm: 2, votedFor: null, log: logBehind(start, 1, 1, 1), snapshot: first },
+  { currentTerm: 0, votedFor: null, log: logAfter(start), snapshot: first },
+  { currentTerm: 1, votedFor: "n2", log: logAfter(start), snapshot: first },
+  { currentTerm: 1, votedFor: "n2", log: logAfter(start, 1), snapshot: first },
+  { currentTerm: 1, votedFor: "n2", log: logAfter(start, 1, 1, 1), snapshot: first },
+  { currentTerm: 2, votedFor: null, log: logAfter(start, 1, 1, 1), snapshot: first },
   // Uncommitted entries are replaced by more entries, by fewer, or by the same number.
-  { currentTerm: 2, votedFor: "n3", log: logBehind(start, 1, 2), snapshot: first },
-  { currentTerm: 3, votedFor: "n1", log: logBehind(start, 1, 3, 3, 3, 3), snapshot: first },
+  { currentTerm: 2, votedFor: "n3", log: logAfter(start, 1, 2), snapshot: first },
+  { currentTerm: 3, votedFor: "n1", log: logAfter(start, 1, 3, 3, 3, 3), snapshot: first },
   // The log is compacted and then grows after the snapshot.
-  { currentTerm: 3, votedFor: "n1", log: logBehind(third, 3, 3), snapshot: compacted },
-  { currentTerm: 3, votedFor: "n1", log: logBehind(third, 3, 3, 3), snapshot: compacted },
-  { currentTerm: 4, votedFor: null, log: logBehind(third, 3, 4, 4), snapshot: compacted },
-  { currentTerm: 5, votedFor: null, log: logBehind(third, 5), snapshot: compacted },
+  { currentTerm: 3, votedFor: "n1", log: logAfter(third, 3, 3), snapshot: compacted },
+  { currentTerm: 3, votedFor: "n1", log: logAfter(third, 3, 3, 3), snapshot: compacted },
+  { currentTerm: 4, votedFor: null, log: logAfter(third, 3, 4, 4), snapshot: compacted },
+  { currentTerm: 5, votedFor: null, log: logAfter(third, 5), snapshot: compacted },
   // A leader has sent a snapshot with a different configuration, so the whole log is removed.
-  { currentTerm: 6, votedFor: "n4", log: logBehind(far), snapshot: installed },
-  { currentTerm: 6, votedFor: "n4", log: logBehind(far, 6, 6), snapshot: installed },
-  { currentTerm: 6, votedFor: "n4", log: logBehind(next, 6), snapshot: last },
-  { currentTerm: 7, votedFor: null, log: logBehind(next, 6), snapshot: last },
+  { currentTerm: 6, votedFor: "n4", log: logAfter(far), snapshot: installed },
+  { currentTerm: 6, votedFor: "n4", log: logAfter(far, 6, 6), snapshot: installed },
+  { currentTerm: 6, votedFor: "n4", log: logAfter(next, 6), snapshot: last },
+  { currentTerm: 7, votedFor: null, log: logAfter(next, 6), snapshot: last },
   // Only the vote changes; then nothing does, as when a server stops.
-  { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6), snapshot: last },
-  { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6), snapshot: last },
-  { currentTerm: 7, votedFor: "n2", log: logBehind(next, 6, 7), snapshot: last },
+  { currentTerm: 7, votedFor: "n2", log: logAfter(next, 6), snapshot: last },
+  { currentTerm: 7, votedFor: "n2", log: logAfter(next, 6), snapshot: last },
+  { currentTerm: 7, votedFor: "n2", log: logAfter(next, 6, 7), snapshot: last },
   // A later leader replaces an entry with one from an earlier term, as in Figure 8.
-  { currentTerm: 8, votedFor: null, log: logBehind(next, 6, 6), snapshot: last },
+  { currentTerm: 8, votedFor: null, log: logAfter(next, 6, 6), snapshot: last },
 ]
 
 /** `saved` with a new snapshot, which ends at `base`, and `count` entries after it. */
@@ -118,7 +118,7 @@ export function isSame(got: Saved, expected: Saved): boolean {
 
 const hazards = { zeros: true, names: true }
 
-function open(disk: Disk): Opened<Saved> {
+function open(disk: Disk): OpenStore<Saved> {
   const storage = openOn(disk)
   return { saved: storage.saved, save: (before, after) => storage.save(before, after) }
 }

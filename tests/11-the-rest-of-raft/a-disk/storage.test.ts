@@ -1,7 +1,7 @@
 import { join } from "node:path"
 import { check, group, holds, refuses, same, show, type After } from "#suite"
 import type { Saved, Storage } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { folder } from "../../10-the-system/sockets/cluster.ts"
+import { tempFolder } from "../../10-the-system/sockets/cluster.ts"
 import { servers } from "../../raft/build.ts"
 import { Disk } from "../../10-the-system/disk/disk.ts"
 import { checkCost, formatSaves, oddCommands } from "../../10-the-system/disk/stores.ts"
@@ -10,7 +10,7 @@ import { project } from "../project.ts"
 
 /** The path of a new folder on the real disk. */
 function newRealPath(after: After): string {
-  return join(folder(after), "data", "n1")
+  return join(tempFolder(after), "data", "n1")
 }
 
 group("11a", "The disk", () => {

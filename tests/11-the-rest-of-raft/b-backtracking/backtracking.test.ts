@@ -5,7 +5,7 @@ import type { Term } from "../../../projects/03-planning/contract.ts"
 import { formatLogs, logPairs } from "../../raft/two-logs.ts"
 import { rowsWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"
-import { refusals } from "./refusals.ts"
+import { countRefusals } from "./refusals.ts"
 
 group("11b", "Fast backtracking", () => {
   rowsWith(["backtracking"])(`
@@ -130,7 +130,7 @@ group("11b", "Fast backtracking", () => {
       followerTerms: readonly Term[],
       what: string,
     ): void => {
-      const count = refusals(leaderTerms, followerTerms)
+      const count = countRefusals(leaderTerms, followerTerms)
       holds(count <= limit, `${what}: refusals before the first success`, `at most ${limit} refusals`, String(count))
     }
 
@@ -159,7 +159,7 @@ group("11b", "Fast backtracking", () => {
   check("11b.17", [7, 9], "a follower refuses at most once for each term in its log, plus once more", () => {
     const requireFewRefusals = ({ mine: follower, theirs: leader }: Record<"mine" | "theirs", readonly Term[]>) => {
       const limit = new Set(follower).size + 1
-      const count = refusals(leader, follower)
+      const count = countRefusals(leader, follower)
       holds(count <= limit, "refusals before the first success", `at most ${limit} refusals`, String(count))
     }
     forAll(logPairs, requireFewRefusals, formatLogs, 150)

@@ -10,7 +10,7 @@ import { savedAs } from "../rows/starts.ts"
  * Counts how many times a follower with a different log refuses a new leader's entries before accepting them. Checks
  * each refusal and retry.
  */
-export function refusals(leaderTerms: readonly Term[], followerTerms: readonly Term[]): number {
+export function countRefusals(leaderTerms: readonly Term[], followerTerms: readonly Term[]): number {
   const saved = {
     n1: savedAs({ currentTerm: 99, log: logOf(...leaderTerms) }),
     n2: savedAs({ currentTerm: 99, log: logOf(...followerTerms) }),

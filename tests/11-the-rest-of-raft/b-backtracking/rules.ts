@@ -1,6 +1,7 @@
 import type { AppendEntries, Conflict, Index, Log, ServerId, Term } from "../../../projects/03-planning/contract.ts"
-import { endOf, sentOf, termIn } from "../../raft/build.ts"
-import { broken } from "../../raft/history.ts"
+import { sentOf } from "../../raft/build.ts"
+import { lastIndex, termAt } from "../../raft/reference.ts"
+import { failProperty } from "../../raft/history.ts"
 import type { FullStepped } from "../rows/configurations.ts"
 
 /** Chapter 2's rules, as conditions on a single step. They hold in all of the chapter's rows and schedules. */
@@ -20,14 +21,16 @@ export function checkBacktracking(step: FullStepped): void {
 function checkConflict({ before: { id, log }, effects }: FullStepped, { prevLogIndex }: AppendEntries): void {
   for (const { success, conflict } of sentOf(effects, "AppendEntriesResponse")) {
     const got = `${id}'s reply has ${conflict ? formatConflict(conflict) : "no conflict"}`
-    if (success && conflict) broken("A success has no conflict (rule 8)", got)
+    if (success && conflict) failProperty("A success has no conflict (rule 8)", got)
     if (success || prevLogIndex <= log.base.index) continue
 
-    const term = termIn(log, prevLogIndex) ?? null
-    const index = term === null ? endOf(log) + 1 : firstIndexOfTerm(log, term)
+    const term = termAt(log, prevLogIndex) ?? null
+    const index = term === null ? lastIndex(log) + 1 : firstIndexOfTerm(log, term)
     // If the term starts before the log's base, the follower cannot know where.
     const isRight = conflict?.index === index || (term === log.base.term && conflict?.index === log.base.index)
-    if (conflict?.term !== term || !isRight) broken(`The refusal has ${formatConflict({ term, index })} (rule 7)`, got)
+    if (conflict?.term !== term || !isRight) {
+      failProperty(`The refusal has ${formatConflict({ term, index })} (rule 7)`, got)
+    }
   }
 }
 
@@ -49,7 +52,7 @@ function checkAttempt({ before, effects }: FullStepped, peer: ServerId, { term, 
 
   const [attempt] = sentOf(effects, "AppendEntries", peer)
   if (attempt?.prevLogIndex !== start - 1) {
-    broken(
+    failProperty(
       `After ${formatConflict({ term, index })}, the next attempt has prevLogIndex ${start - 1} (rule 9)`,
       attempt ? `${id} sends prevLogIndex ${attempt.prevLogIndex} to ${peer}` : `${id} sends nothing to ${peer}`,
     )

@@ -5,8 +5,9 @@
 import { isEqual, same } from "#suite"
 import type { Index, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import type { FullNode, InstallSnapshot } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { endOf, sentOf, termIn } from "../../raft/build.ts"
-import { broken } from "../../raft/history.ts"
+import { sentOf } from "../../raft/build.ts"
+import { lastIndex, termAt } from "../../raft/reference.ts"
+import { failProperty } from "../../raft/history.ts"
 import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
 
 /** The start of a snapshot, which a follower has collected. */
@@ -52,10 +53,10 @@ function checkCompaction({ before, event, after }: FullStepped, index: Index): v
   const { lastIncludedIndex, lastIncludedTerm, configuration, data } = after.snapshot
   const { voters, oldVoters } = configuration
   const what = `${after.id}'s new snapshot`
-  same([lastIncludedIndex, lastIncludedTerm], [index, termIn(before.log, index)], `the last entry in ${what} (rule 10)`)
+  same([lastIncludedIndex, lastIncludedTerm], [index, termAt(before.log, index)], `the last entry in ${what} (rule 10)`)
   same({ voters, oldVoters }, configurationUpTo(before, index).configuration, `the configuration in ${what} (rule 10)`)
   same(data, "data" in event && event.data, `the data in ${what} (rule 10)`)
-  same(endOf(after.log), endOf(before.log), "the end of the log after compacting (rule 10)")
+  same(lastIndex(after.log), lastIndex(before.log), "the end of the log after compacting (rule 10)")
 }
 
 /** Checks how a server handles a part. Returns what it may have collected afterwards. */
@@ -70,7 +71,7 @@ function checkReceiver(
 
   const reply = sentOf(effects, "InstallSnapshotResponse", from).at(-1)
   if (reply?.term !== after.currentTerm || reply.lastIncludedIndex !== lastIncludedIndex) {
-    return broken(
+    return failProperty(
       "Every part gets a reply, with the server's term and the part's lastIncludedIndex (rules 16 and 17)",
       `${after.id} sends no such reply to ${from}`,
     )
@@ -85,7 +86,7 @@ function checkReceiver(
   if (isFromOldTerm || isCommitted || !reply.installed) {
     const isRestored = effects.some(({ type }) => type === "restore")
     if (isRestored || after.commitIndex !== before.commitIndex || !isEqual(after.log, before.log)) {
-      broken(whyUnchanged(isFromOldTerm, isCommitted), "it changes the log, `commitIndex` or the machine")
+      failProperty(whyUnchanged(isFromOldTerm, isCommitted), "it changes the log, `commitIndex` or the machine")
     }
   }
   if (!isFromOldTerm && !isCommitted) {
@@ -107,7 +108,7 @@ function checkCollecting(
   const fitting = allowed.filter(({ answer }) => answer === got)
   if (fitting.length === 0) {
     const answers = new Set(allowed.map(({ answer }) => formatReply(answer)))
-    broken(
+    failProperty(
       `The reply says ${[...answers].join(" or ")} (rules 13 and 17)`,
       `${step.after.id} answers the part at offset ${part.offset} with ${formatReply(got)}`,
     )
@@ -164,8 +165,8 @@ function checkInstalled({ before, after, effects }: FullStepped, part: InstallSn
   same(restored, [after.snapshot], "the snapshots in `restore` effects (rule 13)")
   same([after.commitIndex, after.lastApplied], [index, index], "commitIndex and lastApplied (rule 13)")
 
-  const end = termIn(before.log, index) === term ? endOf(before.log) : index
-  same(endOf(after.log), end, "the end of the log after installing a snapshot (rule 14)")
+  const end = termAt(before.log, index) === term ? lastIndex(before.log) : index
+  same(lastIndex(after.log), end, "the end of the log after installing a snapshot (rule 14)")
 }
 
 /** @param installed  the index up to which the reply says that its sender has everything */
@@ -175,14 +176,14 @@ function checkMatchIndex({ before, event, after }: FullStepped, installed: Index
   const previous = before.matchIndex[event.from] ?? 0
   const now = after.matchIndex[event.from] ?? previous
   if (now < previous || now > Math.max(previous, installed)) {
-    broken(
+    failProperty(
       "A reply raises matchIndex only if it says `installed`, and only to its own lastIncludedIndex (rules 12 and 17)",
       `${after.id}'s matchIndex for ${event.from} goes from ${previous} to ${now}`,
     )
   }
 }
 
-const needs = ({ role, nextIndex, log }: FullNode, peer: ServerId): boolean =>
+const needsSnapshot = ({ role, nextIndex, log }: FullNode, peer: ServerId): boolean =>
   role === "leader" && (nextIndex[peer] ?? Number.POSITIVE_INFINITY) <= log.base.index
 
 /** Returns the leader's position for each follower that has been sent a part of the current snapshot. */
@@ -191,7 +192,7 @@ function checkSender(step: FullStepped, previous: Progress["positions"]): Progre
   const parts = sentOf(effects, "InstallSnapshot")
   if (after.role !== "leader" || after.log.base.index === 0) {
     if (parts.length > 0 && (before.role !== "leader" || before.currentTerm !== after.currentTerm)) {
-      broken("Only a leader sends its snapshot (rule 12)", `${after.id} sends a part`)
+      failProperty("Only a leader sends its snapshot (rule 12)", `${after.id} sends a part`)
     }
     return atStart.positions
   }
@@ -216,25 +217,28 @@ function checkTransfer(step: FullStepped, peer: ServerId, position: Position | u
 
   const expectParts = (expected: readonly number[], why: string): void => {
     if (isEqual(offsets, expected)) return
-    broken(`${peer} is sent ${formatParts(expected)}: ${why}`, `${after.id} sends ${formatParts(offsets)} to ${peer}`)
+    failProperty(
+      `${peer} is sent ${formatParts(expected)}: ${why}`,
+      `${after.id} sends ${formatParts(offsets)} to ${peer}`,
+    )
   }
 
   if (reply?.installed && typeof position === "number" && peer in after.nextIndex) {
-    if ((after.matchIndex[peer] ?? 0) < index || needs(after, peer)) {
-      broken(`matchIndex for ${peer} is at least ${index}, and nextIndex is above that (rule 12)`, "they are not")
+    if ((after.matchIndex[peer] ?? 0) < index || needsSnapshot(after, peer)) {
+      failProperty(`matchIndex for ${peer} is at least ${index}, and nextIndex is above that (rule 12)`, "they are not")
     }
     expectParts([], "it has installed the snapshot (rule 12)")
     return undefined
   }
 
   const uncertainPosition = position === undefined ? undefined : "unknown"
-  if (!needs(after, peer)) {
+  if (!needsSnapshot(after, peer)) {
     const wasSending = position !== undefined && peer in before.nextIndex
-    if (!wasSending && !needs(before, peer)) expectParts([], "it does not need the snapshot (rule 12)")
+    if (!wasSending && !needsSnapshot(before, peer)) expectParts([], "it does not need the snapshot (rule 12)")
     return uncertainPosition
   }
 
-  const isDue = event.type === "heartbeatTimeout" && needs(before, peer)
+  const isDue = event.type === "heartbeatTimeout" && needsSnapshot(before, peer)
   const isStarting = position === undefined && !reply && (isDue || offsets.length > 0)
   const lacksProperStart = offsets.length === 0 || offsets.some((offset) => offset > 0)
   if (isStarting && lacksProperStart) expectParts([0], "the transfer starts (rules 12 and 17)")

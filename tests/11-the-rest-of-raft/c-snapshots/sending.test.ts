@@ -2,12 +2,12 @@
 // The notation of `schedules` is explained in `../clusters/schedule.ts`.
 import { check, group, holds, same } from "#suite"
 import { maxPart } from "../clusters/machines.ts"
-import { overlaps } from "../rows/overlaps.ts"
+import { checkOverlaps } from "../rows/overlaps.ts"
 import { project } from "../project.ts"
-import { followReplication, walksInReplication } from "../walks/replication-walk.ts"
+import { addReplicationModels, runReplicationWalks } from "../walks/replication-walk.ts"
 import { rowsWith, rowWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"
-import { led } from "../rows/starts.ts"
+import { clusterWithLeader } from "../rows/starts.ts"
 import { partsSent } from "./sending-costs.ts"
 
 group("11c", "Sending a snapshot", () => {
@@ -180,7 +180,7 @@ group("11c", "Catching up from a snapshot", () => {
   `)
 
   check("11c.41", [12, 13, 17], "a multi-part snapshot arrives, even if every other message is lost", () => {
-    const cluster = led(["snapshots"], 3, { snapshotLength: 4 * maxPart })
+    const cluster = clusterWithLeader(["snapshots"], 3, { snapshotLength: 4 * maxPart })
     cluster.cut("n3")
     for (const command of ["a", "b", "c"]) cluster.propose("n1", command)
     cluster.beat("n1", 3)
@@ -212,8 +212,8 @@ group("11c", "Catching up from a snapshot", () => {
   })
 
   check("11c.56", [10, 11, 12, 13, 14, 15, 16, 17], "random events on one server", { timeFactor: 3 }, () => {
-    walksInReplication(["snapshots"], 50)
-    walksInReplication(["snapshots", "membership"], 10)
+    runReplicationWalks(["snapshots"], 50)
+    runReplicationWalks(["snapshots", "membership"], 10)
   })
 
   check(
@@ -222,7 +222,7 @@ group("11c", "Catching up from a snapshot", () => {
     "anything else may begin or end while a snapshot is sent",
     { timeFactor: 3 },
     () => {
-      overlaps("snapshot", followReplication)
+      checkOverlaps("snapshot", addReplicationModels)
     },
   )
 

@@ -1,5 +1,5 @@
 import { check, group } from "#suite"
-import { fatesOfReplies, SlowLinks } from "../clusters/slow-links.ts"
+import { unreliableReplies, SlowLinks } from "../clusters/slow-links.ts"
 
 const data = "x".repeat(600_000)
 
@@ -17,7 +17,7 @@ function checkTransfer(story: string, speed: number, copies: SlowLinks["copies"]
   cluster.speed = speed
   cluster.copies = copies
   const scenario = `the first part of a snapshot is lost, and 40 heartbeats queue up for n3; then it returns${story}`
-  cluster.catchUp("n3", data.length, scenario, () => cluster.node("n3").snapshot.data === data)
+  cluster.requireCatchUp("n3", data.length, scenario, () => cluster.node("n3").snapshot.data === data)
 }
 
 group("11c", "A slow link", { timeFactor: 3 }, () => {
@@ -33,6 +33,6 @@ group("11c", "A slow link", { timeFactor: 3 }, () => {
       return parts % 4 === 0 ? [] : [0]
     })
 
-    for (const [fate, copies] of Object.entries(fatesOfReplies())) checkTransfer(`; ${fate}`, 200_000, copies)
+    for (const [fate, copies] of Object.entries(unreliableReplies())) checkTransfer(`; ${fate}`, 200_000, copies)
   })
 })

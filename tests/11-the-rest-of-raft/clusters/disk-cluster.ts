@@ -17,10 +17,10 @@ import { addresses } from "../../10-the-system/project.ts"
 import type { Stepped } from "../../raft/reference.ts"
 import { Network } from "../../raft/network.ts"
 import { toHistoryEffects } from "./full-cluster.ts"
-import { until } from "../../10-the-system/disk/stores.ts"
+import { runUntilPowerFails } from "../../10-the-system/disk/stores.ts"
 import { Disk, type Files } from "../../10-the-system/disk/disk.ts"
 import { openOn } from "../a-disk/saved-states.ts"
-import { project, roomy, stepWith } from "../project.ts"
+import { project, generousLimits, stepWith } from "../project.ts"
 import { formatFullEvent, formatFullNode } from "../rows/format.ts"
 
 export interface DiskClusterOptions {
@@ -30,9 +30,9 @@ export interface DiskClusterOptions {
   /** Whether a leader's new entries are sent before they are on its own disk, which the engine allows. */
   readonly sendsFirst?: boolean
   /** Called before each output. If it returns true, the process dies at that point. */
-  readonly dies?: () => boolean
+  readonly shouldCrash?: () => boolean
   /** Chooses the files left on a disk after a crash. */
-  readonly left?: (disk: Disk) => Files
+  readonly filesAfterCrash?: (disk: Disk) => Files
 }
 
 /** A process and its disk. */
@@ -55,7 +55,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
   readonly #options: ReplicaOptions
   readonly #voters: readonly ServerId[]
   readonly #sendsFirst: boolean
-  readonly #dies: () => boolean
+  readonly #shouldCrash: () => boolean
   readonly #filesAfterCrash: (disk: Disk) => Files
   readonly #up = new Map<ServerId, Process>()
   readonly #down = new Map<ServerId, Files>()
@@ -69,7 +69,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
   constructor(ids: readonly ServerId[], options: DiskClusterOptions = {}) {
     super()
     const { chapters = project.chapters, voters = ids, compactAt = 8 } = options
-    const { sendsFirst = false, dies = () => false, left = (disk: Disk) => disk.durable } = options
+    const { sendsFirst = false, shouldCrash = () => false, filesAfterCrash = (disk: Disk) => disk.durable } = options
 
     const inner = stepWith(chapters)
     const step: FullStep = (node, event) => {
@@ -78,11 +78,11 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       return stepped
     }
 
-    this.#options = { ...roomy, step, cluster: addresses, compactAt }
+    this.#options = { ...generousLimits, step, cluster: addresses, compactAt }
     this.#voters = voters
     this.#sendsFirst = sendsFirst
-    this.#dies = dies
-    this.#filesAfterCrash = left
+    this.#shouldCrash = shouldCrash
+    this.#filesAfterCrash = filesAfterCrash
 
     for (const id of ids) {
       this.#down.set(id, new Map())
@@ -187,7 +187,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
 
     const ordered = this.#sendsFirst ? entriesFirst(outputs) : outputs
     for (const output of ordered) {
-      if (this.#dies()) return false
+      if (this.#shouldCrash()) return false
       if (output.type === "send") checkStepsOnce()
 
       const hasSurvived = this.#carryOutOne(id, output)
@@ -203,7 +203,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     if (output.type === "reply") this.onReply(output.client, output.reply)
     if (output.type !== "save") return true
 
-    until(disk, () => storage.save(output.before, output.after))
+    runUntilPowerFails(disk, () => storage.save(output.before, output.after))
     return !disk.isDown
   }
 
@@ -226,7 +226,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
   }
 
   /** Removes and returns in-flight messages to the given server, oldest first. */
-  take(id: ServerId, limit: number, skip = 0): readonly FullMessage[] {
+  takeMessagesTo(id: ServerId, limit: number, skip = 0): readonly FullMessage[] {
     const taken = this.inFlight.filter(({ to }) => to === id).slice(skip, skip + limit)
     this.inFlight = this.inFlight.filter((message) => !taken.includes(message))
     return taken

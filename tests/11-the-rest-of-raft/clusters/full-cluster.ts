@@ -15,7 +15,7 @@ import { Network } from "../../raft/network.ts"
 import type { DiskCluster } from "./disk-cluster.ts"
 import { Machines } from "./machines.ts"
 import { project, stepWith } from "../project.ts"
-import { isOld, formatFullEvent, formatFullNode } from "../rows/format.ts"
+import { isBasicEvent, formatFullEvent, formatFullNode } from "../rows/format.ts"
 
 export interface ClusterOptions {
   readonly step?: FullStep
@@ -73,7 +73,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       this.#acted.set(id, because)
       this.set(state)
 
-      if (isOld(event)) requireAnswers(event, state, effects)
+      if (isBasicEvent(event)) requireAnswers(event, state, effects)
       this.history.step({ before, after: state, effects: effects.flatMap(toHistoryEffects) })
       this.machines.step(before, state, effects)
 
@@ -112,13 +112,17 @@ export class FullCluster extends Network<FullNode, FullMessage> {
   /** Sends a client read to the server. */
   read(id: ServerId, now?: number): readonly FullEffect[] {
     const read = ++this.reads
-    this.machines.asked(read, this.nodes)
+    this.machines.recordRead(read, this.nodes)
     return this.handle(id, now === undefined ? { type: "read", read } : { type: "read", read, now })
   }
 
   /** Makes the server take a snapshot of its state machine and compact its log. */
   compact(id: ServerId, index: Index = this.node(id).lastApplied): readonly FullEffect[] {
-    return this.handle(id, { type: "compact", index, data: this.machines.write(id, index, this.#snapshotLength) })
+    return this.handle(id, {
+      type: "compact",
+      index,
+      data: this.machines.writeSnapshot(id, index, this.#snapshotLength),
+    })
   }
 
   /** Restarts the server, which loses everything except its persistent state. */
@@ -169,7 +173,7 @@ function requireAnswers(event: RaftEvent, { log }: FullNode, effects: readonly F
 export function toHistoryEffects(effect: FullEffect): readonly HistoryEffect[] {
   switch (effect.type) {
     case "send":
-      return isOld(effect.message) ? [{ type: "send", message: effect.message }] : []
+      return isBasicEvent(effect.message) ? [{ type: "send", message: effect.message }] : []
     case "declined":
     case "readable":
     case "notReadable":

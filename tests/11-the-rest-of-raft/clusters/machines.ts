@@ -9,7 +9,7 @@ import type {
   Snapshot,
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { entryOf } from "../../raft/build.ts"
-import { broken } from "../../raft/history.ts"
+import { failProperty } from "../../raft/history.ts"
 import { isConfiguration } from "../rows/configurations.ts"
 
 /**
@@ -43,15 +43,15 @@ export class Machines {
   }
 
   /** The `data` of a new snapshot of the given server's machine at `index`. */
-  write(id: ServerId, index: Index, length: number): string {
-    const data = textOf(`${id} up to ${index}, no. ${this.#snapshots.size}`, length)
+  writeSnapshot(id: ServerId, index: Index, length: number): string {
+    const data = uniqueText(`${id} up to ${index}, no. ${this.#snapshots.size}`, length)
     this.#snapshots.set(data, (this.#applied.get(id) ?? []).slice(0, index))
     return data
   }
 
   /** The `data` of a snapshot written by a server outside the cluster. It is the same on every call. */
   writtenElsewhere(id: ServerId, index: Index, term: Term, length: number): string {
-    const data = textOf(`${id} up to ${index}/${term}`, length)
+    const data = uniqueText(`${id} up to ${index}/${term}`, length)
     if (length === 0 || !this.#snapshots.has(data)) this.#snapshots.set(data, this.#commandsUpTo(index, term))
     return data
   }
@@ -66,7 +66,7 @@ export class Machines {
   }
 
   /** Records what is committed when a read arrives. The read must see all of it. */
-  asked(read: number, nodes: readonly FullNode[]): void {
+  recordRead(read: number, nodes: readonly FullNode[]): void {
     this.#reads.set(read, Math.max(...nodes.map(({ commitIndex }) => commitIndex)))
   }
 
@@ -78,7 +78,7 @@ export class Machines {
 
     const applied = this.#applied.get(after.id)?.length
     if (applied !== after.lastApplied) {
-      broken(
+      failProperty(
         "The state machine matches lastApplied (section 7)",
         `${after.id} has lastApplied ${after.lastApplied}, but its machine has ${applied} entries`,
       )
@@ -114,7 +114,7 @@ export class Machines {
     const commands = this.#snapshots.get(data)
     if (commands?.length === lastIncludedIndex) return commands
 
-    return broken(
+    return failProperty(
       "A snapshot is installed whole, or not at all, and contains the result of all its entries (section 7)",
       `${id} has a snapshot up to ${lastIncludedIndex} that no server has written: ${show(data)}`,
     )
@@ -125,7 +125,7 @@ export class Machines {
     const { configuration, lastIncludedIndex } = snapshot
     const last = commands.findLast(isConfiguration)
     if (last && !isDeepStrictEqual(votersOf(last), votersOf(configuration))) {
-      broken(
+      failProperty(
         "A snapshot has the configuration that was in force after its last entry (section 7)",
         `${id} restored a snapshot up to ${lastIncludedIndex} with ${show(configuration)}; the last configuration up to that index is ${show(last)}`,
       )
@@ -140,7 +140,7 @@ export class Machines {
     const applied = this.#applied.get(id)?.length ?? 0
     if (applied >= due) return
 
-    broken(
+    failProperty(
       "A read sees every write that was committed before the read arrived (section 8)",
       `${id} replies to read ${read} when its state machine has applied entries up to ${applied}; when the read arrived, entry ${due} was already committed`,
     )
@@ -149,7 +149,7 @@ export class Machines {
   #finishRead(id: ServerId, read: number, result: "readable" | "notReadable"): void {
     if (this.readResults.has(read) || !this.#reads.has(read)) {
       const fault = this.readResults.has(read) ? "already had a reply" : "was never sent to it"
-      broken("Every read is answered once", `${id} replies to read ${read}, which ${fault}`)
+      failProperty("Every read is answered once", `${id} replies to read ${read}, which ${fault}`)
     }
     this.readResults.set(read, result)
   }
@@ -159,7 +159,7 @@ export class Machines {
  * A string of the given length that is unique to `name` and has no repeated parts. It includes non-ASCII characters, so
  * it has more bytes than characters.
  */
-export function textOf(name: string, length: number): string {
+export function uniqueText(name: string, length: number): string {
   if (lastText.name !== name || lastText.text.length !== length) lastText = { name, text: newText(name, length) }
   return lastText.text
 }
@@ -190,7 +190,7 @@ export function checkPart(snapshot: Snapshot, part: InstallSnapshot): void {
   if (fault === undefined) return
 
   const { from, to, offset, data } = part
-  broken(
+  failProperty(
     "A part of a snapshot matches its sender's state (Figure 13)",
     `${fault}: the part from ${from} to ${to}, ${offset} to ${offset + data.length} of ${snapshot.data.length} characters`,
   )
@@ -218,13 +218,13 @@ function findFault(snapshot: Snapshot, part: InstallSnapshot): string | undefine
 function checkSnapshot(before: FullNode, { id, log, snapshot }: FullNode): void {
   const { lastIncludedIndex: index, lastIncludedTerm: term } = snapshot
   if (log.base.index !== index || log.base.term !== term) {
-    broken(
+    failProperty(
       "The log begins where the snapshot ends (section 7)",
       `${id} has a snapshot up to (${index}, ${term}), and a log that starts after (${log.base.index}, ${log.base.term})`,
     )
   }
   if (index < before.snapshot.lastIncludedIndex) {
-    broken(
+    failProperty(
       "A snapshot is never replaced by an older one (section 7)",
       `${id} went from a snapshot up to ${before.snapshot.lastIncludedIndex} to one up to ${index}`,
     )

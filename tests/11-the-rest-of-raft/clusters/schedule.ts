@@ -1,10 +1,11 @@
 import { forSeeds } from "#suite"
 import type { Json, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullNode, Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { endOf, servers } from "../../raft/build.ts"
+import { servers } from "../../raft/build.ts"
+import { lastIndex } from "../../raft/reference.ts"
 import { natural, phrasesOf, valuesByName } from "../../raft/notation.ts"
-import { checksOf, reader } from "../../raft/rows.ts"
-import { eventsOf, leadersOf, longHistory, recover, someCommand, type Kind } from "../../raft/schedule.ts"
+import { checksOf, withCells } from "../../raft/rows.ts"
+import { randomEventRunner, leadersOf, longHistory, recover, someCommand, type Kind } from "../../raft/schedule.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { FullCluster, timeOutFirst } from "./full-cluster.ts"
 import { configurationUpTo } from "../rows/configurations.ts"
@@ -35,7 +36,7 @@ export interface FullSchedule {
  * settings are the fields of `FullSchedule`.
  */
 export const schedules = checksOf(
-  reader(([seeds = "", settings = ""]) => {
+  withCells(([seeds = "", settings = ""]) => {
     const [first = 0, last = first] = seeds.split("-").map(natural)
     const given = valuesByName(phrasesOf(settings))
     const number = (name: string) => natural(given.get(name)?.[0] ?? "0")
@@ -71,7 +72,7 @@ export function runFullSchedule(schedule: FullSchedule): void {
     snapshotLength,
   })
 
-  const next = eventsOf(cluster, random, kindsOf(cluster, random, new Set(chapters)))
+  const next = randomEventRunner(cluster, random, kindsOf(cluster, random, new Set(chapters)))
   for (let step = 0; step < steps; step++) next(step)
 
   recover(
@@ -189,7 +190,9 @@ function acceptsProposal(cluster: FullCluster, id: ServerId): boolean {
 
 function haveVotersCaughtUp(cluster: FullCluster, { log, voters, oldVoters, role }: FullNode): boolean {
   const members = cluster.nodes.filter(({ id }) => voters.includes(id) || oldVoters.includes(id))
-  const haveCommittedAll = members.every((node) => endOf(node.log) === endOf(log) && node.commitIndex === endOf(log))
+  const haveCommittedAll = members.every(
+    (node) => lastIndex(node.log) === lastIndex(log) && node.commitIndex === lastIndex(log),
+  )
   const configurations = new Set(members.map((node) => JSON.stringify(configurationUpTo(node).configuration)))
   return role === "leader" && haveCommittedAll && configurations.size === 1
 }

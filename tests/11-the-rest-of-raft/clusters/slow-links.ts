@@ -24,14 +24,14 @@ const emptyEntryLength = 23
 const batchLength = 65_536
 
 /** Estimates the length of entries as JSON. Commands are strings that need no escapes, or too short to matter. */
-export function sizeOf(entries: readonly Entry[]): number {
+export function estimateSize(entries: readonly Entry[]): number {
   let size = entries.length * emptyEntryLength
   for (const { command } of entries) if (typeof command === "string") size += command.length
   return size
 }
 
 function messageLength(message: FullMessage): number {
-  if ("entries" in message) return envelopeLength + sizeOf(message.entries)
+  if ("entries" in message) return envelopeLength + estimateSize(message.entries)
   return "data" in message ? envelopeLength + message.data.length : envelopeLength
 }
 
@@ -95,7 +95,7 @@ export class SlowLinks {
     this.run(10 * heartbeatMs)
   }
 
-  /** Lets the messages for a server queue up, until `catchUp`. */
+  /** Lets the messages for a server queue up, until `requireCatchUp`. */
   hold(id: ServerId): void {
     this.#linkTo(id).isHeld = true
   }
@@ -104,7 +104,7 @@ export class SlowLinks {
    * Fails unless `isDone` holds in about the time that the link needs, and the server is sent at most twice what it
    * lacks, plus one batch.
    */
-  catchUp(id: ServerId, lacks: number, scenario: string, isDone: () => boolean): void {
+  requireCatchUp(id: ServerId, lacks: number, scenario: string, isDone: () => boolean): void {
     const link = this.#linkTo(id)
     const budget = 2 * lacks + batchLength
     const seconds = Math.ceil((2 * lacks) / this.speed + 2)
@@ -172,7 +172,7 @@ interface Link {
 const formatSize = (characters: number): string => `${Math.round(characters / 1_000).toLocaleString("en-US")} kB`
 
 /** Networks that delay or duplicate replies, by description. Each call returns new ones, since they count replies. */
-export function fatesOfReplies(): Readonly<Record<string, SlowLinks["copies"]>> {
+export function unreliableReplies(): Readonly<Record<string, SlowLinks["copies"]>> {
   const forReplies = (copies: (count: number) => readonly number[]): SlowLinks["copies"] => {
     let count = 0
     return ({ type }) => (type.endsWith("Response") ? copies(++count) : [0])

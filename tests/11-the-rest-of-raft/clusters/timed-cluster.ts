@@ -21,7 +21,7 @@ const heartbeatMs = 40
 export class TimedCluster {
   readonly cluster: FullCluster
   /** Maps each read to the server that received it, except for reads lost in a crash. */
-  readonly asked = new Map<number, ServerId>()
+  readonly readReceivers = new Map<number, ServerId>()
   readonly #random: Random
   readonly #slowServer: ServerId
   readonly #rates: ReadonlyMap<ServerId, number>
@@ -61,7 +61,7 @@ export class TimedCluster {
   }
 
   /** Ends all faults and stops sending reads. */
-  calm(): void {
+  endFaults(): void {
     this.#haveFaultsEnded = true
     this.#isolated = []
   }
@@ -163,7 +163,7 @@ export class TimedCluster {
 
       const now = this.#clock.now * this.#rate(id)
       this.cluster.read(id, this.#random.chance(0.95) ? now : undefined)
-      this.asked.set(this.cluster.reads, id)
+      this.readReceivers.set(this.cluster.reads, id)
       this.#sendAll()
     }
   }
@@ -192,6 +192,6 @@ export class TimedCluster {
   #crash(id: ServerId): void {
     this.cluster.restart(id)
     this.#restartTimer(id)
-    for (const [read, server] of this.asked) if (server === id) this.asked.delete(read)
+    for (const [read, server] of this.readReceivers) if (server === id) this.readReceivers.delete(read)
   }
 }

@@ -2,12 +2,13 @@
 // The notation of `schedules` is explained in `../clusters/schedule.ts`.
 import { check, group, same } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
-import { appendEntries, endOf, leader, logOf, servers } from "../../raft/build.ts"
-import { overlaps } from "../rows/overlaps.ts"
-import { followReplication, walksInReplication } from "../walks/replication-walk.ts"
+import { appendEntries, leader, logOf, servers } from "../../raft/build.ts"
+import { lastIndex } from "../../raft/reference.ts"
+import { checkOverlaps } from "../rows/overlaps.ts"
+import { addReplicationModels, runReplicationWalks } from "../walks/replication-walk.ts"
 import { rowsWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"
-import { led, startOf } from "../rows/starts.ts"
+import { clusterWithLeader, clusterFromCell } from "../rows/starts.ts"
 
 // Besides what these checks say, `rules.ts` examines every step.
 
@@ -76,7 +77,7 @@ group("11d", "Every kind of change", () => {
     const lists = ["n1", "n2", "n1 n2", "n2 n3", "n1 n2 n3", "n3 n4 n5", "n5 n4 n3 n2 n1"].map((ids) => ids.split(" "))
     for (const from of lists.filter(([first]) => first === "n1")) {
       for (const voters of lists) {
-        const cluster = led(["membership"], 5, { voters: from })
+        const cluster = clusterWithLeader(["membership"], 5, { voters: from })
         cluster.handle("n1", { type: "changeMembership", voters })
         cluster.beat("n1", 8, ({ id, commitIndex }) => !voters.includes(id) || commitIndex === 4)
 
@@ -84,7 +85,7 @@ group("11d", "Every kind of change", () => {
         cluster.elect(first)
         cluster.propose(first, "after the change")
 
-        const end = endOf(cluster.node(first).log)
+        const end = lastIndex(cluster.node(first).log)
         const isDone = (id: string): boolean => !voters.includes(id) || cluster.node(id).commitIndex >= end
         cluster.beat(first, 8, ({ id }) => isDone(id))
         const late = servers(5).filter((id) => !isDone(id))
@@ -99,7 +100,7 @@ group("11d", "Every kind of change", () => {
     const filler = Array.from({ length: 1_500 }, (_, i) => lookalikes[i % lookalikes.length] ?? null)
     const commands = [only("n1", "n2"), only("n2", "n3"), ...filler, only("n2", "n4"), only("n2", "n5"), "last"]
     const entries = commands.map((command) => ({ term: 5, command }))
-    const cluster = startOf(["membership"], "n1")
+    const cluster = clusterFromCell(["membership"], "n1")
 
     /** The leader of `term` has the first `kept` entries, and then one of its own. Afterwards, n1 must use `voters`. */
     const overwrite = (term: number, kept: number, voters: readonly string[]): void => {
@@ -139,12 +140,12 @@ group("11d", "Every kind of change", () => {
   `)
 
   check("11d.54", [18, 19, 20, 21, 22, 23, 24, 25, 27, 28], "random events on one server", { timeFactor: 3 }, () => {
-    walksInReplication(["membership", "transfer"], 30)
-    walksInReplication(["membership", "snapshots"], 30)
+    runReplicationWalks(["membership", "transfer"], 30)
+    runReplicationWalks(["membership", "snapshots"], 30)
   })
 
   check("11d.60", [21, 23, 24, 27], "random events on one server, while reads wait", { timeFactor: 3 }, () => {
-    walksInReplication(["membership"], 12, ["reads"])
+    runReplicationWalks(["membership"], 12, ["reads"])
   })
 
   check(
@@ -153,7 +154,7 @@ group("11d", "Every kind of change", () => {
     "anything else may begin or end during a change",
     { timeFactor: 3 },
     () => {
-      for (const name of ["change", "removal"] as const) overlaps(name, followReplication)
+      for (const name of ["change", "removal"] as const) checkOverlaps(name, addReplicationModels)
     },
   )
 

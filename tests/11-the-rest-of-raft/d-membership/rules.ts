@@ -1,10 +1,15 @@
 /** Chapter 4's rules, as conditions on a single step. They hold in every row and schedule that includes the chapter. */
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Configuration, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { endOf, sent, termIn } from "../../raft/build.ts"
-import { broken } from "../../raft/history.ts"
-import { entryAt } from "../../raft/reference.ts"
-import { configurationUpTo, isConfiguration, type Found, type FullStepped } from "../rows/configurations.ts"
+import { sent } from "../../raft/build.ts"
+import { entryAt, lastIndex, termAt } from "../../raft/reference.ts"
+import { failProperty } from "../../raft/history.ts"
+import {
+  configurationUpTo,
+  isConfiguration,
+  type IndexedConfiguration,
+  type FullStepped,
+} from "../rows/configurations.ts"
 
 /** A change that a leader has accepted, but not yet appended. */
 interface WaitingChange {
@@ -17,15 +22,18 @@ interface WaitingChange {
  * Each state's latest configuration and waiting change, as deduced from its steps: the fields that a solution adds are
  * never read. A server that has just started has no record.
  */
-const known = new WeakMap<FullNode, { readonly latest: Found; readonly waiting: WaitingChange | undefined }>()
+const records = new WeakMap<
+  FullNode,
+  { readonly latest: IndexedConfiguration; readonly waiting: WaitingChange | undefined }
+>()
 
 export function checkMembership(step: FullStepped): void {
   const { before, after } = step
-  const record = known.get(before)
+  const record = records.get(before)
   const previous = record?.latest ?? configurationUpTo(before)
   const latest = after.log === before.log ? previous : configurationUpTo(after)
   if (formatConfiguration(after) !== formatConfiguration(latest.configuration)) {
-    broken(
+    failProperty(
       "The latest configuration in the log, or else the snapshot's, is in effect (rules 18 and 19)",
       `${after.id} uses ${formatConfiguration(after)}, but its latest configuration is ${formatConfiguration(latest.configuration)}`,
     )
@@ -43,7 +51,7 @@ export function checkMembership(step: FullStepped): void {
   const futureVoters = [record?.waiting, waiting].flatMap((change) => change?.voters ?? [])
   checkReceivers(step, futureVoters)
 
-  known.set(after, { latest, waiting })
+  records.set(after, { latest, waiting })
 }
 
 function checkReceivers({ before, event, after, effects }: FullStepped, futureVoters: readonly ServerId[]): void {
@@ -54,23 +62,26 @@ function checkReceivers({ before, event, after, effects }: FullStepped, futureVo
   for (const { type, to } of sent(effects)) {
     const sendsLog = type === "AppendEntries" || (type === "InstallSnapshot" && to !== answered)
     if (sendsLog && !allowed.includes(to)) {
-      broken("A leader sends its log only to present and future voters (rule 25)", `${after.id} sends ${type} to ${to}`)
+      failProperty(
+        "A leader sends its log only to present and future voters (rule 25)",
+        `${after.id} sends ${type} to ${to}`,
+      )
     }
   }
 }
 
 const membersOf = ({ voters, oldVoters }: Configuration): readonly ServerId[] => [...voters, ...oldVoters]
 
-const list = (ids: readonly ServerId[]): string => [...new Set(ids)].sort().join(" ") || "none"
+const formatIds = (ids: readonly ServerId[]): string => [...new Set(ids)].sort().join(" ") || "none"
 
 const formatConfiguration = ({ voters, oldVoters }: Configuration): string =>
-  `voters ${list(voters)}, oldVoters ${list(oldVoters)}`
+  `voters ${formatIds(voters)}, oldVoters ${formatIds(oldVoters)}`
 
 const hasCommittedOwnEntry = ({ log, commitIndex, currentTerm }: FullNode): boolean =>
-  termIn(log, commitIndex) === currentTerm
+  termAt(log, commitIndex) === currentTerm
 
 /** Returns the change that waits after an operator's request, and why one must be declined, if so. */
-function requestIn(step: FullStepped, latest: Found, waiting: WaitingChange | undefined) {
+function requestIn(step: FullStepped, latest: IndexedConfiguration, waiting: WaitingChange | undefined) {
   const { before, event } = step
   if (event.type !== "changeMembership") return { waiting }
 
@@ -79,13 +90,13 @@ function requestIn(step: FullStepped, latest: Found, waiting: WaitingChange | un
   if (reason !== undefined) return { waiting, declined: `${reason} (rule 20)` }
 
   const declined = waiting && "the request replaces a change that was waiting (rule 21)"
-  return { waiting: { voters, upTo: endOf(before.log) }, declined }
+  return { waiting: { voters, upTo: lastIndex(before.log) }, declined }
 }
 
 /** Returns why rule 20 forbids a change to `voters`, or undefined if the change may start. */
 function reasonToDecline(
   { before, after, effects }: FullStepped,
-  latest: Found,
+  latest: IndexedConfiguration,
   voters: readonly ServerId[],
 ): string | undefined {
   if (before.role !== "leader") return "it is not the leader"
@@ -106,7 +117,7 @@ function checkDeclined({ after, effects }: FullStepped, reason: string | undefin
   const got = effects.filter((effect) => effect.type === "declined" && effect.what === "changeMembership" && effect.why)
   if (got.length === (reason === undefined ? 0 : 1)) return
 
-  broken(
+  failProperty(
     reason === undefined
       ? "Nothing is declined: rules 20 and 21 give no reason for it"
       : `One changeMembership is declined, with a reason, because ${reason}`,
@@ -115,7 +126,7 @@ function checkDeclined({ after, effects }: FullStepped, reason: string | undefin
 }
 
 /** The servers that a change adds and that are not known to have the entries they need. */
-function lagging(
+function laggingServers(
   { id, voters, matchIndex }: FullNode,
   waiting: WaitingChange,
   oldVoters = voters,
@@ -126,13 +137,17 @@ function lagging(
 }
 
 /** Checks the configurations that a leader appends. Returns the change that still waits. */
-function checkAppended(step: FullStepped, was: Found, change: WaitingChange | undefined): WaitingChange | undefined {
+function checkAppended(
+  step: FullStepped,
+  previous: IndexedConfiguration,
+  change: WaitingChange | undefined,
+): WaitingChange | undefined {
   const { before, event, after } = step
   if (event.type === "AppendEntries" || event.type === "InstallSnapshot") return change
 
-  let last = was
+  let last = previous
   let waiting = change
-  for (let index = endOf(before.log) + 1; index <= endOf(after.log); index++) {
+  for (let index = lastIndex(before.log) + 1; index <= lastIndex(after.log); index++) {
     const command = entryAt(after.log, index)?.command ?? null
     if (!isConfiguration(command)) continue
 
@@ -140,23 +155,25 @@ function checkAppended(step: FullStepped, was: Found, change: WaitingChange | un
     const { voters, oldVoters } = last.configuration
     if (oldVoters.length > 0) {
       if (last.index > after.commitIndex) {
-        broken(`Nothing follows the joint configuration until entry ${last.index} is committed (rule 23)`, what)
+        failProperty(`Nothing follows the joint configuration until entry ${last.index} is committed (rule 23)`, what)
       }
       if (formatConfiguration(command) !== formatConfiguration({ voters, oldVoters: [] })) {
-        broken(`When entry ${last.index} is committed, voters ${list(voters)} alone follow (rule 23)`, what)
+        failProperty(`When entry ${last.index} is committed, voters ${formatIds(voters)} alone follow (rule 23)`, what)
       }
     } else {
       if (!waiting) {
-        return broken(
+        return failProperty(
           "Only a change that was allowed to start, and is still waiting, is appended (rules 20 and 21)",
           what,
         )
       }
 
       const joint = formatConfiguration({ voters: waiting.voters, oldVoters: voters })
-      if (formatConfiguration(command) !== joint) broken(`The joint configuration is ${joint} (rule 21)`, what)
-      const late = lagging(after, waiting, voters)
-      if (late.length > 0) broken(`First, ${list(late)} must acknowledge entry ${waiting.upTo} (rule 21)`, what)
+      if (formatConfiguration(command) !== joint) failProperty(`The joint configuration is ${joint} (rule 21)`, what)
+      const late = laggingServers(after, waiting, voters)
+      if (late.length > 0) {
+        failProperty(`First, ${formatIds(late)} must acknowledge entry ${waiting.upTo} (rule 21)`, what)
+      }
       waiting = undefined
     }
     last = { index, configuration: command }
@@ -165,7 +182,11 @@ function checkAppended(step: FullStepped, was: Found, change: WaitingChange | un
 }
 
 /** Checks that a leader has done what is due, and that it steps down only if it has been removed. */
-function checkLeader({ before, event, after }: FullStepped, latest: Found, waiting: WaitingChange | undefined): void {
+function checkLeader(
+  { before, event, after }: FullStepped,
+  latest: IndexedConfiguration,
+  waiting: WaitingChange | undefined,
+): void {
   const { id, role, voters, oldVoters, commitIndex, nextIndex } = after
   const isCommitted = latest.index <= commitIndex
   const isRemoved = isCommitted && oldVoters.length === 0 && !voters.includes(id)
@@ -173,40 +194,40 @@ function checkLeader({ before, event, after }: FullStepped, latest: Found, waiti
 
   if (role !== "leader") {
     if (hasLed && !isRemoved && event.type !== "electionTimeout") {
-      broken("A leader leads until a configuration without it is committed (rule 24)", `${id} steps down`)
+      failProperty("A leader leads until a configuration without it is committed (rule 24)", `${id} steps down`)
     }
     return
   }
 
   if (isRemoved && event.type === "heartbeatTimeout" && latest.index <= before.commitIndex) {
-    broken("A leader steps down when a configuration without it is committed (rule 24)", `${id} still leads`)
+    failProperty("A leader steps down when a configuration without it is committed (rule 24)", `${id} still leads`)
   }
 
-  if (waiting && lagging(after, waiting).length === 0) {
-    broken(
+  if (waiting && laggingServers(after, waiting).length === 0) {
+    failProperty(
       `The joint configuration is appended as soon as the new servers have entry ${waiting.upTo} (rule 21)`,
       `${id} does not append it`,
     )
   }
   if (isCommitted && oldVoters.length > 0 && hasCommittedOwnEntry(after)) {
-    broken("When the joint configuration is committed, the new one follows (rule 23)", `${id} does not append it`)
+    failProperty("When the joint configuration is committed, the new one follows (rule 23)", `${id} does not append it`)
   }
 
   const newPeers = Object.keys(nextIndex).filter((peer) => !(peer in before.nextIndex))
   const added = newPeers.find((peer) => (after.matchIndex[peer] ?? 0) > 0)
   if (hasLed && added !== undefined) {
-    broken(`${added} has acknowledged nothing yet (rules 21 and 25)`, `${id} has a matchIndex above 0 for it`)
+    failProperty(`${added} has acknowledged nothing yet (rules 21 and 25)`, `${id} has a matchIndex above 0 for it`)
   }
 
   const members = [...membersOf(after), ...(waiting?.voters ?? [])]
-  const followers = list(members.filter((member) => member !== id))
-  const tracked = list(Object.keys(nextIndex))
+  const followers = formatIds(members.filter((member) => member !== id))
+  const tracked = formatIds(Object.keys(nextIndex))
   if (tracked !== followers) {
-    broken(`The leader keeps track of ${followers} (rule 25)`, `${id} has a nextIndex for ${tracked}`)
+    failProperty(`The leader keeps track of ${followers} (rule 25)`, `${id} has a nextIndex for ${tracked}`)
   }
 }
 
-function checkElection({ before, event, after, effects }: FullStepped, latest: Found): void {
+function checkElection({ before, event, after, effects }: FullStepped, latest: IndexedConfiguration): void {
   if (before.role === "leader" || (event.type !== "electionTimeout" && event.type !== "TimeoutNow")) return
 
   const { id, commitIndex } = before
@@ -223,7 +244,7 @@ function checkElection({ before, event, after, effects }: FullStepped, latest: F
 
   const changesSinceMember = possible.findIndex(({ configuration }) => membersOf(configuration).includes(id))
   if (startsElection && changesSinceMember === -1) {
-    broken(
+    failProperty(
       "A server that is not a voter never starts an election (rule 27)",
       `${id} starts one, with ${formatConfiguration(before)}`,
     )
@@ -232,7 +253,7 @@ function checkElection({ before, event, after, effects }: FullStepped, latest: F
   const isVoter = changesSinceMember === 0
   const isBeingRemoved = changesSinceMember === 1
   if (!startsElection && event.type === "electionTimeout" && (isVoter || isBeingRemoved)) {
-    broken(
+    failProperty(
       isVoter
         ? "A voter starts elections, even if its configuration is not committed (rule 27)"
         : "A server starts elections until it knows that its removal is committed (rule 28)",

@@ -2,10 +2,10 @@
 import { check, group, same } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { ReadsModel } from "./model.ts"
-import { overlaps } from "../rows/overlaps.ts"
+import { checkOverlaps } from "../rows/overlaps.ts"
 import { rowWith } from "../rows/rows.ts"
-import { led } from "../rows/starts.ts"
-import { walks, type Bystander } from "../walks/walk.ts"
+import { clusterWithLeader } from "../rows/starts.ts"
+import { runWalks, type Bystander } from "../walks/walk.ts"
 
 interface ModelOptions {
   readonly count: number
@@ -14,7 +14,7 @@ interface ModelOptions {
 }
 
 function compareWithModel(chapters: readonly Chapter[], { count, lease = null, meanwhile = [] }: ModelOptions): void {
-  walks({
+  runWalks({
     chapters,
     meanwhile,
     lease,
@@ -29,7 +29,7 @@ function compareWithModel(chapters: readonly Chapter[], { count, lease = null, m
 group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   check("11e.45", [32, 34], "more than a thousand reads can wait, and each gets its result", () => {
     for (const result of ["readable", "notReadable"]) {
-      const cluster = led(["reads"])
+      const cluster = clusterWithLeader(["reads"])
       const count = result === "readable" ? 1_100 : 300
       for (let i = 0; i < count; i++) cluster.read("n1")
       if (result === "readable") cluster.beat("n1", 3)
@@ -64,7 +64,7 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   })
 
   check("11e.53", [29, 30, 31, 32, 33, 34], "anything else may begin or end during a round", () => {
-    overlaps("round", (walk) => {
+    checkOverlaps("round", (walk) => {
       const model = new ReadsModel(walk, null)
       return () => model.requireRound()
     })

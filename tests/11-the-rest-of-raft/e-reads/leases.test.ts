@@ -104,11 +104,11 @@ group("11e", "Leases", () => {
     forSeeds(11_560, 1, (seed) => {
       const timed = new TimedCluster(3, seed)
       timed.run(800)
-      timed.calm()
+      timed.endFaults()
       timed.run(1500)
 
-      const { cluster, asked } = timed
-      const open = [...asked.keys()].filter((read) => !cluster.machines.readResults.has(read))
+      const { cluster, readReceivers } = timed
+      const open = [...readReceivers.keys()].filter((read) => !cluster.machines.readResults.has(read))
       same(open, [], `${cluster.story()}\nreads still pending long after the last fault`)
     })
   })

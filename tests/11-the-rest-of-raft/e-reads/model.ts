@@ -2,8 +2,10 @@
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Confirm, FullNode, Read } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../../workshop/lib/random.ts"
-import { endOf, sentOf, termIn } from "../../raft/build.ts"
-import { isMajority, oneOf, peersOf, someVoters, type Taken, type Walk } from "../walks/walk.ts"
+import { sentOf } from "../../raft/build.ts"
+import { lastIndex, termAt } from "../../raft/reference.ts"
+import { isMajority, makeWeightedMove, peersOf, randomVoters, type Walk } from "../walks/walk.ts"
+import type { FullStepped } from "../rows/configurations.ts"
 
 interface WaitingRead extends Read {
   needs: "the next round" | "this round" | "no round"
@@ -14,7 +16,7 @@ interface Round {
   readonly confirmedBy: Set<ServerId>
 }
 
-const hasOwnCommit = ({ log, commitIndex, currentTerm }: FullNode): boolean => termIn(log, commitIndex) === currentTerm
+const hasOwnCommit = ({ log, commitIndex, currentTerm }: FullNode): boolean => termAt(log, commitIndex) === currentTerm
 
 const isAlone = (node: FullNode): boolean => isMajority(node, new Set([node.id]))
 
@@ -48,12 +50,12 @@ export class ReadsModel {
 
     const voter = random.pick([...peersOf(walk.node), "n9"])
     const round = (random.chance(0.8) ? this.#rounds.at(-1) : random.pick([1, ...this.#rounds])) ?? 1
-    const matchIndex = endOf(log) - random.pick([0, 0, 0, 1])
+    const matchIndex = lastIndex(log) - random.pick([0, 0, 0, 1])
     const confirm = (inTerm: number) => `Confirm, from ${voter}, term ${inTerm}, round ${random.pick([0, 1, 70_000])}`
     const confirmationWeight = isLeader ? 20 : 0
     const follower = random.pick([...Object.keys(nextIndex), "n9"])
 
-    oneOf(random, [
+    makeWeightedMove(random, [
       { weight: 12, move: () => this.#sendRead(random) },
       {
         weight: this.#rounds.length > 0 ? confirmationWeight : 1,
@@ -65,7 +67,7 @@ export class ReadsModel {
       { weight: isLeader ? 2 : 0, move: deliver("propose") },
       {
         weight: isLeader ? 2 : 0,
-        move: () => walk.handle({ type: "changeMembership", voters: someVoters(walk, random) }),
+        move: () => walk.handle({ type: "changeMembership", voters: randomVoters(walk, random) }),
       },
       { weight: isLeader ? 0.5 : 0, move: deliver(`transferLeadership to ${voter}`) },
       { weight: 2, move: () => walk.timeOut() },
@@ -116,7 +118,7 @@ export class ReadsModel {
     return this.#leaseMayHaveEnded || this.#transfer === "requested"
   }
 
-  observe(step: Taken): void {
+  observe(step: FullStepped): void {
     const { before, event, after, effects } = step
     if (event.type === "Confirm") this.#requireReply(step, event)
     if (event.type === "read") {
@@ -151,7 +153,7 @@ export class ReadsModel {
     this.#transfer = "none"
   }
 
-  #followRounds({ event, after, effects }: Taken): void {
+  #followRounds({ event, after, effects }: FullStepped): void {
     const walk = this.#walk
     const confirms = sentOf(effects, "Confirm")
     const next = confirms.find(({ round }) => !this.#rounds.includes(round))
@@ -194,7 +196,7 @@ export class ReadsModel {
     if (began !== undefined && this.#lease !== null) this.#leaseEnd = began + this.#lease
   }
 
-  #requireResults({ event, after, effects }: Taken): void {
+  #requireResults({ event, after, effects }: FullStepped): void {
     const walk = this.#walk
     const reasonToWait = ({ needs }: WaitingRead): string | null => {
       if (needs !== "no round") return `it has no lease, and needs a majority for ${needs} (rules 31 and 35)`
@@ -225,7 +227,7 @@ export class ReadsModel {
     }
   }
 
-  #requireReply({ before, after, effects }: Taken, { from, term, round }: Confirm): void {
+  #requireReply({ before, after, effects }: FullStepped, { from, term, round }: Confirm): void {
     const walk = this.#walk
     const isReset = effects.some(({ type }) => type === "resetElectionTimer")
     if (term < before.currentTerm) {

@@ -3,12 +3,12 @@ import { check, group } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { PreVoteModel, TransferModel } from "./model.ts"
 import { moveInElections } from "./moves.ts"
-import { overlaps } from "../rows/overlaps.ts"
+import { checkOverlaps } from "../rows/overlaps.ts"
 import { rowWith } from "../rows/rows.ts"
-import { walks, type Bystander } from "../walks/walk.ts"
+import { runWalks, type Bystander } from "../walks/walk.ts"
 
 function compareWithModel(chapters: readonly Chapter[], count: number, meanwhile: readonly Bystander[] = []): void {
-  walks({
+  runWalks({
     chapters,
     meanwhile,
     count,
@@ -38,14 +38,14 @@ group("11f", "Events in any order", { timeFactor: 3 }, () => {
   })
 
   check("11f.70", [36, 37, 38, 39, 40, 41], "anything else may begin or end between two election timeouts", () => {
-    overlaps("checkQuorum", (walk): undefined => {
+    checkOverlaps("checkQuorum", (walk): undefined => {
       walk.models.push(new PreVoteModel(walk))
     })
   })
 
   check("11f.71", [42, 43, 44, 46], "anything else may begin or end during a transfer", () => {
     for (const name of ["transfer", "slowTransfer"] as const) {
-      overlaps(name, (walk): undefined => {
+      checkOverlaps(name, (walk): undefined => {
         walk.models.push(new TransferModel(walk))
       })
     }

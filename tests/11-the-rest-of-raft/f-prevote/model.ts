@@ -1,15 +1,17 @@
 /** Models of chapter 6 for walks (see `../walks/walk.ts`). They see only n1's events, states and effects. */
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullNode, PreVote } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { endOf, sent, sentOf, termIn } from "../../raft/build.ts"
-import { isMajority, mayStand, peersOf, type Taken, type Walk } from "../walks/walk.ts"
+import { sent, sentOf } from "../../raft/build.ts"
+import { lastIndex, termAt } from "../../raft/reference.ts"
+import { isMajority, mayStartElection, peersOf, type Walk } from "../walks/walk.ts"
+import type { FullStepped } from "../rows/configurations.ts"
 
-export const lastTermOf = ({ log }: FullNode): number => termIn(log, endOf(log)) ?? 0
+export const lastTermOf = ({ log }: FullNode): number => termAt(log, lastIndex(log)) ?? 0
 
-const resetsTimer = ({ effects }: Taken): boolean => effects.some(({ type }) => type === "resetElectionTimer")
+const resetsTimer = ({ effects }: FullStepped): boolean => effects.some(({ type }) => type === "resetElectionTimer")
 
 /** Requires that n1 has started an election in the term after `term`. */
-function requireElection(walk: Walk, step: Taken, term: number, cause: "pre-vote" | "transfer"): void {
+function requireElection(walk: Walk, step: FullStepped, term: number, cause: "pre-vote" | "transfer"): void {
   const isTransfer = cause === "transfer"
   const rule = isTransfer ? 45 : 38
 
@@ -54,7 +56,7 @@ export class PreVoteModel {
     this.#walk = walk
   }
 
-  observe(step: Taken): void {
+  observe(step: FullStepped): void {
     const { before, event, after } = step
     const isCurrent = "term" in event && event.term >= before.currentTerm
     if (event.type === "minimumElectionTimeout") this.#hearsLeader = false
@@ -64,7 +66,9 @@ export class PreVoteModel {
       this.#grants = tallyOf()
     }
 
-    if (event.type === "electionTimeout" && before.role !== "leader" && mayStand(before)) this.#checkPreVoteStart(step)
+    if (event.type === "electionTimeout" && before.role !== "leader" && mayStartElection(before)) {
+      this.#checkPreVoteStart(step)
+    }
     if (event.type === "PreVoteResponse" && event.voteGranted && isCurrent) {
       const { certain, possible } = this.#grants
       if (certain.size > 0) certain.add(event.from)
@@ -79,7 +83,7 @@ export class PreVoteModel {
     this.#checkQuorum(step)
   }
 
-  #checkVoteRequest(step: Taken): void {
+  #checkVoteRequest(step: FullStepped): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     const isSame = after.currentTerm === before.currentTerm && after.role === before.role
@@ -96,11 +100,11 @@ export class PreVoteModel {
     }
   }
 
-  #requireReply(step: Taken, { from, term, proposedTerm, lastLogIndex, lastLogTerm }: PreVote): void {
+  #requireReply(step: FullStepped, { from, term, proposedTerm, lastLogIndex, lastLogTerm }: PreVote): void {
     const { before, after, effects } = step
     const replyTerm = Math.max(term, before.currentTerm)
     const lastTerm = lastTermOf(before)
-    const isUpToDate = lastLogTerm === lastTerm ? lastLogIndex >= endOf(before.log) : lastLogTerm > lastTerm
+    const isUpToDate = lastLogTerm === lastTerm ? lastLogIndex >= lastIndex(before.log) : lastLogTerm > lastTerm
     const mustGrant = proposedTerm > replyTerm && isUpToDate
 
     const replies = sentOf(effects, "PreVoteResponse", from)
@@ -119,7 +123,7 @@ export class PreVoteModel {
     this.#walk.require(isSame && !resetsTimer(step), "nothing changes, except that a newer term is adopted (rule 39)")
   }
 
-  #checkPreVoteStart(step: Taken): void {
+  #checkPreVoteStart(step: FullStepped): void {
     const { before, after, effects } = step
     const { currentTerm, log } = before
     this.#grants.certain.clear()
@@ -131,7 +135,7 @@ export class PreVoteModel {
       ({ term, proposedTerm, lastLogIndex, lastLogTerm }) =>
         term === currentTerm &&
         proposedTerm === term + 1 &&
-        lastLogIndex === endOf(log) &&
+        lastLogIndex === lastIndex(log) &&
         lastLogTerm === lastTermOf(before),
     )
     const peers = peersOf(before)
@@ -144,7 +148,7 @@ export class PreVoteModel {
     this.#walk.require(isSame, "its vote and its known leader stay unchanged (rule 38)")
   }
 
-  #checkElectionStart(step: Taken): void {
+  #checkElectionStart(step: FullStepped): void {
     const { before, event, after } = step
     const { certain, possible } = this.#grants
     const knownTerm = Math.max(before.currentTerm, "term" in event ? event.term : 0)
@@ -161,7 +165,7 @@ export class PreVoteModel {
     }
   }
 
-  #checkQuorum(step: Taken): void {
+  #checkQuorum(step: FullStepped): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     if (before.role !== "leader") {
@@ -189,7 +193,7 @@ export class PreVoteModel {
   }
 
   /** At its election timeout, a leader steps down unless a majority has replied since the previous one. */
-  #endQuorumPeriod({ before, after, effects }: Taken): void {
+  #endQuorumPeriod({ before, after, effects }: FullStepped): void {
     const walk = this.#walk
     const { certain, possible } = this.#replies
     if (isMajority(before, certain)) {
@@ -218,14 +222,14 @@ export class TransferModel {
     this.#walk = walk
   }
 
-  observe(step: Taken): void {
+  observe(step: FullStepped): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     this.#trackTransfer(step)
     this.#checkTimeoutNow(step)
     if (event.type === "proposeAll") this.#checkProposals(step, event.commands.length)
 
-    if (event.type === "TimeoutNow" && event.term >= before.currentTerm && mayStand(before)) {
+    if (event.type === "TimeoutNow" && event.term >= before.currentTerm && mayStartElection(before)) {
       requireElection(walk, step, event.term, "transfer")
     } else if (event.type === "TimeoutNow") {
       walk.require(effects.length === 0, "no reaction (rule 45)")
@@ -238,7 +242,7 @@ export class TransferModel {
   }
 
   /** Checks that a transfer starts, is declined or times out when it should. */
-  #trackTransfer(step: Taken): void {
+  #trackTransfer(step: FullStepped): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     const declined = effects.filter((effect) => effect.type === "declined")
@@ -266,7 +270,7 @@ export class TransferModel {
     }
   }
 
-  #checkTimeoutNow(step: Taken): void {
+  #checkTimeoutNow(step: FullStepped): void {
     const { before, event, after, effects } = step
     const walk = this.#walk
     const timeoutNows = sentOf(effects, "TimeoutNow")
@@ -276,7 +280,7 @@ export class TransferModel {
     }
 
     const { to, hasSentTimeoutNow } = transfer
-    const hasWholeLog = Math.max(before.matchIndex[to] ?? 0, after.matchIndex[to] ?? 0) >= endOf(before.log)
+    const hasWholeLog = Math.max(before.matchIndex[to] ?? 0, after.matchIndex[to] ?? 0) >= lastIndex(before.log)
     const isDue = event.type === "heartbeatTimeout" && after.role === "leader" && canTakeOver(before, to)
     if (hasSentTimeoutNow) {
       walk.require(timeoutNows.length === 0, `no second TimeoutNow (rule 43)`)
@@ -301,14 +305,15 @@ export class TransferModel {
     }
   }
 
-  #checkProposals({ before, after, effects }: Taken, count: number): void {
+  #checkProposals({ before, after, effects }: FullStepped, count: number): void {
     const leader = before.role === "leader" ? null : before.leader
     const isRefused = before.role !== "leader" || this.#transfer !== null
 
     const matching = effects.filter((effect) =>
       isRefused ? effect.type === "refused" && effect.leader === leader : effect.type === "accepted",
     )
-    const isRight = matching.length === count && endOf(after.log) === endOf(before.log) + (isRefused ? 0 : count)
+    const isRight =
+      matching.length === count && lastIndex(after.log) === lastIndex(before.log) + (isRefused ? 0 : count)
     const what = isRefused ? `refused, with the leader ${leader}` : "accepted"
     this.#walk.require(isRight, `each command is ${what} (rules 44 and 46)`)
   }

@@ -1,7 +1,7 @@
 /** The random moves of chapter 6's walks. `../rows/rows.ts` explains the notation of the events. */
 import type { Random } from "../../../workshop/lib/random.ts"
-import { endOf } from "../../raft/build.ts"
-import { oneOf, peersOf, someVoters, type Walk } from "../walks/walk.ts"
+import { lastIndex } from "../../raft/reference.ts"
+import { makeWeightedMove, peersOf, randomVoters, type Walk } from "../walks/walk.ts"
 import { lastTermOf } from "./model.ts"
 
 /**
@@ -21,7 +21,7 @@ export function moveInElections(walk: Walk, random: Random, transfers: number): 
   // How a candidate's log differs from n1's. Even a huge length must not make up for an older term.
   const extraEntries = random.below(3) - 1
   const extraTerms = random.pick([-1, 0, 0, 1])
-  const lastLogIndex = endOf(log) + (extraEntries > 0 && extraTerms < 0 ? 1e12 : extraEntries)
+  const lastLogIndex = lastIndex(log) + (extraEntries > 0 && extraTerms < 0 ? 1e12 : extraEntries)
   const lastLog = (electionTerm: number): string => {
     // A candidate has no entry from the term of its election.
     const lastLogTerm = Math.min(lastTermOf(walk.node) + extraTerms, electionTerm - 1)
@@ -30,7 +30,7 @@ export function moveInElections(walk: Walk, random: Random, transfers: number): 
 
   const reply = random.pick([
     "success all",
-    `success ${endOf(log) - 1}`,
+    `success ${lastIndex(log) - 1}`,
     "success false",
     "ConfirmResponse",
     "received 0",
@@ -40,7 +40,7 @@ export function moveInElections(walk: Walk, random: Random, transfers: number): 
   const replyTerm = random.pick([term, term, term, term, term - 1])
   const successor = walk.name(`n${1 + random.below(4)}`)
 
-  oneOf(random, [
+  makeWeightedMove(random, [
     { weight: isLeader ? 5 : 10, move: () => walk.timeOut() },
     { weight: 4, move: deliver("minimumElectionTimeout") },
     { weight: isLeader ? 0 : 5 + 10 * transfers, move: () => walk.elect() },
@@ -61,7 +61,7 @@ export function moveInElections(walk: Walk, random: Random, transfers: number): 
     { weight: 1 + 5 * transfers, move: () => walk.handle({ type: "proposeAll", commands }) },
     {
       weight: isLeader ? 2 : 0,
-      move: () => walk.handle({ type: "changeMembership", voters: someVoters(walk, random) }),
+      move: () => walk.handle({ type: "changeMembership", voters: randomVoters(walk, random) }),
     },
     { weight: isLeader ? 10 * transfers : transfers, move: deliver(`transferLeadership to ${successor}`) },
     { weight: isLeader ? 0 : 3 * transfers, move: deliver(`TimeoutNow, term ${leadersTerm}`) },

@@ -5,8 +5,9 @@
 import { check, group } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { servers, termIn } from "../../raft/build.ts"
-import { fatesOfReplies, sizeOf, SlowLinks } from "../clusters/slow-links.ts"
+import { servers } from "../../raft/build.ts"
+import { termAt } from "../../raft/reference.ts"
+import { unreliableReplies, estimateSize, SlowLinks } from "../clusters/slow-links.ts"
 
 const commands = (count: number, length = 20_000): readonly string[] => Array<string>(count).fill("x".repeat(length))
 
@@ -26,9 +27,9 @@ function checkCatchUp(
       cluster.copies = copies
 
       const lacking = () =>
-        cluster.node(leader).log.entries.filter(({ term }, i) => termIn(cluster.node(id).log, i + 1) !== term)
+        cluster.node(leader).log.entries.filter(({ term }, i) => termAt(cluster.node(id).log, i + 1) !== term)
       const scenario = `with the chapters ${chapters.join(" and ")}: ${story}`
-      cluster.catchUp(id, sizeOf(lacking()), scenario, () => lacking().length === 0)
+      cluster.requireCatchUp(id, estimateSize(lacking()), scenario, () => lacking().length === 0)
     }
   }
 }
@@ -105,7 +106,7 @@ group("11g", "Waste", { timeFactor: 5 }, () => {
   })
 
   check("11g.55", rules, "replies that are duplicated or late waste little", () => {
-    for (const [fate, copies] of Object.entries(fatesOfReplies())) {
+    for (const [fate, copies] of Object.entries(unreliableReplies())) {
       checkCatchUp(`${absence}; ${fate}`, (chapters) => withAbsentN3(chapters, commands(12, 100_000)), { copies })
     }
   })

@@ -3,11 +3,12 @@ import { check, forSeeds, group, holds, same } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullInput, InstallSnapshot, Limits } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
-import { requestOf } from "../../10-the-system/b-replica/rows.ts"
-import { appendEntries, compacted, endOf, leader, logOf, servers } from "../../raft/build.ts"
+import { parseRequest } from "../../10-the-system/b-replica/rows.ts"
+import { appendEntries, compacted, leader, logOf, servers } from "../../raft/build.ts"
+import { lastIndex } from "../../raft/reference.ts"
 import { maxPart } from "../clusters/machines.ts"
-import { alone, asks, Server } from "./replicas.ts"
-import { leader3 } from "./rows.ts"
+import { soleLeader, requestInput, Server } from "./replicas.ts"
+import { leaderOfThree } from "./rows.ts"
 import { savedAs } from "../rows/starts.ts"
 
 /** The number of applied entries that are still in a server's log. */
@@ -29,7 +30,7 @@ function randomRequests(random: Random, count: number): readonly string[] {
   })
 }
 
-const smallStore = (): Partial<Limits> => ({ maxState: JSON.stringify(alone().machine.store).length + 400 })
+const smallStore = (): Partial<Limits> => ({ maxState: JSON.stringify(soleLeader().machine.store).length + 400 })
 
 /** Follows a server's batches, and compares each with rules 54 and 55. */
 class CompactionChecker {
@@ -95,7 +96,7 @@ class CompactionChecker {
   }
 
   /** Gives the server inputs that apply nothing. */
-  rest(server: Server): void {
+  idle(server: Server): void {
     for (let i = 0; i < 2; i++) this.handle(server, "heartbeatTimeout", [{ type: "heartbeatTimeout" }])
     const expected = "fewer than compactAt applied entries in the log"
     holds(appliedInLog(server) < this.#compactAt, this.#story.join("\n"), expected, `${appliedInLog(server)}`)
@@ -107,16 +108,16 @@ group("11h", "Compaction", () => {
     forSeeds(1, 2, (seed) => {
       const random = new Random(seed)
       const compactAt = seed % 2 === 0 ? 8 : 21
-      const requests = randomRequests(random, 6 * compactAt).map(requestOf)
+      const requests = randomRequests(random, 6 * compactAt).map(parseRequest)
       const checker = new CompactionChecker("the only voter", compactAt, requests.map(asJson))
-      const n1 = alone({ chapters: ["snapshots"], compactAt, limits: smallStore() })
+      const n1 = soleLeader({ chapters: ["snapshots"], compactAt, limits: smallStore() })
 
       const pending = [...requests]
       while (pending.length > 0) {
         const size = random.pick([1, 1, 2, 3, compactAt - 1, compactAt, 3 * compactAt])
-        const batch = pending.splice(0, size).map((request, i) => asks(String(i), request))
+        const batch = pending.splice(0, size).map((request, i) => requestInput(String(i), request))
         checker.handle(n1, `${batch.length} requests`, batch)
-        if (random.chance(0.4)) checker.rest(n1)
+        if (random.chance(0.4)) checker.idle(n1)
       }
     })
   })
@@ -130,7 +131,7 @@ function runFollower(random: Random, compactAt: number): void {
   // With the smaller `compactAt`, n1 has yet to be added.
   const configuration = { voters: compactAt < 10 ? ["n2", "n3"] : [...servers(3)], oldVoters: [] }
   const commands = randomRequests(random, 110).map((text, i) =>
-    i % 7 === 6 ? random.pick([null, { type: "configuration", ...configuration }]) : asJson(requestOf(text)),
+    i % 7 === 6 ? random.pick([null, { type: "configuration", ...configuration }]) : asJson(parseRequest(text)),
   )
   const checker = new CompactionChecker("a follower", compactAt, commands)
   const options = { chapters: ["snapshots" as const], voters: configuration.voters, compactAt, limits: smallStore() }
@@ -145,7 +146,7 @@ function runFollower(random: Random, compactAt: number): void {
   let commitIndex = 0
   for (let round = 1; commitIndex < commands.length; round++) {
     const inputs: FullInput<string>[] = []
-    let end = endOf(n1.node.log)
+    let end = lastIndex(n1.node.log)
     if (round % 6 === 3) {
       // The rest never comes, so n1 holds this part while it applies entries and compacts its log.
       const whole = snapshotUpTo(commitIndex + 1)
@@ -166,7 +167,7 @@ function runFollower(random: Random, compactAt: number): void {
     inputs.push(appendEntries(leader("n2", { log: checker.log, commitIndex }), "n1", end, count))
     checker.handle(n1, `${what}entries, committed up to ${commitIndex}`, inputs)
 
-    if (random.chance(0.3)) checker.rest(n1)
+    if (random.chance(0.3)) checker.idle(n1)
     if (round % 8 === 0) {
       n1 = new Server("n1", { ...options, saved: n1.saved })
       checker.note("it restarts")
@@ -175,7 +176,7 @@ function runFollower(random: Random, compactAt: number): void {
 }
 
 /** The configurations in which n3 is a follower, and n1 can commit with n2 alone. n4 never replies. */
-const places = {
+const rolesOfN3 = {
   "a voter": { voters: servers(3) },
   "only in `voters`": { voters: servers(3), oldVoters: ["n1", "n2", "n4"] },
   "only in `oldVoters`, like n1": { voters: ["n2"], oldVoters: servers(3) },
@@ -189,17 +190,17 @@ class Leader {
   readonly #n1: Server
   readonly #story: string[]
 
-  constructor(length = maxPart + 1, place: keyof typeof places = "a voter", more: readonly Chapter[] = []) {
-    const donor = alone()
-    donor.take(["a: SET long x"])
+  constructor(length = maxPart + 1, place: keyof typeof rolesOfN3 = "a voter", more: readonly Chapter[] = []) {
+    const donor = soleLeader()
+    donor.handleText(["a: SET long x"])
     const padding = "x".repeat(length - JSON.stringify(donor.machine).length)
-    donor.take([`a: SET long x${padding}`])
-    const saved = savedAs({ currentTerm: 1, log: compacted(10, 1), ...places[place] })
+    donor.handleText([`a: SET long x${padding}`])
+    const saved = savedAs({ currentTerm: 1, log: compacted(10, 1), ...rolesOfN3[place] })
     const snapshot = { ...saved.snapshot, data: JSON.stringify(donor.machine) }
 
     // Without chapter 4, a joint configuration stays.
     const chapters: readonly Chapter[] = place === "being added" ? ["snapshots", "membership"] : ["snapshots"]
-    this.#n1 = leader3({ chapters: [...chapters, ...more], compactAt: 8, saved: { ...saved, snapshot } })
+    this.#n1 = leaderOfThree({ chapters: [...chapters, ...more], compactAt: 8, saved: { ...saved, snapshot } })
     this.#story = [
       `compactAt 8; n1 leads; its snapshot ends at 10 and has ${snapshot.data.length} characters; n3 is ${place}`,
     ]
@@ -212,7 +213,7 @@ class Leader {
   }
 
   receivesTimes(count: number, ...inputs: readonly string[]): this {
-    for (let i = 0; i < count; i++) this.#n1.take(inputs)
+    for (let i = 0; i < count; i++) this.#n1.handleText(inputs)
     this.#story.push(`${count}x ${inputs.join(" and ")}`)
     return this
   }

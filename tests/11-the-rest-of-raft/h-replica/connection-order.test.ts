@@ -4,8 +4,8 @@ import { Random } from "../../../workshop/lib/random.ts"
 import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
 import { runPipelines } from "./pipelines.ts"
 import { stepWith } from "../project.ts"
-import { alone, Server } from "./replicas.ts"
-import { leader3, startWith } from "./rows.ts"
+import { soleLeader, Server } from "./replicas.ts"
+import { leaderOfThree, startWith } from "./rows.ts"
 
 group("11h", "The order on a connection", () => {
   replicaRows(startWith(["reads"]))(`
@@ -33,8 +33,8 @@ group("11h", "The order on a connection", () => {
   `)
 
   check("11h.34", [61], "a read under a lease does not see an older state than the read before it", () => {
-    const n1 = leader3({ step: stepWith(["reads"], 100) })
-    n1.take(["n2 follows"])
+    const n1 = leaderOfThree({ step: stepWith(["reads"], 100) })
+    n1.handleText(["n2 follows"])
 
     // x starts a round that grants a lease. a, b and y arrive before that, and c afterwards.
     const inputs = [
@@ -50,7 +50,7 @@ group("11h", "The order on a connection", () => {
       "n2 follows",
       "n2 follows",
     ]
-    for (const input of inputs) n1.take([input])
+    for (const input of inputs) n1.handleText([input])
 
     const got = n1.answers.filter((answer) => /^[abc] /.test(answer)).toSorted()
     const seesOlderStateLater = /"1".*null/.test(got.join())
@@ -67,18 +67,18 @@ group("11h", "The order on a connection", () => {
 
 const long = "x".repeat(300)
 
-const emptyStoreLength = (): number => JSON.stringify(alone().machine.store).length
+const emptyStoreLength = (): number => JSON.stringify(soleLeader().machine.store).length
 
 group("11h", "Limits", () => {
   /** A single server whose store has room for one long value, but not for two. */
-  const small = () => alone({ chapters: ["reads"], limits: { maxState: emptyStoreLength() + 500 } })
+  const small = () => soleLeader({ chapters: ["reads"], limits: { maxState: emptyStoreLength() + 500 } })
 
   check("11h.36", [66], "a write that does not fit is refused, and fits as soon as keys are deleted", () => {
     const n1 = small()
-    n1.take([`a: SET one ${long}`, `b: SET two ${long}`, "c: EXISTS one two", "heartbeatTimeout"])
+    n1.handleText([`a: SET one ${long}`, `b: SET two ${long}`, "c: EXISTS one two", "heartbeatTimeout"])
     same(n1.answers, ["a OK", "b ERR", "c 1"], "there is room for one long value; SET one, SET two, EXISTS one two")
 
-    n1.take([`d: SET one ${long.toUpperCase()}`, "e: DEL one", `f: SET two ${long}`])
+    n1.handleText([`d: SET one ${long.toUpperCase()}`, "e: DEL one", `f: SET two ${long}`])
     same(n1.answers.slice(3), ["d OK", "e 1", "f OK"], "then, together: SET one again, DEL one, SET two")
     same(
       n1.machine.applied,
@@ -89,11 +89,11 @@ group("11h", "Limits", () => {
 
   check("11h.37", [66], "a repeated command gets its first reply, however full the store is by then", () => {
     const n1 = small()
-    n1.take(["a: open", "b: open", `c: 1.1 SET one ${long}`, `d: 2.1 SET two ${long}`, `e: 1.1 SET one ${long}`])
+    n1.handleText(["a: open", "b: open", `c: 1.1 SET one ${long}`, `d: 2.1 SET two ${long}`, `e: 1.1 SET one ${long}`])
     const scenario = "there is room for one long value; session 1 sets one, session 2 sets two"
     same(n1.answers.slice(2), ["c OK", "d ERR", "e OK"], `${scenario}, and session 1 repeats its command`)
 
-    n1.take(["f: 1.2 DEL one", `g: 2.1 SET two ${long}`, "h: EXISTS two", "heartbeatTimeout"])
+    n1.handleText(["f: 1.2 DEL one", `g: 2.1 SET two ${long}`, "h: EXISTS two", "heartbeatTimeout"])
     same(
       n1.answers.slice(5),
       ["f 1", "g ERR", "h 0"],
@@ -102,12 +102,12 @@ group("11h", "Limits", () => {
   })
 
   check("11h.38", [66], "a store that is too large already can still shrink", () => {
-    const donor = alone({ chapters: ["snapshots"], compactAt: 4 })
-    for (let i = 0; i < 12; i++) donor.take([`a: SET k${i} ${long}`])
+    const donor = soleLeader({ chapters: ["snapshots"], compactAt: 4 })
+    for (let i = 0; i < 12; i++) donor.handleText([`a: SET k${i} ${long}`])
 
     const { saved } = donor
-    const n1 = alone({ chapters: ["snapshots"], saved, limits: { maxState: 10 } })
-    n1.take(["a: DEL k0", "b: SET k1 x", "c: SET k1 y", "d: INCR n"])
+    const n1 = soleLeader({ chapters: ["snapshots"], saved, limits: { maxState: 10 } })
+    n1.handleText(["a: DEL k0", "b: SET k1 x", "c: SET k1 y", "d: INCR n"])
     const scenario = "a server starts with more than `maxState`; DEL k0, SET k1 x, SET k1 y, INCR n"
     same(n1.answers, ["a 1", "b OK", "c OK", "d ERR"], scenario)
   })
@@ -115,13 +115,13 @@ group("11h", "Limits", () => {
   check("11h.73", [66], "the store may have exactly `maxState` characters, whichever command fills it", () => {
     const earlier = ["o: open", "p: SET n 9", `q: 1.1 SET long ${long}`]
     for (const line of ["SET k Zoë☃", 'SET k "', "INCR n", "incr m", "1.2 INCR n", `SET long ${long}x`]) {
-      const roomy = alone()
-      roomy.take([...earlier, `a: ${line}`])
+      const roomy = soleLeader()
+      roomy.handleText([...earlier, `a: ${line}`])
       const size = JSON.stringify(roomy.machine.store).length
 
       for (const maxState of [size, size - 1]) {
-        const n1 = alone({ limits: { maxState } })
-        n1.take([...earlier, `a: ${line}`])
+        const n1 = soleLeader({ limits: { maxState } })
+        n1.handleText([...earlier, `a: ${line}`])
 
         const scenario = `maxState ${maxState}; ${line.slice(0, 20)} would make the store ${size} characters long`
         same(n1.answers.at(-1), maxState === size ? roomy.answers.at(-1) : "a ERR", `${scenario}: the reply`)
@@ -134,24 +134,24 @@ group("11h", "Limits", () => {
   check("11h.74", [66], "the limits apply when an entry is applied, on the leader and on followers alike", () => {
     const limits = { maxState: emptyStoreLength() + 500, maxKeys: 1 }
     const lines = [`SET one ${long}`, `SET two ${long}`, "DEL one", `SET two ${long}`, "SET k v", "open", "1.1 KEYS *"]
-    const n1 = leader3({ limits })
+    const n1 = leaderOfThree({ limits })
     const follower = new Server("n1", { limits })
 
-    for (const line of lines) n1.take([`a: ${line}`])
-    n1.take(["success all"])
+    for (const line of lines) n1.handleText([`a: ${line}`])
+    n1.handleText(["success all"])
     const scenario = `room for one long value, maxKeys 1; committed together: ${lines.join("; ").replaceAll(long, "…")}`
     same(n1.answers, ["a OK", "a ERR", "a 1", "a OK", "a OK", 'a "1"', "a ERR"], `${scenario}\nthe replies`)
 
-    follower.take([`n2 leads 1: ${lines.join("; ")} (commit 7)`])
+    follower.handleText([`n2 leads 1: ${lines.join("; ")} (commit 7)`])
     same(follower.machine, n1.machine, `${scenario}\na follower's machine, compared with the leader's`)
     same(n1.machine.applied, lines.length, `${scenario}\n\`applied\``)
   })
 
   check("11h.39", [66], "KEYS is refused while the store has too many keys", () => {
-    const n1 = alone({ chapters: ["reads"], limits: { maxKeys: 1 } })
+    const n1 = soleLeader({ chapters: ["reads"], limits: { maxKeys: 1 } })
     const inputs = ["o: open", "a: SET j v", "b: KEYS *", "c: SET k v", "d: keys j", "e: 1.1 KEYS *", "f: DEL j"]
-    for (const input of inputs) n1.take([input, "heartbeatTimeout"])
-    n1.take(["g: KEYS *", "heartbeatTimeout"])
+    for (const input of inputs) n1.handleText([input, "heartbeatTimeout"])
+    n1.handleText(["g: KEYS *", "heartbeatTimeout"])
 
     const scenario = "maxKeys 1; SET j v, KEYS *, SET k v, keys j, KEYS * in a session, DEL j, KEYS *"
     same(n1.answers.slice(1), ["a OK", "b [j]", "c OK", "d ERR", "e ERR", "f 1", "g [k]"], scenario)
@@ -159,7 +159,7 @@ group("11h", "Limits", () => {
 
   check("11h.88", [66], "KEYS is refused if the keys and the pattern are both long", () => {
     const maxState = emptyStoreLength() + 2_000
-    const n1 = alone({ chapters: ["reads"], limits: { maxState } })
+    const n1 = soleLeader({ chapters: ["reads"], limits: { maxState } })
     const key = "k".repeat(1_000)
     const end = "b".repeat(Math.ceil(maxState / 1_000) + 1)
     const inputs = [
@@ -172,7 +172,7 @@ group("11h", "Limits", () => {
       `f: 1.1 keys *${end}`,
       `g: KEYS ${end}*`,
     ]
-    for (const input of inputs) n1.take([input, "heartbeatTimeout"])
+    for (const input of inputs) n1.handleText([input, "heartbeatTimeout"])
 
     const scenario = `maxState ${maxState}; … is 1,000 characters\n${inputs.join("\n").replaceAll(key, "…")}\nthe replies`
     // Which keys match is an optional rule of project 1.

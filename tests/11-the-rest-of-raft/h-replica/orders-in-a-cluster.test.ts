@@ -2,7 +2,8 @@
 import { check, group, holds, same, show } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { plain } from "../../10-the-system/project.ts"
-import { endOf, servers } from "../../raft/build.ts"
+import { servers } from "../../raft/build.ts"
+import { lastIndex } from "../../raft/reference.ts"
 import { project } from "../project.ts"
 import { Server, type ServerOptions } from "./replicas.ts"
 
@@ -60,7 +61,7 @@ class ReplicaCluster {
    */
   order(line: string, server = this.n1): string {
     const { length } = server.replies
-    server.ask("operator", plain(`RAFT ${line}`))
+    server.request("operator", plain(`RAFT ${line}`))
     this.beat(20)
 
     const replies = server.replies.slice(length).map(({ reply }) => reply)
@@ -128,11 +129,11 @@ group("11h", "An operator's orders", () => {
   check("11h.43", [52, 67], "every order gets one reply, even if two wait or the operator gives up", () => {
     const cluster = new ReplicaCluster(3)
     cluster.up.delete("n2")
-    cluster.n1.take(["a: RAFT transfer n2", "b: RAFT transfer n2"])
+    cluster.n1.handleText(["a: RAFT transfer n2", "b: RAFT transfer n2"])
     cluster.beat(30)
     same(cluster.n1.answers.toSorted(), ["a ERR", "b ERR"], "n2 is down; two operators send RAFT transfer n2")
 
-    cluster.n1.take(["c: RAFT transfer n2", "c gives up"])
+    cluster.n1.handleText(["c: RAFT transfer n2", "c gives up"])
     cluster.beat(20)
     same(cluster.n1.answers.slice(2), ["c UNKNOWN"], "then a third one sends it and gives up")
   })
@@ -154,7 +155,7 @@ group("11h", "An operator's orders", () => {
       holds(reply.includes(leader), scenario, `a reply that names ${leader}`, show(reply))
       same(cluster.n1.node.voters, servers(4), `${scenario}: the voters`)
 
-      cluster.n1.take(["a: SET k v"])
+      cluster.n1.handleText(["a: SET k v"])
       const moved = `a MOVED 0 10.0.0.${leader.slice(1)}:800${leader.slice(1)}`
       same(cluster.n1.answers.at(-1), moved, `${scenario}; then SET k v at n1: the reply`)
     }
@@ -171,15 +172,15 @@ group("11h", "Followers that are behind", () => {
 
     for (const { more, compactAt } of cases) {
       const cluster = new ReplicaCluster(3, { compactAt })
-      for (let i = 0; i < 5; i++) cluster.n1.ask("a", plain("INCR n"))
+      for (let i = 0; i < 5; i++) cluster.n1.request("a", plain("INCR n"))
       cluster.beat(3)
 
       const n2 = cluster.start("n2")
-      for (let i = 0; i < more; i++) cluster.n1.ask("a", plain("INCR n"))
+      for (let i = 0; i < more; i++) cluster.n1.request("a", plain("INCR n"))
       cluster.beat(20)
 
       const scenario = `compactAt ${compactAt}; n2 acknowledges everything and then loses its log; ${more} more requests and 20 heartbeats follow`
-      same(endOf(n2.node.log), endOf(cluster.n1.node.log), `${scenario}: where n2's log ends`)
+      same(lastIndex(n2.node.log), lastIndex(cluster.n1.node.log), `${scenario}: where n2's log ends`)
     }
   })
 
@@ -189,7 +190,7 @@ group("11h", "Followers that are behind", () => {
     cluster.up.delete("n3")
     cluster.beat(60)
     for (let i = 0; i < 20; i++) {
-      cluster.n1.ask("a", plain(i < 6 ? `SET k${i} ${"x".repeat(project.maxPart)}` : "INCR n"))
+      cluster.n1.request("a", plain(i < 6 ? `SET k${i} ${"x".repeat(project.maxPart)}` : "INCR n"))
       cluster.beat(1)
     }
     return cluster
@@ -212,7 +213,7 @@ group("11h", "Followers that are behind", () => {
 
         const inputs = ["a: INCR n", "b: INCR n"]
         if (round % 4 === 0) inputs.push("heartbeatTimeout")
-        cluster.n1.take(inputs)
+        cluster.n1.handleText(inputs)
         cluster.deliver()
       }
 

@@ -2,10 +2,11 @@
 import { check, forSeeds, group, holds, same, show } from "#suite"
 import { Random } from "../../../workshop/lib/random.ts"
 import { addresses } from "../../10-the-system/project.ts"
-import { endOf, servers } from "../../raft/build.ts"
+import { servers } from "../../raft/build.ts"
+import { lastIndex } from "../../raft/reference.ts"
 import { configurationsIn } from "../rows/configurations.ts"
 import { Server } from "./replicas.ts"
-import { compactedAfter, inSession, leader3, snapshotOf } from "./rows.ts"
+import { compactedAfter, sessionRequests, leaderOfThree, snapshotOf } from "./rows.ts"
 
 /** n1 leads, and has committed an entry. The check plays the other servers. Operator `o` gives the orders. */
 class Leader {
@@ -16,7 +17,7 @@ class Leader {
 
   constructor(count = 3, cluster = addresses) {
     this.n1 = new Server("n1", { chapters: ["membership", "transfer"], voters: servers(count), cluster }).lead()
-    for (const input of ["voteGranted, from n3", "success all, from n2 n3"]) this.n1.take([input])
+    for (const input of ["voteGranted, from n3", "success all, from n2 n3"]) this.n1.handleText([input])
     this.#story = [`n1 leads ${count} servers; \`cluster\` has ${Object.keys(cluster).join(" ")}`]
   }
 
@@ -26,7 +27,7 @@ class Leader {
   }
 
   receivesTimes(count: number, ...inputs: readonly string[]): this {
-    for (let i = 0; i < count; i++) this.n1.take(inputs)
+    for (let i = 0; i < count; i++) this.n1.handleText(inputs)
     this.#story.push(`${count}x ${inputs.join(" and ")}`)
     return this
   }
@@ -36,16 +37,16 @@ class Leader {
   }
 
   /** Lets heartbeats pass. The given servers acknowledge everything after each. */
-  beats(count: number, ids: string): this {
+  heartbeats(count: number, ids: string): this {
     for (let i = 0; i < count; i++) {
-      for (const input of ["heartbeatTimeout", `success all, from ${ids}`]) this.n1.take([input])
+      for (const input of ["heartbeatTimeout", `success all, from ${ids}`]) this.n1.handleText([input])
     }
     this.#story.push(`${count} heartbeats, acknowledged by ${ids}`)
     return this
   }
 
   /** Checks the operator's new replies. */
-  replies(expected: "not yet" | "ERR" | "a bulk string"): this {
+  expectReply(expected: "not yet" | "ERR" | "a bulk string"): this {
     const all = this.n1.answers.filter((answer) => answer.startsWith("o "))
     const newReplies = all.slice(this.#checkedReplies).map((answer) => answer.slice("o ".length))
     const kinds = newReplies.map((reply) => (reply.startsWith('"') ? "a bulk string" : reply))
@@ -73,32 +74,38 @@ class Leader {
 
 group("11h", "An operator's orders", () => {
   check("11h.64", [67], "an order waits ten heartbeats for the servers that it needs, and no longer", () => {
-    const waiting = () => new Leader().beats(12, "n2 n3").order("transfer n3").beats(9, "n2").replies("not yet")
-    waiting().receives("p: RAFT transfer n3").beats(2, "n2").replies("ERR").beats(1, "n2").sentTimeoutNowTo()
+    const waiting = () =>
+      new Leader().heartbeats(12, "n2 n3").order("transfer n3").heartbeats(9, "n2").expectReply("not yet")
+    waiting()
+      .receives("p: RAFT transfer n3")
+      .heartbeats(2, "n2")
+      .expectReply("ERR")
+      .heartbeats(1, "n2")
+      .sentTimeoutNowTo()
     waiting()
       .receivesTimes(2, "heartbeatTimeout", "heartbeatTimeout", "heartbeatTimeout")
-      .replies("ERR")
-      .beats(2, "n2 n3")
+      .expectReply("ERR")
+      .heartbeats(2, "n2 n3")
       .sentTimeoutNowTo()
-    waiting().receives("success all, from n3").beats(2, "n2").replies("a bulk string").sentTimeoutNowTo("n3")
+    waiting().receives("success all, from n3").heartbeats(2, "n2").expectReply("a bulk string").sentTimeoutNowTo("n3")
     for (const message of ["success false", "ConfirmResponse", "received 10"]) {
-      waiting().receives(`${message}, from n3`).beats(2, "n2").replies("a bulk string")
+      waiting().receives(`${message}, from n3`).heartbeats(2, "n2").expectReply("a bulk string")
     }
-    waiting().receivesTimes(5, "minimumElectionTimeout", "electionTimeout", "success all").replies("not yet")
+    waiting().receivesTimes(5, "minimumElectionTimeout", "electionTimeout", "success all").expectReply("not yet")
 
-    const change = () => new Leader().order("members n1 n3").beats(8, "n2").replies("not yet")
-    change().beats(3, "n2").replies("ERR").hasConfigurations(0)
+    const change = () => new Leader().order("members n1 n3").heartbeats(8, "n2").expectReply("not yet")
+    change().heartbeats(3, "n2").expectReply("ERR").hasConfigurations(0)
 
-    const five = new Leader(5).order("members n1 n2 n3 n4 n5").beats(1, "n4").receivesTimes(3, "heartbeatTimeout")
-    five.replies("not yet").beats(2, "n5").replies("a bulk string")
+    const five = new Leader(5).order("members n1 n2 n3 n4 n5").heartbeats(1, "n4").receivesTimes(3, "heartbeatTimeout")
+    five.expectReply("not yet").heartbeats(2, "n5").expectReply("a bulk string")
 
-    new Leader().order("members n1 n3 n4").beats(2, "n2").replies("a bulk string")
-    change().beats(6, "n2 n3").replies("a bulk string").hasConfigurations(2)
+    new Leader().order("members n1 n3 n4").heartbeats(2, "n2").expectReply("a bulk string")
+    change().heartbeats(6, "n2 n3").expectReply("a bulk string").hasConfigurations(2)
   })
 
   check("11h.65", [67], "a message that arrives just before an order does not count as a response", () => {
     const n1 = new Leader().receives("heartbeatTimeout", "success all, from n3", "o: RAFT transfer n3")
-    n1.beats(12, "n2").replies("ERR").sentTimeoutNowTo()
+    n1.heartbeats(12, "n2").expectReply("ERR").sentTimeoutNowTo()
   })
 
   check("11h.86", [67], "a server that only sends requests does not count as responding", () => {
@@ -106,31 +113,31 @@ group("11h", "An operator's orders", () => {
       new Leader()
         .order("members n1 n3")
         .receivesTimes(12, "heartbeatTimeout", "success all, from n2", request)
-        .replies("ERR")
+        .expectReply("ERR")
     }
   })
 
   check("11h.66", [67], "an order is refused if Raft would decline it by the time it can be carried out", () => {
     for (const line of ["members", "members n2 n2"]) {
-      new Leader().order(line).beats(12, "n2 n3").replies("ERR").sentTimeoutNowTo()
+      new Leader().order(line).heartbeats(12, "n2 n3").expectReply("ERR").sentTimeoutNowTo()
     }
 
     const deposed = new Leader().order("transfer n3").receives("heartbeatTimeout", "success false, from n3, term 2")
-    deposed.receivesTimes(12, "heartbeatTimeout").replies("ERR")
+    deposed.receivesTimes(12, "heartbeatTimeout").expectReply("ERR")
 
-    const transfers = new Leader().order("transfer n3").beats(2, "n2 n3").replies("a bulk string")
-    transfers.order("transfer n2").beats(12, "n2 n3").replies("ERR").sentTimeoutNowTo("n3")
+    const transfers = new Leader().order("transfer n3").heartbeats(2, "n2 n3").expectReply("a bulk string")
+    transfers.order("transfer n2").heartbeats(12, "n2 n3").expectReply("ERR").sentTimeoutNowTo("n3")
 
     const changes = new Leader().receives("changeMembership n1 n3").order("members n1 n2")
-    changes.beats(12, "n2").replies("ERR").hasConfigurations(1)
+    changes.heartbeats(12, "n2").expectReply("ERR").hasConfigurations(1)
 
     const uncommitted = new Leader().receives("changeMembership n1 n2 n3").receives("success 2").order("members n1 n2")
-    uncommitted.receivesTimes(12, "heartbeatTimeout", "success 2").replies("ERR").hasConfigurations(2)
+    uncommitted.receivesTimes(12, "heartbeatTimeout", "success 2").expectReply("ERR").hasConfigurations(2)
   })
 
   check("11h.67", [52, 67], "a change that replaces one whose new server never catches up is not refused", () => {
-    const leader = new Leader().order("members n1 n2 n3 n4").beats(3, "n2 n3").replies("a bulk string")
-    leader.order("members n1 n2").beats(6, "n2 n3").replies("a bulk string").hasConfigurations(2)
+    const leader = new Leader().order("members n1 n2 n3 n4").heartbeats(3, "n2 n3").expectReply("a bulk string")
+    leader.order("members n1 n2").heartbeats(6, "n2 n3").expectReply("a bulk string").hasConfigurations(2)
     same(
       leader.n1.operatorTexts.length,
       1,
@@ -139,16 +146,24 @@ group("11h", "An operator's orders", () => {
   })
 
   check("11h.87", [67], "a server that has acknowledged entries for an earlier change must respond", () => {
-    const adding = () => new Leader().order("members n1 n4 n5").beats(3, "n2 n3").replies("a bulk string")
-    adding().beats(2, "n2 n4").order("members n1 n4").beats(12, "n2 n3").replies("ERR").hasConfigurations(0)
-    adding().beats(2, "n2 n4").order("members n1 n4").beats(3, "n2 n4").replies("a bulk string")
-    adding().beats(2, "n2 n4").order("members n1 n5").beats(3, "n2 n3").replies("a bulk string")
+    const adding = () => new Leader().order("members n1 n4 n5").heartbeats(3, "n2 n3").expectReply("a bulk string")
+    adding()
+      .heartbeats(2, "n2 n4")
+      .order("members n1 n4")
+      .heartbeats(12, "n2 n3")
+      .expectReply("ERR")
+      .hasConfigurations(0)
+    adding().heartbeats(2, "n2 n4").order("members n1 n4").heartbeats(3, "n2 n4").expectReply("a bulk string")
+    adding().heartbeats(2, "n2 n4").order("members n1 n5").heartbeats(3, "n2 n3").expectReply("a bulk string")
   })
 
   check("11h.68", [52, 67], "clients are served while an order waits, and can give up without ending it", () => {
-    const leader = new Leader().order("transfer n3").receives("a: INCR n", "b: INCR n", "b gives up").beats(1, "n2")
+    const leader = new Leader()
+      .order("transfer n3")
+      .receives("a: INCR n", "b: INCR n", "b gives up")
+      .heartbeats(1, "n2")
     same(leader.n1.answers, ["b UNKNOWN", "a 1"], `${leader.scenario}\nthe replies`)
-    leader.beats(2, "n2 n3").replies("a bulk string")
+    leader.heartbeats(2, "n2 n3").expectReply("a bulk string")
   })
 
   check("11h.84", [53, 67], "other requests on its connection do not put an order into the log, or the reverse", () => {
@@ -159,15 +174,15 @@ group("11h", "An operator's orders", () => {
 
     for (const { inputs, count } of cases) {
       const leader = new Leader()
-      const before = endOf(leader.n1.node.log)
-      leader.receives(...inputs).beats(4, "n2 n3")
-      same(endOf(leader.n1.node.log) - before, count, `${leader.scenario}\nthe number of new entries`)
-      leader.replies("a bulk string")
+      const before = lastIndex(leader.n1.node.log)
+      leader.receives(...inputs).heartbeats(4, "n2 n3")
+      same(lastIndex(leader.n1.node.log) - before, count, `${leader.scenario}\nthe number of new entries`)
+      leader.expectReply("a bulk string")
     }
   })
 
   check("11h.69", [67], "`constructor`, which every JavaScript object inherits, is not a server in `cluster`", () => {
-    new Leader().order("members n1 n2 n3 constructor").beats(12, "n2 n3").replies("ERR")
+    new Leader().order("members n1 n2 n3 constructor").heartbeats(12, "n2 n3").expectReply("ERR")
   })
 
   check("11h.70", [63], "the successor is the voter on the new list that has the most of the log", () => {
@@ -180,7 +195,7 @@ group("11h", "An operator's orders", () => {
       const isN5Silent = list.includes("n5")
       if (isN5Silent) leader.receivesTimes(12, "heartbeatTimeout", ...replies.slice(1))
       else leader.receivesTimes(2, "heartbeatTimeout", ...replies)
-      leader.replies("a bulk string").beats(2, "n2 n3 n4 n5").sentTimeoutNowTo("n3").hasConfigurations(0)
+      leader.expectReply("a bulk string").heartbeats(2, "n2 n3 n4 n5").sentTimeoutNowTo("n3").hasConfigurations(0)
 
       const reply = leader.n1.answers.find((answer) => answer.startsWith("o ")) ?? ""
       holds(reply.includes("n3"), leader.scenario, "a reply that names n3", show(reply))
@@ -188,18 +203,18 @@ group("11h", "An operator's orders", () => {
   })
 
   check("11h.71", [63, 67], "a server that is not a voter yet cannot be the successor", () => {
-    new Leader().order("members n4 n3 n5").beats(3, "n2 n3").replies("a bulk string").sentTimeoutNowTo("n3")
-    new Leader().order("members n3").beats(3, "n2 n3").replies("a bulk string").sentTimeoutNowTo("n3")
-    new Leader().order("members n4 n3 n5").beats(12, "n2").replies("ERR").sentTimeoutNowTo()
+    new Leader().order("members n4 n3 n5").heartbeats(3, "n2 n3").expectReply("a bulk string").sentTimeoutNowTo("n3")
+    new Leader().order("members n3").heartbeats(3, "n2 n3").expectReply("a bulk string").sentTimeoutNowTo("n3")
+    new Leader().order("members n4 n3 n5").heartbeats(12, "n2").expectReply("ERR").sentTimeoutNowTo()
 
     const adding = new Leader()
       .receives("a: INCR n", "b: INCR n", "changeMembership n1 n2 n3 n4")
       .order("members n3 n4")
-    adding.receivesTimes(3, "heartbeatTimeout", "success 2, from n4", "success 1, from n3").replies("a bulk string")
-    adding.beats(2, "n3").sentTimeoutNowTo("n3")
+    adding.receivesTimes(3, "heartbeatTimeout", "success 2, from n4", "success 1, from n3").expectReply("a bulk string")
+    adding.heartbeats(2, "n3").sentTimeoutNowTo("n3")
 
-    const moves = new Leader().order("members n4 n5").beats(2, "n2 n3").replies("a bulk string")
-    moves.beats(1, "n4 n5").sentTimeoutNowTo().hasConfigurations(1)
+    const moves = new Leader().order("members n4 n5").heartbeats(2, "n2 n3").expectReply("a bulk string")
+    moves.heartbeats(1, "n4 n5").sentTimeoutNowTo().hasConfigurations(1)
   })
 
   check("11h.79", [51, 63, 67], "random orders, while some servers are silent or another order is carried out", () => {
@@ -207,7 +222,7 @@ group("11h", "An operator's orders", () => {
   })
 
   check("11h.80", [52, 53, 56, 61, 67], "whatever deposes a leader, each waiting request gets one reply", () => {
-    const snapshot = snapshotOf(compactedAfter(inSession).donor, 2)
+    const snapshot = snapshotOf(compactedAfter(sessionRequests).donor, 2)
     const end = snapshot.lastIncludedIndex
     const first = ["a: INCR n (on 1)", "b: GET n (on 1)", "c: GET n (on 2)", "d: GET n", "e: GET n", "f: GET n"]
     const second = ["g: INCR n (on 2)", "o: RAFT transfer n3", "p: RAFT members n1 n3"]
@@ -218,13 +233,13 @@ group("11h", "An operator's orders", () => {
     ] as const
 
     for (const { between, hasSnapshot } of cases) {
-      const n1 = leader3({ chapters: ["snapshots", "membership", "reads", "transfer"] })
-      for (const inputs of [["success all"], first, [between], second]) n1.take(inputs)
+      const n1 = leaderOfThree({ chapters: ["snapshots", "membership", "reads", "transfer"] })
+      for (const inputs of [["success all"], first, [between], second]) n1.handleText(inputs)
 
       if (hasSnapshot) n1.handle(snapshot)
       const commit = hasSnapshot ? `commit ${end + 1}, after ${end}/2` : "commit 2"
-      n1.take([`n2 leads 2: open; open (${commit})`])
-      for (let i = 0; i < 12; i++) n1.take(["heartbeatTimeout"])
+      n1.handleText([`n2 leads 2: open; open (${commit})`])
+      for (let i = 0; i < 12; i++) n1.handleText(["heartbeatTimeout"])
 
       const deposed = `n2 sends ${hasSnapshot ? "a snapshot and " : ""}committed entries in term 2`
       const scenario = ["n1 leads", ...first, between, ...second, deposed, "12 heartbeats: the replies"].join("\n")
@@ -235,7 +250,7 @@ group("11h", "An operator's orders", () => {
 
   check("11h.85", [52, 53], "clients are redirected to a leader even if it is not one of the voters", () => {
     const n1 = new Server("n1", { chapters: ["reads"], voters: ["n1", "n3"] })
-    n1.take(["n2 leads 1: open (commit 1)", "a: SET k v", "b: GET k"])
+    n1.handleText(["n2 leads 1: open (commit 1)", "a: SET k v", "b: GET k"])
     const expected = ["a MOVED 0 10.0.0.2:8002", "b MOVED 0 10.0.0.2:8002"]
     same(n1.answers, expected, "n1 follows n2, and its voters are n1 and n3; SET k v and GET k arrive: the replies")
   })
@@ -243,7 +258,7 @@ group("11h", "An operator's orders", () => {
   check("11h.82", [52, 67], "an order's effects are passed on: a transfer restarts the election timer", () => {
     const { n1, scenario } = new Leader()
     const inputs = ["o: RAFT transfer n3", "heartbeatTimeout", "success all, from n3", "heartbeatTimeout"]
-    const isReset = inputs.flatMap((input) => n1.take([input])).some(({ type }) => type === "resetElectionTimer")
+    const isReset = inputs.flatMap((input) => n1.handleText([input])).some(({ type }) => type === "resetElectionTimer")
     same(isReset, true, `${scenario}\n${inputs.join("\n")}\nwhether the timer is restarted`)
   })
 })
@@ -324,10 +339,10 @@ function runOrder(random: Random): void {
   for (let i = 0; i < 12 && leader.n1.replies.length === 0; i++) leader.receives(...beat)
 
   const { isAccepted, handsOver, successors } = predictOutcome(situation, { isTransfer, named })
-  leader.replies(isAccepted ? "a bulk string" : "ERR")
+  leader.expectReply(isAccepted ? "a bulk string" : "ERR")
 
   const isChanging = state === "adding" || state === "joint"
-  leader.beats(isChanging ? 5 : 2, "n2 n3 n4 n5")
+  leader.heartbeats(isChanging ? 5 : 2, "n2 n3 n4 n5")
   const votersWithoutOrder = state === "adding" ? servers(5) : voters
   const expected = isAccepted && !handsOver ? named : votersWithoutOrder
   same(leader.n1.node.voters.toSorted(), expected.toSorted(), `${leader.scenario}\nthe voters`)

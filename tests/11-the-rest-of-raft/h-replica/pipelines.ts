@@ -4,10 +4,10 @@
  */
 import { holds } from "#suite"
 import type { Random } from "../../../workshop/lib/random.ts"
-import { endOf } from "../../raft/build.ts"
+import { lastIndex } from "../../raft/reference.ts"
 import { stepWith } from "../project.ts"
 import type { Server } from "./replicas.ts"
-import { leader3 } from "./rows.ts"
+import { leaderOfThree } from "./rows.ts"
 
 /** The connection that only reads. Its `get` is the only command in lower case. Connections 0 and 1 have a session. */
 const readOnlyConnection = 2
@@ -37,9 +37,9 @@ class Pipelines {
       `n1 leads three servers, ${lease === null ? "without" : "with"} a lease, and has answered all requests`,
     ]
 
-    this.#n1 = leader3({ step: stepWith(["reads"], lease) })
-    this.#n1.take(["a: open", "b: open", "c: SET n 0", "d: GET n (at 0)", "heartbeatTimeout"])
-    this.#n1.take(["success all", "ConfirmResponse"])
+    this.#n1 = leaderOfThree({ step: stepWith(["reads"], lease) })
+    this.#n1.handleText(["a: open", "b: open", "c: SET n 0", "d: GET n (at 0)", "heartbeatTimeout"])
+    this.#n1.handleText(["success all", "ConfirmResponse"])
     this.#n1.replies.length = 0
   }
 
@@ -71,14 +71,14 @@ class Pipelines {
     const inputs = this.#batch.splice(0)
     if (inputs.length === 0) return
     this.#story.push(inputs.join(" and "))
-    this.#n1.take(inputs)
+    this.#n1.handleText(inputs)
   }
 
   /** n2 acknowledges up to `count` more entries. Later requests may arrive in the same batch. */
   commit(count = Infinity): void {
     this.endBatch()
     const { log, commitIndex } = this.#n1.node
-    this.#batch.push(`success ${Math.min(endOf(log), commitIndex + count)}`)
+    this.#batch.push(`success ${Math.min(lastIndex(log), commitIndex + count)}`)
   }
 
   confirm(): void {

@@ -1,7 +1,7 @@
 // The notation of the rows and inputs is explained in `./rows.ts`.
 import { check, group, holds, show } from "#suite"
 import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
-import { leader3, startWith } from "./rows.ts"
+import { leaderOfThree, startWith } from "./rows.ts"
 
 group("11h", "Reads", () => {
   replicaRows(startWith(["reads"]))(`
@@ -62,9 +62,9 @@ group("11h", "Reads", () => {
   `)
 
   check("11h.20", [53], "when a leader steps down, its pending reads are treated as refused requests", () => {
-    const n1 = leader3({ chapters: ["reads"] })
-    n1.take(["a: GET k", "b: GET k"])
-    n1.take(["n2 leads 2:"])
+    const n1 = leaderOfThree({ chapters: ["reads"] })
+    n1.handleText(["a: GET k", "b: GET k"])
+    n1.handleText(["n2 leads 2:"])
 
     const isRefused = n1.answers.length === 2 && n1.answers.every((answer) => /^[ab] (MOVED|CLUSTERDOWN)/.test(answer))
     holds(

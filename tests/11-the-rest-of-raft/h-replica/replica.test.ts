@@ -4,9 +4,9 @@ import type { FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts
 import { integer, plain } from "../../10-the-system/project.ts"
 import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
 import { requestVote, servers } from "../../raft/build.ts"
-import { compactedAfter, inSession, startWith } from "./rows.ts"
+import { compactedAfter, sessionRequests, startWith } from "./rows.ts"
 import { project } from "../project.ts"
-import { alone, Server } from "./replicas.ts"
+import { soleLeader, Server } from "./replicas.ts"
 
 group("11h", "The replica", () => {
   check("11h.1", [50], "a replica starts with nothing applied and no waiting clients", () => {
@@ -26,7 +26,7 @@ group("11h", "The replica", () => {
   })
 
   check("11h.2", [50, 55], "a replica restores its machine from the snapshot at startup", () => {
-    const { donor, machine } = compactedAfter(inSession)
+    const { donor, machine } = compactedAfter(sessionRequests)
     const replica = project.startFullReplica<string>(project.startNode("n1", donor.saved))
     same(replica.service.machine, machine, "the machine after 10 requests, a compaction and a restart")
     same(machine.sessions["1"]?.sequence, 1, "the last command number in the snapshot, for a session with one command")
@@ -107,11 +107,11 @@ group("11h", "The replica", () => {
 
   check("11h.13", [52], "followers apply the same entries and do not reply to clients", () => {
     const requests = ["open", "1.1 INCR n", "1.1 INCR n", "SET k v"]
-    const leads = alone()
-    for (const request of requests) leads.take([`a: ${request}`])
+    const leads = soleLeader()
+    for (const request of requests) leads.handleText([`a: ${request}`])
 
     const follower = new Server("n1")
-    follower.take(["n2 leads 1: open; 1.1 INCR n (commit 1)", `n2 leads 1: ${requests.join("; ")} (commit 4)`])
+    follower.handleText(["n2 leads 1: open; 1.1 INCR n (commit 1)", `n2 leads 1: ${requests.join("; ")} (commit 4)`])
 
     same(follower.machine, leads.machine, "both servers' machines after `open`, a repeated INCR and a SET")
     same(follower.machine.applied, 4, "how many entries are applied")
@@ -119,8 +119,8 @@ group("11h", "The replica", () => {
   })
 
   check("11h.14", [52], "entries that are not requests do not change the machine", () => {
-    const n1 = alone({ chapters: ["membership"] })
-    n1.ask("a", plain("INCR n"))
+    const n1 = soleLeader({ chapters: ["membership"] })
+    n1.request("a", plain("INCR n"))
     const { machine, node } = n1
 
     n1.handle({ type: "changeMembership", voters: ["n1"] })
@@ -128,7 +128,7 @@ group("11h", "The replica", () => {
     holds(more > 0 && n1.node.lastApplied > node.lastApplied, "the membership changes", "new entries", String(more))
     same(JSON.stringify(n1.machine), JSON.stringify(machine), "a configuration is committed: the machine")
 
-    n1.ask("b", plain("INCR n"))
+    n1.request("b", plain("INCR n"))
     matches(
       n1.replies,
       [

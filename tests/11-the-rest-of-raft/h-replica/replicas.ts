@@ -14,11 +14,11 @@ import type {
   Saved,
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { addresses } from "../../10-the-system/project.ts"
-import { clientInput, formatReply } from "../../10-the-system/b-replica/rows.ts"
+import { parseClientInput, formatReply } from "../../10-the-system/b-replica/rows.ts"
 import { servers, vote } from "../../raft/build.ts"
 import { Machines } from "../clusters/machines.ts"
-import { eventsOf } from "../rows/notation.ts"
-import { project, roomy, stepWith } from "../project.ts"
+import { parseEvents } from "../rows/notation.ts"
+import { project, generousLimits, stepWith } from "../project.ts"
 
 export interface ServerOptions {
   readonly chapters?: readonly Chapter[]
@@ -43,7 +43,7 @@ export class Server {
 
   constructor(id: ServerId, options: ServerOptions = {}) {
     const { chapters = [], voters = servers(3), saved, compactAt = 1_000_000, step, cluster = addresses } = options
-    this.#options = { ...roomy, ...options.limits, step: step ?? stepWith(chapters), cluster, compactAt }
+    this.#options = { ...generousLimits, ...options.limits, step: step ?? stepWith(chapters), cluster, compactAt }
     this.#replica = project.startFullReplica<string>(project.startNode(id, saved ?? project.firstSaved(voters)))
   }
 
@@ -75,16 +75,19 @@ export class Server {
   }
 
   /** Handles inputs that arrive together. `./rows.ts` explains their notation. */
-  take(inputs: readonly string[]): readonly FullOutput<string>[] {
+  handleText(inputs: readonly string[]): readonly FullOutput<string>[] {
     if (inputs[0] !== "n2 follows") return this.handle(...inputs.flatMap((text) => this.#inputsOf(text)))
 
-    const beat = () => [...this.take(["heartbeatTimeout"]), ...this.take(["success all", "ConfirmResponse"])]
+    const beat = () => [
+      ...this.handleText(["heartbeatTimeout"]),
+      ...this.handleText(["success all", "ConfirmResponse"]),
+    ]
     return [...beat(), ...beat(), ...beat()]
   }
 
   #inputsOf(text: string): readonly FullInput<string>[] {
     const { request = text, now, connection } = inputPattern.exec(text)?.groups ?? {}
-    const input = clientInput(request, this.node)
+    const input = parseClientInput(request, this.node)
     if (input) {
       const options: { now?: number; connection?: number } = {}
       if (now) options.now = Number(now)
@@ -94,11 +97,11 @@ export class Server {
 
     const confirms = this.sent.filter((message) => message.type === "Confirm")
     const rounds = new Set(confirms.map(({ round }) => round))
-    return eventsOf(text, { node: () => this.node, rounds, machines: new Machines() }, this.node.id).filter(isInput)
+    return parseEvents(text, { node: () => this.node, rounds, machines: new Machines() }, this.node.id).filter(isInput)
   }
 
-  ask(client: string, request: Request): readonly FullOutput<string>[] {
-    return this.handle(asks(client, request))
+  request(client: string, request: Request): readonly FullOutput<string>[] {
+    return this.handle(requestInput(client, request))
   }
 
   /** All replies in row notation, such as `a OK`. */
@@ -156,11 +159,11 @@ function isInput(event: FullEvent): event is FullEvent & FullInput<string> {
   return !["propose", "proposeAll", "read", "compact"].includes(event.type)
 }
 
-export function asks(client: string, request: Request): FullInput<string> {
+export function requestInput(client: string, request: Request): FullInput<string> {
   return { type: "request", client, request }
 }
 
 /** Returns the leader of a single-server cluster, which commits immediately. */
-export function alone(options: ServerOptions = {}): Server {
+export function soleLeader(options: ServerOptions = {}): Server {
   return new Server("n1", { voters: ["n1"], ...options }).lead()
 }

@@ -5,9 +5,9 @@ import type { FullInput } from "../../../projects/11-the-rest-of-raft/contract.t
 import { addresses, plain } from "../../10-the-system/project.ts"
 import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
 import { accepted, appendEntries, leader, logOf, servers } from "../../raft/build.ts"
-import { project, roomy, stepWith } from "../project.ts"
-import { asks, Server } from "./replicas.ts"
-import { leader3, startWith } from "./rows.ts"
+import { project, generousLimits, stepWith } from "../project.ts"
+import { requestInput, Server } from "./replicas.ts"
+import { leaderOfThree, startWith } from "./rows.ts"
 
 group("11h", "Requests, as in project 10", () => {
   replicaRows(startWith([]))(`
@@ -72,8 +72,8 @@ group("11h", "Requests, as in project 10", () => {
 
   check("11h.59", [52], "a request gets TRYAGAIN if a leader's own entry or a configuration replaces its entry", () => {
     for (const command of [null, { type: "configuration", voters: [...servers(3)], oldVoters: [] }]) {
-      const n1 = leader3()
-      n1.take(["a: SET k v"])
+      const n1 = leaderOfThree()
+      n1.handleText(["a: SET k v"])
       const log = { ...logOf(), entries: [{ term: 2, command }] }
       n1.handle(appendEntries(leader("n2", { currentTerm: 2, log, commitIndex: 1 }), "n1", 0))
       same(n1.answers, ["a TRYAGAIN"], `a's entry is replaced by a committed one with the command ${show(command)}`)
@@ -83,7 +83,7 @@ group("11h", "Requests, as in project 10", () => {
   check("11h.60", [52, 53], "a redirect puts a host with colons in brackets", () => {
     const n2 = { raft: { host: "::2", port: 7002 }, client: { host: "fe80::2", port: 8002 } }
     const n1 = new Server("n1", { chapters: ["reads"], cluster: { ...addresses, n2 } })
-    n1.take(["n2 leads 1:", "a: SET k v", "b: GET k"])
+    n1.handleText(["n2 leads 1:", "a: SET k v", "b: GET k"])
     const expected = ["a MOVED 0 [fe80::2]:8002", "b MOVED 0 [fe80::2]:8002"]
     same(n1.answers, expected, "n2 leads, and its client address has the host fe80::2; SET k v and GET k at n1")
   })
@@ -97,7 +97,7 @@ group("11h", "Requests, as in project 10", () => {
       { type: "plain", command },
     ]
 
-    const n1 = leader3()
+    const n1 = leaderOfThree()
     n1.handle(...requests.map((request) => ({ type: "request" as const, client: "a", request, connection: 7, now: 9 })))
     const commands = n1.node.log.entries.map((entry) => entry.command)
     same(commands, requests, "four requests arrive with a connection and a time: the commands in the log")
@@ -105,7 +105,7 @@ group("11h", "Requests, as in project 10", () => {
 
   check("11h.62", [52, 53], "any value can identify a client, and two that look alike are different clients", () => {
     const clients: readonly unknown[] = [0, "", false, "0", { id: 1 }, { id: 1 }, () => 1]
-    const options = { ...roomy, step: stepWith(["reads"]), cluster: addresses, compactAt: 1_000 }
+    const options = { ...generousLimits, step: stepWith(["reads"]), cluster: addresses, compactAt: 1_000 }
 
     for (const line of ["INCR n", "GET n"]) {
       for (const gone of [0, 4]) {
@@ -114,7 +114,7 @@ group("11h", "Requests, as in project 10", () => {
           { type: "giveUp", client: clients[gone] },
           { type: "heartbeatTimeout" },
         ]
-        const start = project.startFullReplica<unknown>(leader3(options).node)
+        const start = project.startFullReplica<unknown>(leaderOfThree(options).node)
         const first = project.handleAll(options, start, inputs)
 
         const messages = first.outputs.filter((output) => output.type === "send").map(({ message }) => message)
@@ -150,11 +150,11 @@ group("11h", "Requests, as in project 10", () => {
     ] as const
 
     for (const { line, batches, size } of cases) {
-      const n1 = leader3({ chapters: ["reads"] })
+      const n1 = leaderOfThree({ chapters: ["reads"] })
       const numbers = Array.from({ length: batches * size }, (_, i) => String(i + 1))
-      const inputs = numbers.map((number) => asks(number, plain(line.replace("#", number))))
+      const inputs = numbers.map((number) => requestInput(number, plain(line.replace("#", number))))
       for (let i = 0; i < batches; i++) n1.handle(...inputs.slice(i * size, (i + 1) * size))
-      n1.take(["n2 follows"])
+      n1.handleText(["n2 follows"])
 
       const right = n1.replies.filter(({ client, reply }) => "value" in reply && String(reply.value) === client)
       const scenario = `${numbers.length} clients send ${line.replace("#", "with their number")}, ${size} at a time; then n2 replies`

@@ -16,7 +16,7 @@ import { once, open, plain } from "../../10-the-system/project.ts"
 import { servers } from "../../raft/build.ts"
 import { natural, phrasesOf, valuesByName } from "../../raft/notation.ts"
 import { stepWith } from "../project.ts"
-import { alone, Server, type ServerOptions } from "./replicas.ts"
+import { soleLeader, Server, type ServerOptions } from "./replicas.ts"
 import { savedAs } from "../rows/starts.ts"
 
 /** Returns a function that starts the server in a row's first cell. */
@@ -30,12 +30,12 @@ export const startWith = (chapters: readonly Chapter[]) => (text: string) => {
   const oldVoters = given.get("oldVoters") ?? []
   if (voters) options = { ...options, saved: savedAs({ currentTerm: 0, voters, oldVoters }) }
 
-  if (given.has("alone")) return alone(options)
-  return given.has("leads") ? leader3(options) : new Server("n1", options)
+  if (given.has("alone")) return soleLeader(options)
+  return given.has("leads") ? leaderOfThree(options) : new Server("n1", options)
 }
 
 /** Returns n1 as the leader of three servers. The only reply it has received so far is n2's vote. */
-export function leader3(options: ServerOptions = {}): Server {
+export function leaderOfThree(options: ServerOptions = {}): Server {
   return new Server("n1", options).lead()
 }
 
@@ -55,10 +55,10 @@ export function compactedAfter(requests: readonly Request[]): {
   readonly donor: Server
   readonly machine: Server["machine"]
 } {
-  const donor = alone({ chapters: ["snapshots"], compactAt: 4 })
+  const donor = soleLeader({ chapters: ["snapshots"], compactAt: 4 })
   const machines: Server["machine"][] = [donor.machine]
   for (const [i, request] of requests.entries()) {
-    donor.ask(String(i), request)
+    donor.request(String(i), request)
     machines.push(donor.machine)
   }
 
@@ -72,4 +72,8 @@ export function compactedAfter(requests: readonly Request[]): {
 }
 
 /** A command in a session, followed by enough writes for that command to end up in a snapshot. */
-export const inSession = [open, once("1", 1, "INCR n"), ...Array.from({ length: 8 }, (_, i) => plain(`SET k${i} v`))]
+export const sessionRequests = [
+  open,
+  once("1", 1, "INCR n"),
+  ...Array.from({ length: 8 }, (_, i) => plain(`SET k${i} v`)),
+]

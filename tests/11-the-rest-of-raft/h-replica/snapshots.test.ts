@@ -4,18 +4,18 @@ import type { FullInput, FullMessage, FullOutput, FullStep } from "../../../proj
 import { once, open, plain } from "../../10-the-system/project.ts"
 import { sent, servers } from "../../raft/build.ts"
 import { Random } from "../../../workshop/lib/random.ts"
-import { compactedAfter, inSession, leader3, snapshotOf } from "./rows.ts"
+import { compactedAfter, sessionRequests, leaderOfThree, snapshotOf } from "./rows.ts"
 import { project, stepWith } from "../project.ts"
-import { alone, asks, Server } from "./replicas.ts"
+import { soleLeader, requestInput, Server } from "./replicas.ts"
 
 group("11h", "The replica", () => {
   check("11h.21", [54], "the log is compacted at `compactAt` entries, not much earlier; some entries remain", () => {
     for (const compactAt of [4, 7, 8, 20]) {
-      const n1 = alone({ chapters: ["snapshots"], compactAt })
+      const n1 = soleLeader({ chapters: ["snapshots"], compactAt })
       let base = 0
       for (let i = 1; i <= 4 * compactAt; i++) {
         const appliedBefore = n1.node.lastApplied - base + 1
-        n1.ask(String(i), plain("INCR n"))
+        n1.request(String(i), plain("INCR n"))
 
         const { log, lastApplied, snapshot } = n1.node
         const left = lastApplied - log.base.index
@@ -40,7 +40,7 @@ group("11h", "The replica", () => {
     const requests = Array.from({ length: 40 }, (_, i) => `SET k${i % 5} ${i}`)
     const follower = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
     for (let commit = 0; commit <= 34; commit++) {
-      follower.take([`n2 leads 1: ${requests.join("; ")} (commit ${commit})`])
+      follower.handleText([`n2 leads 1: ${requests.join("; ")} (commit ${commit})`])
       if (commit === 3) {
         same(follower.node.log.base.index, 0, "40 entries, 3 committed, compactAt 8: where its log starts")
       }
@@ -54,9 +54,9 @@ group("11h", "The replica", () => {
   })
 
   check("11h.23", [55], "a command repeated after a snapshot is not executed again", () => {
-    const { donor } = compactedAfter(inSession)
-    const again = alone({ chapters: ["snapshots"], saved: donor.saved })
-    again.take(["a: 1.1 INCR n", "b: 1.2 INCR n", "c: open"])
+    const { donor } = compactedAfter(sessionRequests)
+    const again = soleLeader({ chapters: ["snapshots"], saved: donor.saved })
+    again.handleText(["a: 1.1 INCR n", "b: 1.2 INCR n", "c: open"])
     const scenario = "session command 1 is INCR n; after a snapshot and restart, commands 1, 2 and `open` are sent"
     same(again.answers, ["a 1", "b 2", 'c "2"'], scenario)
   })
@@ -64,28 +64,28 @@ group("11h", "The replica", () => {
   check("11h.24", [55], "the machine is exactly the same with and without snapshots", () => {
     forSeeds(1, 1, (seed) => {
       const random = new Random(seed)
-      const withoutSnapshots = alone()
-      let n1 = alone({ chapters: ["snapshots"], compactAt: 4 + random.below(6) })
+      const withoutSnapshots = soleLeader()
+      let n1 = soleLeader({ chapters: ["snapshots"], compactAt: 4 + random.below(6) })
 
       for (let i = 0; i < 50; i++) {
         const session = String(1 + random.below(3))
         const request = random.pick([open, once(session, 1 + random.below(6), "INCR n"), plain(`SET k${session} ${i}`)])
-        withoutSnapshots.ask(String(i), request)
-        n1.ask(String(i), request)
-        if (random.chance(0.1)) n1 = alone({ chapters: ["snapshots"], saved: n1.saved, compactAt: 4 })
+        withoutSnapshots.request(String(i), request)
+        n1.request(String(i), request)
+        if (random.chance(0.1)) n1 = soleLeader({ chapters: ["snapshots"], saved: n1.saved, compactAt: 4 })
       }
 
-      n1.ask("last", open)
-      withoutSnapshots.ask("last", open)
+      n1.request("last", open)
+      withoutSnapshots.request("last", open)
       same(n1.answers.at(-1), withoutSnapshots.answers.at(-1), "`open` after 50 requests with compactions and restarts")
       same(n1.machine, withoutSnapshots.machine, "the machine after 50 requests with compactions and restarts")
     })
   })
 
   check("11h.25", [56], "the machine is restored from a snapshot sent by the leader", () => {
-    const { donor, machine } = compactedAfter(inSession)
+    const { donor, machine } = compactedAfter(sessionRequests)
     const n1 = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
-    n1.take(["n2 leads 1: SET gone 1; open; open (commit 3)"])
+    n1.handleText(["n2 leads 1: SET gone 1; open; open (commit 3)"])
     n1.handle(snapshotOf(donor, 1))
     same(n1.machine, machine, "a snapshot with a session and some keys is installed: the machine")
     same(n1.node.lastApplied, donor.node.snapshot.lastIncludedIndex, "lastApplied")
@@ -93,7 +93,7 @@ group("11h", "The replica", () => {
     const from = n1.node.lastApplied
     for (let i = from; i < from + 30; i++) {
       const after = `${i}/${i === from ? "1" : "2"}`
-      n1.take([`n2 leads 2: SET m${i} x (commit ${i + 1}, after ${after})`])
+      n1.handleText([`n2 leads 2: SET m${i} x (commit ${i + 1}, after ${after})`])
     }
 
     const { snapshot } = n1.node
@@ -105,15 +105,15 @@ group("11h", "The replica", () => {
   })
 
   check("11h.26", [56], "a client whose entry is part of the snapshot gets UNKNOWN; others keep waiting", () => {
-    const { donor } = compactedAfter(inSession)
+    const { donor } = compactedAfter(sessionRequests)
     const index = donor.node.snapshot.lastIncludedIndex
     const next = String(index + 1)
     const clients = Array.from({ length: index + 2 }, (_, i) => String(i + 1))
 
     // A snapshot that ends in term 2 conflicts with the log, so later entries are gone. In term 1, they are kept.
-    const gone = leader3({ chapters: ["snapshots"] })
-    const kept = leader3({ chapters: ["snapshots"] })
-    for (const server of [gone, kept]) server.take(clients.map((client) => `${client}: INCR other`))
+    const gone = leaderOfThree({ chapters: ["snapshots"] })
+    const kept = leaderOfThree({ chapters: ["snapshots"] })
+    for (const server of [gone, kept]) server.handleText(clients.map((client) => `${client}: INCR other`))
 
     gone.handle(snapshotOf(donor, 2))
     const unknown = clients.slice(0, index).map((client) => `${client} UNKNOWN`)
@@ -123,25 +123,25 @@ group("11h", "The replica", () => {
       `${index + 2} clients are waiting; a snapshot up to ${index} arrives`,
     )
 
-    same(gone.take(["1 gives up"]), [], "the first client then gives up: the outputs")
-    gone.take([`n2 leads 2: INCR theirs (commit ${next}, after ${index}/2)`])
+    same(gone.handleText(["1 gives up"]), [], "the first client then gives up: the outputs")
+    gone.handleText([`n2 leads 2: INCR theirs (commit ${next}, after ${index}/2)`])
     same(gone.answers[index], `${next} TRYAGAIN`, "another entry is committed after the snapshot")
 
     kept.handle(snapshotOf(donor, 1))
-    kept.take([`n2 leads 2: (commit ${next}, after ${next}/1)`])
+    kept.handleText([`n2 leads 2: (commit ${next}, after ${next}/1)`])
     const last = kept.replies.at(-1)
     matches(last, { client: next, reply: { type: "integer" } }, "the entries after the snapshot are kept and committed")
   })
 
   check("11h.31", [56], "with many clients, exactly those whose entries are in the snapshot get UNKNOWN", () => {
-    const { donor } = compactedAfter(inSession)
+    const { donor } = compactedAfter(sessionRequests)
     const index = donor.node.snapshot.lastIncludedIndex
     const clients = Array.from({ length: index + 3 }, (_, i) => String(i + 1))
     const covered = clients.slice(0, index)
     const unknown = covered.map((client) => `${client} UNKNOWN`)
 
-    const allCovered = leader3({ chapters: ["snapshots"] })
-    allCovered.take(covered.map((client) => `${client}: INCR n`))
+    const allCovered = leaderOfThree({ chapters: ["snapshots"] })
+    allCovered.handleText(covered.map((client) => `${client}: INCR n`))
     allCovered.handle(snapshotOf(donor, 1))
     same(
       allCovered.answers.toSorted(),
@@ -149,12 +149,12 @@ group("11h", "The replica", () => {
       `${index} clients are waiting, and a snapshot covering all their entries arrives`,
     )
 
-    const noneCovered = leader3({ chapters: ["snapshots"] })
-    noneCovered.take(clients.map((client) => `${client}: INCR n`))
-    noneCovered.take(covered.map((client) => `${client} gives up`))
+    const noneCovered = leaderOfThree({ chapters: ["snapshots"] })
+    noneCovered.handleText(clients.map((client) => `${client}: INCR n`))
+    noneCovered.handleText(covered.map((client) => `${client} gives up`))
     noneCovered.handle(snapshotOf(donor, 1))
     const end = String(index + 3)
-    noneCovered.take([`n2 leads 2: (commit ${end}, after ${end}/1)`])
+    noneCovered.handleText([`n2 leads 2: (commit ${end}, after ${end}/1)`])
 
     const answers = noneCovered.replies.slice(index).map(({ client, reply }) => ({ client, type: reply.type }))
     const expected = clients.slice(index).map((client) => ({ client, type: "integer" }))
@@ -238,5 +238,5 @@ function randomInput(random: Random, client: string, mayRead: boolean): FullInpu
   if (random.chance(0.15)) return { type: "electionTimeout" }
   if (random.chance(0.25)) return { type: "minimumElectionTimeout" }
   if (random.chance(0.25)) return { type: "heartbeatTimeout" }
-  return asks(client, random.pick([plain("INCR n"), plain(mayRead ? "GET n" : "INCR m"), open]))
+  return requestInput(client, random.pick([plain("INCR n"), plain(mayRead ? "GET n" : "INCR m"), open]))
 }

@@ -11,7 +11,7 @@ interface Pending {
   /** The largest count that any client had seen when this request started. */
   readonly floor: number
   /** The server the client is waiting for, and the client name used for this attempt. */
-  waits: { readonly at: ServerId; readonly name: string } | null
+  attempt: { readonly at: ServerId; readonly name: string } | null
 }
 
 /**
@@ -29,32 +29,32 @@ export class CountingClients {
   #tries = 0
 
   /** Returns the client's next request to server `at`: a retry of the pending request, or a new one. */
-  ask(client: string, at: ServerId, prefersReading: boolean): FullInput<string> {
+  nextRequest(client: string, at: ServerId, prefersReading: boolean): FullInput<string> {
     const pending = this.#pending.get(client) ?? this.#next(client, prefersReading)
     const name = `${client}#${++this.#tries}`
-    pending.waits = { at, name }
+    pending.attempt = { at, name }
     this.#pending.set(client, pending)
     return { type: "request", client: name, request: pending.request }
   }
 
-  wants(client: string): boolean {
+  hasPending(client: string): boolean {
     return this.#pending.has(client)
   }
 
   /** The server the client is waiting for, and the client name used for this attempt. */
-  waits(client: string): { readonly at: ServerId; readonly name: string } | null {
-    return this.#pending.get(client)?.waits ?? null
+  currentAttempt(client: string): { readonly at: ServerId; readonly name: string } | null {
+    return this.#pending.get(client)?.attempt ?? null
   }
 
-  crashed(server: ServerId): void {
-    for (const pending of this.#pending.values()) if (pending.waits?.at === server) pending.waits = null
+  handleCrash(server: ServerId): void {
+    for (const pending of this.#pending.values()) if (pending.attempt?.at === server) pending.attempt = null
   }
 
-  answer(name: string, reply: RespValue): void {
+  handleReply(name: string, reply: RespValue): void {
     const [client = ""] = name.split("#")
     const pending = this.#pending.get(client)
-    if (pending?.waits?.name !== name) return // the client has since tried another server
-    pending.waits = null
+    if (pending?.attempt?.name !== name) return // the client has since tried another server
+    pending.attempt = null
 
     const mustRetry = ["MOVED", "CLUSTERDOWN", "TRYAGAIN", "UNKNOWN"].some((word) => isError(reply, word))
     if (mustRetry) return
@@ -65,7 +65,7 @@ export class CountingClients {
 
   #next(client: string, prefersReading: boolean): Pending {
     const session = this.#sessions.get(client)
-    const common = { floor: this.seen, waits: null }
+    const common = { floor: this.seen, attempt: null }
     if (prefersReading) return { ...common, kind: "read", request: plain("GET n") }
     if (!session) return { ...common, kind: "open", request: open }
 

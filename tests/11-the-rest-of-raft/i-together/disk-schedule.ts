@@ -25,16 +25,16 @@ export function runOnDisks(seed: number, { voters, spare, steps }: Size): void {
     voters: servers(voters),
     compactAt: random.pick([4, 8, 16]),
     sendsFirst: seed % 2 === 0,
-    dies: () => !haveFaultsEnded && random.chance(0.004),
-    left: (disk) => disk.outcome(random).files,
+    shouldCrash: () => !haveFaultsEnded && random.chance(0.004),
+    filesAfterCrash: (disk) => disk.randomOutcome(random).files,
   })
 
   const counting = new CountingClients()
   cluster.onReply = (client, reply) => {
-    counting.answer(client, reply)
+    counting.handleReply(client, reply)
   }
   cluster.onCrash = (server) => {
-    counting.crashed(server)
+    counting.handleCrash(server)
   }
 
   const rates = {
@@ -81,7 +81,7 @@ function takeRandomStep(cluster: DiskCluster, counting: CountingClients, random:
   }
 
   const overtaken = random.chance(0.1) ? random.below(4) : 0
-  const messages = cluster.take(id, 1 + random.below(5), overtaken)
+  const messages = cluster.takeMessagesTo(id, 1 + random.below(5), overtaken)
   const inputs: FullInput<string>[] = messages.filter(() => !random.chance(rates.loss))
 
   const isLeading = leading.includes(id)
@@ -108,12 +108,12 @@ function randomClientInputs(counting: CountingClients, random: Random, id: Serve
   for (const client of clients) {
     if (!random.chance(0.4)) continue
 
-    const attempt = counting.waits(client)
+    const attempt = counting.currentAttempt(client)
     if (attempt?.at === id && random.chance(0.1)) {
       inputs.push({ type: "giveUp", client: attempt.name })
     } else if (attempt === null || random.chance(0.1)) {
       const prefersReading = random.chance(0.3)
-      inputs.push(counting.ask(client, id, prefersReading))
+      inputs.push(counting.nextRequest(client, id, prefersReading))
     }
   }
   return inputs
@@ -126,15 +126,15 @@ function finish(cluster: DiskCluster, counting: CountingClients): boolean {
     const leader = cluster.leader()
     if (!leader) return false
 
-    const unanswered = clients.filter((client) => counting.wants(client))
-    for (const client of unanswered) cluster.handle(leader.id, counting.ask(client, leader.id, false))
+    const unanswered = clients.filter((client) => counting.hasPending(client))
+    for (const client of unanswered) cluster.handle(leader.id, counting.nextRequest(client, leader.id, false))
     cluster.beat(leader.id, 3)
-    if (clients.some((client) => counting.wants(client))) continue
+    if (clients.some((client) => counting.hasPending(client))) continue
     if (!cluster.isUp(leader.id) || cluster.node(leader.id).role !== "leader") return false
 
-    cluster.handle(leader.id, counting.ask(finalReader, leader.id, true))
+    cluster.handle(leader.id, counting.nextRequest(finalReader, leader.id, true))
     cluster.beat(leader.id, 3)
-    if (counting.wants(finalReader)) continue
+    if (counting.hasPending(finalReader)) continue
 
     same(counting.seen, counting.begun, `${cluster.story()}\nthe final count, once every request has a reply`)
     return true

@@ -1,11 +1,12 @@
 import { check, forSeeds, group, holds, matches, same } from "#suite"
 import type { FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { integer, once, open, plain } from "../../10-the-system/project.ts"
-import { appendEntries, endOf, leader, logOf, requestVote, servers } from "../../raft/build.ts"
+import { appendEntries, leader, logOf, requestVote, servers } from "../../raft/build.ts"
+import { lastIndex } from "../../raft/reference.ts"
 import { runOnDisks } from "./disk-schedule.ts"
 import { everyCrash } from "../a-disk/every-crash.ts"
-import { asks } from "../h-replica/replicas.ts"
-import { compactedAfter, inSession, snapshotOf } from "../h-replica/rows.ts"
+import { requestInput } from "../h-replica/replicas.ts"
+import { compactedAfter, sessionRequests, snapshotOf } from "../h-replica/rows.ts"
 import type { DiskClusterOptions } from "../clusters/disk-cluster.ts"
 
 const three: DiskClusterOptions = { chapters: [], voters: servers(3) }
@@ -32,7 +33,7 @@ group("11i", "Everything at once", () => {
 
     for (const { sent, node, description } of everyCrash(three, earlier, batch)) {
       const acknowledged = Math.max(1, ...sent.map((message) => ("matchIndex" in message ? message.matchIndex : 0)))
-      const end = endOf(node.log)
+      const end = lastIndex(node.log)
       const expected = `the entries up to ${acknowledged}, which n1 has acknowledged`
       holds(end >= acknowledged, description, expected, String(end))
     }
@@ -40,8 +41,8 @@ group("11i", "Everything at once", () => {
 
   check("11i.23", [58], "acknowledged commands survive any crash, even on a single server", () => {
     const only: DiskClusterOptions = { chapters: [], voters: ["n1"] }
-    const earlier = [[{ type: "electionTimeout" as const }], [asks("a", open)]]
-    const batch = [asks("b", once("1", 1, "INCR n")), asks("c", plain("INCR n"))]
+    const earlier = [[{ type: "electionTimeout" as const }], [requestInput("a", open)]]
+    const batch = [requestInput("b", once("1", 1, "INCR n")), requestInput("c", plain("INCR n"))]
 
     for (const { replies, cluster, description } of everyCrash(only, earlier, batch)) {
       const done = replies.filter((reply) => reply.includes("integer")).length
@@ -49,7 +50,7 @@ group("11i", "Everything at once", () => {
       cluster.onReply = (_, reply) => {
         value = Number("value" in reply ? reply.value : 0)
       }
-      cluster.handle("n1", { type: "electionTimeout" }, asks("d", plain("INCR n")))
+      cluster.handle("n1", { type: "electionTimeout" }, requestInput("d", plain("INCR n")))
 
       const scenario = `two INCRs are sent, ${done} acknowledged; ${description}\nthen one more INCR is sent`
       holds(value > done && value <= 3, scenario, `more than ${done}`, String(value))
@@ -57,7 +58,7 @@ group("11i", "Everything at once", () => {
   })
 
   check("11i.24", [58], "an installed snapshot survives any crash, along with its sessions", () => {
-    const { donor } = compactedAfter(inSession)
+    const { donor } = compactedAfter(sessionRequests)
     const { lastIncludedIndex, lastIncludedTerm } = donor.node.snapshot
     const batch = [snapshotOf(donor, lastIncludedTerm)]
     const options: DiskClusterOptions = { chapters: ["snapshots"], voters: servers(3) }

@@ -2,23 +2,23 @@
 import type { After } from "#suite"
 import { linkClient } from "../../../workshop/raft/link/link.ts"
 import { reference } from "../../../workshop/run/code-source.ts"
-import { until, type TestCluster } from "../../10-the-system/sockets/cluster.ts"
+import { pollFor, type TestCluster } from "../../10-the-system/sockets/cluster.ts"
 import { SuiteLoad } from "../../10-the-system/f-processes/load.ts"
 
 /** The reference client is used because only the servers are under test here. */
 const { connectCluster } = await linkClient(reference)
 
-export function load(after: After, { addresses }: Pick<TestCluster, "addresses">): SuiteLoad {
+export function startLoad(after: After, { addresses }: Pick<TestCluster, "addresses">): SuiteLoad {
   return new SuiteLoad(after, addresses, connectCluster)
 }
 
 /** Keeps sending a console command to the leader until the command takes effect. */
-export async function operate(
+export async function repeatCommand(
   cluster: TestCluster,
   words: readonly string[],
   isDone: (leader: string) => Promise<boolean>,
 ): Promise<void> {
-  await until(`${words.join(" ")} to take effect`, async () => {
+  await pollFor(`${words.join(" ")} to take effect`, async () => {
     const leader = await cluster.leader()
     if (await isDone(leader)) return true
     await cluster.console(leader, ...words)
@@ -26,8 +26,8 @@ export async function operate(
   })
 }
 
-export async function members(cluster: TestCluster, ...voters: readonly string[]): Promise<void> {
-  await operate(
+export async function changeMembers(cluster: TestCluster, ...voters: readonly string[]): Promise<void> {
+  await repeatCommand(
     cluster,
     ["members", ...voters],
     async (leader) => (await cluster.console(leader, "members")) === voters.join(", "),

@@ -1,29 +1,29 @@
 import { check, group } from "#suite"
 import { leaderOf, start, startProcesses } from "../../10-the-system/f-processes/processes.ts"
-import { load } from "./operator.ts"
+import { startLoad } from "./operator.ts"
 
 group("11i", "Everything at once", { timeFactor: 4, expensive: true, startsPrograms: true }, () => {
   check("11i.30", [59], "kill -9 on one server, then on all, while logs are being compacted", async ({ after }) => {
     const cluster = await startProcesses(after, { flags: ["--compact-at", "40"] })
-    const clients = load(after, cluster)
-    await clients.progress(80)
+    const clients = startLoad(after, cluster)
+    await clients.waitForReplies(80)
 
     const first = await leaderOf(cluster)
     cluster.kill(first)
-    await clients.progress(80)
+    await clients.waitForReplies(80)
     await start(cluster, [first])
 
     const second = await leaderOf(cluster)
     const follower = cluster.ids.find((id) => id !== first && id !== second) ?? first
     cluster.kill(follower)
-    await clients.progress(60)
+    await clients.waitForReplies(60)
     await start(cluster, [follower])
 
     for (const id of cluster.ids) cluster.kill(id)
     await start(cluster, cluster.ids)
-    await clients.progress(40)
+    await clients.waitForReplies(40)
 
-    await clients.judge(
+    await clients.stopAndCheck(
       "the leader, a follower and then all three servers are killed under load; logs are compacted at 40 entries",
     )
   })

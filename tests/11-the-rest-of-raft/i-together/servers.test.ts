@@ -9,13 +9,13 @@ import { logEndName } from "../../../projects/11-the-rest-of-raft/given/internal
 import type { FullServerOptions } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { askStatus, type Status } from "../../../workshop/raft/cluster/status.ts"
 import { frame } from "../../03-planning/wire.ts"
-import { calm, layOut, TestCluster, until, pollUntil } from "../../10-the-system/sockets/cluster.ts"
-import { load, members, operate } from "./operator.ts"
+import { relaxedTiming, freeAddresses, TestCluster, pollFor, pollUntil } from "../../10-the-system/sockets/cluster.ts"
+import { startLoad, changeMembers, repeatCommand } from "./operator.ts"
 import { project } from "../project.ts"
 
 /** Starts servers in this process, which is faster than starting separate processes. */
 function startCluster(after: After, more: Partial<FullServerOptions> = {}, count = 3): Promise<TestCluster> {
-  return TestCluster.start(after, count, calm, (options) => project.startFullServer({ ...options, ...more }))
+  return TestCluster.start(after, count, relaxedTiming, (options) => project.startFullServer({ ...options, ...more }))
 }
 
 const statusOf = (cluster: TestCluster, id: string): Promise<Status | null> => askStatus(cluster.port(id), 1_000)
@@ -27,9 +27,9 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const away = cluster.ids.find((id) => id !== leader) ?? ""
     await cluster.stop(away)
 
-    const clients = load(after, cluster)
+    const clients = startLoad(after, cluster)
     const before = (await statusOf(cluster, leader))?.lastIndex ?? 0
-    await clients.progress(200)
+    await clients.waitForReplies(200)
 
     await cluster.start(away)
     await pollUntil(`${away} to catch up`, async () => {
@@ -40,29 +40,31 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const text = await cluster.console(away, "snapshot")
     const scenario = `${away} was down while clients received 200 replies, and was then restarted`
     holds(!text.startsWith("up to entry 0 "), `${scenario}: its snapshot`, "a non-empty snapshot", show(text))
-    await clients.judge(scenario)
+    await clients.stopAndCheck(scenario)
   })
 
   check("11i.32", [59], "a cluster moves to other servers under load", async ({ after }) => {
     const cluster = await startCluster(after, { compactAt: 60, voters: ["n1", "n2", "n3"] }, 5)
-    const clients = load(after, cluster)
-    await clients.progress(40)
+    const clients = startLoad(after, cluster)
+    await clients.waitForReplies(40)
 
-    await members(cluster, "n1", "n2", "n3", "n4", "n5")
-    await clients.progress(20)
+    await changeMembers(cluster, "n1", "n2", "n3", "n4", "n5")
+    await clients.waitForReplies(20)
 
-    await operate(cluster, ["transfer", "n4"], async (leader) => Promise.resolve(leader === "n4"))
-    await members(cluster, "n3", "n4", "n5")
-    await clients.progress(40)
+    await repeatCommand(cluster, ["transfer", "n4"], async (leader) => Promise.resolve(leader === "n4"))
+    await changeMembers(cluster, "n3", "n4", "n5")
+    await clients.waitForReplies(40)
 
     for (const gone of ["n1", "n2"]) await cluster.stop(gone)
     await cluster.stop("n3")
-    await clients.progress(40)
+    await clients.waitForReplies(40)
     const isNew = ["n4", "n5"].includes(await cluster.leader())
     same(isNew, true, "n1 and n2 are removed, and n3 is stopped: whether n4 or n5 is the leader")
 
     await cluster.start("n3")
-    await clients.judge("n4 and n5 are added, n4 is made leader, n1 and n2 are removed and stopped, and n3 is stopped")
+    await clients.stopAndCheck(
+      "n4 and n5 are added, n4 is made leader, n1 and n2 are removed and stopped, and n3 is stopped",
+    )
   })
 
   check("11i.33", [60], "with a secret, servers accept messages only from each other", async ({ after }) => {
@@ -97,15 +99,15 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
       show(state),
     )
 
-    const clients = load(after, cluster)
-    await clients.progress(20)
-    await clients.judge("outsiders send forged messages to the leader")
+    const clients = startLoad(after, cluster)
+    await clients.waitForReplies(20)
+    await clients.stopAndCheck("outsiders send forged messages to the leader")
   })
 
   check("11i.34", [62], "a server that lost its folder cannot start but can be added back", async ({ after }) => {
     const cluster = await startCluster(after, { compactAt: 40 })
-    const clients = load(after, cluster)
-    await clients.progress(60)
+    const clients = startLoad(after, cluster)
+    await clients.waitForReplies(60)
 
     const leader = await cluster.leader()
     const [lost = "", other = ""] = cluster.ids.filter((id) => id !== leader)
@@ -115,14 +117,14 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const scenario = `${lost} loses its folder and is restarted`
     holds(output.includes("is empty"), scenario, "an error saying why it cannot start", show(output))
 
-    await members(cluster, ...cluster.ids.filter((id) => id !== lost))
+    await changeMembers(cluster, ...cluster.ids.filter((id) => id !== lost))
     await cluster.start(lost, { voters: [] })
-    await members(cluster, ...cluster.ids)
-    await clients.progress(20)
+    await changeMembers(cluster, ...cluster.ids)
+    await clients.waitForReplies(20)
 
     await cluster.stop(other)
-    await clients.progress(40)
-    await clients.judge(`${lost} loses its folder and is added as a new member; then ${other} stops`)
+    await clients.waitForReplies(40)
+    await clients.stopAndCheck(`${lost} loses its folder and is added as a new member; then ${other} stops`)
   })
 
   check("11i.37", [62], "a server does not start on a folder without a log, or on another's", async ({ after }) => {
@@ -146,7 +148,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
 
   check("11i.38", [70], "a second server does not start on a folder that is in use", async ({ after }) => {
     const { data } = await startCluster(after, {}, 1)
-    const second = project.startFullServer({ cluster: await layOut(1), id: "n1", data })
+    const second = project.startFullServer({ cluster: await freeAddresses(1), id: "n1", data })
     after(() => second.then((server) => server.close(), String))
     await rejects(second, "Error", ["in use"], "n1 is running; another n1 starts on its folder, with other ports")
   })
@@ -155,8 +157,8 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const lines: string[] = []
     const cluster = await startCluster(after, { log: (line) => lines.push(line) }, 1)
     const set = async (value: string) => {
-      const wire = await cluster.wire(await cluster.leader())
-      await wire.ask("SET", "k", value)
+      const wire = await cluster.connect(await cluster.leader())
+      await wire.command("SET", "k", value)
     }
 
     await set("1")
@@ -181,11 +183,11 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const cluster = await startCluster(after)
     const first = await cluster.leader()
     const others = cluster.ids.filter((id) => id !== first)
-    await members(cluster, ...others)
+    await changeMembers(cluster, ...others)
 
-    const wire = await cluster.wire(first)
-    const moved = await until(`${first} to know the new leader`, async () => {
-      const reply = await wire.ask("SET", "k", "v")
+    const wire = await cluster.connect(first)
+    const moved = await pollFor(`${first} to know the new leader`, async () => {
+      const reply = await wire.command("SET", "k", "v")
       return reply.startsWith("-MOVED") ? reply : undefined
     })
 

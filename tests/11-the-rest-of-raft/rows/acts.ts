@@ -12,10 +12,10 @@ import { accepted, rejected, sentOf, vote } from "../../raft/build.ts"
 import { natural } from "../../raft/notation.ts"
 import { configurationsIn } from "./configurations.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
-import { eventsOf, handleText } from "./notation.ts"
+import { parseEvents, handleText } from "./notation.ts"
 
 /** A cluster, and the results of the most recent cell's events. */
-export interface Scene {
+export interface RowState {
   readonly cluster: FullCluster
   /** The servers' states before that cell, the effects of its events, and its last event. */
   before: readonly FullNode[]
@@ -31,37 +31,37 @@ const repeatedCell = /^(?<rounds>\d+)x: (?<text>.+)$/
 /** Matches `3x n2 electionTimeout`. The count and the server are optional. */
 const eventPattern = /^(?:(?<times>\d+)x )?(?:(?<target>n\d|all) )?(?<event>.+)$/
 
-/** Plays the events in a cell, and records their results in `scene`. */
-export function happen(scene: Scene, cell: string): void {
-  scene.before = scene.cluster.nodes
-  scene.effects = []
+/** Plays the events in a cell, and records their results in `row`. */
+export function playCell(row: RowState, cell: string): void {
+  row.before = row.cluster.nodes
+  row.effects = []
 
   const { rounds = "1", text = cell } = repeatedCell.exec(cell)?.groups ?? {}
   const events = text.split(" then ").filter((event) => event !== "")
   for (let round = 0; round < natural(rounds); round++) {
-    for (const event of events) playEvent(scene, event)
+    for (const event of events) playEvent(row, event)
   }
 }
 
-function playEvent(scene: Scene, text: string): void {
+function playEvent(row: RowState, text: string): void {
   const { times = "1", target = "n1", event = "" } = eventPattern.exec(text)?.groups ?? {}
-  const ids = target === "all" ? scene.cluster.ids : [target]
+  const ids = target === "all" ? row.cluster.ids : [target]
   for (let time = 0; time < natural(times); time++) {
-    for (const id of ids) handle(scene, id, event)
+    for (const id of ids) handle(row, id, event)
   }
 }
 
-function handle(scene: Scene, id: ServerId, text: string): void {
+function handle(row: RowState, id: ServerId, text: string): void {
   const [name = "", ...words] = text.split(" ")
-  const effects = acts[name]?.(scene.cluster, id, words) ?? deliverEvents(scene, id, text)
-  scene.effects = [...scene.effects, ...effects]
+  const effects = acts[name]?.(row.cluster, id, words) ?? deliverEvents(row, id, text)
+  row.effects = [...row.effects, ...effects]
 }
 
-function deliverEvents(scene: Scene, id: ServerId, text: string): readonly FullEffect[] {
-  const { cluster } = scene
-  return eventsOf(text, cluster, id).flatMap((event) => {
-    scene.last = event
-    if (event.type === "changeMembership" || event.type === "transferLeadership") scene.request = event
+function deliverEvents(row: RowState, id: ServerId, text: string): readonly FullEffect[] {
+  const { cluster } = row
+  return parseEvents(text, cluster, id).flatMap((event) => {
+    row.last = event
+    if (event.type === "changeMembership" || event.type === "transferLeadership") row.request = event
     return cluster.handle(id, event)
   })
 }

@@ -2,46 +2,47 @@
 import { exactly, matches, rethrow } from "#suite"
 import type { AppendEntries, Effect, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullEffect } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { endOf, requestVote, sent, sentOf } from "../../raft/build.ts"
+import { requestVote, sent, sentOf } from "../../raft/build.ts"
+import { lastIndex } from "../../raft/reference.ts"
 import { natural, type Phrase } from "../../raft/notation.ts"
 import { claimOf, type RowClaim } from "../../raft/claims.ts"
-import type { Scene } from "./acts.ts"
+import type { RowState } from "./acts.ts"
 import { configurationsIn } from "./configurations.ts"
-import { fieldsOf } from "./notation.ts"
-import { isOld } from "./format.ts"
+import { parseFields } from "./notation.ts"
+import { isBasicEvent } from "./format.ts"
 import {
-  answers,
+  partReplyClaim,
   answersPreVote,
   declines,
-  fact,
-  figure2,
+  claimInWords,
+  figure2Fields,
   isUnchanged,
   leads,
-  measure,
-  reads,
+  compareAppends,
+  readsHaveResult,
   sizeOf,
   standsForElection,
   takesProposals,
-  type Check,
-  type Subject,
+  type ClaimBuilder,
+  type ClaimSubject,
 } from "./claim-builders.ts"
 
 /** Checks one phrase of a result. It is about n1, unless it begins with a server's id or with `all`. */
-export function claim(scene: Scene, phrase: Phrase): void {
+export function checkPhrase(row: RowState, phrase: Phrase): void {
   if (phrase.name === "") return
 
   const [name = "", ...values] = phrase.values
-  if (phrase.name === "all") checkOnServers(scene, scene.cluster.ids, { name, values })
-  else if (/^n\d$/.test(phrase.name)) checkOnServers(scene, [phrase.name], { name, values })
-  else checkOnServers(scene, ["n1"], phrase)
+  if (phrase.name === "all") checkOnServers(row, row.cluster.ids, { name, values })
+  else if (/^n\d$/.test(phrase.name)) checkOnServers(row, [phrase.name], { name, values })
+  else checkOnServers(row, ["n1"], phrase)
 }
 
-function checkOnServers(scene: Scene, ids: readonly ServerId[], phrase: Phrase): void {
-  const { cluster, before } = scene
+function checkOnServers(row: RowState, ids: readonly ServerId[], phrase: Phrase): void {
+  const { cluster, before } = row
   for (const id of ids) {
     const state = cluster.node(id)
     const old = before.find((node) => node.id === id) ?? state
-    const { what, got, expected } = claimOn({ ...scene, id, state, old }, phrase)
+    const { what, got, expected } = claimOn({ ...row, id, state, old }, phrase)
 
     try {
       matches(got, expected, `${id}: ${what}`)
@@ -51,27 +52,31 @@ function checkOnServers(scene: Scene, ids: readonly ServerId[], phrase: Phrase):
   }
 }
 
-function claimOn(subject: Subject, { name, values }: Phrase): RowClaim {
+function claimOn(subject: ClaimSubject, { name, values }: Phrase): RowClaim {
   const { cluster, effects, old, state, last } = subject
   const wholePhrase = [name, ...values].join(" ")
   const special = claims[wholePhrase] ?? claims[name]
   if (special) return special(subject, values)
 
   const isMessageType = /^[A-Z]/.test(name)
-  if (isMessageType) return sentClaim(subject, name, fieldsOf(values, cluster))
+  if (isMessageType) return sentClaim(subject, name, parseFields(values, cluster))
 
-  const event = last && isOld(last) ? { event: last } : {}
+  const event = last && isBasicEvent(last) ? { event: last } : {}
   return claimOf({ name, values }, { before: old, state, effects: effects.filter(isShared), scenario: "", ...event })
 }
 
 /** Whether this effect type also exists in projects 3 to 7. */
 function isShared(effect: FullEffect): effect is FullEffect & Effect {
-  if (effect.type === "send") return isOld(effect.message)
+  if (effect.type === "send") return isBasicEvent(effect.message)
   return ["accepted", "refused", "apply", "resetElectionTimer", "needSnapshot"].includes(effect.type)
 }
 
 /** Claims that messages of `type` go to exactly the servers in `to`, and that the first one to each has `fields`. */
-function sentClaim({ effects }: Subject, type: string, { to, ...fields }: Readonly<Record<string, unknown>>): RowClaim {
+function sentClaim(
+  { effects }: ClaimSubject,
+  type: string,
+  { to, ...fields }: Readonly<Record<string, unknown>>,
+): RowClaim {
   const found = sent(effects).filter((message) => message.type === type)
   const receivers = [to].flat()
   const others = found.filter((message) => !receivers.includes(message.to))
@@ -83,7 +88,7 @@ function sentClaim({ effects }: Subject, type: string, { to, ...fields }: Readon
   }
 }
 
-const claims: Readonly<Record<string, Check>> = {
+const claims: Readonly<Record<string, ClaimBuilder>> = {
   // ---- Any chapter.
   /** `no PreVote`: no message of that type is sent. */
   no: ({ effects }, [type]) => {
@@ -101,12 +106,12 @@ const claims: Readonly<Record<string, Check>> = {
     }
   },
 
-  end: ({ state }, [index]) => ({ what: "the end of its log", got: endOf(state.log), expected: natural(index) }),
+  end: ({ state }, [index]) => ({ what: "the end of its log", got: lastIndex(state.log), expected: natural(index) }),
 
   /** All servers' logs have the same length. */
   level: ({ cluster, state }) => {
-    const ends = cluster.nodes.map(({ log }) => endOf(log))
-    return { what: "the ends of all logs", got: ends, expected: ends.map(() => endOf(state.log)) }
+    const ends = cluster.nodes.map(({ log }) => lastIndex(log))
+    return { what: "the ends of all logs", got: ends, expected: ends.map(() => lastIndex(state.log)) }
   },
 
   peers: ({ state }, ids) => ({
@@ -123,7 +128,7 @@ const claims: Readonly<Record<string, Check>> = {
     }
 
     const prevLogIndexes = (appends: readonly AppendEntries[]) => appends.map(({ prevLogIndex }) => prevLogIndex)
-    return measure("prevLogIndex in the messages to", prevLogIndexes)(subject, values)
+    return compareAppends("prevLogIndex in the messages to", prevLogIndexes)(subject, values)
   },
 
   /** No AppendEntries to the server starts after the `nextIndex` that it had before the events. */
@@ -132,7 +137,7 @@ const claims: Readonly<Record<string, Check>> = {
     return claimOn(subject, { name: "prevLogIndex", values: [id, "<=", String(limit)] })
   },
 
-  earliest: measure("the lowest prevLogIndex in the messages to", (appends) => [
+  earliest: compareAppends("the lowest prevLogIndex in the messages to", (appends) => [
     Math.min(...appends.map(({ prevLogIndex }) => prevLogIndex)),
   ]),
 
@@ -148,7 +153,7 @@ const claims: Readonly<Record<string, Check>> = {
     const isTrue = got.some(
       (conflict) => String(conflict.term) === term && conflict.index >= first && conflict.index <= last,
     )
-    return fact("conflicts in its replies", isTrue, `index ${indexes}, term ${term}`, got)
+    return claimInWords("conflicts in its replies", isTrue, `index ${indexes}, term ${term}`, got)
   },
 
   // ---- Chapter 3.
@@ -157,7 +162,7 @@ const claims: Readonly<Record<string, Check>> = {
     const [lastIncludedIndex, lastIncludedTerm] = position.split("/").map(natural)
     const expected: Record<string, unknown> = { lastIncludedIndex, lastIncludedTerm }
 
-    const { voters, oldVoters } = fieldsOf(words, cluster)
+    const { voters, oldVoters } = parseFields(words, cluster)
     if (voters !== undefined) expected.configuration = { voters: [voters].flat(), oldVoters: [oldVoters ?? []].flat() }
     return { what: "its snapshot", got: snapshot, expected }
   },
@@ -171,8 +176,8 @@ const claims: Readonly<Record<string, Check>> = {
 
   /** `received 100 of 7`: the last reply to a part of the snapshot that ends at index 7. */
   received: (subject, [received, , index]) =>
-    answers(subject, index, { received: natural(received), installed: false }),
-  installed: (subject, [index]) => answers(subject, index, { installed: true }),
+    partReplyClaim(subject, index, { received: natural(received), installed: false }),
+  installed: (subject, [index]) => partReplyClaim(subject, index, { installed: true }),
 
   /** `offset n2 1000`: all parts sent to n2 start at 1000; `offset n2 none`: no part is sent to n2. */
   offset: ({ effects }, [id, ...offsets]) => {
@@ -184,7 +189,7 @@ const claims: Readonly<Record<string, Check>> = {
   /** `parts n2 1`: n2 is sent at most one part. */
   parts: ({ effects }, [id, most]) => {
     const { length } = sentOf(effects, "InstallSnapshot", id)
-    return fact(`the number of parts sent to ${id}`, length <= natural(most), `at most ${most}`, length)
+    return claimInWords(`the number of parts sent to ${id}`, length <= natural(most), `at most ${most}`, length)
   },
 
   // ---- Chapter 4.
@@ -198,19 +203,19 @@ const claims: Readonly<Record<string, Check>> = {
   "names another": ({ cluster, id }) => {
     const [answer] = cluster.propose(id, "x")
     const isTrue = answer?.type === "refused" && answer.leader !== id
-    return fact("the reply to a proposal", isTrue, "refused, with another server or null as the leader", answer)
+    return claimInWords("the reply to a proposal", isTrue, "refused, with another server or null as the leader", answer)
   },
 
   // ---- Chapter 5. `answered 1 2` is about the first and second read of the row.
-  answered: reads("readable"),
-  unreadable: reads("notReadable"),
-  waiting: reads("no reply yet"),
+  answered: readsHaveResult("readable"),
+  unreadable: readsHaveResult("notReadable"),
+  waiting: readsHaveResult("no reply yet"),
 
   notReadable: ({ cluster, effects }, values) => {
     return {
       what: "the reply",
       got: effects.filter(({ type }) => type === "notReadable"),
-      expected: [fieldsOf(values, cluster)],
+      expected: [parseFields(values, cluster)],
     }
   },
 
@@ -218,7 +223,7 @@ const claims: Readonly<Record<string, Check>> = {
   redirects: ({ effects }, [, id]) => {
     const named = effects.filter((effect) => effect.type === "notReadable").map(({ leader }) => leader)
     const isTrue = named.every((leader) => leader === null || leader === id)
-    return fact("the leaders named in its replies", isTrue, `${id}, or none`, named)
+    return claimInWords("the leaders named in its replies", isTrue, `${id}, or none`, named)
   },
 
   "readable last": ({ effects }) => {
@@ -237,15 +242,26 @@ const claims: Readonly<Record<string, Check>> = {
   /** A server that has recently heard from a leader ignores candidates. */
   "ignores candidates": ({ cluster, id, state }) => {
     const { currentTerm: term, log } = state
-    const preVote = { type: "PreVote", from: "n3", to: id, lastLogIndex: endOf(log) + 1, lastLogTerm: term } as const
+    const preVote = {
+      type: "PreVote",
+      from: "n3",
+      to: id,
+      lastLogIndex: lastIndex(log) + 1,
+      lastLogTerm: term,
+    } as const
     const voteRequests = [0, 1, 7].map((newer) => requestVote("n3", id, term + newer, 9, term))
     const preVotes = [0, 3].map((newer) => ({ ...preVote, term: term + newer, proposedTerm: term + newer + 1 }))
     const effects = [...voteRequests, ...preVotes].flatMap((event) => cluster.handle(id, event))
 
     const now = cluster.node(id)
     const isTrue = effects.length === 0 && isUnchanged({ effects }, state, now)
-    const got = { effects, state: figure2(now) }
-    return fact("how it reacts to vote requests", isTrue, "no reaction: it has recently heard from a leader", got)
+    const got = { effects, state: figure2Fields(now) }
+    return claimInWords(
+      "how it reacts to vote requests",
+      isTrue,
+      "no reaction: it has recently heard from a leader",
+      got,
+    )
   },
 
   /** The server votes for an up-to-date candidate in the next term. */
@@ -282,14 +298,14 @@ const claims: Readonly<Record<string, Check>> = {
   }),
 
   // ---- Chapter 7: what a leader sends without waiting for replies.
-  sent: measure("the last entry sent to", (appends) => [
+  sent: compareAppends("the last entry sent to", (appends) => [
     Math.max(0, ...appends.map(({ prevLogIndex, entries }) => prevLogIndex + entries.length)),
   ]),
-  messages: measure("the number of AppendEntries to", (appends) => [appends.length]),
-  loaded: measure("the number of messages with entries to", (appends) => [
+  messages: compareAppends("the number of AppendEntries to", (appends) => [appends.length]),
+  loaded: compareAppends("the number of messages with entries to", (appends) => [
     appends.filter(({ entries }) => entries.length > 0).length,
   ]),
-  characters: measure("the number of characters in entries sent to", (appends) => [
+  characters: compareAppends("the number of characters in entries sent to", (appends) => [
     appends.reduce((sum, message) => sum + sizeOf(message), 0),
   ]),
 }

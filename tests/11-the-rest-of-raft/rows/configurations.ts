@@ -17,13 +17,16 @@ export function configurationsIn({ log }: FullNode): readonly ConfigurationComma
 }
 
 /** A configuration and the index of its entry. For the snapshot's configuration, that is the log's base. */
-export interface Found {
+export interface IndexedConfiguration {
   readonly index: Index
   readonly configuration: Configuration
 }
 
 /** Returns the configuration that was in effect after the entry at `upTo`. */
-export function configurationUpTo({ log, snapshot }: FullNode, upTo = log.base.index + log.entries.length): Found {
+export function configurationUpTo(
+  { log, snapshot }: FullNode,
+  upTo = log.base.index + log.entries.length,
+): IndexedConfiguration {
   const at = log.entries.findLastIndex(({ command }, i) => log.base.index + i < upTo && isConfiguration(command))
   const command = log.entries[at]?.command ?? null
   const { voters, oldVoters } = isConfiguration(command) ? command : snapshot.configuration

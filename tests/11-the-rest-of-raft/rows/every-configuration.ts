@@ -9,7 +9,7 @@ import type { Configuration } from "../../../projects/11-the-rest-of-raft/contra
  * The configuration is in the servers' first snapshot. Without chapter 4, it stays in effect, so no chapter depends on
  * that one.
  */
-export interface Kind {
+export interface ConfigurationKind {
   readonly name: string
   /** The configuration that takes the place of a plain list of these servers. */
   readonly of: (all: readonly ServerId[]) => Configuration
@@ -41,24 +41,24 @@ function n2Decides(row: string): boolean {
   return !involvesOthers && !silencesN2 && !hasOtherSize
 }
 
-const kinds: readonly Kind[] = [
+const kinds: readonly ConfigurationKind[] = [
   { name: "n1 is leaving", of: (all) => ({ voters: ["n2"], oldVoters: all }), fits: n2Decides },
   { name: "n1 is joining", of: (all) => ({ voters: all, oldVoters: ["n2"] }), fits: n2Decides },
   { name: "the others are leaving", of: (all) => ({ voters: ["n1"], oldVoters: all }), fits: onlyN1Counts },
   { name: "the others are joining", of: (all) => ({ voters: all, oldVoters: ["n1"] }), fits: onlyN1Counts },
   // A follower's configuration may be far behind its leader's.
-  { name: "n1 is the only voter", of: () => only(["n1"]), fits: onlyFollows },
-  { name: "n1 is not a voter", of: (all) => only(all.slice(1)), fits: onlyFollows },
-  { name: "n1 is new and knows of no voters", of: () => only([]), fits: onlyFollows },
+  { name: "n1 is the only voter", of: () => nonJoint(["n1"]), fits: onlyFollows },
+  { name: "n1 is not a voter", of: (all) => nonJoint(all.slice(1)), fits: onlyFollows },
+  { name: "n1 is new and knows of no voters", of: () => nonJoint([]), fits: onlyFollows },
 ]
 
-const only = (voters: readonly ServerId[]): Configuration => ({ voters, oldVoters: [] })
+const nonJoint = (voters: readonly ServerId[]): Configuration => ({ voters, oldVoters: [] })
 
 /**
  * Runs a row again in each kind of configuration that fits.
  * @param row  its first cell and its events, without the results
  */
-export function inOtherKinds(row: string, run: (kind: Kind) => void): void {
+export function inOtherKinds(row: string, run: (kind: ConfigurationKind) => void): void {
   const namesVoters = /\b(voters|oldVoters|configured)\b/.test(row)
   if (namesVoters) return
 
@@ -73,7 +73,7 @@ export function inOtherKinds(row: string, run: (kind: Kind) => void): void {
 
 /** The configuration in which a random schedule starts: a joint one for every other seed. */
 export function configurationFor(seed: number, all: readonly ServerId[]): Configuration {
-  if (seed % 2 === 0 || all.length < 3) return only(all)
+  if (seed % 2 === 0 || all.length < 3) return nonJoint(all)
 
   const choices = [
     { voters: all.slice(1), oldVoters: all },
@@ -81,5 +81,5 @@ export function configurationFor(seed: number, all: readonly ServerId[]): Config
     { voters: all, oldVoters: all.slice(0, 1) },
     { voters: all.slice(0, 1), oldVoters: all },
   ]
-  return choices[Math.floor(seed / 2) % choices.length] ?? only(all)
+  return choices[Math.floor(seed / 2) % choices.length] ?? nonJoint(all)
 }

@@ -16,7 +16,7 @@ const basicEventTypes = new Set<string>([
 ])
 
 /** Whether this event type also exists in projects 3 to 7. */
-export function isOld<E extends FullEvent>(event: E): event is E & RaftEvent {
+export function isBasicEvent<E extends FullEvent>(event: E): event is E & RaftEvent {
   return basicEventTypes.has(event.type)
 }
 
@@ -29,7 +29,7 @@ export function formatFullNode(node: FullNode): string {
 }
 
 export function formatFullEvent(event: FullEvent): string {
-  if (isOld(event)) {
+  if (isBasicEvent(event)) {
     const isTransfer = "leadershipTransfer" in event && event.leadershipTransfer
     if ("refusedIndex" in event) return `${formatEvent(event)}, refusedIndex ${event.refusedIndex}`
     return formatEvent(event) + (isTransfer ? ", at the leader's request" : "")

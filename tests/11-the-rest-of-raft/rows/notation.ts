@@ -7,7 +7,8 @@ import type {
   FullNode,
   FullRequestVote,
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { endOf, servers } from "../../raft/build.ts"
+import { servers } from "../../raft/build.ts"
+import { lastIndex } from "../../raft/reference.ts"
 import { eventOf, natural, phrasesOf, positionOf, valuesByName, type Phrase } from "../../raft/notation.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
 
@@ -21,9 +22,9 @@ interface Context extends Pick<FullCluster, "node"> {
 }
 
 /** Parses `text` as an event for server `id`. A message from several servers becomes one event per sender. */
-export function eventsOf(text: string, cluster: Context, id: ServerId): readonly FullEvent[] {
+export function parseEvents(text: string, cluster: Context, id: ServerId): readonly FullEvent[] {
   const node = cluster.node(id)
-  const [head, ...details] = phrasesOf(text.replace("success all", `success ${endOf(node.log)}`))
+  const [head, ...details] = phrasesOf(text.replace("success all", `success ${lastIndex(node.log)}`))
   const { name, values } = head ?? { name: "", values: [] }
   const given = valuesByName(details)
 
@@ -49,7 +50,7 @@ function formatBasicMessage(head: Phrase, details: readonly Phrase[], from: Serv
 
 /** Delivers the events described by `text` to a server. */
 export function handleText(cluster: FullCluster, id: ServerId, text: string): readonly FullEffect[] {
-  return eventsOf(text, cluster, id).flatMap((event) => cluster.handle(id, event))
+  return parseEvents(text, cluster, id).flatMap((event) => cluster.handle(id, event))
 }
 
 function withAddedFields(basic: RaftEvent, { given, from, node }: Words): FullEvent {
@@ -92,7 +93,8 @@ function eventParsers(words: Words): Readonly<Record<string, () => FullEvent | u
     minimumElectionTimeout: () => ({ type: "minimumElectionTimeout" }),
     transferLeadership: () => ({ type: "transferLeadership", to: values[1] ?? "" }),
     changeMembership: () => ({ type: "changeMembership", voters: values }),
-    propose: () => (values.length === 0 ? undefined : { type: "propose", command: commandOf(natural(values[0])) }),
+    propose: () =>
+      values.length === 0 ? undefined : { type: "propose", command: commandOfLength(natural(values[0])) },
     TimeoutNow: () => ({ type: "TimeoutNow", ...envelope }),
     Confirm: () => ({ type: "Confirm", ...envelope, round: round(1) }),
     ConfirmResponse: () => ({ type: "ConfirmResponse", ...envelope, round: round([...cluster.rounds].at(-1) ?? 1) }),
@@ -129,7 +131,7 @@ function usualConfiguration({ snapshot: { configuration } }: FullNode): Configur
 }
 
 /** A command whose entry is `length` characters long as JSON. */
-export const commandOf = (length: number): string =>
+export const commandOfLength = (length: number): string =>
   "x".repeat(length - JSON.stringify({ term: 5, command: "" }).length)
 
 /** Parses a round's number. `#2` stands for the number of the second round so far. */
@@ -152,7 +154,7 @@ const jsonLiteral = /^(\d+|true|false|null)$/
 /**
  * The fields of an expected message or effect: `to n2 n3 term 5 lastLog 4/2`. A field without a value must be absent.
  */
-export function fieldsOf(
+export function parseFields(
   words: readonly string[],
   cluster: Pick<Context, "rounds">,
 ): Readonly<Record<string, unknown>> {

@@ -5,11 +5,13 @@
 import { rethrow, show } from "#suite"
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { accepted, endOf, logOf, rejected, sent, servers } from "../../raft/build.ts"
+import { accepted, logOf, rejected, sent, servers } from "../../raft/build.ts"
+import { lastIndex } from "../../raft/reference.ts"
 import { maxPart } from "../clusters/machines.ts"
 import { project, stepWith } from "../project.ts"
 import { savedAs } from "./starts.ts"
-import { Walk, type Taken } from "../walks/walk.ts"
+import { Walk } from "../walks/walk.ts"
+import type { FullStepped } from "./configurations.ts"
 
 /** The other servers. They reply only when they are told to, and only to what n1 has really sent. */
 class Followers {
@@ -24,7 +26,7 @@ class Followers {
     this.#walk = walk
   }
 
-  observe({ effects }: Taken): void {
+  observe({ effects }: FullStepped): void {
     for (const message of sent(effects)) {
       if (message.type === "Confirm") this.#confirms.set(message.to, message)
       if (message.type === "AppendEntries" || message.type === "InstallSnapshot") {
@@ -43,7 +45,7 @@ class Followers {
 
   /** The servers reply until they have the log as it is now. */
   catchUp(...ids: readonly ServerId[]): void {
-    const end = endOf(this.#walk.node.log)
+    const end = lastIndex(this.#walk.node.log)
     for (const id of ids) this.#replyUntil(id, () => (this.#walk.node.matchIndex[id] ?? 0) >= end)
   }
 
@@ -179,7 +181,7 @@ function ordersOf<T>(outer: readonly T[], inner: readonly T[]): readonly (readon
 type AddModels = (walk: Walk, chapters: readonly Chapter[]) => (() => void) | undefined
 
 /** Plays the named activity together with each one from another chapter. */
-export function overlaps(name: keyof typeof activities, addModels: AddModels): void {
+export function checkOverlaps(name: keyof typeof activities, addModels: AddModels): void {
   const own: Activity = activities[name]
   for (const other of Object.values<Activity>(activities)) {
     if (other.chapters.some((chapter) => own.chapters.includes(chapter))) continue

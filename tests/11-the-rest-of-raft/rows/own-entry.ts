@@ -1,5 +1,5 @@
 import type { FullEffect, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { endOf, termIn } from "../../raft/build.ts"
+import { lastIndex, termAt } from "../../raft/reference.ts"
 
 /**
  * Projects 5 and 7 allow a new leader to append an entry of its own, but the checks name entries by their indexes. This
@@ -12,11 +12,11 @@ export function withoutOwnEntry(step: FullStep): FullStep {
     if (before.role === "leader" || stepped.state.role !== "leader") return stepped
 
     const { log, commitIndex, lastApplied } = before
-    const end = endOf(log)
-    if (endOf(stepped.state.log) !== end + 1) return stepped
+    const end = lastIndex(log)
+    if (lastIndex(stepped.state.log) !== end + 1) return stepped
 
     const nextIndex = Object.fromEntries(Object.keys(stepped.state.nextIndex).map((peer) => [peer, end + 1]))
-    const heartbeat = { prevLogIndex: end, prevLogTerm: termIn(log, end) ?? 0, entries: [], leaderCommit: commitIndex }
+    const heartbeat = { prevLogIndex: end, prevLogTerm: termAt(log, end) ?? 0, entries: [], leaderCommit: commitIndex }
 
     const notApplied = stepped.effects.filter(({ type }) => type !== "apply")
     const effects = notApplied.map((effect): FullEffect => {

@@ -38,35 +38,35 @@
  */
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { phrasesOf } from "../../raft/notation.ts"
-import { checksOf, reader } from "../../raft/rows.ts"
-import { happen, type Scene } from "./acts.ts"
-import { claim } from "./claims.ts"
+import { checksOf, withCells } from "../../raft/rows.ts"
+import { playCell, type RowState } from "./acts.ts"
+import { checkPhrase } from "./claims.ts"
 import { inOtherKinds } from "./every-configuration.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
-import { startOf } from "./starts.ts"
+import { clusterFromCell } from "./starts.ts"
 
 /** Returns a function that defines checks from headings and rows. Their servers have the given chapters. */
 export const rowsWith = (chapters: readonly Chapter[]) => checksOf(rowWith(chapters))
 
 /** Returns a function that checks a single row. */
 export const rowWith = (chapters: readonly Chapter[]) =>
-  reader((cells) => {
+  withCells((cells) => {
     for (const [start = "", ...steps] of alternatives(cells)) {
-      play(startOf(chapters, start), steps)
+      play(clusterFromCell(chapters, start), steps)
       if (chapters.includes("membership")) continue // a leader would finish the change
 
       const eventCells = steps.filter((_, i) => i % 2 === 0)
       const row = [start, ...eventCells].join(" | ")
-      inOtherKinds(row, (kind) => play(startOf(chapters, start, kind), steps))
+      inOtherKinds(row, (kind) => play(clusterFromCell(chapters, start, kind), steps))
     }
   })
 
 function play(cluster: FullCluster, steps: readonly string[]): void {
-  const scene: Scene = { cluster, before: cluster.nodes, effects: [], last: undefined, request: undefined }
+  const row: RowState = { cluster, before: cluster.nodes, effects: [], last: undefined, request: undefined }
   for (let i = 0; i < steps.length; i += 2) {
     const [events = "", result = ""] = steps.slice(i, i + 2)
-    happen(scene, events)
-    for (const phrase of phrasesOf(result)) claim(scene, phrase)
+    playCell(row, events)
+    for (const phrase of phrasesOf(result)) checkPhrase(row, phrase)
   }
 }
 

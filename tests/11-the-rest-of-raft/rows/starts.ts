@@ -1,16 +1,17 @@
 /** Brings clusters and single servers into a check's starting state, using only events. */
 import type { Log, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { endOf, logOf, servers, termIn, vote } from "../../raft/build.ts"
+import { logOf, servers, vote } from "../../raft/build.ts"
+import { lastIndex, termAt } from "../../raft/reference.ts"
 import { fieldOf, natural, phrasesOf, valuesByName, type Phrase } from "../../raft/notation.ts"
-import type { Kind } from "./every-configuration.ts"
+import type { ConfigurationKind } from "./every-configuration.ts"
 import { FullCluster } from "../clusters/full-cluster.ts"
-import { textOf } from "../clusters/machines.ts"
+import { uniqueText } from "../clusters/machines.ts"
 import { handleText } from "./notation.ts"
 import { project } from "../project.ts"
 import { checkedStepWith } from "../walks/step-rules.ts"
 
-export interface Past {
+export interface StartOptions {
   readonly currentTerm?: Term
   readonly votedFor?: ServerId | null
   readonly log?: Log
@@ -30,9 +31,9 @@ export function savedAs({
   voters = servers(3),
   oldVoters = [],
   snapshotLength = 60,
-}: Past = {}): Saved {
+}: StartOptions = {}): Saved {
   const { index: lastIncludedIndex, term: lastIncludedTerm } = log.base
-  const data = lastIncludedIndex === 0 ? "" : textOf(`up to ${lastIncludedIndex}`, snapshotLength)
+  const data = lastIncludedIndex === 0 ? "" : uniqueText(`up to ${lastIncludedIndex}`, snapshotLength)
   const snapshot = { lastIncludedIndex, lastIncludedTerm, configuration: { voters, oldVoters }, data }
   return { currentTerm, votedFor, log, snapshot }
 }
@@ -41,14 +42,14 @@ function clusterOf(
   chapters: readonly Chapter[],
   ids: readonly ServerId[],
   saved: Saved,
-  { lease = null, snapshotLength = 60 }: Past,
+  { lease = null, snapshotLength = 60 }: StartOptions,
 ): FullCluster {
   const step = checkedStepWith(chapters, lease)
   return new FullCluster(ids, { step, snapshotLength, saved: Object.fromEntries(ids.map((id) => [id, saved])) })
 }
 
 /** A cluster of `n` servers led by n1. No message is in flight, and everything is committed. */
-export function led(chapters: readonly Chapter[], n = 3, options: Past = {}): FullCluster {
+export function clusterWithLeader(chapters: readonly Chapter[], n = 3, options: StartOptions = {}): FullCluster {
   const cluster = clusterOf(chapters, servers(n), savedAs({ voters: servers(n), ...options, currentTerm: 0 }), options)
   cluster.elect("n1")
   cluster.propose("n1", "first")
@@ -60,7 +61,7 @@ export function led(chapters: readonly Chapter[], n = 3, options: Past = {}): Fu
  * `n` servers without a leader. Their logs end with the given configuration, and no server knows whether it is
  * committed.
  */
-function configured(chapters: readonly Chapter[], n: number, options: Past): FullCluster {
+function configured(chapters: readonly Chapter[], n: number, options: StartOptions): FullCluster {
   const { voters = servers(n), oldVoters = [] } = options
   const command = { type: "configuration", voters: [...voters], oldVoters: [...oldVoters] }
   const entries = [
@@ -86,8 +87,8 @@ const keywords = [
 ] as const
 
 /** Collects the fields and settings in a row's first cell. */
-function parseOptions(phrases: readonly Phrase[]): Past {
-  const options: Past = {}
+function parseOptions(phrases: readonly Phrase[]): StartOptions {
+  const options: StartOptions = {}
   for (const { name, values } of phrases) {
     const isKeyword = keywords.some((keyword) => keyword === name)
     if (!isKeyword) Object.assign(options, fieldOf({ name, values }, keywords))
@@ -97,7 +98,7 @@ function parseOptions(phrases: readonly Phrase[]): Past {
 }
 
 /** Builds the cluster described by a row's first cell (see `rows.ts`), optionally in another kind of configuration. */
-export function startOf(chapters: readonly Chapter[], text: string, kind?: Kind): FullCluster {
+export function clusterFromCell(chapters: readonly Chapter[], text: string, kind?: ConfigurationKind): FullCluster {
   const phrases = phrasesOf(text)
   const given = valuesByName(phrases)
   const number = (name: (typeof keywords)[number]) => (given.has(name) ? natural(given.get(name)?.[0]) : undefined)
@@ -106,7 +107,7 @@ export function startOf(chapters: readonly Chapter[], text: string, kind?: Kind)
   const options = parseOptions(phrases)
   if (kind) Object.assign(options, kind.of(options.voters ?? servers(clusterSize ?? 3)))
 
-  if (clusterSize !== undefined) return led(chapters, clusterSize, options)
+  if (clusterSize !== undefined) return clusterWithLeader(chapters, clusterSize, options)
   if (given.has("configured")) return configured(chapters, number("configured") ?? 0, options)
 
   // n1 is on its own: no server receives what it sends.
@@ -121,7 +122,7 @@ export function startOf(chapters: readonly Chapter[], text: string, kind?: Kind)
 
 /** Sends n1 a message from its leader, n2, saying that all entries up to `index` are committed. */
 function commitUpTo(cluster: FullCluster, index: number): void {
-  const position = `${index}/${termIn(cluster.node("n1").log, index)}`
+  const position = `${index}/${termAt(cluster.node("n1").log, index)}`
   handleText(cluster, "n1", `AppendEntries, prevLog ${position}, leaderCommit ${index}`)
 }
 
@@ -139,7 +140,7 @@ function startFlowing(cluster: FullCluster, followers: readonly ServerId[]): voi
     const { nextIndex, log } = cluster.node("n1")
     // The probe comes before the leader's own entry, if it has one.
     const probedIndex = (nextIndex[id] ?? 1) - 1
-    for (const index of new Set([probedIndex, endOf(log)])) {
+    for (const index of new Set([probedIndex, lastIndex(log)])) {
       handleText(cluster, "n1", `success ${index}, from ${id}`)
     }
   }

@@ -1,36 +1,37 @@
 import type { Entry, Json, Term } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, Configuration, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../../workshop/lib/random.ts"
-import { accepted, endOf, rejected, sent, termIn } from "../../raft/build.ts"
-import { configurationUpTo } from "../rows/configurations.ts"
+import { accepted, rejected, sent } from "../../raft/build.ts"
+import { lastIndex, termAt } from "../../raft/reference.ts"
+import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
 import { FlowModel } from "../g-flow/model.ts"
 import { checkPart, maxPart } from "../clusters/machines.ts"
 import { stepRules } from "./step-rules.ts"
-import { oneOf, someVoters, walks, type Bystander, type Taken, type Walk } from "./walk.ts"
+import { makeWeightedMove, randomVoters, runWalks, type Bystander, type Walk } from "./walk.ts"
 
 /**
  * Walks for chapters 3, 4 and 7, in which n1 leads and follows in turn. They reach states that are rare in a schedule.
  */
-export function walksInReplication(
+export function runReplicationWalks(
   chapters: readonly Chapter[],
   count: number,
   meanwhile: readonly Bystander[] = [],
 ): void {
-  walks({
+  runWalks({
     chapters,
     meanwhile,
     count,
     begin: (walk) => {
       const environment = new Environment(walk, chapters)
       walk.models.push(environment)
-      followReplication(walk, chapters)
+      addReplicationModels(walk, chapters)
       return (random) => environment.move(random)
     },
   })
 }
 
 /** Adds the models of chapters 2, 3, 4 and 7, if they are included. */
-export function followReplication(walk: Walk, chapters: readonly Chapter[]): undefined {
+export function addReplicationModels(walk: Walk, chapters: readonly Chapter[]): undefined {
   walk.models.push(...stepRules(chapters).map((observe) => ({ observe })))
   if (chapters.includes("flow")) walk.models.push(new FlowModel(walk))
 }
@@ -87,7 +88,7 @@ class Environment {
     this.#chapters = chapters
   }
 
-  observe({ after, effects }: Taken): void {
+  observe({ after, effects }: FullStepped): void {
     for (const message of sent(effects)) {
       if (message.type === "InstallSnapshot") checkPart(after.snapshot, message)
       if (message.type === "InstallSnapshotResponse") this.#received = message.received
@@ -103,7 +104,7 @@ class Environment {
     const weights = role === "leader" ? leaderWeights(this.#chapters) : followerWeights(this.#chapters)
     const ifIncluded = (chapter: Chapter, weight: number) => (this.#chapters.includes(chapter) ? weight : 0)
 
-    oneOf(random, [
+    makeWeightedMove(random, [
       { weight: weights.elect, move: () => walk.elect() },
       { weight: weights.timeOut, move: () => walk.timeOut() },
       { weight: weights.minimumTimeout, move: () => walk.handle({ type: "minimumElectionTimeout" }) },
@@ -115,7 +116,7 @@ class Environment {
       { weight: weights.propose, move: () => this.#propose(random) },
       {
         weight: ifIncluded("membership", weights.change),
-        move: () => walk.handle({ type: "changeMembership", voters: someVoters(walk, random) }),
+        move: () => walk.handle({ type: "changeMembership", voters: randomVoters(walk, random) }),
       },
       { weight: ifIncluded("transfer", weights.transfer), move: () => walk.handle("transferLeadership to n2") },
       {
@@ -167,8 +168,8 @@ class Environment {
   #sendEntries(random: Random): void {
     const { node } = this.#walk
     const term = this.#leadersTerm(random)
-    const end = endOf(node.log)
-    const isReplaced = (termIn(node.log, end) ?? 0) < term
+    const end = lastIndex(node.log)
+    const isReplaced = (termAt(node.log, end) ?? 0) < term
     const prevLogIndex = isReplaced ? Math.max(node.commitIndex, end - random.below(5)) : end
 
     const entries: Entry[] = []
@@ -180,7 +181,7 @@ class Environment {
     }
 
     const leaderCommit = Math.max(0, prevLogIndex + entries.length - random.below(6))
-    const fields = { prevLogIndex, prevLogTerm: termIn(node.log, prevLogIndex) ?? 0, entries, leaderCommit }
+    const fields = { prevLogIndex, prevLogTerm: termAt(node.log, prevLogIndex) ?? 0, entries, leaderCommit }
     this.#walk.handle({ type: "AppendEntries", from: "n2", to: "n1", term, ...fields })
   }
 
@@ -192,9 +193,9 @@ class Environment {
 
     // Snapshots end at multiples of 3, so that successive parts often belong to the same one.
     const lastIncludedIndex = 3 * (Math.floor(commitIndex / 3) + random.pick([0, 1, 1, 1, 1, 1, 2, 3]))
-    const termInLog = termIn(log, lastIncludedIndex) ?? null
+    const termInLog = termAt(log, lastIncludedIndex) ?? null
     const agreesWithLog =
-      lastIncludedIndex <= commitIndex || lastIncludedIndex % 2 === 0 || termIn(log, endOf(log)) === term
+      lastIncludedIndex <= commitIndex || lastIncludedIndex % 2 === 0 || termAt(log, lastIndex(log)) === term
     const lastIncludedTerm = termInLog !== null && agreesWithLog ? termInLog : term
 
     const configurationInLog = configurationUpTo(node, lastIncludedIndex).configuration
@@ -212,7 +213,7 @@ class Environment {
 }
 
 function configurationAfter(walk: Walk, { voters, oldVoters }: Configuration, random: Random): Configuration {
-  return oldVoters.length > 0 ? { voters, oldVoters: [] } : { voters: someVoters(walk, random), oldVoters: voters }
+  return oldVoters.length > 0 ? { voters, oldVoters: [] } : { voters: randomVoters(walk, random), oldVoters: voters }
 }
 
 const commandFor = ({ voters, oldVoters }: Configuration): Json => ({

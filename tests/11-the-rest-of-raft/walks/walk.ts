@@ -14,22 +14,16 @@ import type {
   FullStep,
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
-import { compacted, endOf, logOf, sentOf, servers, termIn } from "../../raft/build.ts"
-import { obeyLaws } from "../../raft/history.ts"
-import { configurationUpTo } from "../rows/configurations.ts"
+import { compacted, logOf, sentOf, servers } from "../../raft/build.ts"
+import { lastIndex, termAt } from "../../raft/reference.ts"
+import { checkLaws } from "../../raft/history.ts"
+import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
 import { formatFullEvent, formatFullNode } from "../rows/format.ts"
 import { toHistoryEffects } from "../clusters/full-cluster.ts"
-import { textOf } from "../clusters/machines.ts"
-import { eventsOf } from "../rows/notation.ts"
+import { uniqueText } from "../clusters/machines.ts"
+import { parseEvents } from "../rows/notation.ts"
 import { project, stepWith } from "../project.ts"
 import { savedAs } from "../rows/starts.ts"
-
-export interface Taken {
-  readonly before: FullNode
-  readonly event: FullEvent
-  readonly after: FullNode
-  readonly effects: readonly FullEffect[]
-}
 
 /** The names in a walk, and the term and base of a long log. n1 and n2 always keep their names. */
 interface Setting {
@@ -51,15 +45,15 @@ const unusual: Setting = {
 }
 
 const writtenElsewhere = (id: ServerId, index: Index, term: Term, length: number): string =>
-  textOf(`${id} up to ${index}/${term}`, length)
+  uniqueText(`${id} up to ${index}/${term}`, length)
 
 export class Walk {
   node: FullNode
   readonly name: Setting["name"]
   /** The models that see every step. */
-  readonly models: { observe(step: Taken): void }[] = []
+  readonly models: { observe(step: FullStepped): void }[] = []
   readonly #step: FullStep
-  readonly #history: Taken[] = []
+  readonly #history: FullStepped[] = []
   readonly #context = { node: () => this.node, rounds: new Set<number>(), machines: { writtenElsewhere } }
 
   constructor(node: FullNode, step: FullStep, { name } = plain) {
@@ -71,7 +65,7 @@ export class Walk {
   /** Delivers an event, or the events that a text describes. `../rows/rows.ts` explains the notation. */
   handle(event: FullEvent | string): void {
     if (typeof event === "string") {
-      for (const parsed of eventsOf(event, this.#context, "n1")) this.handle(parsed)
+      for (const parsed of parseEvents(event, this.#context, "n1")) this.handle(parsed)
       return
     }
 
@@ -82,7 +76,7 @@ export class Walk {
     this.#history.push(step)
     for (const { round } of sentOf(effects, "Confirm")) this.#context.rounds.add(round)
 
-    obeyLaws({ before, after, effects: effects.flatMap(toHistoryEffects) })
+    checkLaws({ before, after, effects: effects.flatMap(toHistoryEffects) })
     for (const model of this.models) model.observe(step)
   }
 
@@ -108,7 +102,7 @@ export class Walk {
   /** Returns a heartbeat from n2 that matches n1's log. */
   heartbeatIn(term: number): string {
     const { log } = this.node
-    return `AppendEntries, term ${term}, prevLog ${endOf(log)}/${termIn(log, endOf(log))}`
+    return `AppendEntries, term ${term}, prevLog ${lastIndex(log)}/${termAt(log, lastIndex(log))}`
   }
 
   /** Whether n1 has led its current term. If so, no other server can. */
@@ -161,7 +155,7 @@ export function isMajority({ voters, oldVoters }: Configuration, ids: ReadonlySe
 }
 
 /** Rules 27 and 28: a server without a vote starts elections only until its removal is committed. */
-export function mayStand(node: FullNode): boolean {
+export function mayStartElection(node: FullNode): boolean {
   const { index } = configurationUpTo(node)
   const possible = index > node.commitIndex ? [node, configurationUpTo(node, index - 1).configuration] : [node]
   return possible.some(({ voters, oldVoters }) => [...voters, ...oldVoters].includes(node.id))
@@ -202,7 +196,7 @@ function randomStart(random: Random, chapters: readonly Chapter[], setting: Sett
   return project.startNode("n1", savedAs({ currentTerm, log, voters: earlier }))
 }
 
-export function someVoters({ name }: Walk, random: Random): readonly ServerId[] {
+export function randomVoters({ name }: Walk, random: Random): readonly ServerId[] {
   const chosen = servers(5).filter(() => random.chance(0.5))
   return chosen.length > 0 ? chosen.map(name) : ["n1"]
 }
@@ -214,7 +208,7 @@ const bystanders = {
   snapshots: (walk: Walk, random: Random): void => {
     const { role, currentTerm, log, lastApplied, nextIndex } = walk.node
     const term = currentTerm + (walk.hasLed ? 1 : 0)
-    if (role !== "leader") return walk.handle(`InstallSnapshot ${endOf(log) + 5}/${term} 0-100, term ${term}`)
+    if (role !== "leader") return walk.handle(`InstallSnapshot ${lastIndex(log) + 5}/${term} 0-100, term ${term}`)
 
     walk.handle({ type: "compact", index: lastApplied, data: "a snapshot" })
     const peer = random.pick([...Object.keys(nextIndex), "n2"])
@@ -243,7 +237,7 @@ interface WalkOptions {
 }
 
 /** Runs `count` random walks, of up to 100 moves each. */
-export function walks({ chapters: modelled, meanwhile = [], lease = null, count, begin }: WalkOptions): void {
+export function runWalks({ chapters: modelled, meanwhile = [], lease = null, count, begin }: WalkOptions): void {
   const chapters = [...modelled, ...meanwhile]
   const step = stepWith(chapters, lease)
 
@@ -267,7 +261,7 @@ export function walks({ chapters: modelled, meanwhile = [], lease = null, count,
           for (const chapter of meanwhile) if (random.chance(0.15)) bystanders[chapter](walk, random)
           move(random)
           // A leader that has been removed may wait for a heartbeat before it steps down (rule 24).
-          if (walk.node.role === "leader" && !mayStand(walk.node)) walk.handle({ type: "heartbeatTimeout" })
+          if (walk.node.role === "leader" && !mayStartElection(walk.node)) walk.handle({ type: "heartbeatTimeout" })
         }
       } catch (failure) {
         rethrow(failure, walk.story())
@@ -284,7 +278,7 @@ interface WeightedMove {
 }
 
 /** Makes one of the moves, each with a probability in proportion to its weight. */
-export function oneOf(random: Random, moves: readonly WeightedMove[]): void {
+export function makeWeightedMove(random: Random, moves: readonly WeightedMove[]): void {
   const total = moves.reduce((sum, { weight }) => sum + weight, 0)
   let remaining = random.next() * total
   for (const { weight, move } of moves) {

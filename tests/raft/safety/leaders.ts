@@ -4,7 +4,8 @@
  * Completeness (Figure 3).
  */
 import type { AppendEntries, Index, Json, Log, Term } from "../../../projects/03-planning/contract.ts"
-import { blankCommands, compacted, endOf, entryOf, termIn } from "../build.ts"
+import { blankCommands, compacted, entryOf } from "../build.ts"
+import { lastIndex, termAt } from "../reference.ts"
 import { slowWeight, type Choices } from "./choices.ts"
 import { compactedTo, cutAt, sharedUpTo } from "./logs.ts"
 
@@ -115,17 +116,17 @@ export class Leaders {
     const candidates = complete.length > 0 ? complete : [cutAt(this.committed, this.committed.base.index)]
     const log = this.#choose.pick(candidates)
 
-    const uncommitted = endOf(log) - endOf(this.committed)
+    const uncommitted = lastIndex(log) - lastIndex(this.committed)
     const anyNumber = this.#choose.upTo(uncommitted)
     const few = this.#choose.size(Math.min(3, uncommitted))
     const missing = this.#choose.pick([anyNumber, few])
-    return cutAt(log, endOf(log) - missing)
+    return cutAt(log, lastIndex(log) - missing)
   }
 
   /** Whether a log has all committed entries. */
   isComplete(log: Log): boolean {
-    const index = endOf(this.committed)
-    return termIn(log, index) === termIn(this.committed, index)
+    const index = lastIndex(this.committed)
+    return termAt(log, index) === termAt(this.committed, index)
   }
 
   /** A term's leader appends some entries. */
@@ -146,7 +147,7 @@ export class Leaders {
     for (let i = 0; i < count; i++) {
       if (isHuge && i < hugeCommandsPerBatch) entries.push({ term, command: hugeCommand })
       else if (command !== undefined && i < oddCommandsPerBatch) entries.push({ term, command })
-      else entries.push(entryOf(endOf(log) + 1 + i, term))
+      else entries.push(entryOf(lastIndex(log) + 1 + i, term))
     }
     return this.record(term, { base: log.base, entries })
   }
@@ -160,7 +161,7 @@ export class Leaders {
   }
 
   commit(log: Log, index: Index): void {
-    if (index > endOf(this.committed)) this.committed = cutAt(this.#uncompacted(log), index)
+    if (index > lastIndex(this.committed)) this.committed = cutAt(this.#uncompacted(log), index)
   }
 
   /**
@@ -169,8 +170,8 @@ export class Leaders {
    */
   commitIndexOf(term: Term, log: Log): Index {
     const advances = this.#choose.chance(0.5)
-    const leftUncommitted = this.#choose.upTo(endOf(log) - endOf(this.committed))
-    if (advances && term === this.latest) this.commit(log, endOf(log) - leftUncommitted)
+    const leftUncommitted = this.#choose.upTo(lastIndex(log) - lastIndex(this.committed))
+    if (advances && term === this.latest) this.commit(log, lastIndex(log) - leftUncommitted)
 
     const committed = this.committedIn(log)
     const lags = this.#choose.chance(0.2)
@@ -208,7 +209,7 @@ export class Leaders {
   /** A part of the leader's log to send to a follower, or all that the follower lacks. */
   batchOf(leaderLog: Log, followerLog: Log, how?: "all"): Batch {
     const first = leaderLog.base.index
-    const last = endOf(leaderLog)
+    const last = lastIndex(leaderLog)
     const shared = sharedUpTo(leaderLog, followerLog)
     const { prevLogIndex, count } =
       how === "all" ? { prevLogIndex: shared, count: last - shared } : this.#chooseSpan(first, shared, last)
@@ -217,7 +218,7 @@ export class Leaders {
     const entries = [...leaderLog.entries]
       .slice(prevLogIndex - first, prevLogIndex - first + count)
       .map(({ command, term }) => ({ command: typeof command === "object" ? copyOf(command) : command, term }))
-    return { prevLogIndex, prevLogTerm: termIn(leaderLog, prevLogIndex) ?? 0, entries }
+    return { prevLogIndex, prevLogTerm: termAt(leaderLog, prevLogIndex) ?? 0, entries }
   }
 
   #uncompacted(log: Log): Log {

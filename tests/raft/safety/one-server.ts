@@ -5,7 +5,7 @@
 import { isEqual } from "#suite"
 import type { Message, RaftNode, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import * as build from "../build.ts"
-import { endOf, termIn } from "../build.ts"
+import { lastIndex, termAt } from "../reference.ts"
 import type { Story } from "./check.ts"
 import type { Choices } from "./choices.ts"
 import { Leaders } from "./leaders.ts"
@@ -264,7 +264,7 @@ class RestOfCluster {
     const chooseIndex = (): number => {
       const smallLag = this.#choose.size(Math.min(3, log.entries.length))
       const anyLag = this.#choose.upTo(log.entries.length)
-      return endOf(log) - this.#choose.pick([0, smallLag, anyLag])
+      return lastIndex(log) - this.#choose.pick([0, smallLag, anyLag])
     }
 
     const differ = this.#choose.chance(0.4)
@@ -280,8 +280,8 @@ class RestOfCluster {
   /** A server in any term may refuse an old request. */
   #refusal(term: Term, from: ServerId): Message {
     const { id, log } = this.server.node
-    const index = Math.max(1, endOf(log) - this.#choose.upTo(log.entries.length))
-    const conflict = { index, term: this.#choose.pick([null, termIn(log, index) ?? null]) }
+    const index = Math.max(1, lastIndex(log) - this.#choose.upTo(log.entries.length))
+    const conflict = { index, term: this.#choose.pick([null, termAt(log, index) ?? null]) }
     const refusal = build.rejected(from, id, term)
     return this.#choose.pick([
       refusal,
@@ -298,9 +298,9 @@ class RestOfCluster {
     if (earlierRequest) return earlierRequest
     if (this.server.receivedIn(term).votes.has(from)) return undefined
 
-    const missing = choose.pick([choose.upTo(endOf(log)), Math.min(1, endOf(log))])
-    const sharedIndex = endOf(log) - missing
-    const sharedTerm = sharedIndex === 0 ? 0 : (termIn(log, sharedIndex) ?? log.base.term)
+    const missing = choose.pick([choose.upTo(lastIndex(log)), Math.min(1, lastIndex(log))])
+    const sharedIndex = lastIndex(log) - missing
+    const sharedTerm = sharedIndex === 0 ? 0 : (termAt(log, sharedIndex) ?? log.base.term)
 
     const extra = choose.size()
     const olderTerm = sharedTerm - 1 - choose.upTo(sharedTerm - 2)

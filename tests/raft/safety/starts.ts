@@ -1,7 +1,7 @@
 /** The states in which runs begin. None is a candidate, so it does not matter how a project counts votes. */
 import type { RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import * as build from "../build.ts"
-import { endOf } from "../build.ts"
+import { lastIndex } from "../reference.ts"
 import type { Choices } from "./choices.ts"
 import type { Leaders } from "./leaders.ts"
 import { everyVoter, chooseMembers, chooseNames } from "./members.ts"
@@ -36,13 +36,13 @@ export function chooseServer(choose: Choices, leaders: Leaders, names: readonly 
     const nextIndex = forPeers(() => {
       const anyLag = choose.upTo(wholeLog.entries.length)
       const lagAboveBase = choose.upTo(fields.log.entries.length)
-      return endOf(wholeLog) + 1 - choose.pick([anyLag, lagAboveBase])
+      return lastIndex(wholeLog) + 1 - choose.pick([anyLag, lagAboveBase])
     })
     return build.leader(id, { ...fields, nextIndex, matchIndex: forPeers(() => 0) })
   }
 
   const hasLed = choose.chance(0.4)
-  const match = endOf(wholeLog) + choose.size(3)
+  const match = lastIndex(wholeLog) + choose.size(3)
   const progress = hasLed ? { matchIndex: forPeers(() => match), nextIndex: forPeers(() => match + 1) } : {}
   const votedFor = choose.pick([null, choose.pick(names)])
   return build.server(id, { ...fields, ...progress, votedFor })

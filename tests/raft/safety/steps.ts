@@ -1,9 +1,9 @@
 /** What a step of projects 5 and 6 must never do. These also hold in project 7, where terms and roles change. */
 import { show } from "#suite"
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
-import { endOf, sentOf, termIn } from "../build.ts"
+import { sentOf } from "../build.ts"
+import { entryAt, lastIndex, sameEntry, termAt } from "../reference.ts"
 import { formatLog, formatMessage } from "../format.ts"
-import { entryAt, sameEntry } from "../reference.ts"
 import { anyOf, type Danger, type Work } from "./check.ts"
 import { findLoss, findMixture, startsWith, sharedUpTo } from "./logs.ts"
 import { everyVoter, hasQuorum } from "./members.ts"
@@ -35,7 +35,7 @@ export const wrongAppend: Danger<WatchedStep> = (step) => {
 
   for (const effect of effects) {
     if (effect.type !== "accepted" || !proposed) continue
-    const isNew = effect.index > endOf(before.log) && sameEntry(entryAt(after.log, effect.index), proposed)
+    const isNew = effect.index > lastIndex(before.log) && sameEntry(entryAt(after.log, effect.index), proposed)
     if (!isNew || effect.term !== proposed.term) {
       return `it reports entry ${effect.index} of term ${effect.term}, which is not a new entry with the command`
     }
@@ -47,7 +47,7 @@ export const wrongAppend: Danger<WatchedStep> = (step) => {
 export const wrongMessage: Danger<WatchedStep> = ({ after, effects }) => {
   for (const message of sentOf(effects, "AppendEntries")) {
     const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = message
-    const isPrevLogRight = termIn(after.log, prevLogIndex) === prevLogTerm
+    const isPrevLogRight = termAt(after.log, prevLogIndex) === prevLogTerm
     // Only this leader makes entries of this term, so a false claim to one of those matches no log. Nor does term 0
     // after index 0.
     const couldFitAnotherLog =
@@ -90,7 +90,7 @@ export const wrongConfirmation: Danger<WatchedStep> = ({ after, effects, server 
 }
 
 const confirmedBy = ({ after, server }: WatchedStep, peer: ServerId): Index =>
-  peer === server.id ? endOf(after.log) : (server.receivedIn(after.currentTerm).confirmed.get(peer) ?? 0)
+  peer === server.id ? lastIndex(after.log) : (server.receivedIn(after.currentTerm).confirmed.get(peer) ?? 0)
 
 /**
  * A leader commits only by counting entries of its own term, so too high a matchIndex that stays below those merely
@@ -137,7 +137,7 @@ export const commitWithoutMajority: Danger<WatchedStep> = (step) => {
 /** Figure 8 needs a server that lacks the entry, and a term between the entry's and the leader's. */
 export const commitOfOldTerm: Danger<WatchedStep> = (step) => {
   const { role, commitIndex, log, currentTerm } = step.after
-  const term = termIn(log, commitIndex) ?? currentTerm
+  const term = termAt(log, commitIndex) ?? currentTerm
   if (role !== "leader" || term >= currentTerm - 1 || !commitsFirst(step)) return null
   if (everyVoter(step.server.members).every(hasCopy(step))) return null
 
@@ -153,7 +153,7 @@ export const wrongFollowerCommit: Danger<WatchedStep> = (step) => {
   // Of three servers, a follower and its leader are a majority.
   const holders = [step.server.id, step.server.receivedIn(currentTerm).leader?.id]
   const isOnMajority = commitIndex <= shared && hasQuorum(step.server.members, (id) => holders.includes(id))
-  if (isOnMajority && termIn(log, commitIndex) === currentTerm) return null
+  if (isOnMajority && termAt(log, commitIndex) === currentTerm) return null
 
   const why =
     commitIndex > shared

@@ -15,7 +15,8 @@ import type {
 import type { Project } from "../../../projects/05-log-replication/contract.ts"
 import { exported } from "../../../workshop/suite/load-project.ts"
 import type { Stepper } from "../any-step.ts"
-import { endOf, leader, restarted } from "../build.ts"
+import { leader, restarted } from "../build.ts"
+import { lastIndex } from "../reference.ts"
 import { formatEventAt, formatLog, formatNode } from "../format.ts"
 import { change, stepped } from "../shapes.ts"
 import { inTerm } from "../stepped-cluster.ts"
@@ -50,7 +51,7 @@ export interface WatchedStep extends Observation {
  * 5.4.1).
  */
 export const compareLogs = ({ lastLogTerm, lastLogIndex }: RequestVote, log: Log): number =>
-  lastLogTerm - lastTermOf(log) || lastLogIndex - endOf(log)
+  lastLogTerm - lastTermOf(log) || lastLogIndex - lastIndex(log)
 
 /** Before project 7, the suite changes terms and appoints leaders. */
 export const hasElections = (): boolean => settings().stage >= 7

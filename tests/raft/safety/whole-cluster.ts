@@ -4,7 +4,7 @@
  */
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import * as build from "../build.ts"
-import { endOf } from "../build.ts"
+import { lastIndex } from "../reference.ts"
 import type { Story } from "./check.ts"
 import type { Choices } from "./choices.ts"
 import { Leaders } from "./leaders.ts"
@@ -92,7 +92,7 @@ export function* wholeCluster(choose: Choices, story: Story): Generator<WatchedS
 function* appoint(winner: WatchedServer, servers: readonly WatchedServer[]): Generator<WatchedStep> {
   const { log } = winner.node
   const voters = servers.filter(({ node }) => {
-    const advantage = lastTermOf(log) - lastTermOf(node.log) || endOf(log) - endOf(node.log)
+    const advantage = lastTermOf(log) - lastTermOf(node.log) || lastIndex(log) - lastIndex(node.log)
     return advantage >= 0
   })
   if (!hasQuorum(winner.members, (voter) => voters.some(({ id }) => id === voter))) return
