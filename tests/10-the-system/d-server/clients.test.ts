@@ -167,7 +167,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const test = await TestCluster.start(after, 3, { ...relaxedTiming, patience: 150 })
     const leader = await test.leader()
     const wire = await test.connect(leader)
-    for (const id of test.ids.filter((each) => each !== leader)) await test.stop(id)
+    for (const id of test.ids.filter((other) => other !== leader)) await test.stop(id)
 
     wire.send(request("SET", "k", "v"))
     let reply: string | undefined

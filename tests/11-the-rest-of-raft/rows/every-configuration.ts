@@ -1,7 +1,3 @@
-import { rethrow } from "#suite"
-import type { ServerId } from "../../../projects/03-planning/contract.ts"
-import type { Configuration } from "../../../projects/11-the-rest-of-raft/contract.ts"
-
 /**
  * Every chapter must work while the membership changes. So a row that does not name its voters runs again in each kind
  * of configuration that cannot change its outcome, and random schedules start in different kinds.
@@ -9,6 +5,10 @@ import type { Configuration } from "../../../projects/11-the-rest-of-raft/contra
  * The configuration is in the servers' first snapshot. Without chapter 4, it stays in effect, so no chapter depends on
  * that one.
  */
+import { rethrow } from "#suite"
+import type { ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Configuration } from "../../../projects/11-the-rest-of-raft/contract.ts"
+
 export interface ConfigurationKind {
   readonly name: string
   /** The configuration that takes the place of a plain list of these servers. */

@@ -1,3 +1,4 @@
+/** The random moves and the models for walks (see `walk.ts`) in which logs and snapshots are replicated. */
 import type { Entry, Json, Term } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, Configuration, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../../workshop/lib/random.ts"
