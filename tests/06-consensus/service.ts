@@ -13,7 +13,7 @@ import { same } from "#suite"
 import type { Effect, Json } from "../../projects/03-planning/contract.ts"
 import type { Answer, Service, StateMachine } from "../../projects/06-consensus/contract.ts"
 import { orNull, phrasesOf, positionOf, unreadable } from "../raft/notation.ts"
-import { checksOf, reader } from "../raft/rows.ts"
+import { checksOf, withCells } from "../raft/rows.ts"
 import { project } from "./project.ts"
 
 /** A state machine that stores every command. Its result is the number of commands so far. */
@@ -32,7 +32,10 @@ export const apply = (index: number, command: Json, term = 1): Effect => ({
 /** A service in which the given proposals are waiting, such as `a 1/1, b 2/1`. */
 export function waitingFor(text: string): Service<readonly Json[], string> {
   let service = project.startService<readonly Json[], number, string>(machine)
-  for (const [proposal, [entry]] of phrasesOf(text)) {
+  for (const {
+    name: proposal,
+    values: [entry],
+  } of phrasesOf(text)) {
     if (entry === undefined) continue // `none`
 
     const accepted = accept(...positionOf(entry))
@@ -49,7 +52,7 @@ function formatAnswer(answer: Answer<string, number>): string {
 }
 
 /** Checks a single row. */
-export const serveRow = reader(([before = "", input = "", expected = ""]) => {
+export const serveRow = withCells(([before = "", input = "", expected = ""]) => {
   // `proposal` is empty if the cell has no prefix such as `p: `.
   const [effects = "", ...proposal] = input.split(": ").toReversed()
   const { service, answers } = project.serve(machine, waitingFor(before), parseEffects(effects), ...proposal)
@@ -65,7 +68,7 @@ export const serveRow = reader(([before = "", input = "", expected = ""]) => {
 export const serviceRows = checksOf(serveRow)
 
 function parseEffects(text: string): readonly Effect[] {
-  return phrasesOf(text).flatMap(([type, values]) => values.map((value) => parseEffect(type, value)))
+  return phrasesOf(text).flatMap(({ name: type, values }) => values.map((value) => parseEffect(type, value)))
 }
 
 function parseEffect(type: string, value: string): Effect {

@@ -2,24 +2,41 @@ import { holds, same, show, type After } from "#suite"
 import type { Cluster, Folder, RaftServer, ServerOptions } from "../../../projects/10-the-system/contract.ts"
 import { isFree } from "../../../workshop/lib/ports.ts"
 import type { Status } from "../../../workshop/raft/cluster/status.ts"
-import { calm, folder, layOut, type TestCluster } from "../sockets/cluster.ts"
+import { relaxedTiming, tempFolder, freeAddresses, type TestCluster } from "../sockets/cluster.ts"
 import { project } from "../project.ts"
 
 /** Fails unless `reply` starts with `beginning`. */
-export function begins(reply: string, beginning: string, scenario: string): void {
+export function requirePrefix(reply: string, beginning: string, scenario: string): void {
   holds(reply.startsWith(beginning), scenario, `a reply starting with ${beginning}`, show(reply.slice(0, 200)))
 }
 
-export async function status(test: TestCluster, id: string): Promise<Status> {
+export async function fetchStatus(test: TestCluster, id: string): Promise<Status> {
   return JSON.parse(await test.console(id, "status")) as Status
 }
 
 /** Starts the first server of a cluster (a single-server one by default). The server is closed when the check ends. */
-export async function startFirst(after: After, more: Partial<ServerOptions> = {}, disk?: Folder): Promise<RaftServer> {
-  const options = { cluster: await layOut(1), id: "n1", data: folder(after), timing: calm, isNew: true, ...more }
+export async function startFirst(
+  after: After,
+  overrides: Partial<ServerOptions> = {},
+  disk?: Folder,
+): Promise<RaftServer> {
+  const options = {
+    cluster: await freeAddresses(1),
+    id: "n1",
+    data: tempFolder(after),
+    timing: relaxedTiming,
+    isNew: true,
+    ...overrides,
+  }
   const server = await project.startServer(options, disk)
   after(() => server.close())
   return server
+}
+
+/** Starts a server as `startFirst` does, and closes it at once. */
+export async function startAndClose(after: After, options: Partial<ServerOptions>, disk?: Folder): Promise<void> {
+  const server = await startFirst(after, options, disk)
+  await server.close()
 }
 
 /** Fails unless both of n1's ports are free. */

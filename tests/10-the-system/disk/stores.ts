@@ -1,11 +1,10 @@
+/** What the checks of the journal (project 10) and of the storage (project 11) share, besides `Disk` and `Crashes`. */
 import { holds } from "#suite"
 import type { Json, Log } from "../../../projects/03-planning/contract.ts"
 import type { Disk, Hazards } from "./disk.ts"
 
-/** What the checks of the journal (project 10) and of the storage (project 11) share, besides `Disk` and `Crashes`. */
-
 /** An open journal or storage. */
-export interface Opened<S> {
+export interface OpenStore<S> {
   readonly saved: S
   save(before: S, after: S): void
 }
@@ -18,8 +17,8 @@ export interface Save<S> {
 }
 
 /** @typeParam S  the saved state */
-export interface Store<S> {
-  readonly open: (disk: Disk) => Opened<S>
+export interface StoreUnderTest<S> {
+  readonly open: (disk: Disk) => OpenStore<S>
   /** Whether a restored state is right, given the one that was saved. */
   readonly isSame: (got: S, saved: S) => boolean
   /** What a saved state is after a restart. Default: the same. */
@@ -35,7 +34,7 @@ export interface Store<S> {
  * Runs `body` until it ends or the disk loses power.
  * @returns when it stopped, for messages
  */
-export function until(disk: Disk, body: () => void): string {
+export function runUntilPowerFails(disk: Disk, body: () => void): string {
   try {
     body()
   } catch (failure) {
@@ -58,12 +57,12 @@ export function formatSaves(count: number): string {
   return count === 1 ? "1 state saved" : `${count} states saved, one after another`
 }
 
-export interface Vote {
+export interface TermAndVote {
   readonly currentTerm: number
   readonly votedFor: string | null
 }
 
-const texts = [
+const oddTexts = [
   "",
   " x ",
   "\n",
@@ -79,42 +78,56 @@ const texts = [
 
 /** Commands that a careless format does not restore. */
 export const oddCommands: readonly Json[] = [
-  ...texts,
-  ...[null, 0, -1.5, 2 ** 53 - 1, true, false, "null", "7"],
-  ...[[], [[{}]], { "": { a: [null] } }, { term: 1, entries: [] }, { ["__proto__"]: { a: 1 } }],
+  ...oddTexts,
+  null,
+  0,
+  -1.5,
+  2 ** 53 - 1,
+  true,
+  false,
+  "null",
+  "7",
+  [],
+  [[{}]],
+  { "": { a: [null] } },
+  { term: 1, entries: [] },
+  { ["__proto__"]: { a: 1 } },
 ]
 
 /** Saves `next`, which differs little from `saved`. Fails if the save writes, reads or compares much more than that. */
 export function checkCost<S extends { readonly log: Log }>(
   disk: Disk,
-  opened: Pick<Opened<S>, "save">,
+  opened: Pick<OpenStore<S>, "save">,
   saved: S,
   next: S,
   scenario: string,
 ): void {
   const start = disk.written + disk.bytesRead
-  const { before, after, looks } = watched(saved, next)
+  const { before, after, entryReads } = withCountedReads(saved, next)
   opened.save(before, after)
+
   const bytes = disk.written + disk.bytesRead - start
   holds(bytes < 1_000, scenario, "less than 1,000 bytes written or read", `${bytes} bytes`)
-  holds(looks() < 100, scenario, "a look at only the last few entries", `${looks()} looks at entries`)
+  holds(entryReads() < 100, scenario, "a look at only the last few entries", `${entryReads()} looks at entries`)
 }
 
 /** Returns equal states whose logs count how often an entry is looked at. A log that they share stays shared. */
-function watched<S extends { readonly log: Log }>(before: S, after: S) {
-  let looks = 0
+function withCountedReads<S extends { readonly log: Log }>(before: S, after: S) {
+  let entryReads = 0
   const watch = ({ base, entries }: Log): Log => {
     const get = (target: Log["entries"], key: string | symbol): unknown => {
-      if (typeof key === "string" && /^\d/.test(key)) looks++
+      const isIndex = typeof key === "string" && /^\d/.test(key)
+      if (isIndex) entryReads++
       return Reflect.get(target, key)
     }
     // Frozen, so that the suite does not look inside.
     return Object.freeze({ base, entries: new Proxy(entries, { get }) })
   }
+
   const log = watch(before.log)
   return {
     before: { ...before, log },
     after: { ...after, log: after.log === before.log ? log : watch(after.log) },
-    looks: () => looks,
+    entryReads: () => entryReads,
   }
 }

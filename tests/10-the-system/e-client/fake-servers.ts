@@ -4,7 +4,7 @@ import type { Address, ClusterClient, ClusterClientOptions } from "../../../proj
 import { project } from "../project.ts"
 import { ScriptedServer, type Script } from "../sockets/resp.ts"
 
-export function client(after: After, options: ClusterClientOptions): ClusterClient {
+export function connectClient(after: After, options: ClusterClientOptions): ClusterClient {
   const made = project.connectCluster(options)
   after(() => made.close())
   return made
@@ -13,40 +13,49 @@ export function client(after: After, options: ClusterClientOptions): ClusterClie
 /** A client treats all commands alike, whether they read or write. */
 export const everyCommand = ["SET a 1", "GET a", "EXISTS a", "KEYS *", "DEL a", "CAS a 1 2", "INCR n", "PING"] as const
 
-export const increment = (it: ClusterClient) => awaiting("the reply to INCR n", it.command("INCR", "n"))
+export const increment = (client: ClusterClient) => awaiting("the reply to INCR n", client.command("INCR", "n"))
 
 /**
  * The name of the error that a command has rejected with. Like `rejects`, it also accepts the name of the error's
  * class.
  */
-export function nameOf(error: unknown): string {
+export function errorNameOf(error: unknown): string {
   if (error instanceof CheckFailure || !(error instanceof Error)) throw error
   return error.name === "Error" ? error.constructor.name.replace(/\d+$/, "") : error.name
 }
 
 /** Resolves to `a result`, or to the name of the error that the command rejects with. */
-export const outcomeOf = (command: Promise<unknown>): Promise<string> => command.then(() => "a result", nameOf)
+export const outcomeOf = (command: Promise<unknown>): Promise<string> => command.then(() => "a result", errorNameOf)
 
-export const isOpen = (words: readonly string[]): boolean => words[1]?.toUpperCase() === "OPEN"
+export const isSessionOpen = (words: readonly string[]): boolean => words[1]?.toUpperCase() === "OPEN"
 
 /** Opens a session with a new name for each SESSION OPEN, and follows `script` for everything else. */
 export function withSessions(script: Script): Script {
-  let name = 6
-  return (words) => (isOpen(words) ? `$${String(++name).length}\r\n${name}\r\n` : script(words))
+  let nextSession = 7
+  return (words) => {
+    if (!isSessionOpen(words)) return script(words)
+
+    const name = String(nextSession++)
+    return `$${name.length}\r\n${name}\r\n`
+  }
 }
 
 /** A server whose first session is 7. */
 export const startLeader = (after: After, script: Script) => ScriptedServer.start(after, withSessions(script))
 
 /** Returns a script that gives the replies in order, then repeats the last one. */
-export function inTurn(...answers: readonly string[]): Script {
-  let at = 0
-  return () => answers[Math.min(at++, answers.length - 1)] ?? "silence"
+export function replyInOrder(...answers: readonly string[]): Script {
+  let calls = 0
+  return () => {
+    const index = Math.min(calls, answers.length - 1)
+    calls++
+    return answers[index] ?? "silence"
+  }
 }
 
 /** The commands a server received, except those that open sessions. */
-export const commands = (server: ScriptedServer): readonly string[] =>
-  server.asked.filter((words) => !isOpen(words)).map((words) => words.join(" "))
+export const commandsSentTo = (server: ScriptedServer): readonly string[] =>
+  server.received.filter((words) => !isSessionOpen(words)).map((words) => words.join(" "))
 
 export const moved = ({ host, port }: Address): string => `-MOVED 3999 ${host}:${port}\r\n`
 
@@ -72,12 +81,15 @@ export async function withEnoughPatience(
 ): Promise<void> {
   for (let patience = 100; ; patience *= 2) {
     const begin = performance.now()
-    let ticked = 0
-    const timer = setInterval(() => (ticked += 50), 50).unref()
+    let tickedMs = 0
+    const timer = setInterval(() => (tickedMs += 50), 50).unref()
     const instead = await attempt(patience).finally(() => clearInterval(timer))
     if (instead === null) return
-    const wasHeldUp = ticked + 100 < 0.7 * (performance.now() - begin)
-    holds(patience < (wasHeldUp ? 6_400 : 1_600), `${scenario}; \`patience\` is ${patience} ms`, expected, instead)
+
+    const elapsedMs = performance.now() - begin
+    const wasHeldUp = tickedMs + 100 < 0.7 * elapsedMs
+    const maxPatience = wasHeldUp ? 6_400 : 1_600
+    holds(patience < maxPatience, `${scenario}; \`patience\` is ${patience} ms`, expected, instead)
   }
 }
 

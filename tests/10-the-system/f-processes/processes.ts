@@ -1,7 +1,7 @@
 import { awaiting, fail, settings, type After } from "#suite"
 import { LocalCluster } from "../../../workshop/raft/cluster/local-cluster.ts"
 import { ClusterViolation } from "../../../workshop/raft/cluster/violation.ts"
-import { folder } from "../sockets/cluster.ts"
+import { tempFolder } from "../sockets/cluster.ts"
 import { NotImplemented } from "../../../projects/not-implemented.ts"
 
 interface Options {
@@ -15,7 +15,7 @@ interface Options {
 export async function prepare(after: After, { flags = [], canBeCut = false }: Options = {}): Promise<LocalCluster> {
   const { server } = settings()
   if (server.length === 0) fail("missing", "the project has no server.ts")
-  return await LocalCluster.open(after, [...server, ...flags], folder(after), { canBeCut })
+  return await LocalCluster.open(after, [...server, ...flags], tempFolder(after), { canBeCut })
 }
 
 /** Starts three servers and waits until all of them respond. */
@@ -45,14 +45,16 @@ export function requireWritten(lines: readonly string[]): void {
   if (unwritten !== undefined) fail("not-written", unwritten.trim())
 }
 
-/** Waits for a promise. A `Violation` becomes a check failure. */
+/** Waits for a promise. A `ClusterViolation` becomes a check failure. */
 export async function eventually<T>(what: string, promise: Promise<T>, scenario?: string): Promise<T> {
   try {
     return await awaiting(what, promise)
   } catch (error) {
     if (!(error instanceof ClusterViolation)) throw error
-    const [summary = "", ...more] = error.message.split("\n")
-    requireWritten(more)
-    return fail("broken", summary, { scenario: [...(scenario === undefined ? [] : [scenario]), ...more].join("\n") })
+
+    const [summary = "", ...details] = error.message.split("\n")
+    requireWritten(details)
+    const lines = scenario === undefined ? details : [scenario, ...details]
+    return fail("broken", summary, { scenario: lines.join("\n") })
   }
 }

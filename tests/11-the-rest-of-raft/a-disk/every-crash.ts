@@ -1,10 +1,10 @@
 import { show } from "#suite"
 import type { FullInput, FullMessage, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import type { Outcome } from "../../10-the-system/disk/disk.ts"
+import type { CrashOutcome } from "../../10-the-system/disk/disk.ts"
 import { DiskCluster, type DiskClusterOptions } from "../clusters/disk-cluster.ts"
 
 /** What happened before a crash, and the state after it. */
-export interface Crashed {
+export interface CrashResult {
   /** The messages and replies sent before the crash. */
   readonly sent: readonly FullMessage[]
   readonly replies: readonly string[]
@@ -21,12 +21,14 @@ export function* everyCrash(
   options: DiskClusterOptions,
   earlier: readonly (readonly FullInput<string>[])[],
   batch: readonly FullInput<string>[],
-): Generator<Crashed> {
+): Generator<CrashResult> {
   for (const where of ["before a change to the disk", "between two outputs"] as const) {
-    for (let count = 0, isOver = false; !isOver; count++) {
-      for (let outcome = 0, outcomes = 1; outcome < outcomes; outcome++) {
+    let isPastLastPoint = false
+    for (let count = 0; !isPastLastPoint; count++) {
+      let outcomes = 1 // the first crash at this point reveals the real number
+      for (let outcome = 0; outcome < outcomes; outcome++) {
         const crash = crashOnce(options, earlier, batch, { where, count, outcome })
-        isOver = crash.isOver
+        isPastLastPoint = crash.isPastLastPoint
         outcomes = crash.outcomes
         yield crash
       }
@@ -47,38 +49,42 @@ function crashOnce(
   earlier: readonly (readonly FullInput<string>[])[],
   batch: readonly FullInput<string>[],
   { where, count, outcome }: CrashPoint,
-): Crashed & { readonly outcomes: number; readonly isOver: boolean } {
-  let found: readonly Outcome[] = []
-  let outputs: number | undefined
+): CrashResult & { readonly outcomes: number; readonly isPastLastPoint: boolean } {
+  let diskStates: readonly CrashOutcome[] = []
+  let outputsSoFar: number | undefined // counted only during the last batch
   const cluster = new DiskCluster(["n1"], {
     ...options,
-    dies: () => outputs !== undefined && outputs++ === count,
-    left: (disk) => {
-      found = [...disk.outcomes()]
-      return found[outcome]?.files ?? disk.durable
+    shouldCrash: () => outputsSoFar !== undefined && outputsSoFar++ === count,
+    filesAfterCrash: (disk) => {
+      diskStates = [...disk.outcomes()]
+      return diskStates[outcome]?.files ?? disk.durable
     },
   })
-  for (const each of earlier) cluster.handle("n1", ...each)
+  for (const inputs of earlier) cluster.handle("n1", ...inputs)
+
   const replies: string[] = []
   cluster.onReply = (client, reply) => replies.push(`${client}: ${show(reply)}`)
   cluster.loseAll()
+
   const { disk } = cluster.process("n1")
-  if (where === "between two outputs") outputs = 0
+  if (where === "between two outputs") outputsSoFar = 0
   else disk.crashAt = disk.changes + count
   cluster.handle("n1", ...batch)
-  outputs = undefined
-  const isOver = cluster.isUp("n1")
-  if (isOver) cluster.crash("n1")
+  outputsSoFar = undefined
+
+  const isPastLastPoint = cluster.isUp("n1")
+  if (isPastLastPoint) cluster.crash("n1")
   const sent = cluster.inFlight
   cluster.boot("n1")
-  const description = `a crash ${where}: ${found[outcome]?.what ?? ""}\n${cluster.story()}`
+
+  const description = `a crash ${where}: ${diskStates[outcome]?.what ?? ""}\n${cluster.story()}`
   return {
     sent,
     replies,
     node: cluster.node("n1"),
     cluster,
     description,
-    outcomes: found.length,
-    isOver,
+    outcomes: diskStates.length,
+    isPastLastPoint,
   }
 }

@@ -1,18 +1,20 @@
+// The notation of the rows is explained in `../rows/rows.ts`.
 import { check, group, same } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { ReadsModel } from "./model.ts"
-import { overlaps } from "../rows/overlaps.ts"
+import { checkOverlaps } from "../rows/overlaps.ts"
 import { rowWith } from "../rows/rows.ts"
-import { led } from "../rows/starts.ts"
-import { walks, type Bystander } from "../walks/walk.ts"
+import { clusterWithLeader } from "../rows/starts.ts"
+import { runWalks, type Bystander } from "../walks/walk.ts"
 
-function compareWithModel(
-  chapters: readonly Chapter[],
-  lease: number | null,
-  count: number,
-  meanwhile: readonly Bystander[] = [],
-): void {
-  walks({
+interface ModelOptions {
+  readonly count: number
+  readonly lease?: number | null
+  readonly meanwhile?: readonly Bystander[]
+}
+
+function compareWithModel(chapters: readonly Chapter[], { count, lease = null, meanwhile = [] }: ModelOptions): void {
+  runWalks({
     chapters,
     meanwhile,
     lease,
@@ -27,12 +29,13 @@ function compareWithModel(
 group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   check("11e.45", [32, 34], "more than a thousand reads can wait, and each gets its result", () => {
     for (const result of ["readable", "notReadable"]) {
-      const cluster = led(["reads"])
+      const cluster = clusterWithLeader(["reads"])
       const count = result === "readable" ? 1_100 : 300
       for (let i = 0; i < count; i++) cluster.read("n1")
       if (result === "readable") cluster.beat("n1", 3)
       else cluster.handle("n1", { type: "Confirm", from: "n2", to: "n1", term: 2, round: 1 })
-      const results = [...cluster.machines.readResults.values()].filter((each) => each === result)
+
+      const results = [...cluster.machines.readResults.values()].filter((got) => got === result)
       const then = result === "readable" ? "all messages arrive, for three heartbeats" : "n1 steps down"
       same(results.length, count, `n1 leads and receives ${count} reads; then ${then}: how many are ${result}`)
     }
@@ -47,21 +50,21 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   })
 
   check("11e.47", [29, 30, 31, 32, 33, 34], "random events: every read is answered at the right step", () => {
-    compareWithModel(["reads"], null, 15)
-    compareWithModel(["reads", "membership", "prevote"], null, 30)
+    compareWithModel(["reads"], { count: 15 })
+    compareWithModel(["reads", "membership", "prevote"], { count: 30 })
   })
 
   check("11e.48", [29, 30, 31, 32, 33, 34, 35], "random events, with leases", () => {
-    compareWithModel(["reads"], 62.5, 25)
-    compareWithModel(["reads", "membership", "prevote", "transfer"], 62.5, 30)
+    compareWithModel(["reads"], { count: 25, lease: 62.5 })
+    compareWithModel(["reads", "membership", "prevote", "transfer"], { count: 30, lease: 62.5 })
   })
 
   check("11e.52", [29, 30, 31, 32, 33, 34], "random events, while snapshots are sent and received", () => {
-    compareWithModel(["reads"], null, 10, ["snapshots"])
+    compareWithModel(["reads"], { count: 10, meanwhile: ["snapshots"] })
   })
 
   check("11e.53", [29, 30, 31, 32, 33, 34], "anything else may begin or end during a round", () => {
-    overlaps("round", (walk) => {
+    checkOverlaps("round", (walk) => {
       const model = new ReadsModel(walk, null)
       return () => model.requireRound()
     })

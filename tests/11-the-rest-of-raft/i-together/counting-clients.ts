@@ -11,7 +11,7 @@ interface Pending {
   /** The largest count that any client had seen when this request started. */
   readonly floor: number
   /** The server the client is waiting for, and the client name used for this attempt. */
-  waits: { readonly at: ServerId; readonly name: string } | null
+  attempt: { readonly at: ServerId; readonly name: string } | null
 }
 
 /**
@@ -25,46 +25,50 @@ export class CountingClients {
   seen = 0
   readonly #pending = new Map<string, Pending>()
   readonly #sessions = new Map<string, { readonly name: string; sequence: number }>()
-  readonly #numbers = new Set<number>()
+  readonly #incrementResults = new Set<number>()
   #tries = 0
 
   /** Returns the client's next request to server `at`: a retry of the pending request, or a new one. */
-  ask(client: string, at: ServerId, prefersReading: boolean): FullInput<string> {
+  nextRequest(client: string, at: ServerId, prefersReading: boolean): FullInput<string> {
     const pending = this.#pending.get(client) ?? this.#next(client, prefersReading)
     const name = `${client}#${++this.#tries}`
-    pending.waits = { at, name }
+    pending.attempt = { at, name }
     this.#pending.set(client, pending)
     return { type: "request", client: name, request: pending.request }
   }
 
-  wants(client: string): boolean {
+  hasPending(client: string): boolean {
     return this.#pending.has(client)
   }
 
   /** The server the client is waiting for, and the client name used for this attempt. */
-  waits(client: string): { readonly at: ServerId; readonly name: string } | null {
-    return this.#pending.get(client)?.waits ?? null
+  currentAttempt(client: string): { readonly at: ServerId; readonly name: string } | null {
+    return this.#pending.get(client)?.attempt ?? null
   }
 
-  crashed(server: ServerId): void {
-    for (const pending of this.#pending.values()) if (pending.waits?.at === server) pending.waits = null
+  handleCrash(server: ServerId): void {
+    for (const pending of this.#pending.values()) if (pending.attempt?.at === server) pending.attempt = null
   }
 
-  answer(name: string, reply: RespValue): void {
+  handleReply(name: string, reply: RespValue): void {
     const [client = ""] = name.split("#")
     const pending = this.#pending.get(client)
-    if (pending?.waits?.name !== name) return // the client has since tried another server
-    pending.waits = null
-    if (["MOVED", "CLUSTERDOWN", "TRYAGAIN", "UNKNOWN"].some((word) => isError(reply, word))) return
+    if (pending?.attempt?.name !== name) return // the client has since tried another server
+    pending.attempt = null
+
+    const mustRetry = ["MOVED", "CLUSTERDOWN", "TRYAGAIN", "UNKNOWN"].some((word) => isError(reply, word))
+    if (mustRetry) return
+
     this.#pending.delete(client)
     this.#checkReply(client, pending, reply)
   }
 
   #next(client: string, prefersReading: boolean): Pending {
     const session = this.#sessions.get(client)
-    const common = { floor: this.seen, waits: null }
+    const common = { floor: this.seen, attempt: null }
     if (prefersReading) return { ...common, kind: "read", request: plain("GET n") }
     if (!session) return { ...common, kind: "open", request: open }
+
     this.begun++
     session.sequence++
     return { ...common, kind: "count", request: once(session.name, session.sequence, "INCR n") }
@@ -72,21 +76,29 @@ export class CountingClients {
 
   #checkReply(client: string, { kind, floor }: Pending, reply: RespValue): void {
     if (kind === "open") {
-      if (reply.type !== "bulk") return wrong(`${client} opens a session`, "the session's name", reply)
+      if (reply.type !== "bulk") return failWithReply(`${client} opens a session`, "the session's name", reply)
       this.#sessions.set(client, { name: reply.value, sequence: 0 })
       return
     }
-    const value = reply.type === "null" ? 0 : Number("value" in reply ? reply.value : Number.NaN)
-    const what = `${client} ${kind === "count" ? "increments" : "reads"} the counter; before that, a client had seen ${floor}; by now, ${this.begun} increments have started`
-    const isOnce = kind === "read" || (value > floor && !this.#numbers.has(value))
-    if (!(value >= floor && value <= this.begun && isOnce)) {
-      return wrong(what, "a valid count that no other client received", reply)
+
+    const value = countIn(reply)
+    const isInRange = value >= floor && value <= this.begun
+    const isUnique = kind === "read" || (value > floor && !this.#incrementResults.has(value))
+    if (!isInRange || !isUnique) {
+      const what = `${client} ${kind === "count" ? "increments" : "reads"} the counter; before that, a client had seen ${floor}; by now, ${this.begun} increments have started`
+      return failWithReply(what, "a valid count that no other client received", reply)
     }
-    if (kind === "count") this.#numbers.add(value)
+
+    if (kind === "count") this.#incrementResults.add(value)
     this.seen = Math.max(this.seen, value)
   }
 }
 
-function wrong(scenario: string, expected: string, reply: RespValue): never {
+function countIn(reply: RespValue): number {
+  if (reply.type === "null") return 0
+  return "value" in reply ? Number(reply.value) : Number.NaN
+}
+
+function failWithReply(scenario: string, expected: string, reply: RespValue): never {
   return fail("broken", `a client got ${show(reply)}`, { scenario, expected, got: show(reply) })
 }

@@ -1,0 +1,128 @@
+/** The functions from which `claims.ts` builds its phrases. `rows.ts` explains the notation. */
+import { isEqual } from "#suite"
+import type { AppendEntries, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { FullMessage, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
+import { sentOf } from "../../raft/build.ts"
+import type { RowClaim } from "../../raft/claims.ts"
+import { natural } from "../../raft/notation.ts"
+import type { RowState } from "./acts.ts"
+
+/**
+ * The state of a row, and the server that a phrase refers to, with its state now and before the most recent cell's
+ * events.
+ */
+export interface ClaimSubject extends RowState {
+  readonly id: ServerId
+  readonly state: FullNode
+  readonly old: FullNode
+}
+
+/** Turns the values of a phrase into a comparison. */
+export type ClaimBuilder = (subject: ClaimSubject, values: readonly string[]) => RowClaim
+
+/** A claim whose expected result is described in words. If the claim is false, the failure shows `got`. */
+export const claimInWords = (what: string, isTrue: boolean, expected: string, got: unknown): RowClaim => ({
+  what,
+  got: isTrue ? expected : got,
+  expected,
+})
+
+export const standsForElection =
+  (expected: boolean): ClaimBuilder =>
+  ({ state: { role, currentTerm } }) => {
+    const wanted = expected ? "it starts an election" : "it does not start an election"
+    return claimInWords("its role", (role !== "follower") === expected, wanted, `a ${role} in term ${currentTerm}`)
+  }
+
+/** The Figure 2 fields that an ignored event must not change. */
+export function figure2Fields({ currentTerm, votedFor, role, log, commitIndex }: FullNode): object {
+  return { currentTerm, votedFor, role, log, commitIndex }
+}
+
+/** Whether the events left the Figure 2 state unchanged and did not restart the timer. */
+export const isUnchanged = ({ effects }: Pick<ClaimSubject, "effects">, before: FullNode, after: FullNode): boolean =>
+  isEqual(figure2Fields(before), figure2Fields(after)) && !effects.some(({ type }) => type === "resetElectionTimer")
+
+/** Checks the reply to a PreVote, and that the server does nothing else. */
+export const answersPreVote =
+  (voteGranted: boolean): ClaimBuilder =>
+  ({ effects, last, old, state }) => {
+    if (!isUnchanged({ effects }, old, state)) {
+      return {
+        what: "what it does apart from replying",
+        got: { effects, state: figure2Fields(state) },
+        expected: "nothing: it only replies",
+      }
+    }
+
+    const { from = "", proposedTerm = 0 } = last?.type === "PreVote" ? last : {}
+    const answer = { to: from, term: state.currentTerm, proposedTerm, voteGranted }
+    return { what: "the reply", got: sentOf(effects, "PreVoteResponse").slice(-1), expected: [answer] }
+  }
+
+/** Check-quorum: a leader steps down without starting a new term. */
+export const leads =
+  (expected: boolean): ClaimBuilder =>
+  ({ state: { role, currentTerm } }) => {
+    const isTrue = (role === "leader") === expected && currentTerm === 1
+    const wanted = expected ? "it is still the leader in term 1" : "it steps down, and its term stays 1"
+
+    // If another handler has already made n1 a follower, project 7's handler may start an election in response to the
+    // same event.
+    const hasStood = !expected && role === "candidate" && currentTerm === 2
+    const why = hasStood ? ": after it stepped down, project 7's `electionTimeout` handler saw the same event" : ""
+    return claimInWords("its role", isTrue, wanted, `a ${role} in term ${currentTerm}${why}`)
+  }
+
+/** Whether the operator's last request is declined. */
+export const declines =
+  (expected: boolean): ClaimBuilder =>
+  ({ effects, request }) => {
+    const declined = effects.filter((effect) => effect.type === "declined")
+    const [first] = declined
+    const isDeclined = declined.length === 1 && first?.why !== "" && first?.what === request?.type
+    const wanted = expected ? `${request?.type} declined, once, with a reason` : "nothing is declined"
+    return claimInWords("the reply to the operator", expected ? isDeclined : declined.length === 0, wanted, declined)
+  }
+
+export const takesProposals =
+  (expected: boolean): ClaimBuilder =>
+  ({ cluster, id }) => {
+    const answers = cluster.propose(id, "another").filter(({ type }) => type === "accepted" || type === "refused")
+    return {
+      what: "the reply to a proposal",
+      got: answers,
+      expected: [expected ? { type: "accepted" } : { type: "refused", leader: null }],
+    }
+  }
+
+export const readsHaveResult =
+  (result: string): ClaimBuilder =>
+  ({ cluster }, numbers) => {
+    const got = numbers.map((read) => `${read}: ${cluster.machines.readResults.get(natural(read)) ?? "no reply yet"}`)
+    return { what: "the replies to reads", got, expected: numbers.map((read) => `${read}: ${result}`) }
+  }
+
+/** `sent n2 >= 5`: a number computed from the AppendEntries to a server. */
+export const compareAppends =
+  (what: string, numbersIn: (appends: readonly AppendEntries[]) => readonly number[]): ClaimBuilder =>
+  ({ effects }, [id = "", sign = "", limit]) => {
+    const got = numbersIn(sentOf(effects, "AppendEntries", id))
+    const isTrue = got.every((value) => {
+      if (sign === "<=") return value <= natural(limit)
+      if (sign === ">=") return value >= natural(limit)
+      return value === natural(limit)
+    })
+    return claimInWords(`${what} ${id}`, isTrue, `${sign} ${limit}`, got.join(", "))
+  }
+
+/** The length of a message's entries as JSON, in characters. */
+export const sizeOf = (message: FullMessage): number =>
+  "entries" in message ? message.entries.reduce((size, entry) => size + JSON.stringify(entry).length, 0) : 0
+
+/** Checks the last reply to a snapshot part. */
+export function partReplyClaim({ effects, last }: ClaimSubject, index: string | undefined, fields: object): RowClaim {
+  const to = last && "from" in last ? last.from : ""
+  const answer = { to, lastIncludedIndex: natural(index), ...fields }
+  return { what: "the reply to the part", got: sentOf(effects, "InstallSnapshotResponse").at(-1), expected: answer }
+}
