@@ -19,6 +19,7 @@ import { prints } from "../helpers/run-here.ts"
 const stage = parseStage("4")
 const runner = new SuiteRunner({ isLikeGrader: true })
 const judge = new SubmissionJudge(judgeOptions)
+
 afterAll(() => {
   runner.close()
   judge.close()
@@ -64,7 +65,9 @@ test.each<[code: string, ...helpers: string[]]>([
   ],
 ])("both accept %s", async (code, ...helpers) => {
   const subject = projectWith(code, ...helpers)
-  expect([await tested(subject), await graded(subject.tree)]).toEqual(["passed", "passed"])
+
+  expect(await tested(subject)).toBe("passed")
+  expect(await graded(subject.tree)).toBe("passed")
 })
 
 test.each<[code: string, why: string, ...helpers: string[]]>([
@@ -90,6 +93,7 @@ test.each<[code: string, why: string, ...helpers: string[]]>([
   const subject = projectWith(code, ...helpers)
   const atHome = await tested(subject)
   const atGrader = await graded(subject.tree)
+
   expect(atHome).toContain(why)
   for (const message of [atHome, atGrader]) expect(message).toContain(`${own}/index.ts:2`)
   for (const path of [root, ".workshop", "workshop-cage"]) expect(atGrader).not.toContain(path)
@@ -103,11 +107,13 @@ test.each([
   const subject = projectWith(code, "real/a.ts")
   rmSync(join(subject.tree, own, link), { force: true })
   symlinkSync(target, join(subject.tree, own, link))
+
   expect(await tested(subject)).toMatch(/index.ts:\d: .*it is a link/)
 })
 
 test("test refuses too many files, and a file in Python that the grader would not read", async () => {
   expect(await tested(projectWith("", ...Array.from({ length: 2_000 }, (_, i) => `${i}.ts`)))).toContain("at most 2000")
+
   const python = layOut("x", stage, ourSubmission("python"))
   symlinkSync("main.py", join(python.tree, "projects/python/helper.py"))
   expect(await tested(python)).toMatch(/^projects\/python\/helper.py:1: .*it is a link/)

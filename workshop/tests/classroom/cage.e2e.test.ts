@@ -66,14 +66,17 @@ const failed = (checks: readonly CheckOutcome[]): readonly string[] =>
 describe("attacks", () => {
   beforeAll(async () => {
     const liftLimit = await limitBundler()
+
     expect(failed(await judged(handedIn(attacked({}))))).toEqual(["4a.1"])
     // Shows that a successful attack would be detected.
     expect(failed(await judged(handedIn(attacked({ code: "won = true" }))))).toEqual([])
+
     return liftLimit // later test files run in this process
   })
 
   test.concurrent.each(attacks)("$name", async (attack) => {
     const checks = await judged(handedIn(attacked(attack)))
+
     expect(checks).toHaveLength(2)
     expect(failed(checks)).toContain("4a.1") // some attacks also make the other check fail
   })
@@ -100,6 +103,7 @@ describe("imports", () => {
     const origin = codeSourceFor(subject, stage, "mine")
     const bundled = bundleProject(stage, origin, makeTree("imports"), { maps: true, isFenced: true })
     const failure = await bundled.then(() => undefined, toLoadFailure)
+
     expect(failure?.summary).toContain(why)
     expect(failure?.summary).toContain("projects/04-the-log/index.ts:1")
   })
@@ -120,7 +124,9 @@ test("an error with throwing getters does not cause random examples to be skippe
       if (node.oldVoters.length > 0) throw new Hard()
       return rightly(node, agrees)
     }`
+
   const checks = await judge.judge(parseStage("3"), filesOf({ "projects/03-planning/index.ts": text }), only("3a.8"))
+
   expect(failed(checks)).toEqual(["3a.8"])
 })
 
@@ -133,6 +139,7 @@ test("messages contain no control characters and are not too long", () => {
   const failure = { kind: "threw", summary: `\u001b[31m\u0000\ud800${"x".repeat(5_000)}` } as const
   const check = { ...usualOptions, id: "4a.1", title: "", group: "", rules: [], failure }
   const { message } = toCheckRecord(check)
+
   expect(message).toMatch(/^\ufffd\[31m\ufffd\ufffdx+…$/)
   expect(message?.length).toBeLessThan(2_010)
 })
@@ -189,6 +196,7 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
 ])("test and grade agree on a project that %s", async (_, own, kinds) => {
   const files = filesOf(own, "projects/04-the-log/")
   const [graded, tested] = await Promise.all([judge, trusting].map((each) => each.judge(stage, files, only(...ids))))
+
   expect(graded).toEqual(tested)
   expect(graded?.map(({ failure }) => failure?.kind)).toEqual(kinds)
 })
@@ -197,5 +205,6 @@ test("a project can be graded when the earlier projects that it uses are not wri
   const path = "07-leader-election/index.ts"
   const files = filesOf({ [path]: readFileSync(join(root, "solutions", path)) }, "projects/")
   const checks = await judge.judge(parseStage("7"), files, only("7b.2"))
+
   expect(checks).toMatchObject([{ id: "7b.2", failure: undefined }])
 })

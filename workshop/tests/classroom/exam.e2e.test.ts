@@ -64,15 +64,18 @@ async function newExam() {
   const folder = folderWith({ "list.csv": "name,id,email\nAda,01,ada@x.edu\nWei Li,02,\nWei Li,03,\n" })
   const out = join(folder, "quiz")
   const grades = join(folder, "grades")
+
   await prints(
     `exam make ${join(folder, "list.csv")} --out ${out} --seed s --questions 4`,
     0,
     /3 papers.*26 points.*short seed/,
   )
+
   const run = async (files: Readonly<Record<string, string>>, code: number, output: RegExp) => {
     await prints(`exam mark ${out} ${folderWith(files)} --grades ${grades} --replace`, code, output)
     return existsSync(grades) ? tableIn(grades, "grades.csv").map((row) => row.at(-2)) : []
   }
+
   const { papers } = readExam(out)
   return {
     folder,
@@ -93,6 +96,7 @@ describe("marking", () => {
       "not graded",
       "not graded",
     ])
+
     const points = "id;4 points\n1;6\n02;2,5\n03;7"
     expect(await run({ "a.csv": key, "b.csv": points }, 1, /“7” are not points/)).toEqual([
       "quiz",
@@ -116,6 +120,7 @@ describe("marking", () => {
     const slip = `1: ${keys[0]?.[0]?.replace(/n\d$/, "n8").replaceAll("; ", "\n") ?? ""}\n4: Example: <b>\n4 points: 0\n`
     const form = `Timestamp,Paper,"2a. Who can win?",4 points\nnow,${codes[2]?.toLowerCase() ?? ""},${keys[2]?.[1] ?? ""},1`
     const output = /Ada \(01\), question 1: Move 3, .* With .* the answer wins.*no answers, so no mark: Wei Li \(02\)/
+
     expect(await run({ "ada@x.edu.txt": slip, "form.csv": form }, 0, output)).toEqual(["quiz", "2", "", "4"])
     expect(readFileSync(join(out, "review.html"), "utf8")).toContain("Move 3")
     expect(readFileSync(join(out, "feedback/Ada (01).html"), "utf8")).toContain("Example: &#60;b&#62;")
@@ -125,14 +130,17 @@ describe("marking", () => {
   test("answers never go to a student who may be the wrong one", async () => {
     const { run, codes, keys } = await newExam()
     const rows = [`,Wei Li,,6`, `ZZZZZ,Ada,,6`, `,Nobody,,6`, `${codes[0] ?? ""},03,${keys[0]?.[0] ?? ""},0`]
+
     const output =
       /Wei Li \(03\) sat the paper of Ada.*row 2: "Wei Li" could be.*row 3: this exam has no paper.*row 4: no student/
+
     expect(await run({ "a.csv": ["paper,student,1,4 points", ...rows].join("\n") }, 1, output)).toEqual([
       "quiz",
       "",
       "",
       "8",
     ])
+
     await run({ "a.csv": "student,1,7b\nAda,deliver,x" }, 2, /no answer "7b"/)
     await run({ "a.csv": "student,1\nAda,elect n1 with n2, n3" }, 2, /row 2: more cells than headings/)
   })
@@ -146,12 +154,15 @@ describe("a teacher's own questions", () => {
       list: "Ada\nBo",
       "questions.json": typeof own === "string" ? own : JSON.stringify(own),
     })
+
     const out = join(folder, "quiz")
+
     await prints(
       `exam make ${join(folder, "list")} --out ${out} --seed s --private ${folder} --questions ${questions}`,
       code,
       output,
     )
+
     return { folder, out }
   }
 
@@ -162,11 +173,13 @@ describe("a teacher's own questions", () => {
       0,
       "2 papers",
     )
+
     const papers = readFileSync(join(out, "papers.html"), "utf8")
     expect(papers.match(/two of the five|at most 5|1 &#60; 2|Why five/g)).toHaveLength(8)
     expect(papers).not.toContain("SECRET")
     expect(readFileSync(join(out, "key.html"), "utf8").match(/SECRET/g)).toHaveLength(2)
     expect(openPrivate(folder).files).toEqual([])
+
     rmSync(join(folder, "questions.json"))
     await prints(`exam mark ${out} ${join(out, "key.csv")} --grades ${join(folder, "grades")}`, 1, "2 papers marked")
     expect(tableIn(out, "marks.csv")[1]?.slice(4, 7)).toEqual(["8", "6", "6"])
@@ -197,12 +210,15 @@ describe("grades.csv", () => {
       remarks: [],
       stages: [],
     }))
+
     const exam = { name: "final", id: "X", worth: 9, marks: sitters.map((each, i) => ({ ...each, mark: i + 1 })) }
     if (isExamFirst) addExamMarks(out, exam)
     for (const record of records) writeRecord(out, record)
     writeGradesCsv(out, records)
     if (!isExamFirst) addExamMarks(out, exam)
+
     expect(() => addExamMarks(out, { ...exam, id: "Y" })).toThrow("another exam")
+
     return tableIn(out, "grades.csv")
       .slice(1)
       .map((row) => `${row[0] ?? ""} ${row[1] ?? ""}: ${row.at(-2) ?? ""}`)
@@ -214,12 +230,14 @@ describe("grades.csv", () => {
       [who("Li", "2"), who("Bo", "4"), who("W. Li", "1")],
       isExamFirst,
     )
+
     expect(rows).toEqual(["Li 1: 3", "Li 2: 1", "Bo 3: ", "Bo 4: 2"])
   })
 
   test("with ids of different kinds, joins by email, or by a name that only one student has", () => {
     const students = [who("Ada", "a"), who("Li", "b"), who("Li", "c"), who("Bo", "d", "bo@x.edu")]
     const rows = joined(students, [who("Ada", "1"), who("Li", "2"), who("Robert", "3", "BO@x.edu")])
+
     expect(rows).toEqual(["Ada a: 1", "Li b: ", "Li c: ", "Bo d: 3", "Li 2: 2"])
   })
 })
@@ -236,22 +254,27 @@ describe("in a browser", () => {
     const page = await newPage()
     const words = changes.map(({ text }) => text).join(" ")
     const longest = { text: words.slice(0, 250), verdict: "slow", why: "why" } as const
+
     const own = {
       changes: Array.from({ length: 8 }, () => longest),
       explanations: [{ text: words.slice(0, 400), rubric: ["a", "b", "c"] }],
     }
+
     const order = { title: "Exam", seed: "a secret seed", topics, own }
     const examWith = (questions: number) =>
       makeExam([who("Ada Lovelace ".repeat(8), "0017")], { ...order, questions }, rafts, () => undefined)
+
     // With four questions, the changes and the explanation share a page.
     const papers = [examWith(9).papers[0], examWith(4).papers[0]] as const
     const text = formatPapers({ ...order, papers }, rafts)
+
     expect(changes.filter((each) => each.text.length > longest.text.length)).toEqual([])
     expect(text).not.toContain(order.seed)
+
     await page.setContent(text)
     for (const format of ["A4", "Letter"]) {
       const pages = (await page.pdf({ format })).toString("latin1").match(/\/Type \/Page\b/g)
-      expect([format, pages?.length]).toEqual([format, pageCount(papers[0]) + pageCount(papers[1])])
+      expect(pages?.length, format).toEqual(pageCount(papers[0]) + pageCount(papers[1]))
     }
   })
 
@@ -262,6 +285,7 @@ describe("in a browser", () => {
       const page = await newPage()
       const questions = practicePaper(1, { topics, questions: 4 }, rafts)
       const render = (query: URLSearchParams): string => formatPractice(1, questions, Object.fromEntries(query), rafts)
+
       await withCleanUp(async (after) => {
         await page.goto((await serve(after, { place: {}, preferredPort: 0, files: new Map(), render })).address)
         const check = async (field: string, answer: string): Promise<string> => {
@@ -270,8 +294,11 @@ describe("in a browser", () => {
           return await page.locator(`#q${field.charAt(0)} .marked`).innerText()
         }
         expect(await check("1", questions.flatMap(rightAnswers)[0] ?? "")).toMatch(/8 of 8 points[^]*Right\./)
+
         const shown = page.locator("#q1 .replay .board:visible")
-        expect([await shown.count(), await shown.locator(".harmed").count()]).toEqual([1, 0])
+        expect(await shown.count()).toBe(1)
+        expect(await shown.locator(".harmed").count()).toBe(0)
+
         await page.locator("#q1 .replay label").last().click()
         await shown.locator(".harmed").first().waitFor()
         expect(await check("2a", "none")).toMatch(/0 of 6 points[^]*can win: its log is/)

@@ -66,6 +66,7 @@ test("Gradescope: two students of one name, a pair, and a student in two submiss
   const { submissions, warnings } = findSubmissions(makeFolder({ "submission_metadata.yml": metadata, ...folders }))
   const joerg = person("Jörg", null, "joerg@example.edu")
   const wei = person("Wei Li", "0017", "wei@example.edu")
+
   expect(submissions).toMatchObject([
     { ...joerg, partners: [wei], submitted: Date.parse("2026-12-03T18:00:01.394Z") },
     { ...wei, partners: [joerg], folder: submissions[0]?.folder },
@@ -80,6 +81,7 @@ test("Gradescope: two students of one name, a pair, and a student in two submiss
 
 test("a list has ids, emails and pairs", () => {
   const list = (text: string) => findSubmissions(join(makeFolder({ "list.tsv": text }), "list.tsv")).submissions
+
   expect(list("Bo\t.\t\t1\tbo@example.edu\r\nBo\t.\t\t2\r\n")).toMatchObject([
     { ...person("Bo", "1", "bo@example.edu"), partners: [person("Bo", "2")] },
     person("Bo", "2"),
@@ -93,6 +95,7 @@ test("every student gets a folder of their own that is valid on every system", (
   const out = makeFolder()
   const people = names.map((name) => person(name))
   const places = enrol(out, ...people)
+
   expect(new Set(places.map(foldCase)).size).toBe(names.length)
   expect(places.slice(0, 9)).toEqual(["Ann", "ann 2", "é", "é 2", "a-b", "a-b 2", "--", "_NUL", "dot-"])
   expect(enrol(out, ...people.toReversed())).toEqual(places.toReversed())
@@ -100,6 +103,7 @@ test("every student gets a folder of their own that is valid on every system", (
 
 test("a student keeps their folder when a namesake turns up, or when their name or id is corrected", () => {
   const out = makeFolder()
+
   expect(enrol(out, person("Bo", "2", "b@x"))).toEqual(["Bo (2)"])
   expect(enrol(out, person("Bo", "1", "a@x"))).toEqual(["Bo (1)"])
   expect(enrol(out, person("Bob", "1", "a@x"), person("Bo", "02", "B@x"))).toEqual(["Bo (1)", "Bo (2)"])
@@ -109,6 +113,7 @@ test("a student keeps their folder when a namesake turns up, or when their name 
 test("Moodle's students keep their folders in the next assignment, unless the name could be somebody else's", () => {
   const out = makeFolder()
   const week = (n: number) => ["Al", "Bo", "Bo"].map((name, i) => person(name, `Participant ${n}${i}`))
+
   expect(enrol(out, ...week(1))).toEqual(["Al (Participant 10)", "Bo (Participant 11)", "Bo (Participant 12)"])
   expect(enrol(out, ...week(2))).toEqual(["Al (Participant 10)", "Bo (Participant 21)", "Bo (Participant 22)"])
   expect(enrol(out, person("Al", "7", "al@x"))).toEqual(["Al (Participant 10)"])
@@ -119,6 +124,7 @@ test("a list that has only the name does not erase the id or the email address",
   const out = makeFolder()
   enrol(out, person("Al", "1", "al@x"))
   enrol(out, person("Al"))
+
   expect(allRecords(out)).toMatchObject([person("Al", "1", "al@x")])
 })
 
@@ -142,20 +148,24 @@ test("an instructor names a student by id, email or name", () => {
   const found = ["1", "BO@x", "Bo (2)", "al", "Bo", "Cy"].map((text) => findPeople(people, text).map(formatPerson))
   const first = "Bo (Participant 1)"
   const second = "Bo (2)"
+
   expect(found).toEqual([[first], [first], [second], ["Al"], [first, second], []])
 })
 
 test.skipIf(process.platform === "win32")("grades.csv has ids and emails, and mail.sh uses the emails", () => {
   const out = makeFolder({ mail: '#!/bin/sh\necho "$3 $(head -n 1)"' })
   chmodSync(join(out, "mail"), 0o755)
+
   const mail = (): string => {
     writeReports(out, allRecords(out))
     const script = join(root, "workshop/classroom/grade/ready/feedback/mail.sh")
     return execFileSync("sh", [script, out], { env: { PATH: `${out}:/usr/bin:/bin` }, encoding: "utf8", stdio: "pipe" })
   }
+
   enrol(out, person("Bo", "01", "a@x"), person("Bo", "2", "b@x"))
   expect(mail()).toBe("a@x # Bo: 0 of 0\nb@x # Bo: 0 of 0\n")
   expect(readFileSync(join(out, "grades.csv"), "utf8")).toMatch(/^student,id,email,commit,.*\r\nBo,01,a@x,/)
+
   enrol(out, person("Cy"))
   expect(mail).toThrow('"Cy" has no email address')
 })

@@ -36,7 +36,9 @@ let files: readonly string[]
 beforeAll(async () => {
   addPrivateFiles(instructor)
   const facts = /suites, sealed.*solutions, sealed.*no readable solutions.*one commit/
+
   await instructor.prints(`kit ${kitFolder}`, 0, facts)
+
   files = filesIn(".", kitFolder).filter((path) => !path.startsWith(".git/"))
 })
 
@@ -139,12 +141,13 @@ describe("in a kit", () => {
     for (const path of sourcesIn("workshop", kitFolder)) {
       for (const [, name = ""] of read(path).matchAll(/(?:from |import\()"([^"]+)"/g)) {
         if (/\$|^#\d\d-|^\.\/contract\.ts$/.test(name)) continue // source text for other modules
+
         const there = name.startsWith(".")
           ? existsSync(join(kitFolder, dirname(path), name))
           : isBuiltin(name) ||
             name === "#suite" ||
             packages.some((each) => name === each || name.startsWith(`${each}/`))
-        expect([path, name, there]).toEqual([path, name, true])
+        expect(there, `${path}, ${name}`).toBe(true)
       }
     }
   })
@@ -152,21 +155,26 @@ describe("in a kit", () => {
   test("every program that its documents run through npx exists", () => {
     const { devDependencies } = JSON.parse(read("package.json")) as { devDependencies: object }
     const programs = ["workshop", "tsx", ...Object.keys(devDependencies).map((name) => name.split("/").at(-1))]
+
     const started = files
       .filter((path) => path.startsWith("docs/"))
       .flatMap((path) => [...read(path).matchAll(/\bnpx ([\w-]+)(.*)/g)])
+
     expect(started.map(([, name]) => name)).toContain("quint")
+
     for (const [line, name = "", rest = ""] of started) {
       const missing = [...rest.matchAll(/(?:workshop|docs|projects)\/[\w./-]+/g)].filter(
         ([path]) => !existsSync(join(kitFolder, path)),
       )
-      expect([line, programs.includes(name), missing]).toEqual([line, true, []])
+      expect(programs, line).toContain(name)
+      expect(missing, line).toEqual([])
     }
   })
 
   test("Quint's parser is pinned to a working version, and packages used only by maintainers are omitted", () => {
     const { overrides } = JSON.parse(read("package.json")) as { overrides?: object }
     const { packages } = JSON.parse(read("package-lock.json")) as { packages: Record<string, object> }
+
     expect(overrides).toMatchObject({ antlr4ts: "0.5.0-alpha.4" })
     expect(packages["node_modules/antlr4ts"]).toMatchObject({ version: "0.5.0-alpha.4" })
     expect(Object.keys(packages)).not.toContain("node_modules/reveal.js")
@@ -174,6 +182,7 @@ describe("in a kit", () => {
 
   test("all links work", () => {
     const all = documents(kitFolder)
+
     expect(all.map(({ path }) => path)).toEqual(expect.arrayContaining(["AGENTS.md", "CLAUDE.md", "README.md"]))
     expect(linkProblems(all, kitFolder)).toEqual([])
   })
@@ -216,7 +225,7 @@ describe("a student", () => {
       await labFiles({ scene: newScene(3), raft: "projects", isSite: false }),
     ]
     for (const name of pages.flatMap((page) => [...page.keys()])) {
-      expect([name, raftCode.test(await (await fetch(address + name)).text())]).toEqual([name, false])
+      expect(raftCode.test(await (await fetch(address + name)).text()), name).toBe(false)
     }
     expect((await fetch(`${address}raft-solutions.js`)).status).toBe(404)
     await student.prints("", 0, /4 The log done ★ challenge won/)
@@ -251,7 +260,9 @@ describe("a student who runs our code", () => {
   test.runIf(hasCurrentGo())("can use --mit", async () => {
     const student = newStudent()
     const { code, out } = await student.workshop("search", "--schedules", "1", "--mit", makeCourse(2026))
-    expect([code, out]).toEqual([0, expect.stringContaining("no violation")])
+
+    expect(code).toBe(0)
+    expect(out).toContain("no violation")
   })
 
   test("finds Figure 8 in our Raft with a planted bug", async () => {
@@ -261,6 +272,7 @@ describe("a student who runs our code", () => {
 
   test("is told when something is not in the kit", async () => {
     const student = newStudent()
+
     await student.prints("kit elsewhere --without tests", 2, "not in this kit")
     await student.prints("exam make students.csv", 2, "not in this kit")
     await student.prints("tutor", 0, "already has the instructions")
@@ -292,6 +304,7 @@ describe("a release", () => {
     const student = newStudent()
     student.write("projects/04-the-log/index.ts", "// mine\n")
     student.write("README.md", "# My own notes\n")
+
     await instructor.prints(`kit ${student.path} --with-ours 4`, 0, "project 4")
     expect(filesIn("solutions", student.path)).toEqual(["solutions/04-the-log/index.ts"])
     expect(student.read("projects/04-the-log/index.ts")).toBe("// mine\n")

@@ -10,6 +10,7 @@ import { readScheme } from "../../classroom/grade/marks.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const due = { 4: "2026-12-03T18:00:00Z", 5: "2026-12-10T18:00:00Z" }
+
 const schemeWith = (...extensions: readonly object[]) =>
   readScheme(makeFolder({ "grading.json": JSON.stringify({ due, extensions }) }))
 
@@ -23,11 +24,13 @@ test("an extension moves some or all deadlines, also a partner's, and never to a
     { student: "Al", projects: [5], days: 2 },
     { student: "3", until: "2026-12-06T00:00:00Z" },
   )
+
   const { submissions } = students()
   const days = submissions.map((each) => {
     const deadlines = withExtensions(scheme, extensionsOf(each, submissions, scheme)).due
     return Object.values(deadlines).map((time) => time?.slice(8, 10))
   })
+
   expect(days).toEqual([
     ["04", "12"],
     ["04", "12"],
@@ -38,7 +41,10 @@ test("an extension moves some or all deadlines, also a partner's, and never to a
 test("an extension that cannot do what was meant is reported", () => {
   const check = (student: string, isPartOfClass = false) =>
     checkExtensions({ ...students(), isPartOfClass }, schemeWith({ student, days: 1 })).join()
-  expect([check("Al"), check("Cy", true), check("1", true)]).toEqual(["", "", ""])
+
+  expect(check("Al")).toBe("")
+  expect(check("Cy", true)).toBe("")
+  expect(check("1", true)).toBe("")
   expect(check("Cy")).toContain('the extension for "Cy" has no effect')
   expect(check("Al", true)).toContain("also applies to anyone else with this name")
   expect(() => check("Bo")).toThrow("could be for Bo (2) and Bo (3)")
@@ -51,8 +57,12 @@ test("a project keeps its earlier time unless the student has improved it", () =
   const earlier = [{ submitted: 1, digest: "old", failed: ["4a.1"] }]
   const time = (digest: string, ...failed: string[]) =>
     versionThatCounts({ submitted: 9, digest, failed }, earlier).submitted
-  expect([time("new", "4a.1"), time("new", "4a.1", "4a.2"), time("old")]).toEqual([1, 1, 1])
-  expect([time("new"), time("new", "4a.2")]).toEqual([9, 9])
+
+  expect(time("new", "4a.1")).toBe(1)
+  expect(time("new", "4a.1", "4a.2")).toBe(1)
+  expect(time("old")).toBe(1)
+  expect(time("new")).toBe(9)
+  expect(time("new", "4a.2")).toBe(9)
 })
 
 test("a Gradescope export has the times that the autograder counted", () => {
@@ -60,6 +70,7 @@ test("a Gradescope export has the times that the autograder counted", () => {
   const about = `submission_1:\n  :results:\n    tests:\n    - name: other\n    - extra_data: ${data}\n`
   const folder = makeFolder({ "submission_metadata.yml": about, "submission_1/index.ts": "" })
   const versions = [{ stage: 4, submitted: 17, digest: "abc", failed: ["4a.1"] }]
+
   expect(findSubmissions(folder).submissions).toMatchObject([{ versions }])
 })
 

@@ -30,6 +30,7 @@ describe("an instructor's private folder", () => {
 
   test("changing points or deadlines does not invalidate results", () => {
     expect(open({ "grading.json": "{}" })().digest).toBe(nothingPrivate.digest)
+
     const scheme = (text: string) => () => readScheme(makeFolder({ "grading.json": text }))
     expect(scheme('{ "worth": { "7": 20 } }')()).toMatchObject({ worth: { 7: 20 }, further: 20 })
     expect(scheme('{ "worth": { "12": 20 } }')).toThrow(/grading.json: .*"12"\n.*worth/)
@@ -40,6 +41,7 @@ describe("an instructor's private folder", () => {
     const fits = "    const has = (server: string) => server === node.id || (node.matchIndex[server] ?? 0) >= n"
     const bugs = (text: string) => ({ "bugs/06-consensus.diff": text })
     const bug = (id: string, line: string) => bugs(`${id} [1] commitment.ts: x\n-${line}\n`)
+
     expect((await checksOf("8", bug("own", fits))).map(({ id }) => id)).toContain("8g.13")
     expect(open(bug("own", "matchhIndex"))).toThrow(/own, in solutions.*expected one match but found 0/)
     expect(open(bug("commit-old-term", fits))).toThrow("the id commit-old-term is taken")
@@ -50,7 +52,9 @@ describe("an instructor's private folder", () => {
   test("an added check must have a unique id and refer to an existing rule", async () => {
     const check = (id: string, rule: number) =>
       `import { check, group, same } from "#suite"\ngroup("4p", "Own", () => { check("${id}", [${rule}], "x", () => { same(1, 1, "x") }) })`
+
     const list = (text: string) => checksOf("4", { "checks/04-the-log/a-reading.test.ts": text })
+
     expect((await list(check("4p.1", 1))).at(-1)?.id).toBe("4p.1")
     await expect(list(check("4a.1", 1))).rejects.toThrow("two checks have the id 4a.1")
     await expect(list(check("4p.1", 999))).rejects.toThrow(/check 4p.1 .* rule 999/)
@@ -63,6 +67,7 @@ test.each(["1", "5"])("in the cage, our project %s passes a check from each grou
   const stage = parseStage(n)
   const { files } = readSubmission({ folder: join(root, "solutions") }, [stage])
   const checks = await makeJudge().judge(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
+
   expect(checks.filter(({ failure }) => failure)).toEqual([])
 })
 
@@ -91,13 +96,16 @@ test("in the cage, our solutions get full marks and skeletons get none; earlier 
     }
     return { student, id: null, email: null, place: student, folder, submitted: null }
   })
+
   const known: boolean[] = []
   const marks = async (n: string, worth = 10, from = submissions) => {
     const scheme = { ...readScheme(), worth: { [n]: worth } }
     const more = { submissions: from, out: join(scratch, "grades"), jobs: 1, scheme, stages: parseStages(n) }
+
     await gradeSubmissions({ ...judgeOptions, ...more, on: "ours", trusted: [] }, (progress) =>
       known.push(progress.isUnchanged),
     )
+
     return allRecords(more.out).map(({ student, stages }) => [
       student,
       ...stages.filter(isGraded).map(({ mark }) => mark),
@@ -109,6 +117,7 @@ test("in the cage, our solutions get full marks and skeletons get none; earlier 
   ])
   expect(await marks("4", 20)).toContainEqual(["solutions", 20])
   expect(known, "changing the points does not rerun the checks").toEqual([false, false, true, true])
+
   rmSync(join(scratch, "class/solutions/projects/04-the-log/index.ts"))
   expect(await marks("2", 10, submissions.slice(0, 1))).toEqual([
     ["projects", 0],
@@ -122,7 +131,10 @@ test("checks that a do-nothing project passes earn no points on their own", () =
     const checks = ids.map((id) => ({ id, title: "", rules: [7], points: 1, passed: passing.includes(id) }))
     return markOf(parseStage("4"), checks, null, readScheme()).points
   }
-  expect([marks("4c.2", "4c.3"), marks("4c.2", "4d.1"), marks("4c.1", "4c.2")]).toEqual([0, 1, 2])
+
+  expect(marks("4c.2", "4c.3")).toBe(0)
+  expect(marks("4c.2", "4d.1")).toBe(1)
+  expect(marks("4c.1", "4c.2")).toBe(2)
 })
 
 test("a function that rejects everything earns no points", () => {
@@ -131,19 +143,26 @@ test("a function that rejects everything earns no points", () => {
     const checks = ids.map((id) => ({ id, title: "", rules: [12], points: 1, passed: passing.includes(id) }))
     return markOf(parseStage("8"), checks, null, readScheme()).points
   }
-  expect([marks("8b.2", "8b.15", "8b.16"), marks("8b.1", "8b.2")]).toEqual([0, 2])
+
+  expect(marks("8b.2", "8b.15", "8b.16")).toBe(0)
+  expect(marks("8b.1", "8b.2")).toBe(2)
 })
 
 test("the core earns full marks, optional rules earn a bonus, and each day late costs marks", () => {
   const planning = parseStage("3")
   const ids = readSpec(planning).rules.map(({ number }) => number)
   const isCore = (rule: number) => !furtherRules(readSpec(planning)).has(rule)
+
   const marks = (isRight: (rule: number) => boolean, submitted: string | null = null) => {
     const checks = ids.map((n) => ({ id: `3a.${n}`, title: "", rules: [n], points: 1, passed: isRight(n) }))
     const scheme = { ...readScheme(), due: { 3: "2026-12-03T18:00:00Z" } }
     return markOf(planning, checks, submitted === null ? null : Date.parse(submitted), scheme).mark
   }
-  expect([marks(() => true), marks(isCore), marks((rule) => !isCore(rule)), marks(() => false)]).toEqual([6, 5, 1, 0])
+
+  expect(marks(() => true)).toBe(6)
+  expect(marks(isCore)).toBe(5)
+  expect(marks((rule) => !isCore(rule))).toBe(1)
+  expect(marks(() => false)).toBe(0)
   expect(marks(isCore, "2026-12-03T18:00:00Z")).toBe(5)
   expect(marks(isCore, "2026-12-04T18:00:01Z")).toBe(4)
   expect(marks(isCore, "2027-12-04T18:00:00Z")).toBe(2.5)

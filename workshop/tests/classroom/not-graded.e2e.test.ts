@@ -39,6 +39,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     const pause = `if (!globalThis.paused) { globalThis.paused = true
       process.getBuiltinModule("child_process").spawn("sh", ["-c", 'kill -STOP $PPID; sleep 1.5; kill -CONT $PPID; : > "$0"', MARKER])
       while (!fs.existsSync(MARKER)); }`.replaceAll("MARKER", JSON.stringify(join(makeFolder(), "resumed")))
+
     expect(await kindsFor(pause, { trust: true })).toEqual([undefined, undefined])
   })
 
@@ -61,6 +62,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     const check = `import { check, group } from "#suite"
       group("4p", "Own", () => check("4p.1", [1], "x", () => { throw new Error("a mistake in the check") }))`
     const judge = makeJudge({ private: openPrivate(makeFolder({ "checks/04-the-log/own.test.ts": check })) })
+
     await expect(judge.judge(stage, running(""), only("4p.1"))).rejects.toThrow(
       /our own solution fails check 4p.1.*a mistake/,
     )
@@ -70,6 +72,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     const files = new Map([
       [index, Buffer.from(`/** Given. This project is in python: see projects/python/the_log.py. */`)],
     ])
+
     expect(await makeJudge().judge(stage, files, only("4a.1"))).toMatchObject([{ failure: { kind: "load" } }])
   })
 
@@ -78,6 +81,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     writeFiles(join(folder, "class/bo"), ourSubmission("python"))
     const read = (path: string): string => readFileSync(join(folder, "out", path), "utf8")
     const args = ["grade", join(folder, "class"), "--stages", "4", "--out", join(folder, "out")]
+
     for (const unchanged of ["", ", 1 of them unchanged"]) {
       await prints(
         args.join(" "),
@@ -98,6 +102,7 @@ test("the output of macOS's and Linux's ps is read, with all descendants", () =>
    70     1 S+     0:01.25  2048 /usr/local/bin/node
    71    70 R     62:00.50  1024 /My Programs/python3
    72    71 D     01:00:02  1024 go\n`
+
   expect(parsePs(text, 70)).toEqual([
     { name: "/usr/local/bin/node", cpu: 1_250, precision: 10, memory: 2, isAsleep: true },
     { name: "/My Programs/python3", cpu: 3_720_500, precision: 10, memory: 1, isAsleep: false },
@@ -113,9 +118,11 @@ test("a result for Classroom 50 has whole numbers, none above its maximum", () =
     points: 1,
     passed: true,
   }))
+
   const record = { stage: 3, key: "", commit: null, checks, ...markOf(parseStage("3"), checks, null, readScheme()) }
   const names = ["CLASSROOM", "ASSIGNMENT", "ASSIGNMENT_TYPE", "OWNER", "SUBMISSION_TAG", "COMMIT_URL", "RELEASE_URL"]
   const identity = readIdentity(Object.fromEntries(names.map((name) => [name, name])))
+
   expect(toClassroom50(identity, [record], readScheme(), new Date(1))).toMatchObject({
     schema: "classroom50/result/v1",
     review: "COMMIT_URL",

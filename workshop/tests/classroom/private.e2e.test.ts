@@ -18,6 +18,7 @@ import { makeFolder } from "../helpers/folder.ts"
 
 const isWindows = process.platform === "win32"
 const ours = "checks/04-the-log/ours.test.ts"
+
 const checks = `import { check, group, same } from "#suite"
 import { logOf, project } from "#tests/04-the-log/logs.ts"
 group("4p", "SECRET group", () => check("4p.1", [1], "SECRET title", () => {
@@ -42,14 +43,17 @@ test("notes are allowed, and a change to a helper outside the folder counts as a
     "private/class.csv": "",
     "helper.ts": "",
   })
+
   const before = openPrivate(join(above, "private")).digest
   writeFileSync(join(above, "helper.ts"), "// changed")
+
   expect(openPrivate(join(above, "private")).digest).not.toBe(before)
 })
 
 test("a file that adds no check is an error", async () => {
   const stage = parseStage("4")
   const own = openPrivate(makeFolder({ [ours]: "export function later() {}" }))
+
   await expect(requireUsefulFiles(own, stage, await makeJudge().checksOf(stage))).rejects.toThrow(
     `${ours} adds no check`,
   )
@@ -58,6 +62,7 @@ test("a file that adds no check is an error", async () => {
 test("the reason why a project was not graded is kept from the student if it may have secrets", () => {
   const stages = [{ stage: 4, worth: 10, notGraded: "SECRET", needsTrust: false, hasSecrets: true }]
   const record = { student: "", id: null, email: null, place: "", commit: null, submitted: null, remarks: [], stages }
+
   expect(JSON.stringify(forStudent(record))).not.toContain("SECRET")
 })
 
@@ -92,6 +97,7 @@ test.skipIf(isWindows || !existsSync(join(root, ".git")))(
   async () => {
     const file = join(makeFolder(), "autograder.zip")
     await prints(`gradescope ${file} --private ${makePrivate()}`, 0, "private/ with")
+
     const names = new AdmZip(file).getEntries().map(({ entryName }) => entryName)
     expect(names).toEqual(
       expect.arrayContaining(["run_autograder", "package.json", "private/checks/04-the-log/helper.ts"]),

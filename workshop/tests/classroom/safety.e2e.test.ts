@@ -48,12 +48,14 @@ test("a Raft with four well-known unsafe bugs gets half of the points, and is to
     const path = `projects/${stage.name}/${bug.edit[0]?.file ?? ""}`
     files.set(path, Buffer.from(applyEdits(String(files.get(path)), bug.edit, path)))
   }
+
   const stages: StageRecord[] = []
   for (const stage of raftStages) {
     // To save time, all other checks count as passed.
     const results = await judge.judge(stage, files, (all) => all.filter(({ id }) => isSafetyId(id)))
     stages.push(await recordOf(stage, (id) => results.find((check) => check.id === id)?.failure))
   }
+
   const student = {
     student: "ada",
     id: null,
@@ -68,6 +70,7 @@ test("a Raft with four well-known unsafe bugs gets half of the points, and is to
   expect(stages.map((record) => formatStageFeedback(record))[2]).toMatch(
     /at most 50%[^]*Check 6i.2 \(rule 2\).*Figure 8/,
   )
+
   const row = /<th><a href="#student-[^]*?<\/tr>/.exec(formatReportPage([student], [4, 5, 6, 7]))?.[0]
   expect(row?.match(/--hue:0"[^>]*>\s*50<small>unsafe \(rules /g)).toHaveLength(4)
 })
@@ -79,6 +82,7 @@ test("a danger is shrunk to a few steps, the usual three servers and small numbe
   files.set(path, Buffer.from(applyEdits(String(files.get(path)), bug.edit, path)))
   const results = await judge.judge(stage, files, (all) => all.filter(({ id }) => id === "7i.5"))
   const scenario = results.find(({ id }) => id === "7i.5")?.failure?.scenario
+
   expect(scenario?.split("\n").length).toBeLessThan(10)
   expect(scenario).not.toMatch(/\d\d|voters|base/)
 })
@@ -89,6 +93,7 @@ test.each(raftStages)("in project $n, passing one more check never lowers the ma
   const kinds = fc.constantFrom<FailureKind>("broken", "not-written", "threw", "hung")
   const someId = fc.oneof(fc.constantFrom(...ids), fc.constantFrom(...ids.filter(isSafetyId)))
   const failures = fc.array(fc.tuple(someId, kinds), { minLength: 1, maxLength: ids.length, size: "max" })
+
   const property = fc.property(
     fc.oneof(
       failures,
@@ -109,6 +114,7 @@ test.each(raftStages)("in project $n, passing one more check never lowers the ma
       return markWith(new Map(after)) >= markWith(new Map(before))
     },
   )
+
   fc.assert(property, { seed: 68, numRuns: 200 })
 })
 
@@ -116,7 +122,10 @@ test("the limit can be changed or turned off, and lateness is deducted after it"
   const due = { 4: "2026-12-03T18:00:00Z" }
   const mark = async (unsafe: number, submitted: number | null = null) =>
     (await recordOf(parseStage("4"), only("4i.8", "broken"), { ...readScheme(), unsafe, due }, submitted)).mark
-  expect([await mark(0), await mark(70), await mark(100)]).toEqual([0, 7, 10])
+
+  expect(await mark(0)).toBe(0)
+  expect(await mark(70)).toBe(7)
+  expect(await mark(100)).toBe(10)
   expect(await mark(50, Date.parse("2026-12-04T12:00:00Z"))).toBe(4.5)
 })
 
@@ -127,6 +136,7 @@ test("code that is not written, or only throws, has the same limit but is not ca
     expect(formatStageFeedback(record)).toMatch(/found nothing unsafe[^]*Check 6i.7 \(rule 14\)/)
     expect(formatStageFeedback(record)).not.toContain("breaks a rule")
   }
+
   for (const kind of ["not-written", "load"] as const) {
     expect(formatStageFeedback(await recordOf(parseStage("6"), () => failing(kind)))).not.toContain("safe")
   }
@@ -138,7 +148,9 @@ test("verify objects to a bug whose mark is limited wrongly, or wrongly not", ()
     const check = { ...usualOptions, id: "4i.1", title: "", group: "", rules: [1], failure: kind && failing(kind) }
     return bug && safetyProblem(bug, [check]) !== undefined
   }
+
   const objections = (line: string) => [problem(line), problem(line, "broken"), problem(line, "threw")]
+
   expect(objections("")).toEqual([false, true, true])
   expect(objections("# unsafe with 3 servers")).toEqual([true, false, true])
   expect(objections("# endangers data")).toEqual([true, false, true])
@@ -148,14 +160,17 @@ test("verify objects to a bug whose mark is limited wrongly, or wrongly not", ()
 test("the suites have every safety check, in the core and without points, and the guides list them", async () => {
   const read = (path: string): string => readFileSync(join(root, path), "utf8")
   const found: string[] = []
+
   for (const stage of raftStages) {
     const checks = (await judge.checksOf(stage)).filter(({ id }) => isSafetyId(id))
     found.push(...checks.map(({ id }) => id))
     expect(checks.filter((check) => check.points !== 0 || isFurther(readSpec(stage), check))).toEqual([])
+
     const rules = [...new Set(checks.flatMap((check) => check.rules))].toSorted((a, b) => a - b)
     expect(read("docs/learn/in-a-course.md")).toContain(`- Project ${stage.n}: rules ${formatList(rules.map(String))}.`)
   }
   expect(found).toEqual(Object.keys(safetyChecks))
+
   const listed = raftMutants().flatMap(({ bugs }) =>
     bugs.filter((bug) => bug.limitsMark === "too broken to be judged safe"),
   )

@@ -25,14 +25,18 @@ test.skipIf(process.platform === "win32")(
         .split("\n")
         .slice(1)
         .map((row) => row.trim().replace(/,+/g, " "))
+
     const log = "solutions/04-the-log/index.ts"
     const replication = "solutions/05-log-replication/index.ts"
     download("week-3", ["ada_1"], log)
+
     await clone.prints("grade week-3 --stages 4 --on ours", 0, "ada (1) 10 of 10")
+
     download("week-4", ["ben_2"], replication).extractAllTo(join(clone.path, "week-4"))
     await clone.prints("grade week-4 --stages 5 --on ours", 0, "ben (2) 10 of 20")
     expect(totals()).toEqual(["ada 1 10 10 20", "ben 2 10 10 20"])
     expect(clone.read("grades/students/ben (2)/feedback.md")).toContain("Nothing was handed in for project 4.")
+
     download("late", ["ben_2"], log)
     await clone.prints("grade late --stages 4 --on ours", 0, "ben (2) 20 of 20")
     expect(totals()).toEqual(["ada 1 10 10 20", "ben 2 10 10 20 20"])
@@ -44,12 +48,15 @@ test.skipIf(process.platform === "win32")(
   async () => {
     const handIn = (week: string, id: number, project: string) =>
       clone.write(`${week}/Dan_${id}_assignsubmission_file/index.ts`, clone.read(`solutions/${project}/index.ts`))
+
     handIn("first", 1, "04-the-log")
     handIn("second", 2, "05-log-replication")
     await clone.prints("grade first --stages 4 --on ours --out first/..", 2, "but no earlier marks. Empty it")
     await clone.prints("grade first --stages 4 --on ours --out moodle", 0, "10 of 10")
+
     const joined = /Totals of projects 4 and 5:.*Dan \(Participant 2\) 20 of 20.*recognized by their names/s
     await clone.prints("grade second --stages 5 --on ours --out moodle", 0, joined)
+
     clone.write("late.tsv", "Dan\tfirst/Dan_1_assignsubmission_file\t2026-12-04T09:00:00Z\n")
     clone.write(
       "rules/grading.json",
@@ -68,5 +75,6 @@ test.skipIf(process.platform === "win32")("a bonus does not earn a green mark fo
   const folder = "bonus/eve/projects/03-planning"
   cpSync(join(clone.path, "solutions/03-planning"), join(clone.path, folder), { recursive: true })
   clone.write(`${folder}/node.ts`, clone.read(`${folder}/node.ts`).replace("twice !== undefined", "false"))
+
   await clone.prints("grade bonus --stages 3 --on ours --out bonus-marks", 0, /of 77 · eve 5\.\d+ of 5/)
 })

@@ -12,9 +12,11 @@ let files: Files
 
 beforeAll(async () => {
   if (!hasBrowser) return
+
   files = new Map([...(await slideFiles()), ...(await staticLabFiles())])
   browser = await launchBrowser()
 })
+
 afterAll(async () => {
   if (hasBrowser) await browser.close()
 })
@@ -39,9 +41,11 @@ async function overflowingInScene(frame: Frame): Promise<readonly string[]> {
   const next = frame.locator("[data-walk], [data-guess], [data-raft=solutions]").first()
   await next.waitFor()
   await frame.evaluate("document.fonts.ready")
+
   for (;;) {
     found.push(...(await frame.evaluate<string[]>(outOfSight(".board, #story p, #dock button"))))
     if ((await next.count()) === 0) return found
+
     await next.click()
     await frame.locator("body[aria-busy=false]").waitFor()
   }
@@ -51,6 +55,7 @@ inBrowser.for(deckNames())("no slide of %s overflows at 1280x720", async (name) 
   const page = await openFile(browser, files, `slides/${name}.html`, { viewport: laptop })
   await page.locator(".reveal.ready").waitFor()
   const found: string[] = []
+
   for (const [i, slide] of (await page.locator(".slides > section").all()).entries()) {
     await page.evaluate(`location.hash = "#/${i}"`)
     await slide.and(page.locator(".present")).waitFor()
@@ -59,6 +64,7 @@ inBrowser.for(deckNames())("no slide of %s overflows at 1280x720", async (name) 
     const frame = await embedded?.contentFrame()
     if (frame) found.push(...(await overflowingInScene(frame)))
   }
+
   expect(found).toEqual([])
 })
 

@@ -27,11 +27,13 @@ const seen = (path: string) => {
   const projects = submissions.map((each) => [formatPerson(each), ...read(each.folder).files.keys()])
   return { projects, left }
 }
+
 const zip = (files: Readonly<Record<string, string | Buffer>>) => {
   const archive = new AdmZip()
   for (const [path, text] of Object.entries(files)) archive.addFile(path, Buffer.from(text))
   return archive.toBuffer()
 }
+
 const save = (bytes: Buffer) => join(makeFolder({ "class.zip": bytes }), "class.zip")
 const index = "projects/04-the-log/index.ts"
 
@@ -43,6 +45,7 @@ test("Moodle: a folder for each student, with their archives", () => {
     "Ben_19_assignsubmission_file_/index.ts": "",
     "Ben_19_assignsubmission_onlinetext_/text.html": "",
   })
+
   expect(seen(save(class_)).projects).toEqual([
     ["Ada Lovelace (Participant 17)", index],
     ["Ben (Participant 18)", index],
@@ -55,7 +58,9 @@ test("Windows archives can be read; damaged files are skipped and reported", () 
   const bytes = Buffer.from(packed.replaceAll("projects/04-the-log/", "projects\\04-the-log\\"), "latin1")
   bytes.writeUInt32LE(1, bytes.indexOf("projects\\04-the-log\\log.ts") - 16) // the checksum is 16 bytes before the name
   const { files, remarks } = read(makeFolder({ "work.zip": bytes }))
-  expect([[...files.keys()], remarks.length]).toEqual([[index], 1])
+
+  expect([...files.keys()]).toEqual([index])
+  expect(remarks).toHaveLength(1)
 })
 
 test("comments that point to a source map are removed, since the bundler would open that file", () => {
@@ -66,6 +71,7 @@ test("comments that point to a source map are removed, since the bundler would o
 test("a given file that differs from the course's is reported", () => {
   const given = "projects/08-testing/given/random.ts"
   const remarks = (text: string) => read(makeFolder({ [given]: text })).remarks
+
   expect(remarks(readFileSync(join(root, given), "utf8").replaceAll("\n", "\r\n"))).toEqual([])
   expect(remarks("// old")).toEqual([expect.stringContaining("the course has another version")])
 })
@@ -73,10 +79,12 @@ test("a given file that differs from the course's is reported", () => {
 test("names in Windows archives are decoded correctly", () => {
   const odd = { Jörg: [0x94], Jürg: [0x81], Jórg: [0xf3] } // two code pages, and the archive does not say which
   const packed = zip(Object.fromEntries(Object.keys(odd).map((_, i) => [`J${i}rg/${index}`, ""]))).toString("latin1")
+
   const bytes = Object.values(odd).reduce(
     (text, [byte = 0], i) => text.replaceAll(`J${i}rg`, `J${String.fromCharCode(byte)}rg`),
     packed,
   )
+
   expect(seen(save(Buffer.from(bytes, "latin1"))).projects.map(([name]) => name)).toEqual(
     Object.keys(odd).toSorted((a, b) => a.localeCompare(b, "en")),
   )
@@ -87,6 +95,7 @@ test("a folder and an archive from the same student are combined", () => {
   const folder = makeFolder({ "ada/04-the-log/index.ts": "", "ada.zip": archive })
   const { submissions } = findSubmissions(folder)
   const files = submissions.map((each) => [...readSubmission(each, parseStages("4-5")).files.keys()].toSorted())
+
   expect(files).toEqual([[index, "projects/05-log-replication/index.ts"]])
 })
 
@@ -96,6 +105,7 @@ test("projects in several archives and folders are combined; the newest version 
     packed.addFile(path, Buffer.from(text)).header.time = new Date(year, 0)
     return packed.toBuffer()
   }
+
   const folder = makeFolder({
     "monday/03-planning/index.ts": "",
     "tuesday/03-planning/README.md": "",
@@ -103,9 +113,11 @@ test("projects in several archives and folders are combined; the newest version 
     "raft-v2.zip": archive("04-the-log/index.ts", "old", 2025),
     "five.zip": archive("05-log-replication/log.mts", "", 2026),
   })
+
   // Otherwise, it could be the newer file on a slow machine.
   utimesSync(join(folder, "tuesday/03-planning/README.md"), 0, 0)
   const { files, remarks } = read(folder)
+
   expect([...files.keys()].toSorted()).toEqual([
     "projects/03-planning/index.ts",
     "projects/04-the-log/index.ts",
@@ -122,19 +134,24 @@ test("files next to the project folders come from the version being graded", () 
     "raft/yesterday/projects/04-the-log/index.ts": "",
     "raft/yesterday/projects/shared.ts": "old",
   })
+
   expect(String(read(folder).files.get("projects/shared.ts"))).toBe("new")
 })
 
 test("the newest version is used even if it is nested more deeply", () => {
   const folder = makeFolder({ [`v1/${index}`]: "old", [`v2/raft/${index}`]: "new" })
   utimesSync(join(folder, "v1", index), 0, 0)
+
   expect(String(read(folder).files.get(index))).toBe("new")
 })
 
 test("thousands of other files do not displace the project being graded", () => {
   const data = Array.from({ length: 2_100 }, (_, i) => [`projects/01-kv-server/${i}.json`, ""] as const)
   const { files, remarks } = read(makeFolder({ ...Object.fromEntries(data), [index]: "" }))
-  expect([files.has(index), remarks.length, remarks.at(-1)]).toEqual([true, 21, "and 81 more"])
+
+  expect(files.has(index)).toBe(true)
+  expect(remarks).toHaveLength(21)
+  expect(remarks.at(-1)).toBe("and 81 more")
 })
 
 test.skipIf(process.platform !== "linux")(
@@ -144,11 +161,13 @@ test.skipIf(process.platform !== "linux")(
       [`Al_1_assignsubmission_file/${index}`]: "",
       "Al_1_assignsubmission_onlinetext/a.html": "",
     })
+
     symlinkSync("self", join(all, "self"))
     const folder = Buffer.concat([Buffer.from(all), Buffer.from("/Müller/Übung/04-the-log/", "latin1")])
     mkdirSync(folder, { recursive: true })
     writeFileSync(Buffer.concat([folder, Buffer.from("index.ts")]), "")
     const { projects, left } = seen(all)
+
     expect([...projects, left]).toEqual([["Al (Participant 1)", index], ["Müller", index], ["self"]])
   },
 )
@@ -160,6 +179,7 @@ test("Canvas: all students' files in one folder", () => {
     "stokesben_18_232_notes.pdf": "",
     "readme.txt": "",
   })
+
   expect(seen(save(class_))).toEqual({
     projects: [
       ["lovelaceada (17)", index],
@@ -174,6 +194,7 @@ test("Gradescope: numbered folders, and a file with the students' names", () => 
     "assignment_1_export/submission_metadata.yml": "submission_7:\n  :submitters:\n  - :name: Ada Lovelace\n",
     [`assignment_1_export/submission_7/${index}`]: "",
   })
+
   expect(seen(save(class_)).projects).toEqual([["Ada Lovelace", index]])
 })
 
@@ -184,6 +205,7 @@ test("a student cannot submit a platform export containing other students' work"
     [`eve/submission_1/${index}`]: "",
     [`ben/${index}`]: "",
   })
+
   expect(seen(folder).projects.map(([name]) => name)).toEqual(["ben", "eve"])
 })
 
@@ -192,10 +214,12 @@ test("an instructor's own folder: links and Unix archives; other files are repor
   const all = makeFolder({ "notes.txt": "", "\u001b[2Jeve/report.pdf": "", "broken.zip": "no archive" })
   symlinkSync(ada, join(all, "ada"))
   tar({ file: join(all, "ben.tar.gz"), cwd: ada, gzip: true, sync: true }, ["projects"])
+
   expect(seen(all)).toEqual({
     projects: [["\\u001b[2Jeve"], ["ada", index], ["ben", index], ["broken"]],
     left: ["notes.txt"],
   })
+
   const remarks = findSubmissions(all).submissions.map((each) => readSubmission(each, parseStages("4-5")).remarks)
   expect(remarks).toEqual([
     ["no project folder such as `04-the-log/`: the submission contains report.pdf"],
@@ -212,6 +236,7 @@ test("an archive that claims to be huge is not unpacked", () => {
   const header = new Header({ path: index, type: "File", mode: 0o644, size: 2 ** 31 })
   header.encode()
   const { remarks } = read(makeFolder({ "work.tar": header.block ?? "" }))
+
   expect(remarks[0]).toBe("work.tar was ignored: it cannot be unpacked (it is too large)")
 })
 
@@ -220,6 +245,7 @@ test("the total size of all archives is limited", () => {
   const file = join(folder, "work.tar")
   tar({ file, cwd: folder, sync: true }, ["projects"])
   const unpacked = { entries: 0, bytes: 2 ** 30 - 20 }
+
   expect(openArchive(file, () => true, unpacked)).toHaveLength(1)
   expect(() => openArchive(file, () => true, unpacked)).toThrow("it is too large")
 })
@@ -233,6 +259,7 @@ test("errors in a list of submissions include the line number", () => {
   expect(list("ada\tx\n")).toThrow("list.tsv:1: no such folder")
   expect(list("ada\t.\tyesterday\n")).toThrow('invalid time "yesterday"')
   expect(list("ada\t.\nada\t/tmp\n")).toThrow("ada appears twice")
+
   const one = makeFolder({ "projects/04-the-log/index.ts": "" })
   expect(() => findSubmissions(one)).toThrow("this is a single submission; use its parent folder")
 })
@@ -244,6 +271,7 @@ test("links inside a submission are not followed", () => {
     files: new Map(),
     remarks: ["projects/04-the-log was ignored: it is a link or a special file; use a copy"],
   })
+
   const top = makeFolder()
   symlinkSync(join(root, "solutions"), join(top, "projects"))
   expect(read(top).remarks).toEqual(["no project folder such as `04-the-log/`: the submission contains projects"])
@@ -256,7 +284,9 @@ test("the commit is reported, even in a worktree; an invalid .git is ignored", (
   runGit(folder, ["worktree", "add", "--detach", "tree"])
   mkdirSync(join(folder, "tree/projects"))
   const commit = runGit(folder, ["rev-parse", "HEAD"])
-  expect([read(folder).commit, read(join(folder, "tree")).commit]).toEqual([commit, commit])
+
+  expect(read(folder).commit).toEqual(commit)
+  expect(read(join(folder, "tree")).commit).toEqual(commit)
   for (const text of ["gitdir: /etc/.git/worktrees/x", "what?"]) {
     expect(read(makeFolder({ "projects/README.md": "", ".git": text })).commit).toBeNull()
   }
@@ -284,6 +314,7 @@ beforeAll(() => {
   for (const { name } of parseStages("3-7")) {
     cpSync(join(root, "solutions", name), join(clone, "projects", name), { recursive: true })
   }
+
   git("init", "--quiet", "--initial-branch", "main")
   git("remote", "add", "origin", join(scratch, "origin.git"))
   git("add", ".")
@@ -299,12 +330,15 @@ test("each branch except the main one is fetched as a student's submission", () 
     ["ann", 40],
     ["team/ben", 40],
   ])
+
   const [, ben] = findSubmissions(clone).submissions
   const { files, commit } = readSubmission(ben ?? expect.fail("ben not found"), parseStages("7"))
   expect(files.get(election)?.toString()).toBe(withVoteCondition(readFileSync(join(clone, election), "utf8"), "true"))
   expect(commit).toBe(ben?.commit)
+
   push("cleo")
   expect(students()).toContainEqual(["cleo", 40])
+
   git("push", "--quiet", "origin", ":cleo")
   expect(students()).toHaveLength(2)
 })
@@ -315,17 +349,22 @@ test("without a network, the branches that were fetched last are used, and the e
   git("remote", "set-url", "origin", join(scratch, "nowhere"))
   onTestFinished(() => void git("remote", "set-url", "origin", join(scratch, "origin.git")))
   const { submissions, fetchError } = findSubmissions(clone)
-  expect([submissions.length, fetchError]).toEqual([2, expect.stringContaining("nowhere")])
+
+  expect(submissions).toHaveLength(2)
+  expect(fetchError).toContain("nowhere")
 })
 
 test("the submissions run in one cluster; a server that votes twice is found and excluded", async () => {
   const outcomes: StudentOutcome[] = []
   const [ann = expect.fail("ann not found"), ...others] = findSubmissions(clone).submissions
+
   const all = [
     ...submissionsOf([ann, { student: "Cy", id: "3", email: null }], { folder: ann.folder, submitted: null }),
     ...others,
   ]
+
   const { members } = await tryTogether(all, 30, (outcome) => outcomes.push(outcome))
+
   expect(outcomes).toMatchObject([
     { student: "ann & Cy", verdict: null },
     { student: "team/ben", verdict: { property: "Election Safety" } },

@@ -5,6 +5,7 @@ import { prints, runHere } from "../helpers/run-here.ts"
 
 test("--help has every command, in four groups, on 40 lines of 80 columns", async () => {
   const { out } = await runHere("--help")
+
   expect(out).toMatch(/^(.{0,80}\n){1,40}$/)
   expect(out.match(/^\S+$/gm)).toEqual(["Learn", "See", "Break", "Teach"])
   expect(out.match(/(?<=^ {2})\w+/gm)?.toSorted()).toEqual(program.commands.map((each) => each.name()).toSorted())
@@ -39,6 +40,7 @@ test.each<readonly [string, number, string]>([
 test("in the timelines of long runs and of hunts, parentheses mean that a server is cut off", async () => {
   const legend = "(…): cut off."
   const out = await prints("simulate --subject ours --tools ours --seed 7", 0, legend)
+
   expect(out).toMatch(/ f1 paused +n5 pauses\n.*\n.* \(L1 69@1\/67\) .* n2 n4 cut off\n/)
   await prints("simulate --subject ours --tools ours --faults nemesis", 0, legend)
 })

@@ -29,5 +29,8 @@ test.each([
   "simulate --trace /no/such/folder/file --subject ours",
 ])("incorrect usage prints one line and exits with code 2: %s", async (words) => {
   const { code, err, out } = await runHere(...words.split(" "))
-  expect([code, out, err]).toEqual([2, "", expect.stringMatching(/^workshop: .*\n(.*\n)?$/)])
+
+  expect(code).toBe(2)
+  expect(out).toBe("")
+  expect(err).toMatch(/^workshop: .*\n(.*\n)?$/)
 })

@@ -17,12 +17,15 @@ test("new, renamed and deleted files are corrections; a solution is recorded onl
   const four = "projects/04-the-log"
   const six = "projects/06-consensus"
   const work = [`${four}/helper.ts`, `${four}/index.ts`]
+
   writeFiles(
     tree,
     [...work, `${four}/contract.ts`, `${four}/given/new.ts`].map((path) => [path, "// changed"]),
   )
+
   rmSync(join(tree, four, "HINTS.md"))
   renameSync(join(tree, six, "service.ts"), join(tree, six, "serve.ts"))
+
   const corrections = [
     `${four}/HINTS.md`,
     `${four}/contract.ts`,
@@ -31,6 +34,7 @@ test("new, renamed and deleted files are corrections; a solution is recorded onl
     `${six}/service.ts`,
   ]
   expect(unrecorded(tree)).toEqual({ corrections, work })
+
   const recorded = (...named: readonly string[]): string => {
     recordSkeletons(tree, named)
     return readFileSync(join(tree, record), "utf8")

@@ -18,6 +18,7 @@ describe("specs", () => {
       const checks = results(["4a.1", rules.map(({ number }) => number)])
       return ruleProblems({ rules }, checks, [])
     }
+
     expect(problems(item(1), item(2), item(4), "### 4b", item(3))).toEqual([])
     expect(problems(item(1), "### 4b", item(1))).toEqual([expect.stringContaining("rule 1 appears twice")])
   })
@@ -25,6 +26,7 @@ describe("specs", () => {
   test("a page told in steps has rules in each step; other lists are not rules", () => {
     const steps = ["## One", item(1), "### Rules", item(8), "### Try it", item(2)]
     const more = ["## Two", "### Rules", "_Further_", item(3), "## Three", "### Rules", item(4)]
+
     expect(parseRules([...steps, ...more].join("\n"), "steps.md")).toMatchObject([
       { number: 8, path: "steps.md", line: 4, step: 0, isFurther: false },
       { number: 3, step: 1, isFurther: true },
@@ -50,6 +52,7 @@ describe("specs", () => {
       ...folded,
       item(2, "**Other.** _Further_ (in your `f`): e"),
     ]
+
     expect(parseRules([...page, "", "Not a rule."].join("\n"))).toMatchObject([
       { number: 7, text: "Name. a b", finePrint: "c d", isFurther: false },
       { number: 2, text: "Other. _Further_ (in your `f`): e", finePrint: "", isFurther: true, isInCore: true },
@@ -58,12 +61,14 @@ describe("specs", () => {
 
   test("a page of version 2, which a student has kept for their notes, is recognized as outdated", () => {
     const page = ["## Rules", "1. **Name.** a", "   b", "", "<!-- -->", "", "41. _Further_ (in your `f`): c"]
+
     expect(hasOutdatedRules(page.join("\n"))).toBe(true)
     expect(hasOutdatedRules("## Rules\n- **Name.** a <sub>rule 1</sub>\n\n1. my note")).toBe(false)
   })
 
   test("hints are the collapsed sections of HINTS.md and are not in the README", () => {
     const file = "# Hints\n\n<details><summary>Hint 1 (rules 3 to 5 and 9): a</summary>\n\ntext\n\n</details>\n"
+
     expect(parseHints(file)).toEqual([{ title: "a", rules: [3, 4, 5, 9], body: "text" }])
     for (const stage of stages) {
       expect(readSpec(stage).hints.length).toBeGreaterThan(2)
@@ -77,8 +82,10 @@ test("a check is in the core if all of its rules are; if students can choose a c
   const rules = [rule(1), rule(2), rule(3, true)]
   const checks = [check("1a.1", false, 1), check("1b.1", true, 2), check("1b.2", true, 2, 3)]
   const whole = splitCore({ rules, isChoice: false }, checks)
+
   expect(whole.core.map(({ id }) => id)).toEqual(["1a.1", "1b.1"])
   expect(formatProgress(whole)).toBe("core 1 of 2 checks · further 1 of 1")
+
   const chosen = splitCore({ rules, isChoice: true }, checks)
   expect(chosen.core.map(({ id }) => id)).toEqual(["1b.1"])
   expect(formatProgress(chosen)).toBe("core done · further 1 of 2")
@@ -89,6 +96,7 @@ test.each(stages.filter((stage) => !readSpec(stage).isChoice))(
   async (stage) => {
     const further = readSpec(stage).rules.filter(({ isFurther }) => isFurther)
     const named = (await promisedBy(stage)).flatMap(rulesOf)
+
     expect(further.map(({ number }) => number).filter((rule) => !named.includes(rule))).toEqual([])
   },
 )

@@ -18,10 +18,12 @@ test("the first change made to the traffic light on day 3 violates Safe", () => 
     const turnsRed = '.set(Moving, "red")'
     const changed = read("TrafficLight.qnt").split(turnsRed)
     expect(changed).toHaveLength(2)
+
     writeFileSync(join(folder, "TrafficLight.qnt"), changed.join(""))
     const options = ["--backend=typescript", "--verbosity=1", "--max-samples=10", "--max-steps=150", "--seed=1"]
     const invariants = ["--invariants", "TypeOK", "Safe", "OneMoves"]
     const run = ["run", join(folder, "TrafficLight.qnt")]
+
     const { stdout, status } = spawnSync(join(root, "node_modules/.bin/quint"), [...run, ...options, ...invariants], {
       cwd: root,
       encoding: "utf8",
@@ -74,7 +76,9 @@ test.each([
 ])("$name: TLA+ and Quint have the same definitions, in the same order", ({ name, onlyQuint, onlyTla }) => {
   const definitions = (file: string, pattern: RegExp, except: readonly string[]) =>
     [...read(file).matchAll(pattern)].map(([, defined = ""]) => defined).filter((each) => !except.includes(each))
+
   const quint = definitions(`${name}.qnt`, /^ {2}(?:pure )?(?:val|def|action|temporal) (\w+)/gm, onlyQuint)
+
   expect(quint).toEqual(definitions(`${name}.tla`, /^(\w+)(?:\([^)]*\))? ==/gm, onlyTla))
   expect(quint).toContain("Next")
 })

@@ -32,7 +32,9 @@ const instructor = new SharedClone()
 async function follow(heading: string, person: Repository): Promise<string> {
   const sections = readFileSync(join(root, "docs/teach/kit.md"), "utf8").split(/^## /m)
   const commands = sections.find((section) => section.startsWith(heading))?.match(/(?<=^\$ ).*/gm) ?? []
+
   expect(commands).not.toEqual([])
+
   let output = ""
   for (const command of commands) {
     const places: Readonly<Record<string, string>> = {
@@ -44,10 +46,13 @@ async function follow(heading: string, person: Repository): Promise<string> {
       git(person.path, args)
     } else {
       const { code, out, err } = await person.workshop(...args.slice(1))
-      expect([command, code, err]).toEqual([command, 0, ""])
+      expect(code, command).toBe(0)
+      expect(err, command).toBe("")
+
       output += out
     }
   }
+
   return output
 }
 
@@ -62,6 +67,7 @@ function cloneOf(from: string, name: string): Repository {
 }
 
 const log = "projects/04-the-log/index.ts"
+
 const corrected = [
   "04-the-log/README.md",
   "04-the-log/contract.ts",
@@ -157,7 +163,8 @@ async function expectCorrectionsToArrive(students: Students): Promise<void> {
     expect(/new skeleton.*\s+projects\/04-the-log\/index.ts/.test(output)).toBe(student !== onMain)
   }
 
-  expect([onBranch.read(log), onBranch.read("README.md")]).toEqual(["// committed\n", "not committed\n"])
+  expect(onBranch.read(log)).toBe("// committed\n")
+  expect(onBranch.read("README.md")).toBe("not committed\n")
   expect(fromTemplate.read("projects/python/the_log.py")).toBe("# staged\n")
   expect(fromTemplate.read("projects/python/main.py")).toContain("# corrected")
   const states = [onBranch, onMain, fromTemplate].map(({ path }) => git(path, ["status", "--porcelain"]))
@@ -197,6 +204,7 @@ test("a correction that cannot be applied is named, and so is a new file whose n
   teacher.write("questions.md", "the teacher's")
   commitAll(teacher.path)
   const { out } = await student.workshop("update", teacher.path)
+
   expect(out).toMatch(/were kept:\s+projects\/04-the-log\/contract.ts\s+questions.md\n/)
   expect(out).not.toContain("Nothing new")
   expect(student.read("questions.md")).toBe("the student's")

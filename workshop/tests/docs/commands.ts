@@ -12,6 +12,7 @@ const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
 /** Thrown instead of running a command. */
 const wouldRun = new Error("the command would run")
 let isChecking = false
+
 program.hook("preAction", () => {
   if (isChecking) throw wouldRun
 })
@@ -39,6 +40,7 @@ export function commandProblems(all: readonly Document[]): readonly string[] {
 function problemOf(command: string): string | undefined {
   const problem = shellProblem(command)
   if (problem !== undefined) return problem
+
   const words = wordsOf(command).slice(2)
   if (command.startsWith("npm run ")) return scriptProblem(words)
   return command.startsWith("npx workshop ") ? usageProblem(words) : undefined

@@ -14,10 +14,12 @@ function cloneWith(id: string): SharedClone {
   const learner = new SharedClone()
   const { stage, bug } = findBug(id)
   for (const { name } of stages.slice(2, 7)) learner.solve(name)
+
   for (const edit of bug.edit) {
     const path = `projects/${stage.name}/${edit.file ?? "index.ts"}`
     learner.write(path, applyEdits(learner.read(path), [edit], path))
   }
+
   return learner
 }
 
@@ -33,7 +35,9 @@ describe.concurrent("blocks marked <!-- run --> show the actual output (to updat
       const result = results.get(path + command) ?? run(command, path)
       results.set(path + command, result)
       const { code, printed } = await result
+
       expect(code, printed).toBe(example.code)
+
       if (prints === "" || fits(prints, printed)) return
       if (process.env.npm_lifecycle_event === "examples") rewrite(example, printed)
       else expect.fail(`The page shows:${prints}\n\nIt should show:\n${refreshed(prints, printed)}`)

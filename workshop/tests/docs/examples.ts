@@ -24,13 +24,16 @@ export interface Example {
 export function examplesIn({ path, fences }: Document): readonly Example[] {
   return fences.flatMap(({ line, comment = "", lines }) => {
     if (!comment.startsWith("run")) return []
+
     const location = `${path}:${line}`
     const [isKnown, onOurs, bug, fails] = /^run( on ours)?(?: with ([\w-]+))?(, exit code 1)?$/.exec(comment) ?? []
     const text = lines.map((each) => each.text).join("\n")
     const [typed, command = ""] = /^\$ (.*)/.exec(text) ?? []
+
     if (isKnown === undefined || typed === undefined) {
       throw new Error(`${location}: <!-- ${comment} --> is misspelled, or the block below it does not start with "$ "`)
     }
+
     const code = fails === undefined ? 0 : 1
     return [
       { location, command: onOurs ? withSolutions(command) : command, prints: text.slice(typed.length), code, bug },
@@ -59,16 +62,20 @@ export async function run(
 ): Promise<{ readonly code: number | null; readonly printed: string }> {
   const [runner, name = "", ...args] = wordsOf(command === "npm start" ? "npx workshop" : command)
   const program = runner === "npx" ? programs[name] : undefined
+
   if (program === undefined) {
     throw new Error(`cannot run ${command}: expected npx and one of ${Object.keys(programs).join(", ")}`)
   }
+
   const file = join(makeTree("example"), "output.txt") // one file for both streams keeps their lines in order
   const output = openSync(file, "a")
+
   const child = spawn(process.execPath, [program, ...args], {
     cwd,
     env: environment(),
     stdio: ["ignore", output, output],
   })
+
   closeSync(output)
   const { code } = await toEnd(child)
   return { code, printed: readFileSync(file, "utf8").replace(/^… .*\n/gm, "") } // progress lines depend on the machine

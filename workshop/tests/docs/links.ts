@@ -22,10 +22,12 @@ function problemOf(from: string, link: string, all: readonly Document[], base: s
   if (!target) return undefined
   if (link.startsWith("/")) return "starts with a slash: make it relative to this file"
   if (target.path.startsWith("..")) return "points outside the repository"
+
   const document = documentFor(target.path, all)
   if (!document && !existsSync(join(base, target.path))) {
     return `${target.path} does not exist: fix the path or remove the link`
   }
+
   if (target.anchor === "") return undefined
   if (!document) return `${target.path} is not a Markdown file: remove #${target.anchor}`
   if (document.anchors.has(target.anchor)) return undefined

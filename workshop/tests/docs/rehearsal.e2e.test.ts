@@ -39,7 +39,10 @@ const typedHere = [
 /** Returns the only command in the notes that contains `words`. */
 function command(words: (typeof typedHere)[number]): readonly string[] {
   const [found = "", ...others] = commands.filter((each) => each.includes(words))
-  expect([words, found !== "", others]).toEqual([words, true, []])
+
+  expect(found !== "", words).toBe(true)
+  expect(others, words).toEqual([])
+
   return found.replace(/^npx workshop /, "").split(" ")
 }
 
@@ -50,12 +53,14 @@ async function consoles(words: (typeof typedHere)[number], ids: readonly string[
   const address = async () => `127.0.0.1:${await freePort()}`
   const all = ["n1", "n2", "n3"].map(async (id) => ({ id, raft: await address(), client: await address() }))
   writeFileSync(file, JSON.stringify(await Promise.all(all)))
+
   const terminals = new Map(
     ids.map((id) => [
       id,
       new Terminal(clone.start(...args.map((arg, i) => (args[i - 1] === "--id" ? id : arg)), "--cluster", file)),
     ]),
   )
+
   return (id) => terminals.get(id) ?? expect.fail(`unknown console ${id}`)
 }
 
@@ -95,19 +100,24 @@ test("day 4: a numbered command is applied once, even if the leader is killed", 
   const port = String(await freeClusterPort(3))
   const cluster = new Terminal(clone.start(...command("workshop cluster"), "--port", port))
   await cluster.shows(/leader in term/)
+
   const typed = commands.filter((each) => each.includes("workshop cli"))
   const ask = async (n: number, reply: string) => {
     await clone.prints(typed[n]?.replace("npx workshop ", "").replace("8001", port) ?? "", 0, reply)
   }
+
   await ask(0, "OK")
   await ask(1, '"1"')
   await ask(2, "(integer) 3")
   cluster.type("kill leader")
   const killed = await cluster.shows(/(n\d) +port \d+ +killed/)
+
   await cluster.shows(/leader in term/)
+
   cluster.type("dance\nheal")
   await cluster.shows(/unknown command dance/)
   await cluster.shows(new RegExp(`${killed} +port \\d+ +(leader|follower) in term`))
+
   await ask(3, "(integer) 3")
   cluster.type("quit")
 })
@@ -121,6 +131,7 @@ test("every command in the notes is run by a test", () => {
     "npx workshop test 6 --subject ours", // verify, with the planted bug commit-old-term
   ]
   const known = [...typedHere, ...elsewhere]
+
   expect(commands.filter((each) => !known.some((words) => each.includes(words)))).toEqual([])
 })
 
@@ -134,6 +145,7 @@ test.each(decks.filter(({ name }) => name.startsWith("day-")))("timings in $name
     }
   })
   expect(slides.filter(({ title, minutes }) => title === undefined || !(minutes > 0))).toEqual([])
+
   const hours: number[] = []
   for (const { begins, minutes } of slides) {
     if (begins) hours.push(0)
@@ -151,6 +163,7 @@ test("each line of a figure is valid", () => {
       return !names.includes(from) || !names.includes(to)
     })
   })
+
   expect(odd).toEqual([])
 })
 
@@ -160,6 +173,7 @@ test("the live-coding examples make the first check pass", () => {
     const slides = text.split("\n---\n").filter((slide) => slide.includes("## The first check, together"))
     return slides.map((slide) => /```ts\n([^]*?)\n```/.exec(slide)?.[1]?.split("\n") ?? [])
   })
+
   expect(typed.map((lines) => lines.length > 0)).toEqual([true, true, true, true, true])
   expect(typed.flat().filter((line) => !first.includes(`+${line.trim()}`))).toEqual([])
 })

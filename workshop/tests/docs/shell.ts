@@ -40,6 +40,7 @@ export function commandsIn({ fences, code }: Document): readonly Located[] {
 export function shellProblem(command: string): string | undefined {
   const [program = "", ...args] = quotedWordsOf(command)
   if (!programs.includes(program)) return `${program} is not available on every system`
+
   const odd = args.find((each) => !word.test(each))
   if (odd !== undefined) return `${odd} differs between shells: put it in quotes, or use separate commands or a file`
   if (program === "npm" && args.includes("--")) return `PowerShell removes -- before npm sees it: write "--"`

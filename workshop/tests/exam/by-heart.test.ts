@@ -16,6 +16,7 @@ const rafts = await loadExamRafts()
 
 const level = "write to L; L copies to a; L copies to b; L copies to c; L copies to d; "
 const firstLeader = "a times out; a asks c; a asks L; "
+
 /** The parrot makes all logs equal, and then plays the game's solution. */
 const recipes: Readonly<Record<string, string>> = {
   "second-vote": level + "a times out; a asks c; a asks d; b times out; b asks c; b asks d",
@@ -45,6 +46,7 @@ function recite(recipe: string, position: Position): string {
     ({ log: { entries: a } }, { log: { entries: b } }) =>
       (b.at(-1)?.term ?? 0) - (a.at(-1)?.term ?? 0) || b.length - a.length,
   )
+
   const leader = (leadersIn(position)[0] ?? newestFirst[0])?.id
   const ends = held ? [held.from, held.to] : []
   const cast = [...new Set([leader, ...serverIds.filter((id) => !ends.includes(id)), ...ends])]
@@ -54,6 +56,7 @@ function recite(recipe: string, position: Position): string {
 test.each(flaws)("the parrot breaks $id, but with the limit it gets under 40 per cent", (flaw) => {
   const question = makeBreakQuestion(flaw, rafts, new Random(84))
   const answer = recite(recipes[flaw.id] ?? "", positionOn(question, rafts))
+
   expect(markBreak({ ...question, limit: Infinity }, answer, rafts).points).toBe(pointsFor.break)
   expect(markBreak(question, answer, rafts).points).toBeLessThan(0.4 * pointsFor.break)
 })

@@ -52,6 +52,7 @@ describe.each(flaws)("the flaw $id", (flaw) => {
         const made = solution.filter((move) => move !== one && move !== other)
         const from = playAll(puzzle.raft, start, made).at(-1)?.after ?? start
         const [pruned, full] = [puzzle, everything].map((each) => lengthOf(solve(each, from, { depth: 2 })))
+
         expect(pruned, formatMoves(made)).toBe(full)
       }
     }
@@ -69,13 +70,17 @@ describe.each(flaws)("the flaw $id", (flaw) => {
         const move = planned ?? random.pick(offered.length > 0 ? offered : offeredMoves(position, sheetMoves))
         const { after, failure } = play(puzzle.raft, position, move)
         made.push(move)
+
         expect(failure === null, formatMoves(made)).toBe(sheet.play(move))
+
         if (failure) break
         position = after
         const saved = new Set(after.saved.filter(({ byLeader }) => byLeader).map(({ entry }) => entry.command))
         const shown = after.nodes.map((node) => [node.role, node.currentTerm, node.votedFor, node.log.entries])
         const expected = sheet.servers.map(({ role, term, votedFor, log }) => [role, term, votedFor, log])
-        expect([shown, saved], formatMoves(made)).toEqual([expected, sheet.saved])
+
+        expect(shown, formatMoves(made)).toEqual(expected)
+        expect(saved, formatMoves(made)).toEqual(sheet.saved)
       }
     }
   })
@@ -116,6 +121,7 @@ describe("an answer that breaks a Raft", () => {
 
   test("a win beyond the limit earns a part", () => {
     const after = (waste: string) => markBreak({ ...question, limit: 5 }, `${waste}; ${solution}; restart n1`, rafts)
+
     expect(after("n1 copies to n2 n3").points).toBe(8)
     expect(after("n1 copies to n2 n3 n4")).toMatchObject({ points: 3, slips: [] })
     expect(after("n1 copies to n2 n3 n4").remarks.at(-1)?.text).toContain("took 6 moves, and the limit is 5")
@@ -176,11 +182,11 @@ describe("who can win, and what is safe", () => {
   test("Figure 8: the old entry is safe in (e), but not in (c)", () => {
     const c = logsOf("C1F2H4", "C1F2", "C1F2", "C1", "C1K3")
     const e = logsOf("C1F2H4", "C1F2H4", "C1F2H4", "C1", "C1K3")
-    expect([winnersIn(c), safeEntriesIn(c)]).toEqual([["n1", "n2", "n3", "n5"], ["C"]])
-    expect([winnersIn(e), safeEntriesIn(e)]).toEqual([
-      ["n1", "n2", "n3"],
-      ["C", "F", "H"],
-    ])
+    expect(winnersIn(c)).toEqual(["n1", "n2", "n3", "n5"])
+    expect(safeEntriesIn(c)).toEqual(["C"])
+    expect(winnersIn(e)).toEqual(["n1", "n2", "n3"])
+    expect(safeEntriesIn(e)).toEqual(["C", "F", "H"])
+
     const mark = (a: string, b: string) => markLogs({ kind: "logs", logs: e }, a, b)
     expect([
       mark("N3, 2 and n1", "h4 CF (K loses)"),
@@ -223,17 +229,20 @@ test("Raft itself agrees with the key about five logs", () => {
   for (let paper = 0; paper < 6; paper++) {
     const { logs } = makeLogsQuestion(random)
     const empty = startOf({ servers: 5, start: "" }, rafts.real)
+
     const nodes = empty.nodes.map((node, i) => ({
       ...node,
       currentTerm: 30,
       log: { ...node.log, entries: logs[i] ?? [] },
     }))
+
     const canLead = (depth: number, isWanted: (leader: (typeof empty.nodes)[number]) => boolean): boolean => {
       const isWon = (at: typeof empty) => at.nodes.some((node) => node.role === "leader" && isWanted(node))
       const movesIn = (at: typeof empty) => offeredMoves(at, ["elect", "copy"])
       return solve({ raft: rafts.real, movesIn, isWon }, { ...empty, nodes }, { depth }).kind === "win"
     }
     expect(nodes.map(({ id }) => id).filter((id) => canLead(1, (node) => node.id === id))).toEqual(winnersIn(logs))
+
     const isLost = (name: string) => canLead(2, ({ log }) => log.entries.every(({ command }) => command !== name))
     expect(entryNamesIn(logs).filter((name) => !isLost(name))).toEqual(safeEntriesIn(logs))
   }
@@ -243,12 +252,14 @@ test("a verdict goes to a person if it may mean two things, and not if it is onl
   const question: ExamQuestion = { kind: "changes", changes: ["ten-entries", "first-entry-only"] }
   const isListed = (answer: string) => markQuestion(question, 1, { "1a": answer }, rafts).slips.length > 0
   const doubtful = ["u/s", "safe", "unsafe -> slow", "harmless (but slower)", "slow (or unsafe)", "¬unsafe", "✓", "2"]
+
   expect([...doubtful, "", "Unsafe.", "S", "slow (it never catches up)"].filter(isListed)).toEqual(doubtful)
 })
 
 test.each(changes.filter(({ verdict }) => verdict === "unsafe"))("the change $id does harm", async ({ id }) => {
   const start = witnesses[id] ?? ""
   const setup = { servers: start.includes("n5") ? 5 : 3, start }
+
   expect(anyHarmIn(startOf(setup, evaluateRaft(await raftText(id))))).not.toBeNull()
   expect(anyHarmIn(startOf(setup, rafts.real))).toBeNull()
   expect(flaws.map(({ raft }) => raft)).not.toContain(id) // a paper would give the answer away
@@ -269,12 +280,17 @@ describe("a class's papers", () => {
     const choice = { topics, questions: 3 }
     const papers = papersFor("secret", 10, choice)
     const [first = []] = papers
+
     const kindOf = (each: ExamQuestion) =>
       "changes" in each
         ? changes.filter(({ id, isSubtle }) => isSubtle && each.changes.includes(id)).length
         : "flaw" in each && each.flaw
-    for (const paper of papers) expect([paper.map(kindOf), pointsOn(paper, paper)]).toEqual([first.map(kindOf), 20])
+    for (const paper of papers) {
+      expect(paper.map(kindOf)).toEqual(first.map(kindOf))
+      expect(pointsOn(paper, paper)).toBe(20)
+    }
     expect(new Set(papers.flat().map((each) => JSON.stringify(each))).size).toBe(30)
+
     const copied = papers.flatMap((paper) =>
       papers.filter((other) => other !== paper).map((other) => pointsOn(paper, other)),
     )
@@ -291,10 +307,9 @@ describe("a class's papers", () => {
     const asked = slots.flatMap((slot): readonly BankItem[] =>
       "flaw" in slot ? [slot.flaw] : "among" in slot ? [...slot.among] : [],
     )
-    expect([slots.length, slots.at(-1)?.kind, new Set(asked.map((each) => each.topic))]).toEqual([
-      5,
-      "explain",
-      new Set([topic]),
-    ])
+
+    expect(slots).toHaveLength(5)
+    expect(slots.at(-1)?.kind).toBe("explain")
+    expect(new Set(asked.map((each) => each.topic))).toEqual(new Set([topic]))
   })
 })

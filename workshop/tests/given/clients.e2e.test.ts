@@ -56,7 +56,10 @@ const examples = (k: string): readonly (readonly [words: readonly string[], repl
 type Ask = (words: readonly string[]) => Promise<unknown>
 
 async function runExamples(name: string, ask: Ask): Promise<void> {
-  for (const [words, reply] of examples(name)) expect([words, await ask(words)]).toEqual([words, reply])
+  for (const [words, reply] of examples(name)) {
+    expect(await ask(words), words).toEqual(reply)
+  }
+
   const many = Array.from({ length: 1_000 }, (_, i) => String(i))
   expect(await Promise.all(many.map((text) => ask(["ECHO", text])))).toEqual(many)
   await expect(ask(["NOPE", name])).rejects.toThrow("unknown command 'NOPE'")
@@ -132,8 +135,10 @@ test.skipIf(!isInstalled("redis-cli", "--version"))(
       const { stdout } = await run("redis-cli", ["-c", "-p", any, "SET", k, "some words"])
       expect(stdout).toBe("OK\n")
       expect(await run("redis-cli", ["-c", "-p", any, "GET", k])).toMatchObject({ stdout: "some words\n" })
+
       const { stdout: checked } = await run("redis-cli", ["--cluster", "check", `127.0.0.1:${any}`])
       expect(checked).toContain("All 16384 slots covered")
+
       const load = ["-t", "ping,set,get,incr", "-n", "2000", "-P", "16", "-q"]
       const { stdout: measured } = await run("redis-benchmark", ["-p", String(port), ...load])
       expect(measured).toMatch(/INCR: [\d.]+ requests per second/)
@@ -154,13 +159,16 @@ test("malformed and huge requests are rejected and servers keep running", async 
     for (const name of ["CLIENT", "CLUSTER", "COMMAND", "HELLO", "SELECT", "SESSION", "RAFT", "\u00ff"]) {
       expect(await ask(name, "\u00ff\u00b5")).toMatch(/^[-*$]/)
     }
+
     const many = Array.from({ length: 250 }, () =>
       send(port, encodeCommand("EXISTS", k).repeat(40), (reply) => reply.split("\r\n").length > 40),
     )
     expect(new Set(await Promise.all(many))).toEqual(new Set([":1\r\n".repeat(40)]))
+
     const crowd = Array.from({ length: 1_100 }, () => createConnection({ port, host: "127.0.0.1" }))
     // Happens if connecting takes so long that the first connections are considered idle.
     const closed = "closed to make room"
+
     const answer = await new Promise((resolve) => {
       for (const socket of crowd) {
         socket
@@ -171,6 +179,7 @@ test("malformed and huge requests are rejected and servers keep running", async 
           })
       }
     })
+
     for (const socket of crowd) socket.destroy()
     expect(String(answer)).toMatch(new RegExp(`^-ERR too many clients|^${closed}`))
     await expect.poll(() => ask("EXISTS", k)).toBe(":1\r\n")
@@ -186,13 +195,16 @@ test("when the leader is killed, cluster clients keep working and numbered comma
   await Promise.all([insist(() => io.set("before", "io")), insist(() => node.set("before too", "node"))])
   const session = String(await insist(() => io.call("SESSION", "OPEN")))
   const victim = await local.leader()
+
   for (let i = 1; i <= 100; i++) {
     if (i === 30) local.kill(victim)
     const count = await insist(() => io.call("SESSION", "ONCE", session, String(i), "INCR", "counted"))
     expect(count).toBe(i)
   }
+
   expect(await insist(() => node.get("before"))).toBe("io")
   expect(await insist(() => io.get("before too"))).toBe("node")
+
   io.disconnect()
   node.destroy()
 })

@@ -32,11 +32,15 @@ test("a command for a machine that does not respond is not sent, even if the con
   const { connections, accept } = switchedOff()
   const sent = connections.send(address, ["INCR", "n"], Date.now() + 500)
   await vi.advanceTimersByTimeAsync(500)
+
   expect(await sent).toMatchObject({ type: "not-sent", why: expect.stringContaining("192.0.2.1:8001") as unknown })
+
   const late = { command: vi.fn(), close: vi.fn() }
   accept(late)
   await vi.runAllTimersAsync()
-  expect([late.command.mock.calls.length, late.close.mock.calls.length]).toEqual([0, 1])
+
+  expect(late.command.mock.calls).toHaveLength(0)
+  expect(late.close.mock.calls).toHaveLength(1)
 })
 
 test("`close` does not wait for a machine that does not respond", async () => {
@@ -46,16 +50,19 @@ test("`close` does not wait for a machine that does not respond", async () => {
   const closed = vi.fn()
   void connections.close().then(closed)
   await vi.advanceTimersByTimeAsync(1_000)
+
   expect(closed).toHaveBeenCalled()
 })
 
 test("a command that cannot be encoded gets an error reply, so that a client does not retry it", async () => {
   const { connections, accept } = switchedOff()
   const sent = connections.send(address, ["SET", "k", "€"], Date.now() + 60_000)
+
   accept({
     command: vi.fn().mockImplementation((...words: string[]) => encode({ type: "bulk", value: words.join(" ") })),
     close: vi.fn(),
   })
+
   expect(await sent).toEqual({
     type: "reply",
     reply: { type: "error", value: expect.stringMatching(/^ERR .*€/) as unknown },
@@ -67,24 +74,29 @@ test("a client that falls idle a second time can still make room for a new one",
   const bundled = await bundleText(reference, 'export * from "./projects/10-the-system/given/listener.ts"', {
     format: "cjs",
   })
+
   const { listen } = evaluate(bundled.outputFiles[0]?.text ?? "", createRequire(import.meta.url)) as typeof Listening
   const timeouts = vi.spyOn(Socket.prototype, "setTimeout")
   const port = await freePort()
+
   const listener = await listen(
     { host: "127.0.0.1", port },
     (_, answer) => answer({ type: "simple", value: "OK" }),
     () => undefined,
   )
+
   const clients: Socket[] = []
   onTestFinished(async () => {
     timeouts.mockRestore()
     for (const client of clients) client.destroy()
     await listener.close()
   })
+
   const ask = async (client: Socket): Promise<string> => {
     client.write("*2\r\n$3\r\nGET\r\n$1\r\nx\r\n")
     return String(await once(client, "data"))
   }
+
   const first = connect(port, "127.0.0.1")
   clients.push(first)
   await ask(first)
@@ -93,6 +105,7 @@ test("a client that falls idle a second time can still make room for a new one",
   fallIdle()
   await ask(first)
   fallIdle()
+
   for (let i = 0; i < 1_000; i++) {
     const client = connect(port, "127.0.0.1")
     clients.push(client)

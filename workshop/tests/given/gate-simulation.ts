@@ -68,6 +68,7 @@ export class GateSimulation {
     this.#next = random(seed)
     this.#reusesIds = reusesIds
     const step = code.stepWith(code.chapters)
+
     this.#step = (node, event) => {
       const stepped = step(node, event)
       for (const effect of stepped.effects) if (effect.type === "apply") this.#note(effect.index, effect.entry)
@@ -99,14 +100,17 @@ export class GateSimulation {
       const dice = this.#next()
       former.set(name, this.#folders.get(name))
       this.slips++
+
       if (dice < 0.15) {
         this.#replace(name, this.#foreignFolder(name))
         yield* this.#repair(60)
       }
+
       // With reused ids, a former folder would be an older copy, against which there is no defence.
       const isFormer = dice > 0.75 && before !== undefined && !this.#reusesIds
       this.#replace(name, isFormer ? before : this.#newFolder(name, this.#next() < 0.7 ? names : []))
       yield* this.#wait(200)
+
       while (!(yield* this.#repair(600))) {
         if (this.#applied.size === 0) {
           former.clear()
@@ -131,9 +135,11 @@ export class GateSimulation {
       yield
       const leader = tick % 30 === 0 ? this.#leader() : undefined
       if (!leader) continue
+
       const { voters, oldVoters, configured, commitIndex } = leader.replica.node
       if (oldVoters.length > 0 || configured.index > commitIndex) continue
       if (voters.join() === names.map((name) => this.#folders.get(name)?.identity.member).join()) return true
+
       const members = names.flatMap((name) => leader.directory.find(name) ?? [])
       if (members.length === names.length) this.#ask(leader, "RAFT", "members", ...members)
     }
@@ -164,6 +170,7 @@ export class GateSimulation {
       { term: 1, command: { type: "configuration", voters, oldVoters: [] } },
       { term: 2, command: null },
     ]
+
     const empty = this.#code.firstSaved([])
     return {
       identity: {
@@ -184,10 +191,12 @@ export class GateSimulation {
   #start(name: string): void {
     const folder = this.#folders.get(name)
     if (!folder || this.#running.has(name)) return
+
     const send = (packet: Stamped): void => {
       const link = this.#links.find(({ from, to }) => from === packet.from && to === packet.to)
       if (link) link.queue = [...link.queue.slice(-30), packet]
     }
+
     const gate = new Gate({ identity: folder.identity, save: (identity) => (folder.identity = identity), send })
     const directory = new Directory({ gate, clusterFile, node: () => server.replica.node, send, log: () => undefined })
     const server: Server = { folder, gate, directory, replica: this.#replicaOn(folder), timer: this.#newTimer() }
@@ -208,9 +217,11 @@ export class GateSimulation {
     const b = pick(names, this.#next)
     const dice = this.#next()
     const between = this.#links.filter(({ from, to }) => (from === a && to === b) || (from === b && to === a))
+
     if (dice < 0.012) this.#stop(a)
     else if (dice < 0.045) this.#start(a)
     else if (dice < 0.085) for (const link of between) link.isCut = dice < 0.055
+
     const leader = this.#leader()
     if (leader && this.#next() < 0.05) this.#ask(leader, "SET", "x", String(this.#now))
   }
@@ -238,6 +249,7 @@ export class GateSimulation {
     if (this.#now % time.heartbeat === 0) this.#put(server, { type: "heartbeatTimeout" })
     if (this.#now === server.timer.reset + time.election) this.#put(server, { type: "minimumElectionTimeout" })
     if (this.#now < server.timer.fires) return
+
     server.timer = { ...this.#newTimer(), reset: server.timer.reset }
     this.#put(server, { type: "electionTimeout" })
   }
@@ -253,13 +265,16 @@ export class GateSimulation {
   #put(server: Server, input: FullInput<number>): void {
     const { folder, gate, directory } = server
     const first = tryToFound(gate, directory, server.replica.node)
+
     if (first) {
       folder.saved = first
       server.replica = this.#replicaOn(folder)
     }
+
     const options = { step: this.#step, cluster: directory.addresses, compactAt: 20, maxState: 1e6, maxKeys: 1e3 }
     const { replica, outputs } = this.#code.handleAll(options, server.replica, [input])
     server.replica = replica
+
     for (const output of outputs) {
       if (output.type === "send") {
         gate.send(output.message)

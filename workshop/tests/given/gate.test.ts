@@ -26,8 +26,10 @@ test("no committed entry is lost through crashes, lost folders and an operator's
   for (const seed of seeds) {
     const simulation = new GateSimulation(code, seed)
     expect(simulation.run(), `seed ${seed}`).toBe("all is well")
+
     slips += simulation.slips
   }
+
   expect(slips).toBeGreaterThan(1.5 * seeds.length)
 })
 
@@ -47,9 +49,11 @@ function serverOf(name: string, cluster: ClusterId | null, voters: readonly stri
   const node = code.startNode(`${name}@a`, code.firstSaved(voters))
   const gate = new Gate({ identity: { member: node.id, cluster, founders: names }, save: () => undefined, send })
   const directory = new Directory({ gate, clusterFile, node: () => node, send, log: (line) => lines.push(line) })
+
   const hear = (from: string, its: ClusterId | null): void => {
     directory.hear({ type: "Hello", from, to: name, voters: [], stamp: { cluster: its, from: `${from}@b`, to: null } })
   }
+
   return { gate, directory, node, hear, sent, lines }
 }
 
@@ -57,29 +61,37 @@ test("only a packet for this member, from its cluster, reaches Raft", () => {
   const { gate } = serverOf("n1", ours)
   const passed = (cluster: ClusterId, to: string) =>
     gate.receive({ type: "TimeoutNow", from: "n2", to: "n1", term: 1, stamp: { cluster, from: "n2@b", to } })
+
   expect(passed(ours, "n1@a")).toEqual({ type: "TimeoutNow", from: "n2@b", to: "n1@a", term: 1 })
-  expect([passed(ours, "n1@former"), passed({ founder: "n2@c" }, "n1@a")]).toEqual([null, null])
+  expect(passed(ours, "n1@former")).toBe(null)
+  expect(passed({ founder: "n2@c" }, "n1@a")).toBe(null)
 })
 
 test("nothing is sent to the member that this one replaces", () => {
   const { gate, sent } = serverOf("n1", ours)
   for (const to of ["n1@former", "n2@b"]) gate.send({ type: "TimeoutNow", from: "n1@a", to, term: 1 })
+
   expect(sent.map(({ to }) => to)).toEqual(["n2"])
 })
 
 test("a cluster begins when all founders are in none, and until then they say for whom they wait", () => {
   const n1 = serverOf("n1", null)
   const n2 = serverOf("n2", null)
+
   const tryToBegin = ({ gate, directory, node }: typeof n1) =>
     tryToFound(gate, directory, node)?.log.entries ?? describeWait(gate, directory, node)
   expect(tryToBegin(n1)).toContain("n1 is waiting for n2, n3:")
+
   n1.hear("n2", null)
   n2.hear("n1", null)
   for (const server of [n1, n2]) expect(tryToBegin(server)).toContain("is waiting for n3:")
+
   n1.hear("n3", ours)
   expect(tryToBegin(n1)).toContain("n3 is in a cluster already")
+
   for (const server of [n1, n2]) server.hear("n3", null)
   expect(tryToBegin(n2)).toContain("n2 is waiting for n1 to begin")
+
   const first = [{ term: 1, command: { type: "configuration", voters: ["n1@a", "n2@b", "n3@b"], oldVoters: [] } }]
   expect(tryToBegin(n1)).toEqual(first)
   expect(tryToBegin(n1), "after a crash before the entry was saved").toEqual(first)
@@ -90,12 +102,14 @@ test("a name stands for the member that runs under it, or else for the voter, an
   hear("n2", null)
   hear("n3", { founder: "n3@b" })
   const words = ["n1", "n2", "n2@a", "n3", "n3@b", "constructor"]
+
   expect(words.map((word) => directory.find(word))).toEqual(["n1@a", "n2@b", "n2@a", "n3@a", undefined, undefined])
 })
 
 test("a server of another cluster is reported once", () => {
   const { hear, lines } = serverOf("n1", ours)
   for (const founder of ["n3@b", "n3@c"]) hear("n3", { founder })
+
   expect(lines).toEqual([expect.stringContaining("n1 and n3 are from different clusters")])
 })
 
@@ -103,6 +117,7 @@ test.for(["n2@a n2@b", "n2 n2@a", "n2@b n2", "n2 n2"])("members n1 %s is refused
   const { directory, node, hear } = serverOf("n1", ours, ["n1@a", "n2@a"])
   hear("n2", null)
   const { members } = fullCommands({ node, request: () => expect.unreachable() }, directory)
+
   expect(await members?.run(["n1", ...words.split(" ")])).toContain("refused: n2 is listed twice")
 })
 
@@ -112,6 +127,7 @@ test("the console does not call an order refused if it may still take effect", a
     const { members } = fullCommands({ node, request: (_, answer) => answer({ type: "error", value }) }, directory)
     return await members?.run(["n1"])
   }
+
   expect(await replyTo("ERR a change is in progress")).toBe("refused: a change is in progress")
   expect(await replyTo("UNKNOWN this server is stopping")).toBe("UNKNOWN this server is stopping")
 })
@@ -120,6 +136,7 @@ test("a voter that is missing from the cluster file is reported once", () => {
   const { directory, lines } = serverOf("n1", ours, ["n1@a", "n4@a"])
   directory.greet()
   directory.greet()
+
   expect(lines).toEqual([expect.stringContaining("n4 is a voter, but was not in the cluster file")])
 })
 

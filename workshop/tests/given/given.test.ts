@@ -30,11 +30,14 @@ test("with a secret, a packet is accepted only once and only by the intended pro
   const [n1, n2, later, stranger] = ["a secret", "a secret", "a secret", "another"].map(fullCodec)
   const send = (from?: Codec<FullPacket>, ...[id, to, nonce]: readonly [string, string, number]): Uint8Array =>
     from?.encode({ type: "Pong", from: id, to, nonce }) ?? new Uint8Array()
+
   const isPing = expect.objectContaining({ type: "Ping", nonce: 0 }) as unknown
   expect(n2?.decode(send(n1, "n1", "n2", 1))).toEqual(isPing) // n1 has not heard from this n2 process yet
   expect(n1?.decode(send(n2, "n2", "n1", 2))).toMatchObject({ nonce: 2 })
+
   const packets = [3, 4].map((nonce) => send(n1, "n1", "n2", nonce))
   expect(packets.map((packet) => n2?.decode(packet))).toMatchObject([{ nonce: 3 }, { nonce: 4 }])
+
   const restarted = fullCodec("a secret")
   // n1 was restarted, and its earlier packets stay used.
   expect(n2?.decode(send(restarted, "n1", "n2", 7))).toEqual(isPing)
@@ -56,13 +59,16 @@ test.each(["n1.journal", ""])(
     const link = join(folder, "n2")
     mkdirSync(own)
     symlinkSync(own, link, "junction")
+
     for (let round = 0; round < 30; round++) {
       const all = await Promise.allSettled([own, link, own].map((each) => openLocked(join(each, name), () => round)))
       const winners = all.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []))
       expect(winners).toHaveLength(1)
       await expect(openLocked(join(link, name), () => 0)).rejects.toThrow("is in use by another server")
+
       await winners[0]?.[1]() // the lock's file remains, as after a crash
     }
+
     expect(readdirSync(folder).join()).not.toContain("lock") // a container may see nothing but its own folder
   },
 )
@@ -88,6 +94,7 @@ test("an election timeout never fires early, since leases rely on it", async () 
       await fired
     }),
   )
+
   expect(early).toEqual([])
 })
 
@@ -97,12 +104,15 @@ test.each([
 ])("if %s calls an unwritten function, it suggests only a command that exists", async (program, expected) => {
   const said = vi.spyOn(console, "error").mockImplementation(() => undefined)
   const { exitCode, argv } = process
+
   onTestFinished(() => {
     Object.assign(process, { exitCode, argv })
     said.mockRestore()
   })
+
   process.argv = ["node", program, "--id", "n1"]
   await runProgram(() => notImplemented("parseCluster", "3, rules 14 to 18"))
+
   expect(said.mock.calls.join("\n")).toMatch(expected)
 })
 
@@ -114,6 +124,7 @@ test("a log is compacted when it is as large as the snapshot, or too large for m
     const snapshot = { ...place, data: "x".repeat(state) }
     return worthCompacting({ snapshot, log: { base: { index: 0, term: 0 }, entries } })
   }
+
   expect(limit(0, 100)).toBe(2_000)
   expect(limit(1_500_000, 100)).toBeGreaterThan(10_000)
   expect(limit(10_000_000, 100)).toBe(20_000) // adding an entry copies the list
@@ -127,6 +138,7 @@ test("when capacity becomes available, only as many clients are woken as will fi
   for (let i = 0; i < 400; i++) room.enter(1, () => woken.push(room.enter(1, () => undefined) !== null))
   for (const each of leave.slice(0, 61)) each?.()
   await new Promise(setImmediate)
+
   expect(woken.length).toBeGreaterThan(0)
   expect(woken).not.toContain(false)
 })
@@ -139,22 +151,27 @@ test("a server stays responsive, no matter how much its clients send at once", a
     let answered = 0
     let most = 0
     const address = { host: "127.0.0.1", port: await freePort() }
+
     const ask: Ask = (_, answer) => {
       most = Math.max(most, ++answered)
       answer({ type: "simple", value: "OK" })
     }
+
     const listener = await listen(address, ask, () => undefined)
     after(() => listener.close())
     const turns = setInterval(() => (answered = 0), 0)
+
     after(() => {
       clearInterval(turns)
     })
+
     const ping = "*1\r\n$4\r\nPING\r\n"
     const sockets = Array.from({ length: 50 }, () => createConnection(address).setEncoding("utf8"))
     for (const socket of sockets) socket.write(ping)
     // The server has accepted it.
     for (const socket of sockets) if (socket.readableLength === 0) await once(socket, "readable")
     const replies = sockets.map((socket) => text(socket.end(ping.repeat(1_000))))
+
     expect(new Set(await Promise.all(replies))).toEqual(new Set(["+OK\r\n".repeat(1_001)]))
     expect(most).toBeLessThan(10_000)
   })
@@ -172,7 +189,9 @@ test("a store is measured correctly, whatever its structure", () => {
     { seed: 1 },
   )
   expect(keysIn({ a: "1", b: "2" })).toBe(2)
+
   let ours = emptyState
   for (const key of ["a", "b", "c", "a"]) ours = apply(ours, { name: "SET", args: [key, "1"] }).state
-  expect([keysIn(ours), sizeOf(ours)]).toEqual([3, JSON.stringify(ours).length])
+  expect(keysIn(ours)).toBe(3)
+  expect(sizeOf(ours)).toEqual(JSON.stringify(ours).length)
 })

@@ -28,6 +28,7 @@ async function startKvServer(): Promise<Listening> {
 async function startListener(): Promise<Listening> {
   const { listen } = (await load("10")) as Pick<System, "listen">
   const port = await freePort()
+
   const listener = await listen(
     { host: "127.0.0.1", port },
     (_, answer) => {
@@ -35,6 +36,7 @@ async function startListener(): Promise<Listening> {
     },
     () => undefined,
   )
+
   return { port, close: () => listener.close() }
 }
 
@@ -73,6 +75,7 @@ describe.each([
       .replace(/^-ERR.*/gm, "-ERR")
       .replaceAll("\r\n", " ")
       .trim()
+
     if (typeof expected === "string") expect(replies).toBe(expected)
     else expect(replies).toMatch(expected)
   })
@@ -81,6 +84,7 @@ describe.each([
 test("a name that is SESSION only in Unicode's upper case is a plain command", async () => {
   const { toRequest } = (await load("10")) as Pick<System, "toRequest">
   const command = { name: "SE\u00dfION", args: ["OPEN"] }
+
   expect(toRequest(command)).toEqual({ type: "plain", command })
 })
 
@@ -89,9 +93,11 @@ test("our client takes a reply with more items than a decoder accepts by default
   const server = createServer((socket) =>
     socket.once("data", () => socket.end(`*65537\r\n${"$1\r\nk\r\n".repeat(65_537)}`)),
   )
+
   await once(server.listen(port, "127.0.0.1"), "listening")
   onTestFinished(() => void server.close())
   const client = await ((await load("1")) as KvServer).connect({ port })
   onTestFinished(() => client.close())
+
   expect(await client.command("KEYS", "*")).toHaveProperty("items.length", 65_537)
 })

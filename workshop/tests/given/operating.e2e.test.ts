@@ -66,35 +66,47 @@ test(
     const advice = adviceFor("n1")
     const wal = readFileSync(join(folder, "wal"))
     damage(join(folder, "wal"), "acknowledged") // the last write
+
     expect(await refusal(cluster, "n1")).toContain(`${folder} has lost the end of its log`)
+
     writeFileSync(join(folder, "wal"), Buffer.from(wal).fill(0, wal.length - 512)) // a bad sector
     expect(await refusal(cluster, "n1")).toContain(advice)
+
     writeFileSync(join(folder, "wal"), Buffer.from(wal).fill(0, 200, 210))
     expect(await refusal(cluster, "n1")).toMatch(/n1.wal is damaged at byte \d+/)
     expect(await refusal(cluster, "n1", "--new")).toContain("has been used")
+
     writeFileSync(join(folder, ".identity"), "{")
     expect(await refusal(cluster, "n1")).toContain(`${join(folder, ".identity")} is damaged. ${advice}`)
+
     rmSync(join(folder, ".identity")) // `cp n1/* elsewhere` leaves it behind
     expect(await refusal(cluster, "n1")).toContain("move its hidden files too")
+
     hideFiles(cluster, "n1")
     mkdirSync(join(folder, "lost+found"), { recursive: true })
     expect(await refusal(cluster, "n1")).toContain(advice)
+
     cluster.start("n1", ["--new"])
     await waitForLine(cluster, "n1", "n3 is in a cluster already")
     expect(await pipeline(cluster.port("n1"), [["GET", "key0"]])).toEqual([
       expect.stringContaining("no leader is known to n1 in"),
     ])
+
     cluster.start("n2")
     await waitForLine(cluster, "n1", "RAFT members n1 n2 n3")
+
     await pollUntil("n2 to show both ids", async () =>
       (await cluster.console("n2", "members"))?.match(/^n1@\w+, n2, n3; n1 now runs on another folder, as n1@\w+$/),
     )
+
     await stop(cluster, "n1")
     expect(await refusal(cluster, "n1", "--backup", pathIn(cluster, "empty.backup"))).toContain("has no entries")
+
     await followRecipe(cluster, "A lost or damaged folder", () => rejoin(cluster, ["n1"]))
     const log = await cluster.console("n1", "log")
     expect(log).toMatch(/"voters":\["n1@\w+","n2","n3"\],"oldVoters":\["n1@\w+","n2","n3"\]/)
     expect(log).toContain('"voters":["n1","n2","n3"],"oldVoters":[]')
+
     await stop(cluster, "n2")
     await expectAllWrites(cluster)
   },
@@ -110,7 +122,9 @@ test("backup and restore: every write is there, and no session's name is given o
   let old = ""
   await followRecipe(cluster, "Backup and restore", async () => {
     await backUp(cluster, "n2", file)
+
     expect(cluster.linesOf("n2").join()).toMatch(/up to entry \d\d+, which is from term [1-9]/)
+
     cluster.start("n2")
     old = await open()
     await restore(cluster, file)
@@ -168,11 +182,14 @@ test.for([
 test("of the backups of all folders, the latest has every write", long, async () => {
   const cluster = await withOneBehind()
   for (const id of cluster.ids) await stop(cluster, id)
+
   await followRecipe(cluster, "Recovering from the remaining folders", async () => {
     for (const id of cluster.ids) await backUp(cluster, id, pathIn(cluster, `${id}.backup`))
   })
+
   const [n2 = 0, n3 = 0] = ["n2", "n3"].map((id) => Number(/up to entry (\d+)/.exec(cluster.linesOf(id).join())?.[1]))
   expect(n2).toBeGreaterThan(n3)
+
   hideFiles(cluster, "n1")
   cluster.start("n1", ["--restore", pathIn(cluster, "n2.backup")])
   await expectAllWrites(cluster)
@@ -194,7 +211,9 @@ test.for([
   cpSync(pathIn(cluster, "old"), file)
   appendFileSync(file, "torn")
   cluster.start(id)
+
   expect(await waitForLine(cluster, id, "dropped the last")).toContain(file)
+
   await catchUp(cluster, id)
   await stop(cluster, other)
   await expectAllWrites(cluster)
@@ -204,6 +223,7 @@ test("a server refuses a folder that is in use through a link, and a journal of 
   const cluster = await startCluster(11, 1, 2)
   symlinkSync(pathIn(cluster, "n1"), pathIn(cluster, "n2"), "junction")
   expect(await refusal(cluster, "n2", "--new")).toContain("is in use by another server")
+
   writeFileSync(pathIn(cluster, "n3.journal"), "")
   expect(await refusal(cluster, "n3")).toContain("n3.journal is a journal of project 10")
 })
@@ -213,6 +233,7 @@ test("a full store accepts writes again as soon as keys are deleted", long, asyn
   const value = "x".repeat(1_000_000)
   const replies: string[] = []
   for (let i = 1; i <= 25; i++) replies.push(...(await ask(cluster, ["SET", `k${i}`, value])))
+
   expect(replies).toEqual([...Array<string>(24).fill("+OK\r\n"), "-ERR the state is too large: delete some keys\r\n"])
   expect(await ask(cluster, ["DEL", "k1"], ["SET", "k25", value])).toEqual([":1\r\n", "+OK\r\n"])
 })
@@ -231,6 +252,7 @@ test.for([10, 11] as const)(
     const cluster = await startCluster(project, 1)
     await write(cluster)
     const replies = await send(cluster.port("n1"), "GET none\r\nHELLO 3\r\nGET none\r\nRESET\r\nQUIT\r\n")
+
     expect(replies).toMatch(/^\$-1\r\n%[^]*\n_\r\n\+RESET\r\n\+OK\r\n$/)
   },
 )
@@ -247,6 +269,7 @@ test.for([10, 11] as const)("project %i: a server that stops answers its waiting
   await pollUntil("the PONG", () => replies.includes("PONG") || null)
   cluster.stop("n1")
   await closed
+
   expect(replies).toContain("-UNKNOWN this server is stopping")
 })
 
@@ -254,10 +277,12 @@ test("with a secret, recorded packets are refused, also after their sender has r
   const secret = join(makeTree("operator-secret"), "secret")
   writeFileSync(secret, "sixteen characters or more")
   const program = [...(await programOf(11)), "--secret-file", secret]
+
   const cluster = await LocalCluster.open(afterTest, program, makeTree("operator-data"), {
     ids: ["n1", "n2"],
     canBeCut: true,
   })
+
   const recorded: Buffer[] = []
   cluster.connection("n1", "n2").onData = (bytes) => recorded.push(bytes)
   cluster.heal()
@@ -265,7 +290,9 @@ test("with a secret, recorded packets are refused, also after their sender has r
   const replay = Buffer.concat(recorded)
   await stop(cluster, "n1")
   cluster.start("n1")
+
   await expectAllWrites(cluster) // this needs both servers, so n2 has heard from the new process
+
   const attacker = createConnection(cluster.options.ports[1]?.raft ?? 0, "127.0.0.1").on("error", () => undefined)
   afterTest(() => attacker.destroy())
   attacker.write(replay)

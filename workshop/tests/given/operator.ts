@@ -89,9 +89,12 @@ export async function refusal(cluster: LocalCluster, id: string, ...flags: reado
     cluster.healthOf(id) === "running"
       ? new LocalCluster({ server, folder, ids: [id], ports: [await freePorts()], fresh: false })
       : cluster
+
   onTestFinished(() => used.close())
   used.start(id, flags)
+
   expect(await used.exited(id)).toBe(1)
+
   return used.linesOf(id).join("\n")
 }
 
@@ -122,14 +125,17 @@ export async function followRecipe(
       .split(`\n## ${heading}\n`)[1]
       ?.split("\n## ")[0]
       ?.match(/^\d+\. .*/gm) ?? []
+
   const written = [...steps.join("\n").matchAll(/`(npx [^`]*|RAFT members [^`]*)`/g)].map(([, line]) => line)
   const typed: string[] = []
   const start = cluster.start.bind(cluster)
   const tell = cluster.console.bind(cluster)
+
   const note = (...words: readonly string[]): void => {
     const line = words.map((word) => word.replace(/.*[\\/]/, "")).join(" ")
     if (typed.at(-1) !== line) typed.push(line) // after an election, a command may have to be repeated
   }
+
   const spies = [
     vi.spyOn(cluster, "start").mockImplementation((id, flags = []) => {
       note("npx workshop run 11 --id", id, ...flags)
@@ -140,7 +146,9 @@ export async function followRecipe(
       return tell(id, ...words)
     }),
   ]
+
   await work()
   for (const spy of spies) spy.mockRestore()
+
   expect(typed).toEqual(written)
 }

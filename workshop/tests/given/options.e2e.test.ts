@@ -11,6 +11,7 @@ test("project 11: options that do not fit each other or the folder", long, async
   const file = join(cluster.options.folder, "store.backup")
   await write(cluster)
   await backUp(cluster, "n1", file)
+
   for (const [flags, code, said] of [
     [["--new"], 1, "start n1 without --new"],
     [["--new", "--voters", "n1"], 1, "start n1 without --new"],
@@ -28,7 +29,9 @@ test("project 11: options that do not fit each other or the folder", long, async
     expect(await cluster.exited("n1"), flags.join(" ")).toBe(code)
     expect(cluster.linesOf("n1").join()).toContain(said)
   }
+
   cluster.start("n1")
+
   await expectAllWrites(cluster)
 })
 
@@ -36,7 +39,9 @@ test("project 10: --new on a journal that has been used", long, async () => {
   const cluster = await startCluster(10, 1)
   await write(cluster)
   await stop(cluster, "n1")
+
   expect(await refusal(cluster, "n1", "--new")).toContain("start n1 without --new")
+
   cluster.start("n1")
   await expectAllWrites(cluster)
 })

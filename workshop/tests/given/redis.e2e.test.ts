@@ -28,6 +28,7 @@ type Words = readonly string[]
 
 const keys = ["a", "b", "ab", "", "__proto__", "a\r\nb", "\u0000\u00ff", "*"]
 const key = fc.oneof(fc.constantFrom("a", "b"), fc.constantFrom(...keys))
+
 const odd = [
   "007",
   "-0",
@@ -46,6 +47,7 @@ const odd = [
   "\r\n",
   "\u00e9",
 ]
+
 const edges = [2n ** 53n + 1n, 2n ** 63n - 1n, 2n ** 63n, -(2n ** 63n), -(2n ** 63n) - 1n, 10n ** 30n].map(String)
 const value = fc.oneof(fc.integer({ min: -2, max: 2 }).map(String), fc.constantFrom(...odd, ...edges))
 /** A difference: `[` and `\` have no special meaning for us, and `**` matches the empty key. */
@@ -76,6 +78,7 @@ const pipelines = fc
 
 /** A difference: Redis has no CAS. A script does the same. */
 const cas = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1"
+
 const forRedis = ([name = "", ...args]: Words): Words =>
   name.toUpperCase() === "CAS" ? ["EVAL", cas, "1", ...args] : [name, ...args]
 
@@ -86,6 +89,7 @@ function asOurs(reply: string): string {
   if (items === undefined) return reply
   return [head, ...repliesIn(items).toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))].join("")
 }
+
 const shortened = (reply: string): string => reply.replace(/^(-ERR unknown command).*/, "$1")
 
 async function startRedis(after: After): Promise<number> {
@@ -151,6 +155,7 @@ test.for(Object.entries(servers))("%s replies as Redis does", { timeout: 600_000
         if (!replies) port = await findPort()
         return replies
       })
+
       const table = (replies: Words) => commands.map((words, i) => [words, shortened(replies[i] ?? "")]).slice(1)
       expect(table(got)).toEqual(table(expected))
     }
@@ -168,17 +173,21 @@ test("servers in Python and in TypeScript apply the same entries in the same way
     other.start("n1")
     for (const id of ["n2", "n3"]) typescript.start(id)
     const values = [...odd, ...edges]
+
     const writes = values.flatMap((text, i) => [
       ["SET", `k${i}`, text],
       ["INCR", `k${i}`],
     ])
+
     const reads = values.map((_, i) => ["GET", `k${i}`])
     const redis = await startRedis(after)
+
     const inPython = await pollUntil("replies from the Python server as the leader", async () => {
       for (const id of ["n2", "n3"]) await typescript.console(id, "stepdown")
       return await undisturbed(other.port("n1"), [...writes, ...reads])
     })
     expect(inPython).toEqual(await pipeline(redis, [...writes, ...reads]))
+
     other.kill("n1")
     expect(await ask(typescript, ...reads)).toEqual(inPython.slice(writes.length))
   })

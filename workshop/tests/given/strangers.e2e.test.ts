@@ -65,11 +65,13 @@ test("a wiped server that is started with --new does not vote for one that has n
   await cluster.leader(["n1", "n2"])
   cluster.connection("n2", "n3").isCut = cluster.connection("n3", "n2").isCut = true
   cluster.start("n3", ["--join"])
+
   await pollUntil("n2 to know that n3 is a voter", async () => {
     await makeLeader(cluster, "n1")
     if ((await cluster.console("n1", "members")) === "n1, n2") await cluster.console("n1", "members", ...cluster.ids)
     return (await cluster.console("n2", "members")) === "n1, n2, n3" || null
   })
+
   await stop(cluster, "n2")
   await write(cluster)
   for (const id of ["n1", "n3"]) await stop(cluster, id)
@@ -80,6 +82,7 @@ test("a wiped server that is started with --new does not vote for one that has n
   cluster.start("n2")
   await letCampaign(cluster, "n2", "n3")
   cluster.start("n1")
+
   await expectAllWrites(cluster)
 })
 
@@ -110,6 +113,7 @@ test("a server that is started on its former folder does not elect a log without
   renameSync(n3, former)
   bringBack()
   cluster.start("n3")
+
   await expectAllWrites(cluster)
 })
 
@@ -124,10 +128,13 @@ test("the folder of a trial restore is refused, and stops nobody if the operator
   hideFiles(cluster, "n3")
   trial.start("n3", ["--restore", file])
   await stop(trial, "n3")
+
   expect(await refusal(cluster, "n3")).toContain("may be from another cluster")
+
   cluster.start("n3", ["--moved"])
   for (const id of cluster.ids) await waitForLine(cluster, id, "are from different clusters")
   await stop(cluster, "n3")
+
   await expectAllWrites(cluster)
 })
 
@@ -139,7 +146,9 @@ test("a folder that has moved refuses a change of either of its new addresses", 
   const other = await freePorts()
   const cluster = withPorts(old, [own])
   cluster.start("n1", ["--moved"])
+
   await expectAllWrites(cluster)
+
   await stop(cluster, "n1")
   for (const change of [{ raft: other.raft }, { client: other.client }]) {
     expect(await refusal(withPorts(old, [{ ...own, ...change }]), "n1")).toContain("start it once with --moved")
@@ -153,18 +162,22 @@ test(
     const old = await startCluster(11)
     await write(old)
     const three = withPorts(old, old.options.ports.with(2, await freePorts()))
+
     await followRecipe(three, "Changing an address", async () => {
       await restart(["n3"], old, three, "--moved")
       await restart(["n1", "n2"], old, three)
     })
+
     await makeLeader(three, "n3")
     const cluster = withPorts(three, [...three.options.ports, await freePorts()])
     expect((await ask(three, ["RAFT", "members", ...cluster.ids]))[0]).toContain("restart every server")
+
     await followRecipe(cluster, "Adding a server", async () => {
       await restart(three.ids, three, cluster)
       cluster.start("n4", ["--join"])
       await setMembers(cluster, cluster.ids)
     })
+
     await catchUp(cluster, "n4")
     await stop(cluster, await pollUntil("a leader", () => cluster.currentLeader()))
     await expectAllWrites(cluster)

@@ -45,6 +45,7 @@ export async function openFile(
   const page = await browser.newPage({ reducedMotion: "reduce", ...options })
   onTestFinished(() => page.close())
   page.setDefaultTimeout(patience)
+
   await page.route("http://site.example/**", (route) => {
     const name = new URL(route.request().url()).pathname.slice(1)
     return route.fulfill({
@@ -52,6 +53,7 @@ export async function openFile(
       contentType: types[extname(name)] ?? "font/woff2",
     })
   })
+
   await page.goto(`http://site.example/${path}`)
   return page
 }

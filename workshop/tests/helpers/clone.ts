@@ -176,6 +176,7 @@ export class LightClone extends Clone {
     await this.inFull("--version") // brings the bundle up to date
     process.setMaxListeners(process.getMaxListeners() + 1) // each copy of the command cleans up on exit
     vi.stubEnv("WORKSHOP_ROOT", this.path)
+
     try {
       return (createRequire(import.meta.url)(join(this.path, ".workshop/command/main.mjs")) as { main: typeof main })
         .main
@@ -212,6 +213,7 @@ export class Terminal {
   /** Stops the command, as Ctrl-C would. */
   async end(): Promise<void> {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
+
     const ended = once(this.#child, "exit")
     this.#child.kill("SIGINT")
     await ended

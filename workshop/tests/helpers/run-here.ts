@@ -24,9 +24,11 @@ export async function capture(run: () => Promise<void>): Promise<CommandResult> 
     const written = vi.spyOn(stream, "write").mockReturnValue(true).mock.calls
     return () => stripVTControlCharacters(written.map(([text]) => String(text)).join(""))
   }) as [() => string, () => string]
+
   const before = process.exitCode
   const log = console.log
   process.exitCode = 0
+
   try {
     await run()
     return { code: Number(process.exitCode), out: out(), err: err() }
@@ -44,7 +46,10 @@ export async function capture(run: () => Promise<void>): Promise<CommandResult> 
 export async function prints(words: string, code: number, output: string | RegExp, run = runHere): Promise<string> {
   const { code: ended, out, err } = await run(...splitAtSpaces(words))
   const printed: unknown = typeof output === "string" ? expect.stringContaining(output) : expect.stringMatching(output)
-  expect([words, ended, (out + err).replace(/\s+/g, " ")]).toEqual([words, code, printed])
+
+  expect(ended, words).toEqual(code)
+  expect((out + err).replace(/\s+/g, " "), words).toEqual(printed)
+
   return out
 }
 

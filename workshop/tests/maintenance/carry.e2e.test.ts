@@ -45,7 +45,8 @@ test("project 7's planted bugs follow a rename, also when Prettier then breaks l
   expect(() => outcomes(tree, election)).toThrow(/bugs\.diff:\d+: [\w-]+ does not fit .*npm run carry/)
 
   const { rewritten, stuck } = await carry(tree, (path) => read(root, path))
-  expect([stuck, rewritten.length > 5]).toEqual([[], true])
+  expect(stuck).toEqual([])
+  expect(rewritten.length > 5).toBe(true)
   const after = outcomes(tree, election)
   expect([...after.keys()]).toEqual([...before.keys()])
   for (const { id } of rewritten) {
@@ -59,14 +60,18 @@ test("changes in one line are merged by words, and what cannot be merged is list
   const path = "solutions/04-the-log/index.ts"
   const diff = "tests/04-the-log/bugs.diff"
   const before = "const spare = 0\nconst limit = 5\nexport const fits = (n: number) => n <= limit && n > 0\n"
+
   const stuckOnes =
     "other-limit [1] b\n-const limit = 5\n+const limit = 6\nuses-spare [1] c\n const limit = 5\n+void spare\n"
+
   const line = (ending: string): string => `export const fits = (n: number) => n ${ending}\n`
   writeFiles(tree, [
     [path, `const limit = 50\n${line("<= limit && n > 1")}`],
     [diff, `strict [1] a\n# why\n-${line("<= limit && n > 0")}+${line("< limit && n > 0")}${stuckOnes}`],
   ])
+
   const { stuck } = await carry(tree, () => before)
+
   expect(stuck.map(({ change, problem }) => `${change.id} ${problem}`)).toEqual([
     expect.stringMatching(/^other-limit .*code that has been changed/),
     expect.stringMatching(/^uses-spare .*uses `spare`, which is gone/),
@@ -99,6 +104,7 @@ const clone = new SharedClone()
 test("a stale bug is reported with its file and line, and not as the learner's fault", async () => {
   clone.write(election, clone.read(election).replace(variable, "renamedInATest"))
   const named = /tests\/07-leader-election\/bugs\.diff:\d+: vote-twice does not fit solutions\/07/
+
   await clone.prints("verify 7", 1, named)
   expect(await clone.prints("search --bug vote-twice", 2, named)).not.toContain("your files")
 })

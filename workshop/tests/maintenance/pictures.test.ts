@@ -13,6 +13,7 @@ const files = ["docs/diagrams", "docs/pictures"].flatMap((folder) => filesIn(fol
 
 test("every picture shows what its scene does on the reference (to update them: npm run pictures)", async () => {
   const current = await currentPictures()
+
   expect(files).toEqual([...current.keys()].toSorted())
   expect(files.filter((path) => readFileSync(join(root, path), "utf8") !== current.get(path))).toEqual([])
 })
@@ -20,6 +21,7 @@ test("every picture shows what its scene does on the reference (to update them: 
 test("every picture is used, and every scene is in the lab's menu", () => {
   const used = documents().flatMap(({ path, pictures }) => pictures.map(({ text }) => targetOf(path, text)?.path))
   expect(files.filter((path) => !used.includes(path))).toEqual([])
+
   const listed = course.flatMap(([, scenes]) => scenes.map((name) => `docs/scenes/${name}.json`))
   expect(listed.toSorted()).toEqual(filesIn("docs/scenes"))
 })
@@ -27,6 +29,7 @@ test("every picture is used, and every scene is in the lab's menu", () => {
 test("nothing is drawn from an action that cannot happen or a step that does not exist", async () => {
   const scene = findScene("replicated-log")
   await expect(replayOnReference({ ...scene, actions: ["t1", "A12"] })).rejects.toThrow("action 2 (A12) cannot happen")
+
   const picture = { at: 99, caption: "", away: [], verdict: false }
   const replayed = await replayOnReference(scene)
   expect(() => drawPicture(replayed, { hide: [], voters: false, draw: { picture } }, picture)).toThrow("no step 99")

@@ -21,6 +21,7 @@ async function judge(reply: (words: readonly string[], correct: string | null) =
     if (text === null) return Promise.resolve({ type: "null" })
     return Promise.resolve({ type: name === "GET" || name === "SET" ? "bulk" : "integer", value: text })
   }
+
   const connect: Connect = () => ({ command, close: () => Promise.resolve() })
   return await withCleanUp(async (after) => {
     const load = new Load(after, { connect, addresses: [], pause: 0 })
@@ -31,6 +32,7 @@ async function judge(reply: (words: readonly string[], correct: string | null) =
 
 test("a load test detects lost and duplicate writes, and stale reads", async () => {
   expect(await judge((_, correct) => correct)).toBe("all is well")
+
   const isTotal = ([name, key]: readonly string[]) => name === "GET" && key === "total"
   expect(await judge((words, correct) => (isTotal(words) ? "1" : correct))).toContain("some INCRs were lost")
   expect(await judge((words, correct) => (isTotal(words) ? "999" : correct))).toContain("some were applied twice")
@@ -44,6 +46,7 @@ test("a pipeline's replies must fit the order of its commands", () => {
       lines.split("; ").map((line) => line.split(" ")),
       replies.map((reply) => `${reply.replace(/^\d$/, "$$1\r\n$&")}\r\n`),
     )
+
   expect(check("INCR k; GET k; DEL k; GET k", [":1", "1", ":1", "$-1"])()).toBe(4)
   expect(check("INCR k; GET k; INCR k; GET k", ["-TRYAGAIN x", "$-1", "-UNKNOWN x", "1"])()).toBe(1)
   expect(check("INCR k; GET k; DEL k", [":1", "$-1", ":1"])).toThrow("command 2 on a connection")
@@ -55,6 +58,7 @@ test("a seed determines the list of faults", () => {
   const faults = planFaults(7, 11, 10)
   expect(faults).toEqual(planFaults(7, 11, 10))
   expect(faults).not.toEqual(planFaults(8, 11, 10))
+
   const of10 = planFaults(7, 10, 10).map(({ kind }) => kind)
   expect(of10.filter((kind) => ["lost folder", "members", "transfer"].includes(kind))).toEqual([])
 })
@@ -72,10 +76,13 @@ const long = { timeout: 1_200_000 }
 test("three servers lose no data during five kinds of faults in quick succession", long, async () => {
   const onLeader = ["kill", "cut off", "full disk", "transfer"] as const
   const onFollower = ["lost folder"] as const
+
   const faults = [...onLeader, ...onFollower].map((kind, i): PlannedFault => {
     return { kind, on: [i < onLeader.length ? 0 : 1], after: 20, lasts: 400 }
   })
+
   const seed = 3 // with a secret, and with leases for reads
+
   expect(await soak(seed, undefined, faults)).toBe("all is well")
 })
 

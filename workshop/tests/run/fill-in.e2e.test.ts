@@ -16,6 +16,7 @@ import { styles, together, type Texts } from "./styles.ts"
 
 const runner = new SuiteRunner({ reuse: true })
 const judge = new SubmissionJudge(judgeOptions)
+
 afterAll(() => {
   for (const each of [runner, judge]) each.close()
 })
@@ -36,14 +37,17 @@ function solved(n: number, ...files: readonly string[]): Texts {
 function edited(files: Texts, file: string, ...edits: readonly (readonly [string | RegExp, string])[]): Texts {
   const path = Object.keys(files).find((each) => each.endsWith(`/${file}`) && !each.includes("/given/")) ?? ""
   let text = files[path] ?? ""
+
   for (const [from, to] of edits) {
     expect(text).toMatch(from)
     text = text.replace(from, to)
   }
+
   return { ...files, [path]: text }
 }
 
 const treeOf = (files: Texts, stage = stageOf("11")) => layOut("x", stage, new Map(Object.entries(files)))
+
 const kindsOf = (checks: readonly CheckOutcome[]) =>
   Object.fromEntries(checks.map(({ id, failure }) => [id, failure?.kind ?? "passes"]))
 
@@ -89,6 +93,7 @@ describe("the way in which code is written", () => {
     const some = ["resp.ts encode", "client.ts connect", "commitment.ts step", "properties.ts properties"]
     const others = ["resp.ts RespDecoder", "replica.ts handle", "flow.ts flow", "snapshots.ts maxPart"]
     const expected = [...some.map((each) => `${each} unfinished`), ...others.map((each) => `${each} finished`)]
+
     expect(await plain).toEqual(expect.arrayContaining(expected))
   })
 
@@ -126,6 +131,7 @@ describe("the way in which code is written", () => {
       const rewritten = await style(files)
       const ids = Object.keys(expected)
       await expectResults(rewritten, expected)
+
       const graded = await judge.judge(
         stageOf(ids[0] ?? ""),
         new Map(Object.entries(rewritten).map(([path, text]) => [path, Buffer.from(text)])),
@@ -140,6 +146,7 @@ describe("what one has started is one's own", () => {
   test("a stub in a branch that is never taken costs no check", async () => {
     const branch = '$&  if (arguments.length > 9) notImplemented("encode", "1, rules 1 to 4")\n'
     const files = edited({ ...skeleton(1), ...solved(1) }, "resp.ts", marker, [/export function encode.*\n/, branch])
+
     await expectResults(files, { "1a.1": "passes", "1a.2": "passes", "1e.1": "passes" })
   })
 
@@ -148,6 +155,7 @@ describe("what one has started is one's own", () => {
       /changeMembership: .*/,
       "changeMembership: () => undefined,",
     ])
+
     await expectResults(files, { "11c.47": "passes", "11c.48": "passes", "11d.1": "not-written" })
   })
 
@@ -179,6 +187,7 @@ describe("what one has started is one's own", () => {
   test("deleting a core file does not bring in ours", async () => {
     const left = Object.entries({ ...skeleton(9), ...solved(9, "random.ts", "clock.ts", "timers.ts") })
     const files = Object.fromEntries(left.filter(([path]) => !path.endsWith("/server.ts")))
+
     await expectResults(files, { "9e.1": "not-written" })
   })
 
@@ -188,6 +197,7 @@ describe("what one has started is one's own", () => {
     const line = (files[path] ?? "").split("\n").findIndex((text) => text.includes('"mine"')) + 1
     const source = codeSourceFor(treeOf(files), stageOf("11"), "mine")
     const [check] = await runner.test(stageOf("11"), source, { select: only("11e.39"), maps: true })
+
     expect(check?.failure?.at).toBe(`${path}:${line}`)
   })
 })
@@ -210,6 +220,7 @@ describe("what is done stays done", () => {
       /export (async )?function startServer.*\n/,
       'import { RespDecoder } from "./resp.ts"\n$&  RespDecoder.ready()\n',
     ])
+
     await expectResults(files, { "1d.1": "passes" })
   })
 
@@ -219,6 +230,7 @@ describe("what is done stays done", () => {
       "stop(only?: TimerName): void {\n    if (only) return this.#cancel[only]?.()\n",
     ])
     const files = edited(more, "server.ts", [/ +this.#timers.start\(/, "    this.#timers.stop(name)\n$&"])
+
     await expectResults(files, { "9e.4": "passes" })
   })
 })
@@ -228,5 +240,6 @@ test("a tool builds on a project in another language, and says what it cannot us
   const skeletons = Object.assign({}, ...stages.slice(0, 7).map(({ n }) => skeleton(n))) as Texts
   const { tree } = treeOf({ ...skeletons, ...skeletonIn("go", stageOf("5")), ...bridge })
   const raft = await linkRaft({ tree, reference: [], fillIn: "all" })
+
   expect(describeFilledIn(filledInFor(raft))).toContain("replication in project 5 is ours")
 })

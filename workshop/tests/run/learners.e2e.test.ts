@@ -36,6 +36,7 @@ async function outcomeOf(ids: readonly string[], edit: readonly Edit[], on = run
 test.concurrent.each(mistakes)("$id: $what", async ({ id, what, edit }) => {
   const [check] = await outcomeOf([id], edit)
   const { summary, scenario, at } = check?.failure ?? {}
+
   for (const part of what.split("…")) expect([summary, scenario, at].join("\n")).toContain(part)
   // The report for a failed call includes either the call itself or the events leading up to it.
   if (what.startsWith("`")) expect(scenario).toEqual(expect.any(String))
@@ -60,6 +61,7 @@ test("a process in which a project left a timer is not reused for the next proje
   const replace = "Array.prototype.map = () => []; setInterval(() => undefined, 1e9); return 7"
   const first = await outcomeOf(["4a.3"], [{ find: lastIndex, replace }], own)
   const next = await outcomeOf(["4a.4"], [], own)
+
   expect([...first, ...next].map(({ failure }) => failure?.summary)).toEqual(["expected 5, got 7", undefined])
 })
 
@@ -72,7 +74,9 @@ test("interrupted code is retried in a new process", async () => {
     if (process.getBuiltinModule("fs").mkdirSync(${marker}, { recursive: true }))
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600)
     lastIndex.isBroken = false\n${lastIndex}`
+
   const [check] = await outcomeOf(["4a.1"], [{ find: lastIndex, replace: sleeps }])
+
   expect(check?.failure).toBeUndefined()
 })
 
@@ -82,6 +86,7 @@ test.each(["log-terms-as-text", "log-position-32-bit"])("%s is also found with a
     select: only("4g.10"),
     config: { seedShift: 4711 },
   })
+
   expect(checks.map(({ failure }) => failure?.kind)).toEqual([expect.stringMatching(/^(broken|threw)$/)])
 })
 
@@ -94,11 +99,13 @@ test.each([
   const stage = parseStage(n)
   const further = furtherRules(readSpec(stage))
   const edit = bugs.flatMap((id) => findBug(id, [stage]).bug.edit)
+
   const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
     retries: "all",
     select: (all) => all.filter(({ id, rules }) => groups.test(id) && !rules.some((rule) => further.has(rule))),
     config: { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } },
   })
+
   expect(checks.length).toBeGreaterThan(40)
   expect(checks.filter(({ failure }) => failure)).toEqual([])
 })
@@ -108,6 +115,7 @@ test("project 9's simulator passes the core with a list for a clock, and without
   const further = furtherRules(readSpec(stage))
   const edit = changesIn("tests/09-simulation/smallest-core.diff").flatMap(({ edit }) => edit)
   const edits = editsIn(() => folder("projects", stage), edit)
+
   const checks = await runner.test(
     stage,
     { tree: makeSkeletonTree(), reference: [], fillIn: stage.n, edits },
@@ -119,6 +127,7 @@ test("project 9's simulator passes the core with a list for a clock, and without
       config: { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } },
     },
   )
+
   expect(checks.length).toBeGreaterThan(40)
   expect(checks.filter(({ failure }) => failure)).toEqual([])
 })
@@ -135,15 +144,18 @@ test.each([
     const edit = changesIn(`${folder("tests", each)}/smallest-core.diff`).flatMap(({ edit }) => edit)
     return Object.entries(editsIn(() => folder("projects", each), edit))
   })
+
   const ours = stages.slice(3).map((each) => each.n)
   const source = { tree: makeSkeletonTree(), reference: ours, fillIn: n, edits: Object.fromEntries(edits) }
   const own = new SuiteRunner() // the shared one would use our earlier projects
   onTestFinished(() => own.close())
+
   const checks = await own.test(stage, n > 3 ? { ...source, fillIn: "all" } : source, {
     retries: "all",
     select: (all) => all.filter((check) => wanted.test(check.id) && (n > 3 || !isFurther(readSpec(stage), check))),
     config: { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } },
   })
+
   expect(checks.length).toBeGreaterThan(1)
   expect(checks.filter(({ failure }) => failure)).toEqual([])
 })

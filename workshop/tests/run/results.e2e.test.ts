@@ -31,8 +31,10 @@ test("the board does not call a project done on the results of other code", asyn
 
 test("a failing check prints the fine print of its rule, once there is code that it could be about", async () => {
   expect((await clone.workshop("test", "4f.3")).out).not.toContain("Fine print")
+
   clone.solve("04-the-log")
   const index = "projects/04-the-log/index.ts"
+
   clone.write(
     index,
     clone
@@ -50,15 +52,19 @@ test("after an endless loop, only the function that looped gets less time, and i
   const slow = `const used = () => process.cpuUsage().user + process.cpuUsage().system
     for (const start = used(); !globalThis.hasSpun && used() - start < 400_000; );
     globalThis.hasSpun = true\n`
+
   const edit = [
     { find: "export function entriesFrom(", replace: "export function entriesFrom() { for (;;); }\nfunction unused(" },
     { find: "command: Json): Log {\n", replace: `command: Json): Log {\n${slow}` },
   ]
+
   const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
     select: only("4a.7", "4a.8", "4b.1"),
     config: { timeLimits: { computing: 1000, waiting: 4000 } },
   })
+
   const loops = "`entriesFrom` did not return: an infinite loop, or too slow?"
+
   expect(checks.map(({ failure }) => failure?.summary)).toEqual([loops, loops + cutShort, undefined])
   expect(checks.map(isWrong)).toEqual([true, false, false])
 })
@@ -66,12 +72,15 @@ test("after an endless loop, only the function that looped gets less time, and i
 test("slow code whose calls keep returning passes", async () => {
   const stage = parseStage("4")
   const find = "  return base.index + entries.length\n"
+
   // The first 150 calls take 10 ms each, which is more than the limit.
   const replace = `const used = () => process.cpuUsage().user + process.cpuUsage().system
     if ((globalThis.slowCalls = (globalThis.slowCalls ?? 0) + 1) <= 150) for (const start = used(); used() - start < 10_000; );\n${find}`
+
   const [check] = await runner.test(stage, codeSourceOf(stage, { edit: [{ find, replace }] }), {
     select: only("4g.1"),
     config: { timeLimits: { computing: 1000, waiting: 4000 } },
   })
+
   expect(check).toMatchObject({ timeFactor: 1, failure: undefined })
 })

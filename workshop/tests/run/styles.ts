@@ -27,6 +27,7 @@ function withArrows(text: string): string {
   const { code } = transformSync(text, { loader: "ts" })
   const arrows: string[] = []
   const rest: string[] = []
+
   for (const statement of parse(code, { ecmaVersion: "latest", sourceType: "module" }).body) {
     const declared = statement.type === "ExportNamedDeclaration" ? statement.declaration : undefined
     if (declared?.type === "FunctionDeclaration" && !declared.generator) {
@@ -37,6 +38,7 @@ function withArrows(text: string): string {
       rest.push(code.slice(statement.start, statement.end))
     }
   }
+
   return [...arrows, ...rest].join("\n")
 }
 
@@ -66,8 +68,10 @@ export const styles = {
   "comments, strings and locals that mention the stub": eachFile((text) => {
     const call = 'notImplemented("encode", "1, rules 1 to 4")'
     const mentions = `\n// return ${call}\n/*\n${call}\n*/ void ['${call}', (notImplemented) => ${call}, { notImplemented: 1 }];\n`
+
     const imported =
       marker.test(text) || !text.includes("function") ? "" : 'import { notImplemented } from "../not-implemented.ts"\n'
+
     return imported + text.replaceAll(/^export (async )?function .*\).*\{$/gm, (head) => head + mentions)
   }),
 } satisfies Record<string, Style>

@@ -41,6 +41,7 @@ function linksIn(from: string): readonly Link[] {
     const href = attribute("href").replaceAll("&amp;", "&")
     const address = new URL(href, base + from).href
     if (new URL(address).origin !== new URL(base).origin) return []
+
     const place = /\/(lab\/[\w-]+|slides\/(?<!days\/slides\/)|source)/.exec(address)?.[1] ?? "page"
     const to = href.startsWith("#") ? "heading" : href.includes("#") ? `part of ${place}` : place
     const look = attribute("class").replace(/ ?(active|data-\S+)/g, "")
@@ -52,6 +53,7 @@ const pages = filesIn(".", site).filter(
   (path) =>
     path.endsWith(".html") && path !== "404.html" && !readFileSync(join(site, path), "utf8").includes("<title>Moved"),
 )
+
 const links = pages.flatMap(linksIn)
 
 function serve(route: Route): Promise<void> {
@@ -64,6 +66,7 @@ let context: BrowserContext
 
 beforeAll(async () => {
   if (!hasBrowser) return
+
   browser = await launchBrowser()
   context = await browser.newContext({ viewport: { width: 1500, height: 900 }, reducedMotion: "reduce" })
   context.setDefaultTimeout(patience)
@@ -71,9 +74,11 @@ beforeAll(async () => {
   await context.addInitScript("delete window.IntersectionObserver")
   await context.route("**", serve)
 })
+
 afterEach(async () => {
   if (hasBrowser) await Promise.all(context.pages().map((page) => page.close()))
 })
+
 afterAll(async () => {
   if (hasBrowser) await browser.close()
 })
@@ -82,8 +87,10 @@ afterAll(async () => {
 async function visit(path: string): Promise<Page> {
   const page = await context.newPage()
   await page.goto(base + path)
+
   if (/^(lab|slides)\//.test(path)) await page.locator(".reveal.ready, #board *").first().waitFor({ state: "attached" })
   else await page.waitForFunction("document.querySelector('#app').__vue_app__ !== undefined")
+
   return page
 }
 
@@ -103,7 +110,9 @@ async function follow(link: Locator): Promise<Page> {
   const content = page.locator(heading === undefined ? "#dock *, .reveal.ready" : `h1[id="${heading}"]`)
   const missing = page.getByText("PAGE NOT FOUND", { exact: true })
   await content.or(missing).first().waitFor({ state: "attached" })
+
   expect(await missing.count(), `${address} is not found`).toBe(0)
+
   return page
 }
 
@@ -119,6 +128,7 @@ test("every page has a preview: its title, a description and a picture", () => {
     expect(tag("image"), path).toMatch(/preview\.png$/)
     if (!URL.canParse(tag("image"))) expect(fileAt(new URL(tag("image"), base + path).href), path).toBeDefined()
   }
+
   expect(readFileSync(join(site, "projects/07-leader-election/index.html"), "utf8")).toMatch(
     /og:description" content="In 2020, /,
   )
@@ -128,16 +138,20 @@ inBrowser("on a phone, no table has to be scrolled sideways", async () => {
   const plain = await browser.newContext({ viewport: phone, javaScriptEnabled: false })
   await plain.route("**", serve)
   const page = await plain.newPage()
+
   const withTables = pages.filter(
     (path) => !/^(lab|slides)\//.test(path) && readFileSync(join(site, path), "utf8").includes("<table"),
   )
+
   expect(withTables.length).toBeGreaterThan(20)
+
   for (const path of withTables) {
     await page.goto(base + path)
     const tooWide =
       "[...document.querySelectorAll('table')].filter((each) => each.scrollWidth > each.clientWidth + 1 || each.clientWidth > 390)"
     expect(await page.evaluate(`${tooWide}.map((each) => each.textContent.slice(0, 60))`), path).toEqual([])
   }
+
   await plain.close()
 })
 
@@ -157,13 +171,17 @@ inBrowser.for([phone, laptop])(
     await page.setViewportSize(viewport)
     const game = page.frameLocator("iframe[loading=lazy]")
     await game.locator("#dock .next").waitFor()
+
     await expect
       .poll(async () => ((await game.locator("#dock .next").boundingBox())?.y ?? Infinity) + 44, { timeout: patience })
       .toBeLessThan(viewport.height)
+
     for (const selector of ["#dock .next", ".suggested", "#dock .next"]) await game.locator(selector).click()
     await game.locator(".missing").waitFor()
     const build = (await game.getByRole("link", { name: "Now build it" }).getAttribute("href")) ?? ""
+
     expect(await page.locator(build.replace("../", "")).innerText()).toContain("You will build it")
+
     await game.getByRole("link", { name: "Play level 2" }).click()
     await page.getByRole("heading", { name: "Level 2 of" }).waitFor()
   },
@@ -198,6 +216,7 @@ inBrowser("the links in the slides' notes lead to files", async () => {
     const page = await visit(deck)
     const addresses = await page.evaluate<string[]>("[...document.links].map(({ href }) => href)")
     expect(addresses.filter((each) => each.startsWith(new URL(base).origin) && !fileAt(each))).toEqual([])
+
     await page.close()
   }
 })

@@ -49,6 +49,7 @@ describe.each([same, matches])("both comparisons", (assert) => {
 test("only `matches` allows additional fields", () => {
   const got = [{ a: { x: 1, y: 2 } }]
   const expected = [{ a: { x: 1 } }]
+
   expect(verdict(same, got, expected)).toBe("broken")
   expect(verdict(same, { x: 1 }, {})).toBe("broken")
   expect(verdict(matches, got, expected)).toBe("passes")

@@ -27,6 +27,7 @@ test("every role gets every kind of message, from an older, its own and a newer 
   const kinds = (await stepsOf(7, oneServer, 500)).flatMap(({ before, event }) =>
     "term" in event ? [`${before.role} ${event.type} ${Math.sign(event.term - before.currentTerm)}`] : [],
   )
+
   expect(kinds).not.toContain("leader AppendEntries 0")
   expect(new Set(kinds).size).toBe(3 * 4 * 3 - 1)
 })

@@ -47,10 +47,13 @@ const free = ["emptyState", "initial"]
 test.each(stages)("project $n: whatever an export is or returns, the message says what it must", async (stage) => {
   const { project } = (await subjects[stage.n - 1]?.()) ?? { project: {} }
   const names = exportsOf(stage).filter((name) => !free.includes(name))
+
   expect(names.length).toBeGreaterThan(2)
+
   for (const [code, shown] of oddValues) {
     const module = join(makeFolder(), "index.mjs")
     writeFileSync(module, names.map((name) => `export function ${name}() { return ${code} }`).join("\n"))
+
     await loadProject({
       ...defaultConfig,
       stage: stage.n,
@@ -60,11 +63,13 @@ test.each(stages)("project $n: whatever an export is or returns, the message say
       server: [],
       byCheck: {},
     })
+
     for (const name of names) {
       const use = async (): Promise<unknown> => {
         const found = Reflect.get(project, name) as new () => unknown
         return await (/^[A-Z]/.test(name) ? new found() : Reflect.apply(found, undefined, []))
       }
+
       const failure = await use().catch((error: unknown) => error instanceof CheckFailure && error.failure.summary)
       const came = `(returned|resolved to|is) .*(${shown}|Function|\\{\\})`
       expect(failure).toMatch(new RegExp(`^\`(new )?${name}\` ${came}.*, but (it|that) must \\w+ \\S`))
@@ -77,6 +82,7 @@ afterAll(() => runner.close())
 
 /** Skeletons in which every function and method returns one odd value after another. */
 const tree = makeSkeletonTree()
+
 writeFileSync(
   join(tree, "projects/not-implemented.ts"),
   `export class NotImplemented extends Error {}
@@ -87,14 +93,17 @@ writeFileSync(
 test.each(stages)("suite $n blames such results on the project, and shows no frame of ours", async (stage) => {
   const select = <T extends { readonly expensive: boolean }>(all: readonly T[]) =>
     all.filter(({ expensive }) => !expensive)
+
   const checks = await runner.test(
     stage,
     { tree, reference: stages.slice(0, stage.n - 1).map(({ n }) => n) },
     { select },
   )
+
   const ours = checks.filter(
     ({ failure }) => failure?.kind === "harness" || /\n\s+at /.test(Object.values(failure ?? {}).join()),
   )
+
   expect(ours.map(({ id, failure }) => [id, failure])).toEqual([])
   expect(checks.some(({ failure }) => failure?.kind === "shape")).toBe(true)
 })
@@ -111,5 +120,6 @@ test("a printed stack trace keeps only the student's frames", () => {
     "    at run (node:vm:3:4)",
     "meet at 10:30",
   ]
+
   expect(withoutOurFrames(stack.join("\n"))).toBe(["Error: here", theirs, "meet at 10:30"].join("\n"))
 })

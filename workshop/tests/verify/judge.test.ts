@@ -15,6 +15,7 @@ const bug: Bug = { id: "b", what: "", why: "", breaks: [3], edit: [] }
 describe("verify", () => {
   test("a planted bug counts as caught only if a failing check covers a rule that the bug breaks", () => {
     const planted = withCatchers(bug, { rules: [rule(2), rule(3)], isChoice: false })
+
     expect(whySurvived(results(["4a.1", [3], broken]), planted)).toBeUndefined()
     expect(whySurvived(results(["4a.1", [3]]), planted)).toBe("survives: no check for rule 3 fails")
     expect(whySurvived(results(["4a.1", [2], broken]), planted)).toMatch(
@@ -27,6 +28,7 @@ describe("verify", () => {
     const spec = { rules: [rule(2), rule(3), rule(4, true)], isChoice: false }
     const why = (breaks: readonly number[], cited: readonly number[]) =>
       whySurvived(results(["4a.1", cited, broken]), withCatchers({ ...bug, breaks }, spec))
+
     expect(why([3, 4], [2, 3])).toBeUndefined()
     expect(why([4], [3, 4])).toBeUndefined()
     for (const cited of [[3, 4], [4], [2]]) expect(why([3, 4], cited)).toMatch(/is a core check for rule 3$/)
@@ -34,6 +36,7 @@ describe("verify", () => {
 
   test("if the core is one chapter, a bug must fail a check in the chapter of its rule", () => {
     const planted = withCatchers(bug, { rules: [{ ...rule(3), group: "11b" }], isChoice: true })
+
     expect(whySurvived(results(["11b.1", [3], broken]), planted)).toBeUndefined()
     expect(whySurvived(results(["11c.1", [3], broken]), planted)).toMatch(/is a core check for rule 3$/)
   })
@@ -55,6 +58,7 @@ describe("verify", () => {
   test("every rule must have a check, and checks must refer to existing rules", () => {
     const spec = { rules: [rule(1), rule(2)] }
     const checks = results(["4a.1", [1]], ["4a.2", [3]])
+
     expect(ruleProblems(spec, checks, [])).toEqual([
       "README.md: no check covers rule 2",
       "check 4a.2 refers to rule 3, which is not in the spec",

@@ -10,6 +10,7 @@ test.each([
 ])("%s machine: a planted bug's timeout is compared with the reference", async (_, isBusy, kind) => {
   const bug = { ...reference, edits: {} }
   const check = { id: "1a.1", title: "", group: "", rules: [1], ...usualOptions }
+
   const [found] = await hunt(
     (source, more): Promise<readonly CheckOutcome[]> => {
       const isLate = more?.config?.timeLimits === undefined && (isBusy || source === bug)
@@ -18,5 +19,6 @@ test.each([
     bug,
     {},
   )
+
   expect(found?.failure?.kind).toBe(kind)
 })

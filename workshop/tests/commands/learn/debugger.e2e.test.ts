@@ -25,6 +25,7 @@ test("--inspect stops in the student's file, waits there for ten seconds, and st
   const debug = new Terminal(spawn(process.execPath, ["inspect", address])) // Node's own debugger
   const place = async (): Promise<string> => {
     await debug.shows(/(break|step) in [^]*debug> /) // the word depends on the version of Node
+
     debug.type(
       "exec new Error().stack.split('\\n').find((line) => line.includes('.ts:')).replaceAll('\\\\', '/').slice(-60)",
     )
@@ -44,8 +45,10 @@ test("the launch configuration for VS Code runs that command", () => {
   const { configurations } = z
     .object({ configurations: z.array(configuration) })
     .parse(JSON.parse(clone.read(".vscode/launch.json")))
+
   for (const { program, args } of configurations) {
     expect(clone.read(program.replace("${workspaceFolder}/", ""))).not.toBe("")
-    expect([args[0], args.at(-1)]).toEqual(["test", "--inspect"])
+    expect(args[0]).toBe("test")
+    expect(args.at(-1)).toBe("--inspect")
   }
 })

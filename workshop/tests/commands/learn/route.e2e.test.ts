@@ -56,10 +56,12 @@ test("a chapter stays done while another one is half written or does not load, a
   const membership = "projects/11-the-rest-of-raft/membership.ts"
   solveFile("11-the-rest-of-raft/snapshots.ts")
   await clone.prints("test 11c", 0, /(\d+) of \1 checks pass/)
+
   edit(membership, /notImplemented\(.*\)/g, "undefined")
   await clone.prints("test 11c.47", 0, "Each chapter's checks use our code for the other chapters")
   await clone.prints("test 11 --check 11d.1 --check 11d.2", 1, "Next: make 11d.2 pass")
   await clone.prints("", 0, /▶ 11 The rest of Raft core done .* make this check pass: 11d\.2/)
+
   edit(membership, "export const", "export export")
   await clone.prints("test 11c", 1, "a syntax error")
   await clone.prints("", 0, /core done .* make your files load/)
@@ -71,6 +73,7 @@ test("a hint is about the rules of the failing check, or says that there is none
   edit("projects/06-consensus/commitment.ts", "!matches || ", "")
   await clone.prints("test 6b.6", 1, "")
   for (let i = 0; i < 2; i++) await clone.prints("hint 6", 0, /Did the message match\? \(hint 1 of 1 for 6b\.6\)/)
+
   edit("projects/06-consensus/commitment.ts", "if (commitIndex <= lastApplied) return undefined", "")
   expect(await clone.prints("test 6a.1", 1, "these rules are still firing")).not.toMatch(/kernel|Majority commit/)
   await clone.prints("hint 6", 0, "There is no hint for this failure")
@@ -92,6 +95,7 @@ test("a run of one group does not send a learner to a later step, or into option
   for (const file of ["journal.ts", "replica.ts"].map((name) => `projects/10-the-system/${name}`)) {
     clone.write(file, skeletonOf(file))
   }
+
   const machine = "projects/10-the-system/machine.ts"
   edit(machine, "return open(state)", "return { state, result: error('ERR later') }")
   await clone.prints(
@@ -100,9 +104,11 @@ test("a run of one group does not send a learner to a later step, or into option
     /10a\.2 needs a later step of the spec\. Check 10b\.1 comes before that\. Next: run all/,
   )
   await clone.prints("test 10a.2", 1, "Next: make 10a.2 pass (step 3), in")
+
   clone.solve("10-the-system")
   edit(machine, /export function toRequest.*\n/, '$&  notImplemented("toRequest", "10, rule 10")\n')
   edit(machine, /^/, 'import { notImplemented } from "../not-implemented.ts"\n')
+
   await clone.prints("test 10a", 0, "Those of the core pass. The others are optional. Next: run all")
 })
 
@@ -113,6 +119,7 @@ test("a failure that names a rule is about that rule, whichever its check cites"
       { stage: parseStage("11"), checks: [] },
       { ...check, failure: withCitations({ kind: "broken", summary: "", expected }, 11) },
     )
+
   expect(["no change (rules 15 and 16)", "a reply (project 5, rules 10)", "8"].map(about)).toEqual([
     [15, 16],
     [10, 13],

@@ -37,6 +37,7 @@ test("state in a module gets the same verdict in every run, and is named", async
   edit(server, "  let state = emptyState\n", "")
   edit(server, "export async", "let state = emptyState\nexport async")
   const run = "test 1 --check 1d.1 --check 1d.3 --check 1d.7"
+
   for (let i = 0; i < 2; i++) {
     const out = await clone.prints(run, 1, /1d\.3 and 1d\.7 fail here, but pass alone.* 1 of 3 checks pass/)
     expect(out).toContain(placeOf(server, "let state"))
@@ -46,6 +47,7 @@ test("state in a module gets the same verdict in every run, and is named", async
 test("a wrong lookup gets its function's line, on the board too, and the hint for its rule", async () => {
   edit(kv, "bulk(read(state, key))", "bulk(state[key])")
   const place = placeOf(kv, "function apply")
+
   expect(await clone.prints(`test ${kv} --check 1c`, 1, `make 1c.16 pass, in ${place}`)).not.toContain("alone")
   await clone.prints("", 0, new RegExp(`in ${place} .* Raft first`))
   await clone.prints("hint kv.ts", 0, "Object.hasOwn")
@@ -59,6 +61,7 @@ test("a missing brace is reported where it opens", async () => {
 test("type errors take one line, but one that explains the failure is shown", async () => {
   edit(kv, "const has = (key: string)", "const first: string = command.args[0]\n  const has = (key)")
   await prints("test 1c", 0, "1 type error (add --types for a list); the checks", clone.inFull)
+
   edit(kv, "result: ok", "result: okay")
   await prints("test 1c", 1, /2 type errors .* may be the cause: \S+ Cannot find name 'okay'\. [━─]/, clone.inFull)
 })
@@ -68,6 +71,7 @@ test("a function that is begun, but for which ours runs, is named; an untouched 
   const told = "Our code runs in place of your `apply`"
   expect((await clone.inFull("run", "docs/examples/01-three-copies.ts")).err).toContain(told)
   await clone.prints("test 2a.1", 1, told)
+
   edit("projects/03-planning/node.ts", 'notImplemented("others", "3, rule 5")', "[]")
   expect(await clone.prints("test 5a.1", 1, "Project 5")).not.toMatch(/describe|isQuorum|in place of/)
 })
@@ -76,8 +80,10 @@ test("our workflows run until a learner has written something or chosen a route"
   const args = ["--import", "tsx", "workshop/maintenance/whose-repository.ts"]
   const whose = (): string => execFileSync(process.execPath, args, { cwd: clone.path, encoding: "utf8" }).trim()
   expect(whose()).toBe("ours=false")
+
   writeFiles(clone.path, Object.entries(readSkeletons()))
   expect(whose()).toBe("ours=true")
   await clone.prints("start --route raft-first", 0, "Project 4")
-  expect([whose(), clone.read(routeFile.path)]).toEqual(["ours=false", `${routeFile.shipped}raft-first\n`])
+  expect(whose()).toBe("ours=false")
+  expect(clone.read(routeFile.path)).toBe(`${routeFile.shipped}raft-first\n`)
 })

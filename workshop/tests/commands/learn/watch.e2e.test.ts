@@ -6,9 +6,11 @@ import { Clone, environment, patience } from "../../helpers/clone.ts"
 
 const clone = new Clone()
 const index = "projects/04-the-log/index.ts"
+
 const begun = clone
   .read(index)
   .replace(/return notImplemented\("lastTerm".*/, "return log.entries.at(-1)?.term ?? log.base.term")
+
 const writeLastIndex = (code: string): void =>
   clone.write(index, begun.replace(/return notImplemented\("lastIndex".*/, code))
 
@@ -19,40 +21,54 @@ function startInTerminal(...args: readonly string[]) {
     cwd: clone.path,
     env: environment(),
   })
+
   onTestFinished(() => void child.kill())
   let output = ""
   child.stdout.setEncoding("utf8").on("data", (text: string) => (output += text))
+
   const pictures = (): readonly string[] =>
     output.split("\x1b[H").map((text) => stripVTControlCharacters(text).replaceAll("\r", "").trimEnd())
+
   const shows = (what: RegExp): Promise<void> =>
     expect.poll(() => pictures().at(-1), { timeout: patience, interval: 50 }).toMatch(what)
+
   return { child, pictures, shows }
 }
 
 test("--watch shows what has changed, the first failure and its output on one screen; keys show the rest", async () => {
   const { child, pictures, shows } = startInTerminal("test", "4a", "--watch")
   await shows(/`lastIndex` is not written yet[^]* 0 of \d+ checks pass\nNext: make 4a\.1 pass[^]*q quit$/)
+
   const noisy = "for (let i = 1; i <= 30; i++) console.log('line', i, 'x'.repeat(i === 28 ? 200 : 0));"
   writeLastIndex(`${noisy} return log.entries.length`)
   await shows(
     /✔ 4a\.1 and 4a\.2 pass now[^]*✘ 4a\.3 [^]*expected +5\n +got +\d[^]*printed in 4a\.3 \(last \d+ of 30 lines; \d+ more elsewhere\)[^]*line 30[^]*Next: make 4a\.3[^]*f the rest/,
   )
+
   child.stdin.write("f")
   await shows(/line 1 *\n[^]*page 1 of \d/)
+
   child.stdin.write(" ")
   await shows(/line 20[^]*page 2 of \d/)
+
   child.stdin.write("l")
   await shows(/4a Reading a log\n +✔ 4a\.1 /)
+
   child.stdin.write("h")
   await shows(/hint \d of \d/)
+
   writeLastIndex("return log.entries.length +")
   await shows(/a syntax error[^]*Next: fix projects\/04-the-log\/index\.ts:\d+/)
+
   writeLastIndex("return 7")
   await shows(/✘ 4a\.1 and 4a\.2 no longer pass[^]*Next: make 4a\.1/)
+
   clone.solve("04-the-log")
   await shows(/pass now[^]* (\d+) of \1 checks pass/)
+
   child.stdin.write("q")
   expect(await once(child, "close")).toEqual([0, null])
+
   const lines = pictures().map((picture) => picture.split("\n"))
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(24)
   expect(lines.flat().filter(({ length }) => length > 80)).toEqual([])
@@ -62,6 +78,7 @@ test("the board and a first step fit on a small screen", async () => {
   const { child, pictures } = startInTerminal()
   await once(child, "close")
   const [screen = ""] = pictures()
+
   expect(screen).toMatch(/▶ +1 +Key-value server\n +not started: 2, 3, [^]*Your first step/)
   expect(screen.split("\n").length).toBeLessThan(24)
 })
@@ -73,5 +90,6 @@ test("a single check shows everything that it prints, but none of our frames", a
     0,
     /│ line 1 .*│ line 1500 │ Error: here │ at lastIndex \(.*index\.ts:\d+:\d+\) /,
   )
+
   expect(out).not.toMatch(/suite-04|node:/)
 })

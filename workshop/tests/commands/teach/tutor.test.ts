@@ -10,10 +10,15 @@ test("tutor writes instructions for a full clone, can run twice, and never overw
   onTestFinished(() => write.mockRestore())
   const tree = makeFolder({ "CLAUDE.md": "mine\n" })
   const read = (path: string): string => readFileSync(join(tree, path), "utf8")
-  expect([addTutorFiles(tree), filesIn(".", tree)]).toEqual([false, ["CLAUDE.md"]])
+
+  expect(addTutorFiles(tree)).toBe(false)
+  expect(filesIn(".", tree)).toEqual(["CLAUDE.md"])
+
   const own = `mine\n${/Read .* here\./.exec(write.mock.calls.join())?.[0] ?? ""}\n`
   writeFiles(tree, [["CLAUDE.md", own]])
-  expect([addTutorFiles(tree), addTutorFiles(tree), read("CLAUDE.md")]).toEqual([true, true, own])
+  expect(addTutorFiles(tree)).toBe(true)
+  expect(addTutorFiles(tree)).toBe(true)
+  expect(read("CLAUDE.md")).toEqual(own)
   expect(filesIn(".", tree)).toEqual([".github/copilot-instructions.md", "AGENTS.md", "CLAUDE.md"])
   expect(read("AGENTS.md")).toContain("`solutions/`, `tests/`")
   expect(read("AGENTS.md")).not.toMatch(/sealed|kit\.json|<!--/)

@@ -6,9 +6,19 @@ test("the longest block is shortened first, and a list of steps keeps its start 
   const steps = Array.from({ length: 40 }, (_, i) => `step ${i + 1}`)
   const blocks = [block(["title"]), gap, hollowBlock(steps, { weight: 3 }), block(["a", "b"], { minLines: 1 })]
   const { lines, isShortened } = fit(blocks, 10)
-  expect([lines.map((line) => stripVTControlCharacters(line)), isShortened]).toEqual([
-    ["title", "", "step 1", "step 2", "… 35 lines …", "step 38", "step 39", "step 40", "a", "b"],
-    true,
+
+  expect(lines.map((line) => stripVTControlCharacters(line))).toEqual([
+    "title",
+    "",
+    "step 1",
+    "step 2",
+    "… 35 lines …",
+    "step 38",
+    "step 39",
+    "step 40",
+    "a",
+    "b",
   ])
+  expect(isShortened).toBe(true)
   expect(linesOf("ab cd\x1b[2J efghijkl", 5)).toEqual(["ab cd", "efghi", "jkl"])
 })

@@ -16,6 +16,7 @@ beforeEach(() => clone.solve("11-the-rest-of-raft"))
 const withGuard = (guard: string): string =>
   `${ours.replace("export function openStorage(", "function open(")}
   export const openStorage: typeof open = (options) => { ${guard} }`
+
 const ownFormat = `
   const isMine = (name: string) => name.startsWith("mine-")
   const { folder } = options
@@ -27,6 +28,7 @@ const ownFormat = `
         : Reflect.get(folder, method).apply(folder, args.map((each) => (typeof each === "string" ? "mine-" + each : each))),
   })
   return open({ ...options, folder: renamed })`
+
 const throwing = `open(options); throw new Error("not yet")`
 
 test("`cluster` keeps data only for the code that wrote it, and its advice names only its own options", async () => {
@@ -37,11 +39,14 @@ test("`cluster` keeps data only for the code that wrote it, and its advice names
     await terminal.end()
     return output
   }
+
   const settled = /^([^]*(leader in term \d+|--fresh))/
   clone.write(storage, withGuard(throwing))
   const failed = await run(settled)
+
   expect(failed).toContain("not yet")
   expect(failed.match(/--\w+/g)).toEqual(["--fresh"])
+
   clone.write(storage, withGuard(ownFormat))
   expect(await run(settled)).toMatch(/starting without data[^]*leader in term 2/)
   expect(await run(settled, "--subject", "ours")).toMatch(/starting without data[^]*leader in term 2/)
@@ -53,14 +58,20 @@ test("if `run` cannot use data that other code wrote, it says so, and deletes no
   const [client, raft] = [await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`)
   clone.write("one.json", JSON.stringify([{ id: "n1", client, raft }]))
   const words = ["run", "11", "--cluster", "one.json", "--id", "n1"]
+
   const runOurs = async (...more: readonly string[]): Promise<void> => {
     const terminal = new Terminal(clone.start(...words, "--subject", "ours", ...more))
+
     await terminal.shows(/n1 is ready/)
+
     await terminal.end()
   }
+
   await runOurs("--new")
   clone.write(storage, withGuard(ownFormat))
+
   await clone.prints(words.join(" "), 1, /unknown file.*were created by other code/)
+
   await runOurs()
 })
 

@@ -41,9 +41,11 @@ function apply(state: string | null, operation: Operation): string | null | unde
 }
 
 const values = fc.constantFrom("1", "2", "3")
+
 const times = fc
   .tuple(fc.nat(12), fc.nat(6), fc.boolean(), fc.boolean())
   .map(([from, length, a, b]) => [from, a && b ? null : from + length] as const)
+
 const operations: fc.Arbitrary<Operation> = fc
   .tuple(times, fc.constantFrom("read", "write", "cas"), values, fc.option(values), fc.boolean())
   .map(([[invoked, returned], type, value, other, done]): Operation => {
@@ -57,8 +59,11 @@ test("the result matches a brute-force search, and the reported set of operation
     fc.property(fc.array(operations, { maxLength: 7 }), (history) => {
       const found = checkLinearizable(history)
       expect(found.linearizable).toBe(bruteForce(history))
+
       if (found.linearizable) return
+
       expect(bruteForce(found.part)).toBe(false)
+
       for (const left of found.part) {
         // Other operations may or may not have happened, as if they had not been answered.
         const rest = history.map((each) => (found.part.includes(each) && each !== left ? each : forget(each)))
@@ -81,6 +86,7 @@ function realHistory(count: number, clientCount: number, keys: number): readonly
   const random = new Random(7)
   const store = new Map<string, string>()
   const around = () => (clientCount / 2) * random.next()
+
   return Array.from({ length: count }, (_, i): Operation => {
     const key = `k${random.below(keys)}`
     const value = `v${i}`
@@ -91,6 +97,7 @@ function realHistory(count: number, clientCount: number, keys: number): readonly
     const dice = random.next()
     if (dice < 0.5) return { ...base, type: "read", result: before }
     if (isLost && random.chance(0.5)) return { ...base, type: "write", value } // this write has no effect
+
     const expected = dice < 0.9 ? before : "other"
     if (expected === before) store.set(key, value)
     if (dice < 0.8) return { ...base, type: "write", value }
@@ -104,15 +111,20 @@ test.each([
   [3_000, 5, 3],
 ])("%i operations by %i clients on %i keys", (count, clientCount, keys) => {
   const history = realHistory(count, clientCount, keys)
+
   expect(checkLinearizable(history).linearizable).toBe(true)
+
   const answered = history.filter((each) => each.type === "read" && each.returned !== null)
   const victim = answered[answered.length >> 1]
   const old = history.find(({ type, key }) => type === "write" && key === victim?.key)
+
   for (const result of ["never written", old?.type === "write" ? old.value : ""]) {
     const wrong = history.map((each) => (each === victim && each.type === "read" ? { ...each, result } : each))
     const found = checkLinearizable(wrong)
     expect(found.linearizable).toBe(false)
+
     if (found.linearizable) continue
+
     expect(found.part).toContainEqual({ ...victim, result })
     expect(found.part.length).toBeLessThan(4) // a few operations out of thousands, so the report stays readable
   }
@@ -126,6 +138,7 @@ test("a search that takes too long is inconclusive and does not count as a pass"
   const changes = [[null, "0"] as const, ...pairs, ["1", "0"] as const, ["1", "0"] as const]
   const history = changes.map(([expected, value]) => by({ type: "cas", expected, value, done: true }, 0, 9))
   const verdict = checkLinearizable(history, 5_000)
+
   expect(verdict).toMatchObject({ linearizable: null, key: "x" })
 })
 
@@ -134,6 +147,7 @@ test("the explanation includes a diagram and a description of the operations", (
   const history = [...writes, by({ type: "read", result: "2" }, 4, 5), by({ type: "read", result: "1" }, 6, 8)]
   const found = checkLinearizable(history)
   if (found.linearizable) throw new Error("a stale read was accepted")
+
   expect(found.key).toBe("x")
   expect(found.part).toEqual([history[2], history[3]])
   expect(found.explanation).toMatch(

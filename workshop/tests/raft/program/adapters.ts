@@ -58,13 +58,16 @@ const buildEtcd = memoize((): string => {
     ["log.go", "\treturn term > l.lastTerm() ||", '\treturn bug == "any-log" || term > l.lastTerm() ||'],
     ["raft.go", "\tr.Vote = state.Vote\n", '\tif bug != "unread-vote" {\n\t\tr.Vote = state.Vote\n\t}\n'],
   ])
+
   writeFileSync(join(gopath, etcdRaft, "bug.go"), 'package raft\n\nimport "os"\n\nvar bug = os.Getenv("PLANTED")\n')
   const program = join(gopath, "adapter")
+
   const env = {
     ...process.env,
     GO111MODULE: "off",
     GOPATH: gopath + delimiter + debian,
   }
+
   execFileSync("go", ["build", "-o", program, "./docs/adapters/go"], { cwd: root, env })
   return program
 })
@@ -78,10 +81,12 @@ export function etcd({ skip }: TestContext, bug: string): string {
 export async function expectSameInLab(choice: ProgramChoice, out: string): Promise<void> {
   const scene = findScene([...out.matchAll(/workshop lab (\S+) --/g)].at(-1)?.[1] ?? "")
   expect(JSON.stringify(scene)).not.toContain("adapter.py")
+
   const opened = openProgram(choice)
   onTestFinished(() => opened?.close())
   const last = (await loadProgram(opened)).replay({ ...scene, seed: 1 }).frames.at(-1)
   const violation = last?.broken ?? last?.brokenLaw
+
   expect(violation?.property).toBe(scene.title)
   expect(out.replace(/\s+/g, " ")).toContain(violation?.what)
 }

@@ -104,6 +104,7 @@ test.for<readonly [ProgramChoice, string, string]>([
   const usual = await loadProgram(open({ program }))
   const kinder = await loadProgram(open({ program, ...granted }))
   const request = { servers: 3, actions: [...before.split(" "), action], seed: 1 }
+
   expect([usual, kinder].map(({ replay }) => replay(request).frames.at(-1)?.possible)).toEqual([true, false])
   expect(Array.from({ length: 200 }, (_, seed) => kinder.replay({ ...request, seed }).next)).not.toContain(action)
 })

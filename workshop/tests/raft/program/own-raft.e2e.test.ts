@@ -22,6 +22,7 @@ const countsTwice = [
   inRaft("self.backers = {name}", "self.backers = [name]"),
   inRaft("backers.add(sender)", "backers.append(sender)"),
 ]
+
 const savesNothing = inAdapter('self.done["save"][key] = value', "pass")
 
 const pythonBugs: readonly (readonly [what: string, options: string, story: RegExp, ...Edit[]])[] = [
@@ -108,6 +109,7 @@ describe("the Python adapter", () => {
         1,
         story,
       )
+
       await expectSameInLab({ program }, out)
     },
   )
@@ -128,10 +130,12 @@ describe("the design of a Raft", () => {
       0,
       /Not tested: .*duplicated messages \(--no-duplicates\)/,
     )
+
     const inOrder = inRaft(
       "        if message.epoch > self.epoch:\n",
       "        assert message.epoch >= vars(self).get(sender, 0)\n        vars(self)[sender] = message.epoch\n        if message.epoch > self.epoch:\n",
     )
+
     await withProgram(python(context, inOrder), "search --schedules 3 --no-duplicates", 1, "AssertionError")
     await withProgram(python(context, inOrder), "search --schedules 3 --ordered", 0, "no violation")
   })
@@ -214,7 +218,9 @@ describe("the adapter is blamed, and the call named, if it", () => {
 
   test("is missing", async () => {
     const { code, err } = await toEnd(start("simulate", "--program", "no-such-adapter"))
-    expect([code, err]).toEqual([2, expect.stringMatching(/adapter is at fault, not the Raft: it .*\n.*"start"/)])
+
+    expect(code).toBe(2)
+    expect(err).toMatch(/adapter is at fault, not the Raft: it .*\n.*"start"/)
   })
 })
 
@@ -240,10 +246,13 @@ describe("the pipe", () => {
     const pipe = open(process.execPath, file)
     const limits = { start: 60, reply: 5 }
     const lines = ["é".repeat(500_000), ...Array.from({ length: 5_000 }, (_, i) => String(i).repeat(30))]
+
     expect(pipe.ask(lines, limits)).toEqual({ lines })
     expect(pipe.ask(["twice"], limits).fault).toEqual({ kind: "unasked", line: "b" })
+
     const stuck = { lines: [], fault: { kind: "stuck", seconds: 0.1 }, busy: '{"busy":"here"}' }
     expect(open(process.execPath, file).ask(["loop"], { start: 60, reply: 0.1 })).toEqual(stuck)
+
     await ends(file)
     expect(open("no-such-program").ask(["x"], limits).fault?.kind).toBe("missing")
   })
@@ -251,6 +260,7 @@ describe("the pipe", () => {
   test("an adapter that hangs before it has started any server is blamed", () => {
     const program = openProgram({ program: `"${process.execPath}" "${echo()}"` }, { start: 60, reply: 0.1 })
     onTestFinished(() => program?.close())
+
     expect(() => program?.raft.initialNode("n1", ["n1"])).toThrow(
       /at fault, not the Raft: it did not reply.*\n.*"start"/,
     )
@@ -270,6 +280,7 @@ describe("the pipe", () => {
 test("a scene cannot start a program, and options that do not fit are refused", async () => {
   const scene = JSON.stringify({ version: 2, title: "", servers: 3, raft: "program", actions: "t1" })
   const file = join(makeFolder({ "scene.json": scene }), "scene.json")
+
   await prints("lab", 2, "add --program", (...args) => runHere(...args, file))
   await prints("search --ordered", 2, "only with --program")
   await prints("search --program x --bug vote-twice", 2, "cannot be used with")

@@ -64,7 +64,9 @@ test.for(bugs)("finds a Raft that %s, and the lab shows the same", async ([, see
 
 test("a correct Raft raises no alarm, even if it gives no term and no index", async (context) => {
   const out = await withProgram(python(context, ...withSnapshots), "search --schedules 8", 0, /Tested: .* snapshots\./)
+
   expect(out).not.toMatch(/(sending|saving) snapshots/)
+
   const terse = [edit(', "term": peer.epoch_before(peer.base)', ""), edit('"index": length, ', "")]
   await withProgram(python(context, ...withSnapshots, ...terse), "search --schedules 5", 0, "no violation")
 })

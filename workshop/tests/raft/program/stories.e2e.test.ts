@@ -13,6 +13,7 @@ import { expectSameInLab, inAdapter, inRaft, python, withProgram, type Edit } fr
 
 const onVote = (line: string): Edit =>
   inRaft("    def on_vote(self, sender, vote):\n", `    def on_vote(self, sender, vote):\n        ${line}\n`)
+
 const inReply = (fields: string): Edit => inAdapter("            **done,\n", `            **done, ${fields},\n`)
 
 describe("a Raft gets its story if it", () => {
@@ -46,6 +47,7 @@ describe("a Raft gets its story if it", () => {
     const { raft, laws } = program ?? expect.fail()
     const testing = await linkTesting(reference, laws)
     const { schedule } = testing.search({ raft, servers: 3, seed: 1, schedules: 1 }).found ?? expect.fail()
+
     expect(testing.explain(raft, schedule)).toMatch(/never hangs: broken.* receives Vote .* gives no reply/s)
   })
 })
@@ -56,8 +58,10 @@ test("a missing flush gets a hint, long before the adapter's time is up", async 
     inAdapter("sys.stdout, open(", 'open(1, "w", closefd=False), open('),
     inAdapter(", flush=True", ""),
   )
+
   const child = spawn(process.execPath, [join(root, "workshop/bin/workshop.js"), "search", "--program", program])
   onTestFinished(() => void child.kill())
+
   expect(String(await once(child.stderr, "data"))).toMatch(/^No reply from the adapter yet.*flush/)
 })
 
@@ -71,12 +75,14 @@ test("a story has the choices that it needs, and their notes", async (context) =
     ),
     onVote('assert not vars(self).get("asleep")'),
   )
+
   const out = await withProgram(
     program,
     "search --schedules 5",
     1,
     /after 4 actions.* On n\d, the guard falls asleep \(50%\)\. It snores\./,
   )
+
   expect(out).not.toContain("a cat")
   await expectSameInLab({ program }, out)
 })
@@ -127,14 +133,17 @@ describe("--keep-going", () => {
       inRaft("        if synced.ok:\n", "        1 / synced.ok\n        if synced.ok:\n"),
       inRaft("execute(self.history[self.decided][1])", "execute(self.history[max(0, self.decided - 1)][1])"),
     )
+
     const list = /3 findings in 1 schedule .* 1\. Committed commands .* 2\. .*AssertionError.* 3\. .*ZeroDivisionError/
     const out = await withProgram(program, "search --keep-going --schedules 1", 1, list)
+
     expect(new Set(out.match(/workshop lab \S+/g)).size).toBe(3)
     await expectSameInLab({ program }, out)
   })
 
   test("works for the course's Rafts too, and tells the worst first", async () => {
     const list = /findings in 20 schedules .* 1\. Election Safety.* \d\. One vote per term/
+
     await prints("search --keep-going --schedules 20 --bug vote-twice", 1, list)
     await prints("search --keep-going --schedules 5 --subject ours", 0, "no violation")
   })
@@ -145,5 +154,6 @@ test("a story and its scene keep their commands if the bug depends on them", asy
     context,
     inRaft("    def submit(self, command):\n", '    def submit(self, command):\n        assert command != "=5"\n'),
   )
+
   await expectSameInLab({ program }, await withProgram(program, "search --schedules 5", 1, "A client proposes 5 to"))
 })

@@ -27,6 +27,7 @@ test("the lab and the game give the same reason for a refusal, and the reply its
     describeRefusal(node, request),
   ])
   const why = "it is in term 2, and the message is from term 1"
+
   expect(told.at(-1)).toEqual(["No", `${why} (the paper's section 5.1)`, `n2 refuses: ${why}`])
 })
 
@@ -34,6 +35,7 @@ test("in the course's scenes, our Raft always gives the expected answer", () => 
   const all = Object.values(courseScenes())
     .filter(({ raft }) => raft === "solutions")
     .flatMap(exchangesIn)
+
   expect(all.filter(({ reply }) => !isYes(reply)).length).toBeGreaterThan(10)
   expect(all.filter(({ request, node, reply }) => expectedAnswer(request, node)[0] !== isYes(reply))).toEqual([])
 })

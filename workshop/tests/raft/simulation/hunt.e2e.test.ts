@@ -31,9 +31,11 @@ async function trial(name: TicketName, nemesis: CreateNemesis) {
 function anyAttack({ after, sent }: Seen, random: Dice, times: readonly number[]): Attack {
   const time = random.pick(times) * random.next()
   const server = random.pick(after.voters)
+
   if (sent.length === 0 || random.chance(0.3)) {
     return { kind: random.pick(["crash", "isolate", "hurry"] as const), server, for: time }
   }
+
   const message = random.pick(sent)
   return random.pick<Attack>([
     { kind: "drop", message },
@@ -88,17 +90,14 @@ test("no correct variant of projects 4 to 7 raises an alarm, under any of our ne
   const written = ticketNames.flatMap((name) => [solution[`nemesis${name}`], ...Object.values(otherNemeses[name])])
   const nemeses = [...written, flooding, atRandom, atRandom, hunting.allRounder, hunting.allRounder]
   let seed = 0
+
   for (const mixture of mixtures()) {
     const raft = await linkMixture(mixture)
     for (const nemesis of nemeses) {
       const servers = written.includes(nemesis) ? 3 : 3 + (++seed % 3)
       const { violation, history } = hunting.hunt({ seed: ++seed, servers, raft, nemesis: withFairPlay(nemesis) })
-      expect([mixture.choices, seed, violation, checkLinearizable(history).linearizable]).toEqual([
-        mixture.choices,
-        seed,
-        null,
-        true,
-      ])
+      expect(violation, `${mixture.choices}, ${seed}`).toBe(null)
+      expect(checkLinearizable(history).linearizable, `${mixture.choices}, ${seed}`).toBe(true)
     }
   }
 })
@@ -108,7 +107,9 @@ test("it is no alarm if the leader changes after the last request, and its succe
     () =>
     ({ now }) =>
       now < 60 ? [{ kind: "isolate", server: "n1", for: Infinity }] : []
+
   const { violation, happenings } = hunting.hunt({ seed: 175, servers: 3, raft: correct, nemesis: away })
+
   expect(violation).toBeNull()
   expect(new Set(happenings.at(-1)?.nodes.map(({ commitIndex }) => commitIndex)).size).toBe(2)
 })
@@ -136,9 +137,11 @@ describe("workshop hunt", () => {
 
   test("shows for the page's example what the page says, with a hint, and gives nothing away", async () => {
     await clone.prints("hunt A", 2, "`nemesisA` is not written yet")
+
     const [, example = "", output = ""] = /```ts\n([^]*?)```[^]*?\$ npx workshop hunt A\n([^]*?)```/.exec(page) ?? []
     clone.write(file, clone.read(file).replace(/export function nemesisA[^]*?\n\}\n/, example))
     const { code, out } = await clone.workshop("hunt", "A", "--hint")
+
     expect(code).toBe(1)
     for (const part of output.split("…")) expect(out).toContain(part.trim())
     expect(out).toMatch(/leads term \d\n +! crash n\d for 200 ms[^]*▶ two servers[^]*Hint: Each candidate/)
@@ -148,6 +151,7 @@ describe("workshop hunt", () => {
   test("tells a won hunt, saves it for the lab, and turns the nemesis on another Raft", async () => {
     clone.solve("09-simulation")
     await clone.prints("hunt a", 0, /It forgets its vote.*npx workshop lab election-safety.*Ticket A is won/)
+
     const scene = parseScene(clone.read(".workshop/scenes/election-safety.json"))
     const { frames } = (await loadRaft(scene.raft)).replay({ servers: scene.servers, actions: scene.actions, seed: 1 })
     expect(frames.at(-1)?.broken?.property).toBe("Election Safety")
@@ -163,8 +167,10 @@ describe("simulate --until-failure", () => {
       1,
       /hunts in .*Shrunk from \d+ actions to 2\d /,
     )
+
     const [, command = ""] = /To reproduce: npx workshop (.*--faults nemesis.*)/.exec(found) ?? []
     const hashOf = (out: string) => /hash +(\w{64})/.exec(out)?.[1]
+
     expect(hashOf((await runHere(...command.split(" "))).out)).toBe(hashOf(found) ?? "a hash")
   })
 

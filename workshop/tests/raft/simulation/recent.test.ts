@@ -15,11 +15,14 @@ test.each([
   const { stage, bug } = findBug(id)
   const raft = await linkMutant(stage, bug)
   const one = properties.filter((each) => each.name === name)
+
   const findings = (wanted: readonly Property[]) =>
     Array.from({ length: 80 }, (_, seed) =>
       search({ raft, servers: 3, seed, schedules: 1, properties: wanted }),
     ).flatMap(({ found, actions }) => (found ? [[found.seed, actions, found.violation]] : []))
+
   const expected = findings(one)
+
   expect(expected.length).toBeGreaterThan(0)
   expect(findings(onRecentEntries(one))).toEqual(expected)
 })
@@ -27,6 +30,7 @@ test.each([
 test("a property reads no more entries as the logs grow", async () => {
   const raft = await linkRaft(reference)
   let most = 0
+
   const reader: Property = {
     kind: "always",
     name: "Log Matching",
@@ -36,6 +40,7 @@ test("a property reads no more entries as the logs grow", async () => {
       return null
     },
   }
+
   const { simulate } = await linkSimulation(reference, raft)
   const { statistics } = simulate({
     seed: 1,
@@ -44,6 +49,7 @@ test("a property reads no more entries as the logs grow", async () => {
     node: raft,
     properties: onRecentEntries([reader]),
   })
+
   expect(statistics.commits).toBeGreaterThan(100)
   expect(most).toBeLessThan(15)
 })

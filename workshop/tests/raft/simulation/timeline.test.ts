@@ -14,6 +14,7 @@ test("a server that is down does not crash or pause, and restarts once", () => {
   const faults = [true, false].flatMap((begins) =>
     (["crash", "pause", "crash"] as const).map((kind, i) => fault(kind, 1000 * (begins ? 1 + i : 4 + i), begins)),
   )
+
   expect(formatTimeline([begin, ...faults]).match(/\d\.000|n1 \w+/g)).toEqual([
     "1.000",
     "n1 crashes",

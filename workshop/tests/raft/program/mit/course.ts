@@ -89,18 +89,22 @@ export function makeCourse(year: Year, ...edits: readonly Edit[]): string {
   const files = new Map([...solution(), ...Object.entries(surroundings[year])])
   files.set("raft.go", read("workshop/tests/raft/program/mit/raft.go").replace("Sleep(50 *", "Sleep(usedByTheRaft *"))
   files.set("../go.mod", `module course\ngo ${year < 2025 ? "1.15" : "1.22"}\nrequire example.com/checker v1.0.0\n`)
+
   for (const [file, find, replace] of edits) {
     files.set(file, applyEdits(files.get(file) ?? "", [{ find, replace }], file))
   }
+
   const folder = join(makeFolder(), "my labs", year < 2025 ? "raft" : "raft1")
   const inYear = (text: string): string =>
     text
       .replace(/\bcourse(?=\/|\ngo )/g, year < 2023 ? "6.824" : "6.5840")
       .replaceAll("Save(", year < 2023 ? "SaveStateAndSnapshot(" : "Save(")
+
   writeFiles(
     folder,
     [...files].map(([path, text]) => [path, inYear(text)]),
   )
+
   return folder
 }
 

@@ -151,6 +151,7 @@ describe.runIf(process.platform !== "win32")("what --mit cannot work with", () =
   test("wrong options", async () => {
     await withMit("no-such-folder", "search", 2, "this is not a folder")
     await withMit(".", "search --fields leader=boss", 2, "expected pairs such as")
+
     await prints("search --fields log=entries", 2, "only with --mit")
   })
 })
@@ -161,8 +162,10 @@ describe.runIf(hasCurrentGo())("--mit", () => {
     const contents = (): string => hashFiles(readFiles(filesIn(".", dirname(folder)), dirname(folder)))
     const before = contents()
     const out = await withMit(folder, "search --schedules 12", 0, /no violation.*Tested: [^.]*votes[^.]*snapshots/)
+
     expect(out).not.toMatch(/(sending|saving) snapshots|adapter/)
     expect(contents()).toBe(before)
+
     await withMit(folder, "simulate --seconds 3 --servers 3", 0, "linearizable")
   })
 
@@ -199,6 +202,7 @@ describe.runIf(hasCurrentGo())("--mit", () => {
   test.for(bugs)("a Raft that %s gets a story, which the lab can show", async ([, seed, story, ...edits]) => {
     const mit = makeCourse(2023, ...edits)
     const out = await withMit(mit, `search --schedules 1 --seed ${seed}`, 1, story)
+
     await expectSameInLab({ mit }, out)
   })
 
@@ -206,8 +210,10 @@ describe.runIf(hasCurrentGo())("--mit", () => {
     const renamed = { Entries: "Rows", entries: "rows", CommitIndex: "Safe", LastApplied: "Done", votedFor: "backs" }
     const folder = makeCourse(2023)
     rename(folder, renamed)
+
     const tie =
       /cannot recognize the commit index: it could be node\.Done or node\.Safe\. Name it with --fields commit=/
+
     await withMit(folder, "search", 2, tie)
     await withMit(folder, "search --fields commit=node.CurrentTerm", 2, "its values did not fit the commit index")
     const found = "(log=node.Log.Rows, commit=node.Safe, vote=backs, first=node.Log.Base.Index)"
