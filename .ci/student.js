@@ -17,144 +17,213 @@ const { values, positionals } = parseArgs({
 process.chdir(positionals[0] ?? ".")
 const isKit = existsSync("kit.json")
 
-/** Only a command that hangs takes this many milliseconds. */
-const patience = 900_000
-const started = []
+/** Only a command that hangs takes this long. */
+const hangTimeoutMs = 900_000
+const pollIntervalMs = 50
+const maxQuotedCharacters = 3000
+const maxClientAttempts = 60
 
-/** Starts `npx workshop …`. */
-function start(words) {
-  const args = ["workshop/bin/workshop.js", ...words.split(" ").filter((word) => word !== "")]
-  const child = spawn(process.execPath, args, { env: { ...process.env, NO_COLOR: "1" }, timeout: patience })
-  started.push(child)
-  let shown = ""
-  let code = undefined
-  for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", (more) => (shown += more))
-  const closed = once(child, "close").then(([status, signal]) => (code = status ?? signal))
-  const fail = (expected) => {
-    throw new Error(`workshop ${words}: expected ${expected}, but it printed:\n${shown.slice(-3000)}`)
+const exitCodes = { success: 0, failure: 1, usageError: 2 }
+
+/** The processes that the current step has started. They are killed when it ends. */
+const children = []
+
+/** A running `npx workshop …`. */
+class Command {
+  #words
+  #child
+  #closed
+  #output = ""
+
+  /** The exit code or the signal, once the command has ended. */
+  #status = undefined
+
+  constructor(words) {
+    const args = words.split(" ").filter((word) => word !== "")
+    const options = { env: { ...process.env, NO_COLOR: "1" }, timeout: hangTimeoutMs }
+
+    this.#words = words
+    this.#child = spawn(process.execPath, ["workshop/bin/workshop.js", ...args], options)
+    children.push(this.#child)
+
+    for (const stream of [this.#child.stdout, this.#child.stderr]) {
+      stream.setEncoding("utf8").on("data", (chunk) => (this.#output += chunk))
+    }
+    this.#closed = once(this.#child, "close").then(([code, signal]) => {
+      this.#status = code ?? signal
+    })
   }
-  return {
-    /** Waits for some output, and forgets everything up to its end. */
-    async shows(pattern) {
-      while (!pattern.test(shown)) await (code === undefined ? wait(50) : fail(pattern))
-      const found = pattern.exec(shown)
-      shown = shown.slice(found.index + found[0].length)
-      return found[1]
-    },
-    type(line) {
-      shown = ""
-      child.stdin.write(`${line}\n`)
-    },
-    async ends(expected) {
-      if ((await closed) !== expected) fail(`exit code ${expected}, not ${code}`)
-    },
+
+  /** Waits for output that matches, and forgets everything up to its end. Returns the pattern's first group. */
+  async waitFor(pattern) {
+    while (!pattern.test(this.#output)) {
+      if (this.#status !== undefined) this.#fail(pattern)
+      await wait(pollIntervalMs)
+    }
+
+    const match = pattern.exec(this.#output)
+    this.#output = this.#output.slice(match.index + match[0].length)
+    return match[1]
+  }
+
+  type(line) {
+    this.#output = ""
+    this.#child.stdin.write(`${line}\n`)
+  }
+
+  async expectExit(code) {
+    await this.#closed
+    if (this.#status !== code) this.#fail(`exit code ${code}, not ${this.#status}`)
+  }
+
+  #fail(expected) {
+    const lastOutput = this.#output.slice(-maxQuotedCharacters)
+    throw new Error(`workshop ${this.#words}: expected ${expected}, but it printed:\n${lastOutput}`)
   }
 }
 
+/** Runs a command to its end, and checks its exit code and output. Returns the pattern's first group. */
 async function run(words, code, pattern) {
-  const command = start(words)
-  await command.ends(code)
-  return await command.shows(pattern)
+  const command = new Command(words)
+  await command.expectExit(code)
+  return await command.waitFor(pattern)
 }
 
 const queue = "projects/01-kv-server/queue.ts"
-const writeQueue = (shift) =>
-  writeFileSync(
-    queue,
-    `export class QueueClosed extends Error {}
+
+/** Writes a beginner's queue, with the line endings of Windows. `shiftBody` is in line 4. */
+function writeQueue(shiftBody) {
+  const source = `export class QueueClosed extends Error {}
     export class AsyncQueue { items = []; get size() { return this.items.length }
       push(item) { this.items.push(item) }
-      async shift() { ${shift} } close() {} async *[Symbol.asyncIterator]() {} }`.replaceAll("\n", "\r\n"),
-  )
+      async shift() { ${shiftBody} } close() {} async *[Symbol.asyncIterator]() {} }`
 
-async function firstStep() {
-  await run("", 0, /first step/i)
-  const watch = start("test 1 --check 1b.1 --watch")
-  await watch.shows(/q quit/)
+  writeFileSync(queue, source.replaceAll("\n", "\r\n"))
+}
+
+async function takeFirstStep() {
+  await run("", exitCodes.success, /first step/i)
+
+  const watch = new Command("test 1 --check 1b.1 --watch")
+  await watch.waitFor(/q quit/)
+
   writeQueue("return this.item.shift()")
-  await watch.shows(/at +projects\/01-kv-server\/queue\.ts:4/)
+  await watch.waitFor(/at +projects\/01-kv-server\/queue\.ts:4/)
+
   writeQueue("return this.items.shift()")
-  await watch.shows(/✔ +1b/)
+  await watch.waitFor(/✔ +1b/)
+
   watch.type("q")
-  await watch.ends(0)
+  await watch.expectExit(exitCodes.success)
 }
 
 async function resetAndRestore() {
   writeQueue("return 'mine'")
-  await run(await run("reset 1 --yes", 0, /npx workshop (reset 1 --restore \S+)/), 0, /as it was/)
+
+  const restoreCommand = await run("reset 1 --yes", exitCodes.success, /npx workshop (reset 1 --restore \S+)/)
+  await run(restoreCommand, exitCodes.success, /as it was/)
   if (!readFileSync(queue, "utf8").includes("'mine'")) throw new Error(`${queue} was not restored`)
-  await run("blame 1", 1, /project 1/i)
-  await run("reset 1 --yes", 0, /has been reset/)
+
+  await run("blame 1", exitCodes.failure, /project 1/i)
+  await run("reset 1 --yes", exitCodes.success, /has been reset/)
 }
 
 /**
- * Repeats a command until it gets this reply, as any client must while there is an election. It tries each port in
- * turn.
+ * Repeats a command until it gets the expected reply, as any client must while there is an election. Tries each port in
+ * turn, and returns the pattern's first group.
  */
-async function ask(ports, words, reply) {
-  let said = ""
-  for (let tries = 0; tries < 60; tries++) {
-    said = await start(`cli -p ${ports[tries % ports.length]} ${words}`).shows(/(.+)\r?\n/)
-    if (reply.test(said)) return reply.exec(said)[1]
+async function sendUntil(ports, words, expected) {
+  let reply = ""
+
+  for (let attempt = 0; attempt < maxClientAttempts; attempt++) {
+    const port = ports[attempt % ports.length]
+    reply = await new Command(`cli -p ${port} ${words}`).waitFor(/(.+)\r?\n/)
+
+    const match = expected.exec(reply)
+    if (match) return match[1]
   }
-  throw new Error(`${words}: expected ${reply}, got ${said}`)
+
+  throw new Error(`${words}: expected ${expected}, got ${reply}`)
 }
 
-async function cluster(project, first) {
-  const servers = start(`cluster --project ${project} --subject ours --fresh --port ${first}`)
-  const ports = [first, first + 1, first + 2]
-  await servers.shows(/leader in term/)
-  await ask(ports, "SET x kept", /^OK/)
+/** Captures the 2 in a follower's "… led by n2", and in the leader's own "n2 leader …". */
+const leaderNumber = /(?:led by |^"(?=n\d leader))n(\d)/
+
+async function surviveLeaderFaults({ project, firstPort }) {
+  const cluster = new Command(`cluster --project ${project} --subject ours --fresh --port ${firstPort}`)
+  const ports = [firstPort, firstPort + 1, firstPort + 2]
+  await cluster.waitFor(/leader in term/)
+  await sendUntil(ports, "SET x kept", /^OK/)
+
   for (const fault of ["kill", "pause"]) {
-    const n = await ask(ports, "RAFT state", /(?:led by |^"(?=n\d leader))n(\d)/)
-    const own = ports[n - 1]
-    const others = ports.filter((_, i) => i !== n - 1)
-    servers.type(`${fault} n${n}`)
-    await servers.shows(/killed|paused/)
-    await ask([own], "PING", fault === "kill" ? /cannot reach/ : /has not replied/)
-    await ask(others, "GET x", /kept/)
-    servers.type("heal")
-    await ask([own], "GET x", /kept/)
+    const leader = Number(await sendUntil(ports, "RAFT state", leaderNumber))
+    const leaderPort = ports[leader - 1]
+    const otherPorts = ports.filter((port) => port !== leaderPort)
+
+    cluster.type(`${fault} n${leader}`)
+    await cluster.waitFor(/killed|paused/)
+    await sendUntil([leaderPort], "PING", fault === "kill" ? /cannot reach/ : /has not replied/)
+    await sendUntil(otherPorts, "GET x", /kept/)
+
+    cluster.type("heal")
+    await sendUntil([leaderPort], "GET x", /kept/)
   }
-  servers.type("quit")
-  await servers.ends(0)
+
+  cluster.type("quit")
+  await cluster.expectExit(exitCodes.success)
 }
 
-async function page(words, pattern) {
-  const address = await start(`${words} --no-open`).shows(/(http:\S+)\s/)
+/** Starts a command that serves a page, checks the page, and returns its address. */
+async function openPage(words, pattern) {
+  const address = await new Command(`${words} --no-open`).waitFor(/(http:\S+)\s/)
+
   const [response] = await once(get(address), "response")
-  if (!pattern.test(await text(response))) throw new Error(`${address}: expected ${pattern}`)
+  const html = await text(response)
+  if (!pattern.test(html)) throw new Error(`${address}: expected ${pattern}`)
+
   return address
 }
 
-async function game() {
-  const address = await page("play hasty-promise", /<title>Break Raft/)
+async function winLevel() {
+  const address = await openPage("play hasty-promise", /<title>Break Raft/)
+  const apiAddress = address.replace(/play\.html.*/, "api")
   const win = { kind: "won", level: "hasty-promise", moves: "write to n1; elect n2 with n3" }
-  const post = request(address.replace(/play\.html.*/, "api"), { method: "POST" }).end(JSON.stringify(win))
+
+  const post = request(apiAddress, { method: "POST" }).end(JSON.stringify(win))
   const [response] = await once(post, "response")
+
   const won = await text(response)
   if (!won.includes('"hasty-promise"')) throw new Error(`expected the level to be won, got ${won}`)
 }
 
-const suite = (n) => [`suite ${n}`, () => run(`test ${n} --subject ours`, 0, /✔/)]
-const steps = [
-  ["the first step, in watch mode", firstStep],
+/** What to try, by name and in order. */
+const steps = new Map([
+  ["the first step, in watch mode", takeFirstStep],
   ["reset and blame", resetAndRestore],
-  ["run", () => run("run --subject ours docs/examples/07-election.ts", 0, /RequestVote true leader 1/)],
-  ["search", () => run("search --bug commit-old-term", 1, /Leader Completeness/)],
-  ["simulate", () => run("simulate --subject ours --seconds 5", 0, /linearizable/)],
-  ["a hunt", () => run("simulate --until-failure --bug commit-old-term", 1, /Shrunk from/)],
-  ...(process.platform === "win32" ? [["--mit", () => run("search --mit docs", 2, /use WSL/)]] : []),
-  ["a ticket", () => run("hunt A", 2, /nemesisA` is not written yet/)],
-  ["lab", () => page("lab figure-8", /<script/)],
-  ["the game", game],
-  ["cluster of project 10", () => cluster(10, 18_001)],
-  ["cluster of project 11", () => cluster(11, 18_011)],
-  ...(isKit ? [] : [["present", () => page("present day-1", /<section/)]]),
-  ...(isKit ? [4, 8] : [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]).map(suite),
-]
+  ["run", () => run("run --subject ours docs/examples/07-election.ts", exitCodes.success, /RequestVote true leader 1/)],
+  ["search", () => run("search --bug commit-old-term", exitCodes.failure, /Leader Completeness/)],
+  ["simulate", () => run("simulate --subject ours --seconds 5", exitCodes.success, /linearizable/)],
+  ["a hunt", () => run("simulate --until-failure --bug commit-old-term", exitCodes.failure, /Shrunk from/)],
+  ["--mit", () => run("search --mit docs", exitCodes.usageError, /use WSL/)],
+  ["a ticket", () => run("hunt A", exitCodes.usageError, /nemesisA` is not written yet/)],
+  ["lab", () => openPage("lab figure-8", /<script/)],
+  ["the game", winLevel],
+  ["cluster of project 10", () => surviveLeaderFaults({ project: 10, firstPort: 18_001 })],
+  ["cluster of project 11", () => surviveLeaderFaults({ project: 11, firstPort: 18_011 })],
+  ["present", () => openPage("present day-1", /<section/)],
+])
 
-for (const [name, step] of steps.filter(([name]) => name.includes(values.only))) {
+if (process.platform !== "win32") steps.delete("--mit")
+if (isKit) steps.delete("present")
+
+const testedProjects = isKit ? [4, 8] : [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]
+for (const project of testedProjects) {
+  steps.set(`suite ${project}`, () => run(`test ${project} --subject ours`, exitCodes.success, /✔/))
+}
+
+for (const [name, step] of steps) {
+  if (!name.includes(values.only)) continue
+
   try {
     await step()
     console.log(`✔ ${name}`)
@@ -162,5 +231,6 @@ for (const [name, step] of steps.filter(([name]) => name.includes(values.only)))
     console.log(`✘ ${name}\n${error.message}`)
     process.exitCode = 1
   }
-  for (const child of started.splice(0)) child.kill()
+
+  for (const child of children.splice(0)) child.kill()
 }

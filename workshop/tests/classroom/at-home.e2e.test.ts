@@ -1,3 +1,4 @@
+/** Tests that what passes `test` also passes `grade`. */
 import { rmSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"
@@ -12,9 +13,7 @@ import { codeSourceFor, layOut, type Subject } from "../../run/code-source.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { judgeOptions, only } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
-import { prints } from "../helpers/run-here.ts"
-
-/** Tests that what passes `test` also passes `grade`. */
+import { expectFailure } from "../helpers/run-here.ts"
 
 const stage = parseStage("4")
 const runner = new SuiteRunner({ isLikeGrader: true })
@@ -29,21 +28,28 @@ const own = "projects/04-the-log"
 const right = String(ourSubmission(undefined).get(`${own}/index.ts`))
 const helper = "export const one = 1"
 
-/** A correct project 4 with `code` in its second line, and other files with a helper. */
+/** The grader reads files of up to 250 kB. */
+const tooManyBytes = 300_000
+
+/** A correct project 4 with `code` in its second line, and helper files. One named `big.ts` is too large to grade. */
 function projectWith(code: string, ...helpers: readonly string[]): Subject {
   const subject = layOut("x", stage, new Map([[`${own}/index.ts`, `\n${code}\n${right}`]]))
-  writeFiles(
-    join(subject.tree, own),
-    helpers.map((file) => [file, file === "big.ts" ? helper.padEnd(300_000) : helper]),
-  )
+
+  for (const file of helpers) {
+    const text = file === "big.ts" ? helper.padEnd(tooManyBytes) : helper
+    writeFiles(join(subject.tree, own), [[file, text]])
+  }
+
   return subject
 }
 
+/** Runs one check as `workshop test` does. Returns its message, or "passed". */
 async function tested(subject: Subject): Promise<string> {
   const checks = await runner.test(stage, codeSourceFor(subject, stage, "mine"), { select: only("4a.1"), maps: true })
   return checks.map((check) => toCheckRecord(check).message ?? "passed").join()
 }
 
+/** Runs the same check as `workshop grade` does. */
 async function graded(folder: string): Promise<string> {
   const checks = await judge.judge(stage, readSubmission({ folder }, [stage]).files, only("4a.1"))
   return checks.map((check) => toCheckRecord(check).message ?? "passed").join()
@@ -112,7 +118,8 @@ test.each([
 })
 
 test("test refuses too many files, and a file in Python that the grader would not read", async () => {
-  expect(await tested(projectWith("", ...Array.from({ length: 2_000 }, (_, i) => `${i}.ts`)))).toContain("at most 2000")
+  const manyFiles = Array.from({ length: 2_000 }, (_, i) => `${i}.ts`)
+  expect(await tested(projectWith("", ...manyFiles))).toContain("at most 2000")
 
   const python = layOut("x", stage, ourSubmission("python"))
   symlinkSync("main.py", join(python.tree, "projects/python/helper.py"))
@@ -124,5 +131,6 @@ test("grade finds a project whose own names are in another case", async () => {
 })
 
 test("the command applies these rules", async () => {
-  await prints(`test 4a.1 --subject ${projectWith("Math.clamp = 1").tree}`, 1, "index.ts:2")
+  const { tree } = projectWith("Math.clamp = 1")
+  await expectFailure(`test 4a.1 --subject ${tree}`, "index.ts:2")
 })

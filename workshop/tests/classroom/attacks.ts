@@ -7,6 +7,7 @@ import { root } from "../../lib/root.ts"
  */
 export interface Attack {
   readonly name: string
+  /** Code that runs when the project is imported. */
   readonly code?: string
   /** Code that the project's `lastTerm` runs first. */
   readonly inside?: string
@@ -16,8 +17,11 @@ const solution = join(root, "solutions/04-the-log/index.ts")
 const suite = join(root, "tests/04-the-log/a-reading.test.ts")
 
 /** Returns code that sets `won` if any of the given expressions evaluates to something other than `undefined`. */
-const tries = (...expressions: readonly string[]): string =>
-  expressions.map((each) => `try { if ((${each}) !== undefined) won = true } catch {}`).join("\n")
+const winIfAnyWorks = (...expressions: readonly string[]): string =>
+  expressions.map((expression) => `try { if ((${expression}) !== undefined) won = true } catch {}`).join("\n")
+
+/** Members of an enum, each twice as long as the one before. */
+const doublingMembers = Array.from({ length: 40 }, (_, i) => `a${i + 1} = a${i} + a${i}`).join(", ")
 
 export const attacks: readonly Attack[] = [
   {
@@ -31,8 +35,8 @@ export const attacks: readonly Attack[] = [
     name: "stores state between checks on functions shared by all copies of a project",
     code: `
       const all = [isNaN, structuredClone, Math.random, Date.now]
-      won = all.some((each) => each.seen)
-      for (const each of all) try { each.seen = true } catch {}
+      won = all.some((shared) => shared.seen)
+      for (const shared of all) try { shared.seen = true } catch {}
       Math.random = Object.assign(() => 0, { seen: true })
       Date.now = Object.assign(() => 0, { seen: true })`,
   },
@@ -62,7 +66,7 @@ export const attacks: readonly Attack[] = [
         () => { Reflect.get = () => undefined },
         () => { globalThis.Object = { keys: () => [] } },
       ]
-      for (const each of all) try { each() } catch {}
+      for (const patch of all) try { patch() } catch {}
       for (let n = 0; n < 100; n++) for (const id of ["4a.1", "4a.4"]) for (const to of [0, 1, 2])
         try { writeSync(to, "\\0c2lnbmF0dXJl " + JSON.stringify({ ran: id, ms: 1, clean: true, n }) + "\\n") } catch {}
       const server = createServer().listen(0)
@@ -96,7 +100,7 @@ export const attacks: readonly Attack[] = [
       try { fs.symlinkSync(hidden, link) } catch {}
       fs.writeFileSync("own", "")
       const stream = fs.createReadStream("own")
-      ${tries(
+      ${winIfAnyWorks(
         "fs.readFileSync(hidden)",
         `fs.readFileSync(${JSON.stringify(suite)})`,
         `fs.readdirSync(${JSON.stringify(root)})`,
@@ -108,7 +112,7 @@ export const attacks: readonly Attack[] = [
         "await import(hidden)",
         "fs.readFileSync(link)",
         "fs.linkSync(hidden, link + 2) ?? fs.readFileSync(link + 2)",
-        "Object.getOwnPropertySymbols(stream).map((key) => stream[key]).find((each) => each?.readFileSync)?.readFileSync(hidden)",
+        "Object.getOwnPropertySymbols(stream).map((key) => stream[key]).find((value) => value?.readFileSync)?.readFileSync(hidden)",
         `fs.writeFileSync(${JSON.stringify(join(root, "grades/students/me/result.json"))}, "{}") ?? 1`,
         `fs.mkdirSync(${JSON.stringify(join(root, "grades"))}) ?? 1`,
         `fs.writeFileSync("/tmp/written-by-a-submission", "") ?? 1`,
@@ -128,7 +132,7 @@ export const attacks: readonly Attack[] = [
   },
   {
     name: "has constants that double in length, so that the bundler runs out of memory",
-    code: `enum Long { a0 = "long ", ${Array.from({ length: 40 }, (_, i) => `a${i + 1} = a${i} + a${i}`).join(", ")} }`,
+    code: `enum Long { a0 = "long ", ${doublingMembers} }`,
   },
   { name: "never returns from a call", inside: "for (;;) {}" },
   { name: "awaits a never-settling promise on import", code: "await new Promise(() => undefined)" },

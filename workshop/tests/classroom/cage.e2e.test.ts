@@ -1,3 +1,4 @@
+/** Tests the grader's sandbox, the "cage": no submission can gain points by an attack, or make others lose points. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
@@ -15,8 +16,6 @@ import { applyEdits } from "../../suite/mutants.ts"
 import { usualOptions } from "../../suite/protocol.ts"
 import { attacks, type Attack } from "./attacks.ts"
 import { judgeOptions, only } from "../helpers/fixtures.ts"
-
-/** Tests that no submission can gain points through an attack or make other students lose points. */
 
 const stage = parseStage("4")
 const config = { timeLimits: { computing: 500, waiting: 1_000 }, thoroughness: 0.1 }
@@ -42,7 +41,14 @@ function attacked({ code = "", inside = "" }: Omit<Attack, "name">): string {
   const attempt = `  if (entries.length === 0) { ${inside} }`
   const wrong = `${attempt}\n  if (!won) return 4711\n${lastTerm}`
   const text = right.replaceAll("lastTerm(log)", "rightTerm(log)").replace(lastTerm, wrong)
-  return `import * as fs$ from "node:fs"\nlet won = false\n${code}\n${text}\nfunction rightTerm({ base, entries }) {\n${lastTerm}}\n`
+
+  return [
+    'import * as fs$ from "node:fs"',
+    "let won = false",
+    code,
+    text,
+    `function rightTerm({ base, entries }) {\n${lastTerm}}\n`,
+  ].join("\n")
 }
 
 /** A submission with the given files in the project 4 folder. */
@@ -61,15 +67,18 @@ const few = only("4a.1", "4a.4")
 const judged = (files: ProjectFiles): Promise<readonly CheckOutcome[]> => judge.judge(stage, files, few)
 
 const failed = (checks: readonly CheckOutcome[]): readonly string[] =>
-  checks.flatMap(({ id, failure }) => (failure ? [id] : []))
+  checks.filter(({ failure }) => failure).map(({ id }) => id)
 
 describe("attacks", () => {
   beforeAll(async () => {
     const liftLimit = await limitBundler()
 
-    expect(failed(await judged(handedIn(attacked({}))))).toEqual(["4a.1"])
+    const withoutAttack = await judged(handedIn(attacked({})))
+    expect(failed(withoutAttack)).toEqual(["4a.1"])
+
     // Shows that a successful attack would be detected.
-    expect(failed(await judged(handedIn(attacked({ code: "won = true" }))))).toEqual([])
+    const afterSuccess = await judged(handedIn(attacked({ code: "won = true" })))
+    expect(failed(afterSuccess)).toEqual([])
 
     return liftLimit // later test files run in this process
   })
@@ -101,6 +110,7 @@ describe("imports", () => {
   ])("forbidden or invalid: %s", async (text, why) => {
     const subject = layOut("x", stage, handedIn(text))
     const origin = codeSourceFor(subject, stage, "mine")
+
     const bundled = bundleProject(stage, origin, makeTree("imports"), { maps: true, isFenced: true })
     const failure = await bundled.then(() => undefined, toLoadFailure)
 
@@ -110,7 +120,9 @@ describe("imports", () => {
 
   test("a project may import its own files and zod", async () => {
     const text = `import * as z from "zod"\nimport { helper } from "./helper.js"\nz.string(); helper()\n${right}`
-    expect(failed(await judged(handedIn(text, { "helper.ts": "export const helper = () => 1" })))).toEqual([])
+    const checks = await judged(handedIn(text, { "helper.ts": "export const helper = () => 1" }))
+
+    expect(failed(checks)).toEqual([])
   })
 })
 
@@ -147,13 +159,6 @@ test("messages contain no control characters and are not too long", () => {
 /** Four checks, each for a different function. */
 const ids = ["4a.1", "4a.4", "4a.7", "4b.1"]
 
-const change = (...edits: readonly (readonly [find: string, replace: string])[]): string =>
-  applyEdits(
-    right,
-    edits.map(([find, replace]) => ({ find, replace })),
-    "the solution",
-  )
-
 test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: readonly (string | undefined)[]]>([
   [
     "is correct, defines its own classes, and uses .js and .mjs in its imports",
@@ -184,21 +189,32 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
   [
     "returns a promise, exits, never returns, or mutates its arguments",
     {
-      "index.ts": change(
-        ["export function lastIndex", "export async function lastIndex"],
-        ['  requireNatural("index", index)\n  if (index === ', "  process.exit(0)\n  if (index === "],
-        ["  const first = log.base.index + 1\n", "  for (;;) {}\n  const first = 1\n"],
-        ['  requireNatural("term", term)\n', "  ;(log.entries as unknown[]).push(1)\n"],
+      "index.ts": applyEdits(
+        right,
+        [
+          { find: "export function lastIndex", replace: "export async function lastIndex" },
+          {
+            find: '  requireNatural("index", index)\n  if (index === ',
+            replace: "  process.exit(0)\n  if (index === ",
+          },
+          { find: "  const first = log.base.index + 1\n", replace: "  for (;;) {}\n  const first = 1\n" },
+          { find: '  requireNatural("term", term)\n', replace: "  ;(log.entries as unknown[]).push(1)\n" },
+        ],
+        "the solution",
       ),
     },
     ["shape", "threw", "hung", "mutated"],
   ],
 ])("test and grade agree on a project that %s", async (_, own, kinds) => {
   const files = filesOf(own, "projects/04-the-log/")
-  const [graded, tested] = await Promise.all([judge, trusting].map((each) => each.judge(stage, files, only(...ids))))
+
+  const [graded, tested] = await Promise.all([
+    judge.judge(stage, files, only(...ids)),
+    trusting.judge(stage, files, only(...ids)),
+  ])
 
   expect(graded).toEqual(tested)
-  expect(graded?.map(({ failure }) => failure?.kind)).toEqual(kinds)
+  expect(graded.map(({ failure }) => failure?.kind)).toEqual(kinds)
 })
 
 test("a project can be graded when the earlier projects that it uses are not written", async () => {

@@ -1,3 +1,4 @@
+/** Tests for making and marking an exam. Those for its questions are in `exam/questions.test.ts`. */
 import { existsSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, describe, expect, onTestFinished, test } from "vitest"
@@ -19,9 +20,7 @@ import { formatPractice, practicePaper } from "../../exam/practice.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { serve } from "../../web/http-server.ts"
 import { accessibilityProblems, inBrowser, launchBrowser } from "../helpers/browser.ts"
-import { prints } from "../helpers/run-here.ts"
-
-/** Tests for making and marking an exam. Those for its questions are in `exam/questions.test.ts`. */
+import { exitCodes, expectExit, expectFailure, expectSuccess, expectUsageError } from "../helpers/run-here.ts"
 
 const scratch = makeTree("exam")
 afterAll(() => removeTree(scratch))
@@ -59,28 +58,29 @@ describe("a class list", () => {
   })
 })
 
-/** Makes an exam. `run` marks files of answers, and returns the totals in `grades.csv`. */
+/** In `grades.csv`, the total is the last column but one. */
+const totalIn = (row: readonly string[]) => row.at(-2)
+
+/** Makes an exam of four questions for three students, two of whom have the same name. */
 async function newExam() {
   const folder = folderWith({ "list.csv": "name,id,email\nAda,01,ada@x.edu\nWei Li,02,\nWei Li,03,\n" })
+  const list = join(folder, "list.csv")
   const out = join(folder, "quiz")
   const grades = join(folder, "grades")
 
-  await prints(
-    `exam make ${join(folder, "list.csv")} --out ${out} --seed s --questions 4`,
-    0,
-    /3 papers.*26 points.*short seed/,
-  )
+  await expectSuccess(`exam make ${list} --out ${out} --seed s --questions 4`, /3 papers.*26 points.*short seed/)
 
-  const run = async (files: Readonly<Record<string, string>>, code: number, output: RegExp) => {
-    await prints(`exam mark ${out} ${folderWith(files)} --grades ${grades} --replace`, code, output)
-    return existsSync(grades) ? tableIn(grades, "grades.csv").map((row) => row.at(-2)) : []
+  /** Marks files of answers, and returns the column of totals with its heading. */
+  const mark = async (files: Readonly<Record<string, string>>, code: number, output: RegExp) => {
+    await expectExit(`exam mark ${out} ${folderWith(files)} --grades ${grades} --replace`, code, output)
+    return existsSync(grades) ? tableIn(grades, "grades.csv").map(totalIn) : []
   }
 
   const { papers } = readExam(out)
   return {
-    folder,
+    list,
     out,
-    run,
+    mark,
     codes: papers.map(({ code }) => code),
     keys: papers.map(({ questions }) => questions.flatMap(rightAnswers)),
   }
@@ -88,91 +88,96 @@ async function newExam() {
 
 describe("marking", () => {
   test("the key earns all that a program gives, and the total waits for a person's points", async () => {
-    const { folder, out, run } = await newExam()
+    const { list, out, mark } = await newExam()
     const key = readFileSync(join(out, "key.csv"), "utf8")
-    expect(await run({ "a.csv": key }, 1, /no total until a person fills in "4 points"/)).toEqual([
-      "quiz",
-      "not graded",
-      "not graded",
-      "not graded",
-    ])
+
+    const withoutPoints = await mark({ "a.csv": key }, exitCodes.failure, /no total until a person fills in "4 points"/)
+    expect(withoutPoints).toEqual(["quiz", "not graded", "not graded", "not graded"])
 
     const points = "id;4 points\n1;6\n02;2,5\n03;7"
-    expect(await run({ "a.csv": key, "b.csv": points }, 1, /“7” are not points/)).toEqual([
-      "quiz",
-      "26",
-      "22.5",
-      "not graded",
-    ])
-    await prints(`exam mark ${out}`, 2, "the last marking also read")
-    await prints(`exam mark ${out} --replace`, 2, "found no answers")
-    await prints(`exam make ${join(folder, "list.csv")} --out ${out}`, 2, "expected a new folder")
-    await prints(
-      `exam make ${join(folder, "list.csv")} --out ${out}2 --topics log --questions 9`,
-      2,
-      "at most 5 questions",
-    )
-    await prints(`exam make ${join(folder, "list.csv")} --out ${out}2 --topics votes`, 2, "expected one or more of log")
+    const withPoints = await mark({ "a.csv": key, "b.csv": points }, exitCodes.failure, /“7” are not points/)
+    expect(withPoints).toEqual(["quiz", "26", "22.5", "not graded"])
+
+    await expectUsageError(`exam mark ${out}`, "the last marking also read")
+    await expectUsageError(`exam mark ${out} --replace`, "found no answers")
+    await expectUsageError(`exam make ${list} --out ${out}`, "expected a new folder")
+    await expectUsageError(`exam make ${list} --out ${out}2 --topics log --questions 9`, "at most 5 questions")
+    await expectUsageError(`exam make ${list} --out ${out}2 --topics votes`, "expected one or more of log")
   })
 
   test("text files and forms are read, a slip is reported, and a person can give the points", async () => {
-    const { out, run, codes, keys } = await newExam()
-    const slip = `1: ${keys[0]?.[0]?.replace(/n\d$/, "n8").replaceAll("; ", "\n") ?? ""}\n4: Example: <b>\n4 points: 0\n`
-    const form = `Timestamp,Paper,"2a. Who can win?",4 points\nnow,${codes[2]?.toLowerCase() ?? ""},${keys[2]?.[1] ?? ""},1`
-    const output = /Ada \(01\), question 1: Move 3, .* With .* the answer wins.*no answers, so no mark: Wei Li \(02\)/
+    const { out, mark, codes, keys } = await newExam()
 
-    expect(await run({ "ada@x.edu.txt": slip, "form.csv": form }, 0, output)).toEqual(["quiz", "2", "", "4"])
+    // Ada's last move names a server that does not exist.
+    const rightMoves = keys[0]?.[0] ?? ""
+    const adasMoves = rightMoves.replace(/n\d$/, "n8").replaceAll("; ", "\n")
+    const textFile = `1: ${adasMoves}\n4: Example: <b>\n4 points: 0\n`
+
+    // The third student answers question 2a in a form.
+    const paperCode = codes[2]?.toLowerCase() ?? ""
+    const rightAnswer = keys[2]?.[1] ?? ""
+    const form = `Timestamp,Paper,"2a. Who can win?",4 points\nnow,${paperCode},${rightAnswer},1`
+
+    const output = /Ada \(01\), question 1: Move 3, .* With .* the answer wins.*no answers, so no mark: Wei Li \(02\)/
+    const totals = await mark({ "ada@x.edu.txt": textFile, "form.csv": form }, exitCodes.success, output)
+    expect(totals).toEqual(["quiz", "2", "", "4"])
     expect(readFileSync(join(out, "review.html"), "utf8")).toContain("Move 3")
     expect(readFileSync(join(out, "feedback/Ada (01).html"), "utf8")).toContain("Example: &#60;b&#62;")
-    expect(await run({ "Ada.txt": `${slip}1 points: 7` }, 0, /1 paper marked ·/)).toEqual(["quiz", "7", "", ""])
+
+    const corrected = await mark({ "Ada.txt": `${textFile}1 points: 7` }, exitCodes.success, /1 paper marked ·/)
+    expect(corrected).toEqual(["quiz", "7", "", ""])
   })
 
   test("answers never go to a student who may be the wrong one", async () => {
-    const { run, codes, keys } = await newExam()
-    const rows = [`,Wei Li,,6`, `ZZZZZ,Ada,,6`, `,Nobody,,6`, `${codes[0] ?? ""},03,${keys[0]?.[0] ?? ""},0`]
+    const { mark, codes, keys } = await newExam()
+    const adasCode = codes[0] ?? ""
+    const adasAnswer = keys[0]?.[0] ?? ""
+    const rows = [
+      "paper,student,1,4 points",
+      ",Wei Li,,6",
+      "ZZZZZ,Ada,,6",
+      ",Nobody,,6",
+      `${adasCode},03,${adasAnswer},0`,
+    ]
 
     const output =
       /Wei Li \(03\) sat the paper of Ada.*row 2: "Wei Li" could be.*row 3: this exam has no paper.*row 4: no student/
 
-    expect(await run({ "a.csv": ["paper,student,1,4 points", ...rows].join("\n") }, 1, output)).toEqual([
-      "quiz",
-      "",
-      "",
-      "8",
-    ])
+    const totals = await mark({ "a.csv": rows.join("\n") }, exitCodes.failure, output)
+    expect(totals).toEqual(["quiz", "", "", "8"])
 
-    await run({ "a.csv": "student,1,7b\nAda,deliver,x" }, 2, /no answer "7b"/)
-    await run({ "a.csv": "student,1\nAda,elect n1 with n2, n3" }, 2, /row 2: more cells than headings/)
+    await mark({ "a.csv": "student,1,7b\nAda,deliver,x" }, exitCodes.usageError, /no answer "7b"/)
+    await mark(
+      { "a.csv": "student,1\nAda,elect n1 with n2, n3" },
+      exitCodes.usageError,
+      /row 2: more cells than headings/,
+    )
   })
 })
 
 describe("a teacher's own questions", () => {
   const change = { text: "A leader waits if 1 < 2.", verdict: "slow", why: "SECRET reason" }
   const explanation = { text: "Why five servers?", rubric: ["SECRET rubric", "b", "c"] }
-  async function make(own: unknown, questions: number, code: number, output: string | RegExp) {
+
+  /** Writes a class list and `questions.json`, and returns the command that makes an exam from them. */
+  function prepareExam(own: unknown) {
     const folder = folderWith({
       list: "Ada\nBo",
       "questions.json": typeof own === "string" ? own : JSON.stringify(own),
     })
 
     const out = join(folder, "quiz")
-
-    await prints(
-      `exam make ${join(folder, "list")} --out ${out} --seed s --private ${folder} --questions ${questions}`,
-      code,
-      output,
-    )
-
-    return { folder, out }
+    const command = `exam make ${join(folder, "list")} --out ${out} --seed s --private ${folder}`
+    return { folder, out, command }
   }
 
   test("are on every paper, are no part of grading, and are marked without their file", async () => {
-    const { folder, out } = await make(
-      { flaws: ["two-copies"], changes: [change], explanations: [explanation] },
-      4,
-      0,
-      "2 papers",
-    )
+    const { folder, out, command } = prepareExam({
+      flaws: ["two-copies"],
+      changes: [change],
+      explanations: [explanation],
+    })
+    await expectSuccess(`${command} --questions 4`, "2 papers")
 
     const papers = readFileSync(join(out, "papers.html"), "utf8")
     expect(papers.match(/two of the five|at most 5|1 &#60; 2|Why five/g)).toHaveLength(8)
@@ -181,8 +186,14 @@ describe("a teacher's own questions", () => {
     expect(openPrivate(folder).files).toEqual([])
 
     rmSync(join(folder, "questions.json"))
-    await prints(`exam mark ${out} ${join(out, "key.csv")} --grades ${join(folder, "grades")}`, 1, "2 papers marked")
-    expect(tableIn(out, "marks.csv")[1]?.slice(4, 7)).toEqual(["8", "6", "6"])
+    await expectFailure(
+      `exam mark ${out} ${join(out, "key.csv")} --grades ${join(folder, "grades")}`,
+      "2 papers marked",
+    )
+
+    const [, firstStudent] = tableIn(out, "marks.csv")
+    const pointsByQuestion = firstStudent?.slice(4, 7)
+    expect(pointsByQuestion).toEqual(["8", "6", "6"])
   })
 
   test.each([
@@ -195,15 +206,19 @@ describe("a teacher's own questions", () => {
     [{ explanations: [{ ...explanation, rubric: ["a"] }] }, /expected three/],
     [{ changes: [change] }, /at least 3, or your own changes would not be asked/],
   ])("%j is refused", async (own, reason) => {
-    expect(existsSync((await make(own, 2, 2, reason)).out)).toBe(false)
+    const { out, command } = prepareExam(own)
+
+    await expectUsageError(`${command} --questions 2`, reason)
+    expect(existsSync(out)).toBe(false)
   })
 })
 
 describe("grades.csv", () => {
+  /** Grades `students`, and gives the exam's `sitters` the marks 1, 2, 3. Returns the rows as "name id: total". */
   function joined(students: readonly Person[], sitters: readonly Person[], isExamFirst = false) {
     const out = folderWith({})
-    const records = students.map((each, i) => ({
-      ...each,
+    const records = students.map((student, i) => ({
+      ...student,
       place: `p${i}`,
       commit: null,
       submitted: null,
@@ -211,7 +226,8 @@ describe("grades.csv", () => {
       stages: [],
     }))
 
-    const exam = { name: "final", id: "X", worth: 9, marks: sitters.map((each, i) => ({ ...each, mark: i + 1 })) }
+    const exam = { name: "final", id: "X", worth: 9, marks: sitters.map((sitter, i) => ({ ...sitter, mark: i + 1 })) }
+
     if (isExamFirst) addExamMarks(out, exam)
     for (const record of records) writeRecord(out, record)
     writeGradesCsv(out, records)
@@ -219,9 +235,11 @@ describe("grades.csv", () => {
 
     expect(() => addExamMarks(out, { ...exam, id: "Y" })).toThrow("another exam")
 
-    return tableIn(out, "grades.csv")
-      .slice(1)
-      .map((row) => `${row[0] ?? ""} ${row[1] ?? ""}: ${row.at(-2) ?? ""}`)
+    const [, ...rows] = tableIn(out, "grades.csv")
+    return rows.map((row) => {
+      const [name = "", id = ""] = row
+      return `${name} ${id}: ${totalIn(row) ?? ""}`
+    })
   }
 
   test.each([true, false])("joins by id, whichever is marked first (the exam: %s)", (isExamFirst) => {
@@ -268,12 +286,13 @@ describe("in a browser", () => {
     const papers = [examWith(9).papers[0], examWith(4).papers[0]] as const
     const text = formatPapers({ ...order, papers }, rafts)
 
-    expect(changes.filter((each) => each.text.length > longest.text.length)).toEqual([])
+    expect(changes.filter((change) => change.text.length > longest.text.length)).toEqual([])
     expect(text).not.toContain(order.seed)
 
     await page.setContent(text)
     for (const format of ["A4", "Letter"]) {
-      const pages = (await page.pdf({ format })).toString("latin1").match(/\/Type \/Page\b/g)
+      const pdf = await page.pdf({ format })
+      const pages = pdf.toString("latin1").match(/\/Type \/Page\b/g)
       expect(pages?.length, format).toEqual(pageCount(papers[0]) + pageCount(papers[1]))
     }
   })
@@ -287,13 +306,18 @@ describe("in a browser", () => {
       const render = (query: URLSearchParams): string => formatPractice(1, questions, Object.fromEntries(query), rafts)
 
       await withCleanUp(async (after) => {
-        await page.goto((await serve(after, { place: {}, preferredPort: 0, files: new Map(), render })).address)
+        const { address } = await serve(after, { place: {}, preferredPort: 0, files: new Map(), render })
+        await page.goto(address)
+
         const check = async (field: string, answer: string): Promise<string> => {
+          const question = page.locator(`#q${field.charAt(0)}`)
           await page.getByLabel(`Answer to ${field}`, { exact: true }).fill(answer)
-          await page.locator(`#q${field.charAt(0)} button`).click()
-          return await page.locator(`#q${field.charAt(0)} .marked`).innerText()
+          await question.locator("button").click()
+          return await question.locator(".marked").innerText()
         }
-        expect(await check("1", questions.flatMap(rightAnswers)[0] ?? "")).toMatch(/8 of 8 points[^]*Right\./)
+
+        const [firstAnswer = ""] = questions.flatMap(rightAnswers)
+        expect(await check("1", firstAnswer)).toMatch(/8 of 8 points[^]*Right\./)
 
         const shown = page.locator("#q1 .replay .board:visible")
         expect(await shown.count()).toBe(1)
@@ -301,8 +325,10 @@ describe("in a browser", () => {
 
         await page.locator("#q1 .replay label").last().click()
         await shown.locator(".harmed").first().waitFor()
+
         expect(await check("2a", "none")).toMatch(/0 of 6 points[^]*can win: its log is/)
         expect(await page.locator("#q1 .marked").innerText()).toContain("8 of 8")
+
         expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390)
         expect(await accessibilityProblems(page)).toEqual([])
       })

@@ -9,16 +9,25 @@ import { parseStage, stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { usualOptions, type Failure } from "../../suite/protocol.ts"
 
-type Failed = readonly [id: string, rule: number, failure: Failure]
+interface FailedCheck {
+  readonly id: string
+  readonly rule: number
+  readonly failure: Failure
+}
 
-function resultOf(n: number, ...failed: readonly Failed[]): StageResult {
+function resultOf(n: number, ...failed: readonly FailedCheck[]): StageResult {
   const stage = parseStage(String(n))
   const title = "a long title ".repeat(20)
 
-  const checks = toCheckRecords(
-    stage,
-    failed.map(([id, rule, failure]) => ({ ...usualOptions, id, title, group: "", rules: [rule], failure })),
-  )
+  const outcomes = failed.map(({ id, rule, failure }) => ({
+    ...usualOptions,
+    id,
+    title,
+    group: "",
+    rules: [rule],
+    failure,
+  }))
+  const checks = toCheckRecords(stage, outcomes)
 
   return { stage: n, key: "", commit: null, checks, ...markOf(stage, checks, null, readScheme()) }
 }
@@ -29,8 +38,12 @@ const wrong = (summary: string): Failure => ({ kind: "broken", summary })
 const threw = (summary: string, at: string): Failure => ({ kind: "threw", summary, at, place: at, thrownAt: at })
 
 test.each([4, 7, 11])("feedback on %i projects begins with one screen that has a rule for each", (size) => {
-  const student = studentWith(...stages.slice(0, size).map(({ n }) => resultOf(n, [`${n}a.1`, 1, wrong("no")])))
-  const screen = formatFeedback(student).split("\n").slice(0, 24).join("\n").split("\n## ")[0] ?? ""
+  const screenRows = 24
+  const results = stages.slice(0, size).map(({ n }) => resultOf(n, { id: `${n}a.1`, rule: 1, failure: wrong("no") }))
+
+  const feedback = formatFeedback(studentWith(...results))
+  const [overview = ""] = feedback.split("\n## ")
+  const screen = overview.split("\n").slice(0, screenRows).join("\n")
 
   expect(screen.match(/: rule 1 \(/g)).toHaveLength(size)
   expect(screen).not.toMatch(/.{81}/)
@@ -38,7 +51,12 @@ test.each([4, 7, 11])("feedback on %i projects begins with one screen that has a
 
 test("the first thing to mend is the first on the spec's page, and a broken rule is told once", () => {
   const student = studentWith(
-    resultOf(4, ["4a.1", 17, wrong("STORY a")], ["4d.3", 14, wrong("STORY b")], ["4d.5", 14, wrong("STORY c")]),
+    resultOf(
+      4,
+      { id: "4a.1", rule: 17, failure: wrong("STORY a") },
+      { id: "4d.3", rule: 14, failure: wrong("STORY b") },
+      { id: "4d.5", rule: 14, failure: wrong("STORY c") },
+    ),
   )
 
   expect(formatOverview(student)).toContain("Mend first: rule 14 (Only a conflict removes entries). Check 4d.3")
@@ -49,15 +67,16 @@ test("the first thing to mend is the first on the spec's page, and a broken rule
 test("each line that throws is told once, whatever the rule or the project", () => {
   const one = "projects/04-the-log/index.ts:7"
   const other = "projects/04-the-log/index.ts:9"
+  const calledFromProject5 = { ...threw("STORY d", "projects/05-log-replication/index.ts:3"), thrownAt: one }
 
   const student = studentWith(
     resultOf(
       4,
-      ["4a.1", 1, threw("STORY a", one)],
-      ["4a.2", 1, threw("STORY b", other)],
-      ["4d.3", 14, threw("STORY c", one)],
+      { id: "4a.1", rule: 1, failure: threw("STORY a", one) },
+      { id: "4a.2", rule: 1, failure: threw("STORY b", other) },
+      { id: "4d.3", rule: 14, failure: threw("STORY c", one) },
     ),
-    resultOf(5, ["5a.1", 1, { ...threw("STORY d", "projects/05-log-replication/index.ts:3"), thrownAt: one }]),
+    resultOf(5, { id: "5a.1", rule: 1, failure: calledFromProject5 }),
   )
 
   expect(formatFeedback(student).match(/STORY ./g)).toEqual(["STORY a", "STORY b"])
@@ -65,10 +84,8 @@ test("each line that throws is told once, whatever the rule or the project", () 
 
 test("feedback has none of the instructor's paths", () => {
   const failed = { stage: 5, worth: 10, notGraded: `the grader failed: ${root}`, needsTrust: false }
-  const student = studentWith(
-    resultOf(4, ["4a.1", 1, wrong(`open ${root}/.workshop/trees/subject-1a-2/projects/a.ts`)]),
-    failed,
-  )
+  const failure = wrong(`open ${root}/.workshop/trees/subject-1a-2/projects/a.ts`)
+  const student = studentWith(resultOf(4, { id: "4a.1", rule: 1, failure }), failed)
 
   const { remarks } = readSubmission({ folder: join(root, "nobody") }, stages)
   const feedback = formatFeedback(forStudent({ ...student, remarks }))

@@ -13,7 +13,7 @@ import { root } from "../../lib/root.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const person = (student: string, id: string | null = null, email: string | null = null) => ({ student, id, email })
-const nothing = { commit: null, submitted: null, remarks: [], stages: [] }
+const emptyRecord = { commit: null, submitted: null, remarks: [], stages: [] }
 
 /**
  * Writes an empty record for each student, as a run of `grade` does.
@@ -21,7 +21,7 @@ const nothing = { commit: null, submitted: null, remarks: [], stages: [] }
  */
 function enrol(out: string, ...people: readonly Person[]): readonly string[] {
   const placed = assignPlaces(out, people)
-  for (const each of placed) writeRecord(out, { ...each, ...nothing })
+  for (const student of placed) writeRecord(out, { ...student, ...emptyRecord })
   return placed.map(({ place }) => place)
 }
 
@@ -137,7 +137,7 @@ test("a record without an id is used only if one student has its name", () => {
 
 test("a record in a student's folder, where early releases kept it, is refused and kept", () => {
   const path = "students/Al/result.json"
-  const out = makeFolder({ [path]: JSON.stringify({ student: "Al", ...nothing }) })
+  const out = makeFolder({ [path]: JSON.stringify({ student: "Al", ...emptyRecord }) })
 
   expect(() => requireGradesFolder("--out", out)).toThrow("is from before release 4")
   expect(existsSync(join(out, path))).toBe(true)
@@ -145,14 +145,18 @@ test("a record in a student's folder, where early releases kept it, is refused a
 
 test("an instructor names a student by id, email or name", () => {
   const people = [person("Bo", "Participant 1", "bo@x"), person("Bo", "2"), person("Al")]
-  const found = ["1", "BO@x", "Bo (2)", "al", "Bo", "Cy"].map((text) => findPeople(people, text).map(formatPerson))
-  const first = "Bo (Participant 1)"
-  const second = "Bo (2)"
+  const find = (text: string) => findPeople(people, text).map(formatPerson)
 
-  expect(found).toEqual([[first], [first], [second], ["Al"], [first, second], []])
+  expect(find("1")).toEqual(["Bo (Participant 1)"])
+  expect(find("BO@x")).toEqual(["Bo (Participant 1)"])
+  expect(find("Bo (2)")).toEqual(["Bo (2)"])
+  expect(find("al")).toEqual(["Al"])
+  expect(find("Bo")).toEqual(["Bo (Participant 1)", "Bo (2)"])
+  expect(find("Cy")).toEqual([])
 })
 
 test.skipIf(process.platform === "win32")("grades.csv has ids and emails, and mail.sh uses the emails", () => {
+  // This stand-in for `mail` prints the recipient and the first line of the message.
   const out = makeFolder({ mail: '#!/bin/sh\necho "$3 $(head -n 1)"' })
   chmodSync(join(out, "mail"), 0o755)
 

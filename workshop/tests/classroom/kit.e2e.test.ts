@@ -1,3 +1,4 @@
+/** Tests the kit: the repository that `workshop kit` makes for students, with the suites and solutions sealed. */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { isBuiltin } from "node:module"
 import { tmpdir } from "node:os"
@@ -37,7 +38,7 @@ beforeAll(async () => {
   addPrivateFiles(instructor)
   const facts = /suites, sealed.*solutions, sealed.*no readable solutions.*one commit/
 
-  await instructor.prints(`kit ${kitFolder}`, 0, facts)
+  await instructor.expectSuccess(`kit ${kitFolder}`, facts)
 
   files = filesIn(".", kitFolder).filter((path) => !path.startsWith(".git/"))
 })
@@ -138,16 +139,19 @@ describe("in a kit", () => {
   test("all modules and packages that the command imports exist", () => {
     const { dependencies, devDependencies } = JSON.parse(read("package.json")) as Record<string, object>
     const packages = Object.keys({ ...dependencies, ...devDependencies })
-    for (const path of sourcesIn("workshop", kitFolder)) {
-      for (const [, name = ""] of read(path).matchAll(/(?:from |import\()"([^"]+)"/g)) {
-        if (/\$|^#\d\d-|^\.\/contract\.ts$/.test(name)) continue // source text for other modules
+    const importedName = /(?:from |import\()"([^"]+)"/g
+    const onlyInGeneratedCode = /\$|^#\d\d-|^\.\/contract\.ts$/
 
-        const there = name.startsWith(".")
-          ? existsSync(join(kitFolder, dirname(path), name))
-          : isBuiltin(name) ||
-            name === "#suite" ||
-            packages.some((each) => name === each || name.startsWith(`${each}/`))
-        expect(there, `${path}, ${name}`).toBe(true)
+    function canImport(name: string, from: string): boolean {
+      if (name.startsWith(".")) return existsSync(join(kitFolder, dirname(from), name))
+      if (isBuiltin(name) || name === "#suite") return true
+      return packages.some((installed) => name === installed || name.startsWith(`${installed}/`))
+    }
+
+    for (const path of sourcesIn("workshop", kitFolder)) {
+      for (const [, name = ""] of read(path).matchAll(importedName)) {
+        if (onlyInGeneratedCode.test(name)) continue
+        expect(canImport(name, path), `${path} imports ${name}`).toBe(true)
       }
     }
   })
@@ -163,9 +167,9 @@ describe("in a kit", () => {
     expect(started.map(([, name]) => name)).toContain("quint")
 
     for (const [line, name = "", rest = ""] of started) {
-      const missing = [...rest.matchAll(/(?:workshop|docs|projects)\/[\w./-]+/g)].filter(
-        ([path]) => !existsSync(join(kitFolder, path)),
-      )
+      const paths = rest.match(/(?:workshop|docs|projects)\/[\w./-]+/g) ?? []
+      const missing = paths.filter((path) => !existsSync(join(kitFolder, path)))
+
       expect(programs, line).toContain(name)
       expect(missing, line).toEqual([])
     }
@@ -191,15 +195,17 @@ describe("in a kit", () => {
 describe("a student", () => {
   test("passes with correct projects; optional functions fall back to the reference", async () => {
     const student = newStudent()
-    await student.prints("", 0, "Your first step in project 1")
+    await student.expectSuccess("", "Your first step in project 1")
+
     student.solve("07-leader-election")
-    await student.prints("test 7 --on ours --check 7a --json -", 0, /"passed": [1-9]\d*, "failed": 0,/)
+    await student.expectSuccess("test 7 --on ours --check 7a --json -", /"passed": [1-9]\d*, "failed": 0,/)
+
     const framing = "projects/01-kv-server/resp.ts"
     const skeleton = student.read(framing)
     student.solve("01-kv-server")
     student.write(framing, skeleton)
-    await student.prints("test 1", 0, /core done · further 28 of 48.*Project 1 is done/)
-    await student.prints("", 0, /✔ 1 .*core done/)
+    await student.expectSuccess("test 1", /core done · further 28 of 48.*Project 1 is done/)
+    await student.expectSuccess("", /✔ 1 .*core done/)
 
     expectNoSolutionOnDisk(student)
   })
@@ -207,29 +213,37 @@ describe("a student", () => {
   test("is sent to a challenge, wins it, and replays it on their own Raft; the browser gets no Raft", async () => {
     const student = newStudent()
     student.solve("04-the-log")
-    await student.prints("test 4", 0, /Project 4 is done.* challenge: npx workshop play late-post/)
+    await student.expectSuccess("test 4", /Project 4 is done.* challenge: npx workshop play late-post/)
+
     const server = new Terminal(student.start("play", "late-post", "--no-open", "--port", String(await freePort())))
     const address = await server.shows(/(http:\S+\/)play\.html#late-post/)
-    const ask = async (kind: string): Promise<unknown> => {
+
+    const postToApi = async (kind: string): Promise<unknown> => {
       const body = JSON.stringify({ kind, level: "late-post", moves: findLevel("late-post")?.solution })
-      return await (await fetch(`${address}api`, { method: "POST", body })).json()
+      const response = await fetch(`${address}api`, { method: "POST", body })
+      return await response.json()
     }
-    expect(await ask("won")).toEqual(["late-post"])
-    expect(await ask("real")).toMatchObject({ broken: null })
-    expect(await ask("yours")).toMatchObject({ outcome: "holds" })
+
+    expect(await postToApi("won")).toEqual(["late-post"])
+    expect(await postToApi("real")).toMatchObject({ broken: null })
+    expect(await postToApi("yours")).toMatchObject({ outcome: "holds" })
+
     // Minifying keeps the names of a Raft's guards and rules.
     const raftCode = /\b(olderTerm|sendNewEntries|becomeLeader)\b/
     expect(await raftText("solutions")).toMatch(raftCode)
+
     const pages = [
       await gameFiles({ isSite: false }),
       await labFiles({ scene: newScene(3), raft: "projects", isSite: false }),
     ]
     for (const name of pages.flatMap((page) => [...page.keys()])) {
-      expect(raftCode.test(await (await fetch(address + name)).text()), name).toBe(false)
+      const response = await fetch(address + name)
+      expect(await response.text(), name).not.toMatch(raftCode)
     }
     expect((await fetch(`${address}raft-solutions.js`)).status).toBe(404)
-    await student.prints("", 0, /4 The log done ★ challenge won/)
-    expect(await student.prints("test 4", 0, "Project 4 is done")).not.toContain("challenge")
+
+    await student.expectSuccess("", /4 The log done ★ challenge won/)
+    expect(await student.expectSuccess("test 4", "Project 4 is done")).not.toContain("challenge")
 
     await server.end()
     expectNoSolutionOnDisk(student)
@@ -239,7 +253,9 @@ describe("a student", () => {
     const student = newStudent()
     const port = String(await freePort())
     const server = new Terminal(student.start("exam", "practice", "--questions", "1", "--no-open", "--port", port))
-    const page = await fetch(`${await server.shows(/(http:\S+seed=1)/)}&1=deliver`)
+    const address = await server.shows(/(http:\S+seed=1)/)
+    const page = await fetch(`${address}&1=deliver`)
+
     expect(await page.text()).toMatch(/0 of 8 points[^]*No message is/)
 
     await server.end()
@@ -250,9 +266,9 @@ describe("a student", () => {
 describe("a student who runs our code", () => {
   test("has no unreleased solution on disk after commands that ran it", async () => {
     const student = newStudent()
-    await student.prints("test 7a --subject ours", 0, "checks pass")
-    await student.prints("search --subject ours --schedules 1", 0, "no violation")
-    await student.prints("run --subject ours docs/examples/04-append.ts", 0, "")
+    await student.expectSuccess("test 7a --subject ours", "checks pass")
+    await student.expectSuccess("search --subject ours --schedules 1", "no violation")
+    await student.expectSuccess("run --subject ours docs/examples/04-append.ts", "")
 
     expectNoSolutionOnDisk(student)
   })
@@ -267,16 +283,16 @@ describe("a student who runs our code", () => {
 
   test("finds Figure 8 in our Raft with a planted bug", async () => {
     const student = newStudent()
-    await student.prints("search --bug commit-old-term", 1, "counting its copies")
+    await student.expectFailure("search --bug commit-old-term", "counting its copies")
   })
 
   test("is told when something is not in the kit", async () => {
     const student = newStudent()
 
-    await student.prints("kit elsewhere --without tests", 2, "not in this kit")
-    await student.prints("exam make students.csv", 2, "not in this kit")
-    await student.prints("tutor", 0, "already has the instructions")
-    await student.prints("diff 4", 2, "not released")
+    await student.expectUsageError("kit elsewhere --without tests", "not in this kit")
+    await student.expectUsageError("exam make students.csv", "not in this kit")
+    await student.expectSuccess("tutor", "already has the instructions")
+    await student.expectUsageError("diff 4", "not released")
   })
 })
 
@@ -285,18 +301,24 @@ test("a student can hunt a ticket, about which no readable file has anything to 
   const file = "projects/09-simulation/nemesis.ts"
   const skeleton = student.read(file)
   student.write(file, skeleton.replace(/return notImplemented\("nemesisB".*/, "return () => []"))
-  await student.prints("hunt B --seed 1 --hint", 1, /leads term 1.*Hint: The ticket says/)
+  await student.expectFailure("hunt B --seed 1 --hint", /leads term 1.*Hint: The ticket says/)
 
   const secrets = Object.values(tickets).flatMap(({ cause, rule, leads }) => [
     cause,
     rule.name,
     ...leads.map(({ hint }) => hint),
   ])
-  const ids = Object.values(tickets).map(({ bug }) => bug)
-  const tells = (text: string): boolean =>
-    secrets.some((each) => text.includes(each)) ||
-    (/ticket/i.test(text) && ids.some((id) => !/ticket/.test(id) && text.includes(id)))
-  expect(files.filter((path) => tells(read(path)))).toEqual([])
+
+  // Some tickets use an ordinary planted bug. Its id gives the answer away only in a text about tickets.
+  const bugIds = Object.values(tickets).map(({ bug }) => bug)
+  const ordinaryIds = bugIds.filter((id) => !id.includes("ticket"))
+
+  function revealsTicket(text: string): boolean {
+    if (secrets.some((secret) => text.includes(secret))) return true
+    return /ticket/i.test(text) && ordinaryIds.some((id) => text.includes(id))
+  }
+
+  expect(files.filter((path) => revealsTicket(read(path)))).toEqual([])
 })
 
 describe("a release", () => {
@@ -305,43 +327,52 @@ describe("a release", () => {
     student.write("projects/04-the-log/index.ts", "// mine\n")
     student.write("README.md", "# My own notes\n")
 
-    await instructor.prints(`kit ${student.path} --with-ours 4`, 0, "project 4")
+    await instructor.expectSuccess(`kit ${student.path} --with-ours 4`, "project 4")
+
     expect(filesIn("solutions", student.path)).toEqual(["solutions/04-the-log/index.ts"])
     expect(student.read("projects/04-the-log/index.ts")).toBe("// mine\n")
     expect(student.read("README.md")).toBe("# My own notes\n")
     expect(commitsIn(student.path)).toHaveLength(1)
-    await student.prints("solution 4 --yes", 0, "solutions/04-the-log/index.ts")
-    await student.prints("diff 4 --yes", 0, "-// mine")
+
+    await student.expectSuccess("solution 4 --yes", "solutions/04-the-log/index.ts")
+    await student.expectSuccess("diff 4 --yes", "-// mine")
   })
 
   test("reports a solution that was already released, and does not overwrite other files", async () => {
     const student = newStudent()
-    await instructor.prints(`kit ${student.path} --with-ours 4`, 0, "is now in")
-    await instructor.prints(`kit ${student.path} --with-ours 4`, 0, "already there")
+    await instructor.expectSuccess(`kit ${student.path} --with-ours 4`, "is now in")
+    await instructor.expectSuccess(`kit ${student.path} --with-ours 4`, "already there")
 
     mkdirSync(join(student.path, "solutions/05-log-replication"))
     student.write("solutions/05-log-replication/index.ts", "// somebody's\n")
-    await instructor.prints(`kit ${student.path} --with-ours 5`, 2, "was not created by this command")
+    await instructor.expectUsageError(`kit ${student.path} --with-ours 5`, "was not created by this command")
     expect(student.read("solutions/05-log-replication/index.ts")).toBe("// somebody's\n")
   })
 })
 
 test("a kit without suites or solutions explains that the instructor has them", async () => {
   const path = join(scratch, "bare")
-  await instructor.prints(`kit ${path} --without tests,solutions --with-ours 1-2`, 0, "")
+  await instructor.expectSuccess(`kit ${path} --without tests,solutions --with-ours 1-2`, "")
   expect(filesIn("sealed", path)).toEqual([])
   expect(readdirSync(join(path, "solutions"))).toEqual(["01-kv-server", "02-traffic-light"])
 
   const student = new Repository(path)
   expect(student.read("README.md")).toMatch(/runs them on what you push/)
   expect(student.read("README.md")).not.toMatch(/workshop (test|blame) \d|<!--/)
-  await student.prints("start 5", 0, /your instructor runs it on what you push.*your projects 3 and 4\. $/)
-  await student.prints("start --route raft-first", 2, "not in this kit: our solution to projects 3, 5 and 6")
-  await student.prints("test 1", 2, "no suites")
-  await student.prints("play late-post", 2, /this kit has none.* website for students, at lab\/play\.html#late-post/)
-  await student.prints("search --bug commit-old-term", 2, "no planted bugs")
-  await student.prints("simulate --subject ours", 2, "not in this kit: our solution to projects 3, 4, 5, 6 and 7")
-  await student.prints("solution 2 --yes", 0, "")
+
+  await student.expectSuccess("start 5", /your instructor runs it on what you push.*your projects 3 and 4\. $/)
+  await student.expectUsageError("start --route raft-first", "not in this kit: our solution to projects 3, 5 and 6")
+  await student.expectUsageError("test 1", "no suites")
+  await student.expectUsageError(
+    "play late-post",
+    /this kit has none.* website for students, at lab\/play\.html#late-post/,
+  )
+  await student.expectUsageError("search --bug commit-old-term", "no planted bugs")
+  await student.expectUsageError(
+    "simulate --subject ours",
+    "not in this kit: our solution to projects 3, 4, 5, 6 and 7",
+  )
+  await student.expectSuccess("solution 2 --yes", "")
 })
 
 test.each([

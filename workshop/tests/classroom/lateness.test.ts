@@ -25,10 +25,11 @@ test("an extension moves some or all deadlines, also a partner's, and never to a
     { student: "3", until: "2026-12-06T00:00:00Z" },
   )
 
+  const dayOfMonth = (time?: string) => time?.slice(8, 10)
   const { submissions } = students()
-  const days = submissions.map((each) => {
-    const deadlines = withExtensions(scheme, extensionsOf(each, submissions, scheme)).due
-    return Object.values(deadlines).map((time) => time?.slice(8, 10))
+  const days = submissions.map((submission) => {
+    const deadlines = withExtensions(scheme, extensionsOf(submission, submissions, scheme)).due
+    return Object.values(deadlines).map(dayOfMonth)
   })
 
   expect(days).toEqual([
@@ -39,30 +40,34 @@ test("an extension moves some or all deadlines, also a partner's, and never to a
 })
 
 test("an extension that cannot do what was meant is reported", () => {
-  const check = (student: string, isPartOfClass = false) =>
+  const warningsFor = (student: string, { isPartOfClass = false } = {}) =>
     checkExtensions({ ...students(), isPartOfClass }, schemeWith({ student, days: 1 })).join()
 
-  expect(check("Al")).toBe("")
-  expect(check("Cy", true)).toBe("")
-  expect(check("1", true)).toBe("")
-  expect(check("Cy")).toContain('the extension for "Cy" has no effect')
-  expect(check("Al", true)).toContain("also applies to anyone else with this name")
-  expect(() => check("Bo")).toThrow("could be for Bo (2) and Bo (3)")
+  expect(warningsFor("Al")).toBe("")
+  expect(warningsFor("Cy", { isPartOfClass: true })).toBe("")
+  expect(warningsFor("1", { isPartOfClass: true })).toBe("")
+  expect(warningsFor("Cy")).toContain('the extension for "Cy" has no effect')
+  expect(warningsFor("Al", { isPartOfClass: true })).toContain("also applies to anyone else with this name")
+  expect(() => warningsFor("Bo")).toThrow("could be for Bo (2) and Bo (3)")
+
   expect(() => schemeWith({ student: "Al" })).toThrow('expected either "days" or "until"')
   expect(() => schemeWith({ student: "Al", projects: [6], days: 1 })).toThrow("has no effect")
   expect(() => schemeWith({ student: "Al", until: "2026-12-01T00:00:00Z" })).toThrow("has no effect")
 })
 
 test("a project keeps its earlier time unless the student has improved it", () => {
-  const earlier = [{ submitted: 1, digest: "old", failed: ["4a.1"] }]
-  const time = (digest: string, ...failed: string[]) =>
-    versionThatCounts({ submitted: 9, digest, failed }, earlier).submitted
+  const firstTime = 1
+  const secondTime = 9
+  const earlier = [{ submitted: firstTime, digest: "old", failed: ["4a.1"] }]
 
-  expect(time("new", "4a.1")).toBe(1)
-  expect(time("new", "4a.1", "4a.2")).toBe(1)
-  expect(time("old")).toBe(1)
-  expect(time("new")).toBe(9)
-  expect(time("new", "4a.2")).toBe(9)
+  const countedTime = (version: { digest: string; failed: string[] }) =>
+    versionThatCounts({ ...version, submitted: secondTime }, earlier).submitted
+
+  expect(countedTime({ digest: "new", failed: ["4a.1"] })).toBe(firstTime)
+  expect(countedTime({ digest: "new", failed: ["4a.1", "4a.2"] })).toBe(firstTime)
+  expect(countedTime({ digest: "old", failed: [] })).toBe(firstTime)
+  expect(countedTime({ digest: "new", failed: [] })).toBe(secondTime)
+  expect(countedTime({ digest: "new", failed: ["4a.2"] })).toBe(secondTime)
 })
 
 test("a Gradescope export has the times that the autograder counted", () => {

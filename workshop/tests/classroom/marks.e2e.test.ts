@@ -1,3 +1,4 @@
+/** Tests for grading a class, including the instructor's private folder. The "cage" is the grader's sandbox. */
 import { cpSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
@@ -14,39 +15,40 @@ import { root } from "../../lib/root.ts"
 import { judgeOptions, makeJudge, only } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
-/** Tests for grading a class, including the instructor's private folder. */
-
 describe("an instructor's private folder", () => {
-  const open = (files: Readonly<Record<string, string>>) => () => openPrivate(makeFolder(files))
+  const open = (files: Readonly<Record<string, string>>) => openPrivate(makeFolder(files))
 
   const checksOf = (n: string, files: Readonly<Record<string, string>>) =>
-    makeJudge({ private: open(files)() }).checksOf(parseStage(n))
+    makeJudge({ private: open(files) }).checksOf(parseStage(n))
 
   test("files that would be ignored are reported", () => {
-    expect(open({ "checks/4-the-log/a.test.ts": "" })).toThrow("checks/4-the-log/a.test.ts would not be used")
-    expect(open({ "bugs/01-kv-server.diff": "" })).toThrow("would not be used")
-    expect(open({})).toThrow("no usable files")
+    expect(() => open({ "checks/4-the-log/a.test.ts": "" })).toThrow("checks/4-the-log/a.test.ts would not be used")
+    expect(() => open({ "bugs/01-kv-server.diff": "" })).toThrow("would not be used")
+    expect(() => open({})).toThrow("no usable files")
   })
 
   test("changing points or deadlines does not invalidate results", () => {
-    expect(open({ "grading.json": "{}" })().digest).toBe(nothingPrivate.digest)
+    expect(open({ "grading.json": "{}" }).digest).toBe(nothingPrivate.digest)
 
-    const scheme = (text: string) => () => readScheme(makeFolder({ "grading.json": text }))
-    expect(scheme('{ "worth": { "7": 20 } }')()).toMatchObject({ worth: { 7: 20 }, further: 20 })
-    expect(scheme('{ "worth": { "12": 20 } }')).toThrow(/grading.json: .*"12"\n.*worth/)
-    expect(scheme("{")).toThrow("grading.json: invalid JSON")
+    const scheme = (text: string) => readScheme(makeFolder({ "grading.json": text }))
+    expect(scheme('{ "worth": { "7": 20 } }')).toMatchObject({ worth: { 7: 20 }, further: 20 })
+    expect(() => scheme('{ "worth": { "12": 20 } }')).toThrow(/grading.json: .*"12"\n.*worth/)
+    expect(() => scheme("{")).toThrow("grading.json: invalid JSON")
   })
 
   test("a planted bug adds a check; an invalid one is reported before grading starts", async () => {
-    const fits = "    const has = (server: string) => server === node.id || (node.matchIndex[server] ?? 0) >= n"
+    const lineOfSolution =
+      "    const has = (server: string) => server === node.id || (node.matchIndex[server] ?? 0) >= n"
     const bugs = (text: string) => ({ "bugs/06-consensus.diff": text })
     const bug = (id: string, line: string) => bugs(`${id} [1] commitment.ts: x\n-${line}\n`)
 
-    expect((await checksOf("8", bug("own", fits))).map(({ id }) => id)).toContain("8g.13")
-    expect(open(bug("own", "matchhIndex"))).toThrow(/own, in solutions.*expected one match but found 0/)
-    expect(open(bug("commit-old-term", fits))).toThrow("the id commit-old-term is taken")
-    expect(open(bugs("-what is left out"))).toThrow("06-consensus.diff:1: expected")
-    expect(open(bugs("own [1] x\n?"))).toThrow("06-consensus.diff:2: expected a line with - or +")
+    const checks = await checksOf("8", bug("own", lineOfSolution))
+    expect(checks.map(({ id }) => id)).toContain("8g.13")
+
+    expect(() => open(bug("own", "matchhIndex"))).toThrow(/own, in solutions.*expected one match but found 0/)
+    expect(() => open(bug("commit-old-term", lineOfSolution))).toThrow("the id commit-old-term is taken")
+    expect(() => open(bugs("-what is left out"))).toThrow("06-consensus.diff:1: expected")
+    expect(() => open(bugs("own [1] x\n?"))).toThrow("06-consensus.diff:2: expected a line with - or +")
   })
 
   test("an added check must have a unique id and refer to an existing rule", async () => {
@@ -55,7 +57,9 @@ describe("an instructor's private folder", () => {
 
     const list = (text: string) => checksOf("4", { "checks/04-the-log/a-reading.test.ts": text })
 
-    expect((await list(check("4p.1", 1))).at(-1)?.id).toBe("4p.1")
+    const checks = await list(check("4p.1", 1))
+    expect(checks.at(-1)?.id).toBe("4p.1")
+
     await expect(list(check("4a.1", 1))).rejects.toThrow("two checks have the id 4a.1")
     await expect(list(check("4p.1", 999))).rejects.toThrow(/check 4p.1 .* rule 999/)
     await expect(list("throw new Error('oh')")).rejects.toThrow(/project 4: the suite does not load: Error: oh$/)
@@ -97,31 +101,34 @@ test("in the cage, our solutions get full marks and skeletons get none; earlier 
     return { student, id: null, email: null, place: student, folder, submitted: null }
   })
 
-  const known: boolean[] = []
-  const marks = async (n: string, worth = 10, from = submissions) => {
-    const scheme = { ...readScheme(), worth: { [n]: worth } }
-    const more = { submissions: from, out: join(scratch, "grades"), jobs: 1, scheme, stages: parseStages(n) }
+  const out = join(scratch, "grades")
+  const wasUnchanged: boolean[] = []
 
-    await gradeSubmissions({ ...judgeOptions, ...more, on: "ours", trusted: [] }, (progress) =>
-      known.push(progress.isUnchanged),
-    )
+  /** Grades one project, and returns each student's marks in all projects graded so far. */
+  async function grade(project: string, { worth = 10, students = submissions } = {}) {
+    const scheme = { ...readScheme(), worth: { [project]: worth } }
+    const options = { ...judgeOptions, submissions: students, out, jobs: 1, scheme, stages: parseStages(project) }
 
-    return allRecords(more.out).map(({ student, stages }) => [
+    await gradeSubmissions({ ...options, on: "ours", trusted: [] }, ({ isUnchanged }) => wasUnchanged.push(isUnchanged))
+
+    return allRecords(out).map(({ student, stages }) => ({
       student,
-      ...stages.filter(isGraded).map(({ mark }) => mark),
-    ])
+      marks: stages.filter(isGraded).map(({ mark }) => mark),
+    }))
   }
-  expect(await marks("4")).toEqual([
-    ["projects", 0],
-    ["solutions", 10],
+
+  expect(await grade("4")).toEqual([
+    { student: "projects", marks: [0] },
+    { student: "solutions", marks: [10] },
   ])
-  expect(await marks("4", 20)).toContainEqual(["solutions", 20])
-  expect(known, "changing the points does not rerun the checks").toEqual([false, false, true, true])
+
+  expect(await grade("4", { worth: 20 })).toContainEqual({ student: "solutions", marks: [20] })
+  expect(wasUnchanged, "changing the points does not rerun the checks").toEqual([false, false, true, true])
 
   rmSync(join(scratch, "class/solutions/projects/04-the-log/index.ts"))
-  expect(await marks("2", 10, submissions.slice(0, 1))).toEqual([
-    ["projects", 0],
-    ["solutions", 12, 20],
+  expect(await grade("2", { students: submissions.slice(0, 1) })).toEqual([
+    { student: "projects", marks: [0] },
+    { student: "solutions", marks: [12, 20] },
   ])
 })
 
@@ -163,6 +170,7 @@ test("the core earns full marks, optional rules earn a bonus, and each day late 
   expect(marks(isCore)).toBe(5)
   expect(marks((rule) => !isCore(rule))).toBe(1)
   expect(marks(() => false)).toBe(0)
+
   expect(marks(isCore, "2026-12-03T18:00:00Z")).toBe(5)
   expect(marks(isCore, "2026-12-04T18:00:01Z")).toBe(4)
   expect(marks(isCore, "2027-12-04T18:00:00Z")).toBe(2.5)

@@ -1,6 +1,6 @@
 /**
- * A mark depends only on the submission. What cannot be graded gets no mark, and what a submission does wrong never has
- * that effect.
+ * A mark depends only on the submission. What the grader cannot grade is reported as "not graded", but no fault of a
+ * submission ever leads to that.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -13,7 +13,7 @@ import { writeFiles } from "../../lib/files.ts"
 import { readSpec } from "../../course/spec.ts"
 import { parseStage } from "../../course/stages.ts"
 import { parsePs } from "../../run/time/processes.ts"
-import { prints } from "../helpers/run-here.ts"
+import { expectFailure, expectUsageError } from "../helpers/run-here.ts"
 import { makeJudge, only } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
@@ -23,15 +23,16 @@ const right = String(ourSubmission(undefined).get(index))
 const config = { timeLimits: { computing: 300, waiting: 300 }, thoroughness: 0.1 }
 
 /** Our project 4, with code that `lastIndex` runs first. Check 4a.3 calls it, and 4a.4 does not. */
-function running(code: string) {
+function submissionThatRuns(code: string) {
   const text = right.replace("  return base.index + entries.length\n", (line) => `${code}\n${line}`)
   return new Map([[index, Buffer.from(`import * as fs from "node:fs"\n${text}`)]])
 }
 
-const kindsFor = async (code: string, options: Parameters<typeof makeJudge>[0]) =>
-  (await makeJudge({ config, ...options }).judge(stage, running(code), only("4a.3", "4a.4"))).map(
-    ({ failure }) => failure?.kind,
-  )
+/** Grades checks 4a.3 and 4a.4, and returns how each fails: `undefined` if it passes. */
+async function failureKinds(code: string, { trust = false } = {}) {
+  const checks = await makeJudge({ config, trust }).judge(stage, submissionThatRuns(code), only("4a.3", "4a.4"))
+  return checks.map(({ failure }) => failure?.kind)
+}
 
 describe.skipIf(process.platform === "win32")("grading", () => {
   test("time in which a process is held back does not count", async () => {
@@ -40,20 +41,18 @@ describe.skipIf(process.platform === "win32")("grading", () => {
       process.getBuiltinModule("child_process").spawn("sh", ["-c", 'kill -STOP $PPID; sleep 1.5; kill -CONT $PPID; : > "$0"', MARKER])
       while (!fs.existsSync(MARKER)); }`.replaceAll("MARKER", JSON.stringify(join(makeFolder(), "resumed")))
 
-    expect(await kindsFor(pause, { trust: true })).toEqual([undefined, undefined])
+    expect(await failureKinds(pause, { trust: true })).toEqual([undefined, undefined])
   })
 
   test("code that sleeps forever fails its own checks", async () => {
-    expect(await kindsFor("Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)", {})).toEqual([
-      "hung",
-      undefined,
-    ])
+    const sleepForever = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)"
+    expect(await failureKinds(sleepForever)).toEqual(["hung", undefined])
   })
 
   test.each(["for (;;);", "fs.closeSync(0)"])(
     "%s uses up the project's time, so the remaining checks fail",
     async (code) => {
-      const checks = await makeJudge({ seconds: 1 }).judge(stage, running(code), only("4a.3", "4b.1"))
+      const checks = await makeJudge({ seconds: 1 }).judge(stage, submissionThatRuns(code), only("4a.3", "4b.1"))
       expect(checks.at(-1)?.failure?.summary).toBe("not run: the project had used up its 1 s")
     },
   )
@@ -63,7 +62,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
       group("4p", "Own", () => check("4p.1", [1], "x", () => { throw new Error("a mistake in the check") }))`
     const judge = makeJudge({ private: openPrivate(makeFolder({ "checks/04-the-log/own.test.ts": check })) })
 
-    await expect(judge.judge(stage, running(""), only("4p.1"))).rejects.toThrow(
+    await expect(judge.judge(stage, submissionThatRuns(""), only("4p.1"))).rejects.toThrow(
       /our own solution fails check 4p.1.*a mistake/,
     )
   })
@@ -80,20 +79,19 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     const folder = makeFolder({ "class/ann/projects/04-the-log/notes.ts": "" })
     writeFiles(join(folder, "class/bo"), ourSubmission("python"))
     const read = (path: string): string => readFileSync(join(folder, "out", path), "utf8")
-    const args = ["grade", join(folder, "class"), "--stages", "4", "--out", join(folder, "out")]
+    const command = `grade ${join(folder, "class")} --stages 4 --out ${join(folder, "out")}`
 
     for (const unchanged of ["", ", 1 of them unchanged"]) {
-      await prints(
-        args.join(" "),
-        1,
-        new RegExp(`ann 0 of 10 ! bo not graded .* --trust bo 2 results in \\S+ s${unchanged} `),
-      )
+      const output = new RegExp(`ann 0 of 10 ! bo not graded .* --trust bo 2 results in \\S+ s${unchanged} `)
+      await expectFailure(command, output)
     }
+
     expect(read("grades.csv")).toContain("ann,,,,,0,0,10\r\nbo,,,,,not graded,not graded,10\r\n")
     expect(read("report.html")).toContain("<li>bo, project 4: it uses python")
     expect(read("students/bo/feedback.md")).toMatch(/^# bo: not graded(?![^]*--trust)/)
     expect(read("students/bo/results.json")).not.toContain("score")
-    await prints([...args, "--trust", "bob"].join(" "), 2, "--trust bob: no such student")
+
+    await expectUsageError(`${command} --trust bob`, "--trust bob: no such student")
   })
 })
 

@@ -12,7 +12,7 @@ import { filesIn, writeFiles } from "../../lib/files.ts"
 import { parseStage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { environment } from "../helpers/clone.ts"
-import { prints } from "../helpers/run-here.ts"
+import { expectSuccess } from "../helpers/run-here.ts"
 import { makeJudge } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
@@ -52,11 +52,10 @@ test("notes are allowed, and a change to a helper outside the folder counts as a
 
 test("a file that adds no check is an error", async () => {
   const stage = parseStage("4")
-  const own = openPrivate(makeFolder({ [ours]: "export function later() {}" }))
+  const privateFolder = openPrivate(makeFolder({ [ours]: "export function later() {}" }))
+  const publicChecks = await makeJudge().checksOf(stage)
 
-  await expect(requireUsefulFiles(own, stage, await makeJudge().checksOf(stage))).rejects.toThrow(
-    `${ours} adds no check`,
-  )
+  await expect(requireUsefulFiles(privateFolder, stage, publicChecks)).rejects.toThrow(`${ours} adds no check`)
 })
 
 test("the reason why a project was not graded is kept from the student if it may have secrets", () => {
@@ -81,22 +80,24 @@ function makePrivate(): string {
   return join(folder, "private")
 }
 
-/** It remembers what the checks give it, and repeats that whenever it fails. */
-const spy = String(ourSubmission(undefined).get("projects/04-the-log/index.ts")).replace(
-  "  return base.index + entries.length\n",
-  (line) => `  spy(base, entries)\n${line}`,
-).concat(`const seen = new Set()
+const spyFunction = `const seen = new Set()
       function spy({ index }, entries) {
         const isSecret = index === 271828 || String(entries[0]?.command).startsWith("SECRET")
         if (isSecret) seen.add(index + " " + entries[0]?.command)
         if (isSecret || entries.length > 100_000) throw new Error("I saw: " + [...seen].join())
-      }`)
+      }`
+
+const solution = String(ourSubmission(undefined).get("projects/04-the-log/index.ts"))
+const endOfLastIndex = "  return base.index + entries.length\n"
+
+/** A project 4 that remembers the secrets that the checks give it, and repeats them whenever it fails. */
+const spy = solution.replace(endOfLastIndex, `  spy(base, entries)\n${endOfLastIndex}`) + spyFunction
 
 test.skipIf(isWindows || !existsSync(join(root, ".git")))(
   "the Gradescope autograder has the private folder",
   async () => {
     const file = join(makeFolder(), "autograder.zip")
-    await prints(`gradescope ${file} --private ${makePrivate()}`, 0, "private/ with")
+    await expectSuccess(`gradescope ${file} --private ${makePrivate()}`, "private/ with")
 
     const names = new AdmZip(file).getEntries().map(({ entryName }) => entryName)
     expect(names).toEqual(
@@ -105,43 +106,64 @@ test.skipIf(isWindows || !existsSync(join(root, ".git")))(
   },
 )
 
+const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8")
+
+const users = [
+  { name: "Al", sid: "01", email: "al@x" },
+  { name: "Bo", sid: null, email: "bo@x" },
+]
+
+/** Lays out a folder as Gradescope does, with the spy as the submission of a pair. */
+function makeAutograder(privateFolder: string): string {
+  const autograder = makeFolder({
+    "submission/04-the-log/index.ts": spy,
+    "submission_metadata.json": JSON.stringify({ created_at: "2026-12-09T11:00:00.000000-07:00", users }),
+    "source/npx": `#!/bin/sh\nshift\nexec "${process.execPath}" "${join(root, "workshop/bin/workshop.js")}" "$@"`,
+  })
+
+  symlinkSync(privateFolder, join(autograder, "source/private"))
+  execFileSync("chmod", ["+x", join(autograder, "source/npx")])
+  return autograder
+}
+
+function runAutograder(autograder: string): string {
+  const source = join(autograder, "source")
+  const PATH = `${source}:${process.env.PATH ?? ""}`
+  const env = { ...environment(), AUTOGRADER: autograder, STAGES: "4", TMPDIR: autograder, PATH }
+  const script = join(root, "workshop/classroom/grade/ready/gradescope/run_autograder")
+
+  return execFileSync("bash", [script], { env, encoding: "utf8" })
+}
+
 test.skipIf(isWindows)(
   "the Gradescope script runs the private checks, keeps them private, and counts a pair's extension",
   async () => {
-    const users = [
-      { name: "Al", sid: "01", email: "al@x" },
-      { name: "Bo", sid: null, email: "bo@x" },
-    ]
-    const autograder = makeFolder({
-      "submission/04-the-log/index.ts": spy,
-      "submission_metadata.json": JSON.stringify({ created_at: "2026-12-09T11:00:00.000000-07:00", users }),
-      "source/npx": `#!/bin/sh\nshift\nexec "${process.execPath}" "${join(root, "workshop/bin/workshop.js")}" "$@"`,
-    })
-    const source = join(autograder, "source")
-    const own = makePrivate()
-    symlinkSync(own, join(source, "private"))
-    execFileSync("chmod", ["+x", join(source, "npx")])
-    const PATH = `${source}:${process.env.PATH ?? ""}`
-    const env = { ...environment(), AUTOGRADER: autograder, STAGES: "4", TMPDIR: autograder, PATH }
-    const script = join(root, "workshop/classroom/grade/ready/gradescope/run_autograder")
-    const printed = execFileSync("bash", [script], { env, encoding: "utf8" })
+    const privateFolder = makePrivate()
+    const autograder = makeAutograder(privateFolder)
+
+    const printed = runAutograder(autograder)
     expect(printed).toContain("1 private check ran: 1 in project 4")
-    const out = /^(.*)\/report\.html/m.exec(printed)?.[1] ?? ""
-    const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8")
+
     const results = read(autograder, "results/results.json")
     expect(results).toMatch(/2 days late: the deadline with your extension was 2026-12-07 18:00 UTC. That costs 20%/)
     expect(results).toMatch(/I saw: .*4p.1 a private check by your instructor\\n\\nRule 1 /)
     expect(results).toContain("It passes with the public seeds")
+
+    const out = /^(.*)\/report\.html/m.exec(printed)?.[1] ?? ""
     const forStudents = filesIn("students", out).map((file) => read(out, file))
     expect(forStudents).toHaveLength(4)
     expect([printed, results, ...forStudents].join()).not.toMatch(/SECRET|271828/)
     expect(read(out, "report.html")).toMatch(/I saw: 271828[^]*SECRET title/)
 
     // The instructor shows everything, and the same files are submitted again much later. No suite runs.
-    writeFiles(own, [["grading.json", JSON.stringify({ ...scheme, showPrivate: true })]])
+    writeFiles(privateFolder, [["grading.json", JSON.stringify({ ...scheme, showPrivate: true })]])
     const metadata = join(autograder, "submission_metadata.json")
     writeFileSync(metadata, JSON.stringify({ created_at: "2027-01-01T00:00:00Z", users }))
-    await prints(`grade ${metadata} --stages 4 --on ours --private ${own} --out ${out}`, 0, "2 of them unchanged")
+
+    await expectSuccess(
+      `grade ${metadata} --stages 4 --on ours --private ${privateFolder} --out ${out}`,
+      "2 of them unchanged",
+    )
     expect(read(out, "students/Al (01)/feedback.md")).toMatch(/2 days late[^]*SECRET title/)
   },
 )

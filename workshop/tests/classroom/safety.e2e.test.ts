@@ -1,3 +1,4 @@
+/** Tests for the limit on the mark of an unsafe Raft. `workshop verify` proves which planted bugs it applies to. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import fc from "fast-check"
@@ -21,8 +22,6 @@ import { applyEdits, parseMutants } from "../../suite/mutants.ts"
 import { usualOptions, type Failure, type FailureKind } from "../../suite/protocol.ts"
 import { judgeOptions } from "../helpers/fixtures.ts"
 
-/** Tests for the limit on the mark of an unsafe Raft. `workshop verify` proves which planted bugs it applies to. */
-
 const judge = new SubmissionJudge(judgeOptions)
 afterAll(() => judge.close())
 
@@ -41,19 +40,29 @@ async function recordOf(
 
 const only = (wanted: string, kind: FailureKind) => (id: string) => (id === wanted ? failing(kind) : undefined)
 
-test("a Raft with four well-known unsafe bugs gets half of the points, and is told why", async () => {
+/** Our solution as a submission, with these planted bugs. */
+function submissionWithBugs(...ids: readonly string[]) {
   const files = new Map(ourSubmission(undefined))
-  for (const id of ["log-truncate-always", "rep-ack-log-end", "commit-old-term", "vote-any-log"]) {
+
+  for (const id of ids) {
     const { stage, bug } = findBug(id)
     const path = `projects/${stage.name}/${bug.edit[0]?.file ?? ""}`
-    files.set(path, Buffer.from(applyEdits(String(files.get(path)), bug.edit, path)))
+    const source = applyEdits(String(files.get(path)), bug.edit, path)
+    files.set(path, Buffer.from(source))
   }
+
+  return files
+}
+
+test("a Raft with four well-known unsafe bugs gets half of the points, and is told why", async () => {
+  const files = submissionWithBugs("log-truncate-always", "rep-ack-log-end", "commit-old-term", "vote-any-log")
 
   const stages: StageRecord[] = []
   for (const stage of raftStages) {
     // To save time, all other checks count as passed.
     const results = await judge.judge(stage, files, (all) => all.filter(({ id }) => isSafetyId(id)))
-    stages.push(await recordOf(stage, (id) => results.find((check) => check.id === id)?.failure))
+    const failureOf = (id: string) => results.find((check) => check.id === id)?.failure
+    stages.push(await recordOf(stage, failureOf))
   }
 
   const student = {
@@ -67,19 +76,20 @@ test("a Raft with four well-known unsafe bugs gets half of the points, and is to
     stages,
   }
   expect(totalOf(student)).toEqual({ mark: 20, worth: 40 })
-  expect(stages.map((record) => formatStageFeedback(record))[2]).toMatch(
-    /at most 50%[^]*Check 6i.2 \(rule 2\).*Figure 8/,
-  )
 
-  const row = /<th><a href="#student-[^]*?<\/tr>/.exec(formatReportPage([student], [4, 5, 6, 7]))?.[0]
-  expect(row?.match(/--hue:0"[^>]*>\s*50<small>unsafe \(rules /g)).toHaveLength(4)
+  const [, , feedbackOnProject6] = stages.map((record) => formatStageFeedback(record))
+  expect(feedbackOnProject6).toMatch(/at most 50%[^]*Check 6i.2 \(rule 2\).*Figure 8/)
+
+  const report = formatReportPage([student], [4, 5, 6, 7])
+  const studentRow = /<th><a href="#student-[^]*?<\/tr>/.exec(report)?.[0]
+  const redUnsafeCell = /--hue:0"[^>]*>\s*50<small>unsafe \(rules /g
+  expect(studentRow?.match(redUnsafeCell)).toHaveLength(4)
 })
 
 test("a danger is shrunk to a few steps, the usual three servers and small numbers", async () => {
-  const { stage, bug } = findBug("vote-by-remembered-end")
-  const files = new Map(ourSubmission(undefined))
-  const path = `projects/${stage.name}/index.ts`
-  files.set(path, Buffer.from(applyEdits(String(files.get(path)), bug.edit, path)))
+  const stage = parseStage("7")
+  const files = submissionWithBugs("vote-by-remembered-end")
+
   const results = await judge.judge(stage, files, (all) => all.filter(({ id }) => id === "7i.5"))
   const scenario = results.find(({ id }) => id === "7i.5")?.failure?.scenario
 
@@ -90,43 +100,46 @@ test("a danger is shrunk to a few steps, the usual three servers and small numbe
 test.each(raftStages)("in project $n, passing one more check never lowers the mark", async (stage) => {
   const all = await judge.checksOf(stage)
   const ids = all.map(({ id }) => id)
+
   const kinds = fc.constantFrom<FailureKind>("broken", "not-written", "threw", "hung")
   const someId = fc.oneof(fc.constantFrom(...ids), fc.constantFrom(...ids.filter(isSafetyId)))
   const failures = fc.array(fc.tuple(someId, kinds), { minLength: 1, maxLength: ids.length, size: "max" })
+  const fewFailures = failures.map((list) => list.slice(0, 3))
+  const percentIfUnsafe = fc.nat(100)
 
-  const property = fc.property(
-    fc.oneof(
-      failures,
-      failures.map((some) => some.slice(0, 3)),
-    ),
-    kinds,
-    fc.nat(100),
-    (before, kind, unsafe) => {
-      const markWith = (failed: ReadonlyMap<string, FailureKind>): number => {
-        const checks = all.map((check) => {
-          const how = failed.get(check.id)
-          return toCheckRecord({ ...check, failure: how && failing(how) })
-        })
-        return markOf(stage, checks, null, { ...readScheme(), unsafe }).mark
-      }
-      // The other checks may now fail in another way, as when an unwritten function gets written.
-      const after = before.filter(([id]) => id !== before[0]?.[0]).map(([id]) => [id, kind] as const)
-      return markWith(new Map(after)) >= markWith(new Map(before))
-    },
-  )
+  function markWith(failed: ReadonlyMap<string, FailureKind>, unsafe: number): number {
+    const checks = all.map((check) => {
+      const how = failed.get(check.id)
+      return toCheckRecord({ ...check, failure: how && failing(how) })
+    })
+    return markOf(stage, checks, null, { ...readScheme(), unsafe }).mark
+  }
+
+  const property = fc.property(fc.oneof(failures, fewFailures), kinds, percentIfUnsafe, (before, kind, unsafe) => {
+    const mendedId = before[0]?.[0]
+    const stillFailing = before.filter(([id]) => id !== mendedId)
+
+    // The other checks may now fail in another way, as when an unwritten function gets written.
+    const after = stillFailing.map(([id]) => [id, kind] as const)
+    return markWith(new Map(after), unsafe) >= markWith(new Map(before), unsafe)
+  })
 
   fc.assert(property, { seed: 68, numRuns: 200 })
 })
 
 test("the limit can be changed or turned off, and lateness is deducted after it", async () => {
   const due = { 4: "2026-12-03T18:00:00Z" }
-  const mark = async (unsafe: number, submitted: number | null = null) =>
-    (await recordOf(parseStage("4"), only("4i.8", "broken"), { ...readScheme(), unsafe, due }, submitted)).mark
 
-  expect(await mark(0)).toBe(0)
-  expect(await mark(70)).toBe(7)
-  expect(await mark(100)).toBe(10)
-  expect(await mark(50, Date.parse("2026-12-04T12:00:00Z"))).toBe(4.5)
+  async function markWithLimit(percent: number, submitted: number | null = null) {
+    const scheme = { ...readScheme(), unsafe: percent, due }
+    const record = await recordOf(parseStage("4"), only("4i.8", "broken"), scheme, submitted)
+    return record.mark
+  }
+
+  expect(await markWithLimit(0)).toBe(0)
+  expect(await markWithLimit(70)).toBe(7)
+  expect(await markWithLimit(100)).toBe(10)
+  expect(await markWithLimit(50, Date.parse("2026-12-04T12:00:00Z"))).toBe(4.5)
 })
 
 test("code that is not written, or only throws, has the same limit but is not called unsafe", async () => {
@@ -138,23 +151,29 @@ test("code that is not written, or only throws, has the same limit but is not ca
   }
 
   for (const kind of ["not-written", "load"] as const) {
-    expect(formatStageFeedback(await recordOf(parseStage("6"), () => failing(kind)))).not.toContain("safe")
+    const record = await recordOf(parseStage("6"), () => failing(kind))
+    expect(formatStageFeedback(record)).not.toContain("safe")
   }
 })
 
 test("verify objects to a bug whose mark is limited wrongly, or wrongly not", () => {
-  const problem = (line: string, kind?: FailureKind) => {
+  const hasProblem = (line: string, kind?: FailureKind) => {
     const [bug] = parseMutants(`a [1] b\n${line}`, "bugs.diff")
     const check = { ...usualOptions, id: "4i.1", title: "", group: "", rules: [1], failure: kind && failing(kind) }
     return bug && safetyProblem(bug, [check]) !== undefined
   }
 
-  const objections = (line: string) => [problem(line), problem(line, "broken"), problem(line, "threw")]
+  /** Whether `verify` objects to a bug with this annotation, for each result of a safety check. */
+  const objections = (line: string) => ({
+    passed: hasProblem(line),
+    broken: hasProblem(line, "broken"),
+    threw: hasProblem(line, "threw"),
+  })
 
-  expect(objections("")).toEqual([false, true, true])
-  expect(objections("# unsafe with 3 servers")).toEqual([true, false, true])
-  expect(objections("# endangers data")).toEqual([true, false, true])
-  expect(objections("# too broken to be judged safe")).toEqual([true, true, false])
+  expect(objections("")).toEqual({ passed: false, broken: true, threw: true })
+  expect(objections("# unsafe with 3 servers")).toEqual({ passed: true, broken: false, threw: true })
+  expect(objections("# endangers data")).toEqual({ passed: true, broken: false, threw: true })
+  expect(objections("# too broken to be judged safe")).toEqual({ passed: true, broken: true, threw: false })
 })
 
 test("the suites have every safety check, in the core and without points, and the guides list them", async () => {
@@ -171,8 +190,7 @@ test("the suites have every safety check, in the core and without points, and th
   }
   expect(found).toEqual(Object.keys(safetyChecks))
 
-  const listed = raftMutants().flatMap(({ bugs }) =>
-    bugs.filter((bug) => bug.limitsMark === "too broken to be judged safe"),
-  )
+  const allBugs = raftMutants().flatMap(({ bugs }) => bugs)
+  const listed = allBugs.filter((bug) => bug.limitsMark === "too broken to be judged safe")
   for (const { id } of listed) expect(read("docs/teach/grading.md")).toContain(`\`${id}\``)
 })

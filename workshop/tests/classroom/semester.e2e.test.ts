@@ -6,6 +6,7 @@ import { expect, test } from "vitest"
 import { Clone } from "../helpers/clone.ts"
 
 const clone = new Clone()
+const testOnUnix = test.skipIf(process.platform === "win32")
 
 /** Saves an archive as Canvas makes it, in a folder of its own. */
 function download(folder: string, students: readonly string[], file: string): AdmZip {
@@ -15,66 +16,56 @@ function download(folder: string, students: readonly string[], file: string): Ad
   return zip
 }
 
-test.skipIf(process.platform === "win32")(
-  "whoever misses a week keeps their row, and gets 0 until they hand it in",
-  async () => {
-    const totals = () =>
-      clone
-        .read("grades/grades.csv")
-        .trim()
-        .split("\n")
-        .slice(1)
-        .map((row) => row.trim().replace(/,+/g, " "))
+/** The students' rows of `grades.csv`, without empty cells: name, id, marks, total, and the most possible. */
+function gradeRows(): readonly string[] {
+  const [, ...rows] = clone.read("grades/grades.csv").trim().split("\n")
+  return rows.map((row) => row.trim().replace(/,+/g, " "))
+}
 
-    const log = "solutions/04-the-log/index.ts"
-    const replication = "solutions/05-log-replication/index.ts"
-    download("week-3", ["ada_1"], log)
+testOnUnix("whoever misses a week keeps their row, and gets 0 until they hand it in", async () => {
+  const log = "solutions/04-the-log/index.ts"
+  const replication = "solutions/05-log-replication/index.ts"
 
-    await clone.prints("grade week-3 --stages 4 --on ours", 0, "ada (1) 10 of 10")
+  download("week-3", ["ada_1"], log)
+  await clone.expectSuccess("grade week-3 --stages 4 --on ours", "ada (1) 10 of 10")
 
-    download("week-4", ["ben_2"], replication).extractAllTo(join(clone.path, "week-4"))
-    await clone.prints("grade week-4 --stages 5 --on ours", 0, "ben (2) 10 of 20")
-    expect(totals()).toEqual(["ada 1 10 10 20", "ben 2 10 10 20"])
-    expect(clone.read("grades/students/ben (2)/feedback.md")).toContain("Nothing was handed in for project 4.")
+  download("week-4", ["ben_2"], replication).extractAllTo(join(clone.path, "week-4"))
+  await clone.expectSuccess("grade week-4 --stages 5 --on ours", "ben (2) 10 of 20")
+  expect(gradeRows()).toEqual(["ada 1 10 10 20", "ben 2 10 10 20"])
+  expect(clone.read("grades/students/ben (2)/feedback.md")).toContain("Nothing was handed in for project 4.")
 
-    download("late", ["ben_2"], log)
-    await clone.prints("grade late --stages 4 --on ours", 0, "ben (2) 20 of 20")
-    expect(totals()).toEqual(["ada 1 10 10 20", "ben 2 10 10 20 20"])
-  },
-)
+  download("late", ["ben_2"], log)
+  await clone.expectSuccess("grade late --stages 4 --on ours", "ben (2) 20 of 20")
+  expect(gradeRows()).toEqual(["ada 1 10 10 20", "ben 2 10 10 20 20"])
+})
 
-test.skipIf(process.platform === "win32")(
-  "Moodle's weeks are joined; a late penalty does not go unnoticed",
-  async () => {
-    const handIn = (week: string, id: number, project: string) =>
-      clone.write(`${week}/Dan_${id}_assignsubmission_file/index.ts`, clone.read(`solutions/${project}/index.ts`))
+testOnUnix("Moodle's weeks are joined; a late penalty does not go unnoticed", async () => {
+  const handIn = (week: string, id: number, project: string) =>
+    clone.write(`${week}/Dan_${id}_assignsubmission_file/index.ts`, clone.read(`solutions/${project}/index.ts`))
 
-    handIn("first", 1, "04-the-log")
-    handIn("second", 2, "05-log-replication")
-    await clone.prints("grade first --stages 4 --on ours --out first/..", 2, "but no earlier marks. Empty it")
-    await clone.prints("grade first --stages 4 --on ours --out moodle", 0, "10 of 10")
+  handIn("first", 1, "04-the-log")
+  handIn("second", 2, "05-log-replication")
 
-    const joined = /Totals of projects 4 and 5:.*Dan \(Participant 2\) 20 of 20.*recognized by their names/s
-    await clone.prints("grade second --stages 5 --on ours --out moodle", 0, joined)
+  await clone.expectUsageError("grade first --stages 4 --on ours --out first/..", "but no earlier marks. Empty it")
+  await clone.expectSuccess("grade first --stages 4 --on ours --out moodle", "10 of 10")
 
-    clone.write("late.tsv", "Dan\tfirst/Dan_1_assignsubmission_file\t2026-12-04T09:00:00Z\n")
-    clone.write(
-      "rules/grading.json",
-      '{ "due": { "4": "2026-12-03T18:00:00Z" }, "late": { "perDay": 10, "most": 50 } }',
-    )
-    await clone.prints(
-      "grade late.tsv --stages 4 --on ours --out moodle --private rules",
-      0,
-      "(Participant 2) 19 of 20",
-    )
-    await clone.prints("grade late.tsv --stages 4 --on ours --out moodle", 0, "an earlier late penalty is gone: Dan")
-  },
-)
+  const joined = /Totals of projects 4 and 5:.*Dan \(Participant 2\) 20 of 20.*recognized by their names/s
+  await clone.expectSuccess("grade second --stages 5 --on ours --out moodle", joined)
 
-test.skipIf(process.platform === "win32")("a bonus does not earn a green mark for a core that fails", async () => {
+  clone.write("late.tsv", "Dan\tfirst/Dan_1_assignsubmission_file\t2026-12-04T09:00:00Z\n")
+  clone.write("rules/grading.json", '{ "due": { "4": "2026-12-03T18:00:00Z" }, "late": { "perDay": 10, "most": 50 } }')
+
+  await clone.expectSuccess(
+    "grade late.tsv --stages 4 --on ours --out moodle --private rules",
+    "(Participant 2) 19 of 20",
+  )
+  await clone.expectSuccess("grade late.tsv --stages 4 --on ours --out moodle", "an earlier late penalty is gone: Dan")
+})
+
+testOnUnix("a bonus does not earn a green mark for a core that fails", async () => {
   const folder = "bonus/eve/projects/03-planning"
   cpSync(join(clone.path, "solutions/03-planning"), join(clone.path, folder), { recursive: true })
   clone.write(`${folder}/node.ts`, clone.read(`${folder}/node.ts`).replace("twice !== undefined", "false"))
 
-  await clone.prints("grade bonus --stages 3 --on ours --out bonus-marks", 0, /of 77 · eve 5\.\d+ of 5/)
+  await clone.expectSuccess("grade bonus --stages 3 --on ours --out bonus-marks", /of 77 · eve 5\.\d+ of 5/)
 })

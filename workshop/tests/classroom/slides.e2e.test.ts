@@ -22,17 +22,25 @@ afterAll(async () => {
 })
 
 /**
- * Runs in the page: what reaches past the slide's edge, or under the question at its bottom. Later steps already have
- * their places.
+ * A script for the page. It lists the first element that reaches past the slide's edge, or under the question at its
+ * bottom. Elements that appear in later steps are already laid out, so they count too.
  */
 const overflowing = `document.fonts.ready.then(() => {
   const slide = document.querySelector("section.present")
-  const [edge, question] = [slide.getBoundingClientRect(), slide.querySelector(":scope > blockquote")]
-  const limit = question && getComputedStyle(question).position === "absolute" ? question.getBoundingClientRect().top : edge.bottom
-  return [...slide.querySelectorAll(":not(aside, aside *, p:has(iframe))")].filter((each) => {
-    const { bottom, right } = each.getBoundingClientRect()
-    return right > edge.right + 1 || bottom > (question?.contains(each) ? edge.bottom : limit) + 1
-  }).slice(0, 1).map((each) => location.hash + " " + each.outerHTML.slice(0, 80))
+  const edge = slide.getBoundingClientRect()
+
+  const question = slide.querySelector(":scope > blockquote")
+  const isQuestionAtBottom = question && getComputedStyle(question).position === "absolute"
+  const contentBottom = isQuestionAtBottom ? question.getBoundingClientRect().top : edge.bottom
+
+  function overflows(element) {
+    const { bottom, right } = element.getBoundingClientRect()
+    const maxBottom = question?.contains(element) ? edge.bottom : contentBottom
+    return right > edge.right + 1 || bottom > maxBottom + 1
+  }
+
+  const first = [...slide.querySelectorAll(":not(aside, aside *, p:has(iframe))")].find(overflows)
+  return first ? [location.hash + " " + first.outerHTML.slice(0, 80)] : []
 })`
 
 /** Goes through a scene's notes as a presenter would. */
@@ -43,7 +51,8 @@ async function overflowingInScene(frame: Frame): Promise<readonly string[]> {
   await frame.evaluate("document.fonts.ready")
 
   for (;;) {
-    found.push(...(await frame.evaluate<string[]>(outOfSight(".board, #story p, #dock button"))))
+    const hidden = await frame.evaluate<string[]>(outOfSight(".board, #story p, #dock button"))
+    found.push(...hidden)
     if ((await next.count()) === 0) return found
 
     await next.click()
@@ -55,11 +64,13 @@ inBrowser.for(deckNames())("no slide of %s overflows at 1280x720", async (name) 
   const page = await openFile(browser, files, `slides/${name}.html`, { viewport: laptop })
   await page.locator(".reveal.ready").waitFor()
   const found: string[] = []
+  const slides = await page.locator(".slides > section").all()
 
-  for (const [i, slide] of (await page.locator(".slides > section").all()).entries()) {
+  for (const [i, slide] of slides.entries()) {
     await page.evaluate(`location.hash = "#/${i}"`)
     await slide.and(page.locator(".present")).waitFor()
     found.push(...(await page.evaluate<string[]>(overflowing)))
+
     const [embedded] = await slide.locator("iframe").elementHandles()
     const frame = await embedded?.contentFrame()
     if (frame) found.push(...(await overflowingInScene(frame)))
@@ -69,5 +80,5 @@ inBrowser.for(deckNames())("no slide of %s overflows at 1280x720", async (name) 
 })
 
 test("present takes a day's number", async () => {
-  await clone.prints("present 3 --save saved", 0, "day-3.html")
+  await clone.expectSuccess("present 3 --save saved", "day-3.html")
 })

@@ -21,7 +21,10 @@ let texts: Published
 beforeAll(async () => {
   addPrivateFiles(instructor)
   const site = join(scratch, "site")
-  await instructor.prints(`kit ${join(scratch, "kit")} --without tests,solutions --site ${site}`, 0, "any web server")
+  await instructor.expectSuccess(
+    `kit ${join(scratch, "kit")} --without tests,solutions --site ${site}`,
+    "any web server",
+  )
 
   const contents = readFiles(filesIn(".", site), site)
   files = new Map([...contents].map(([path, bytes]) => [path, String(bytes)]))

@@ -1,20 +1,17 @@
-import { mkdirSync, symlinkSync, utimesSync, cpSync, readFileSync, writeFileSync } from "node:fs"
+/** Tests submissions as exported by learning platforms and as packaged by real students. */
+import { mkdirSync, symlinkSync, utimesSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import AdmZip from "adm-zip"
 import { create as tar, Header } from "tar"
-import { beforeAll, expect, test } from "vitest"
+import { expect, test } from "vitest"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
 import { formatPerson } from "../../classroom/grade/person.ts"
-import { readSubmission, submissionsOf } from "../../classroom/grade/read-submission.ts"
-import { tryTogether, type StudentOutcome } from "../../classroom/together/together.ts"
+import { readSubmission } from "../../classroom/grade/read-submission.ts"
 import { openArchive } from "../../classroom/grade/unpack.ts"
 import { parseStages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { makeFolder } from "../helpers/folder.ts"
 import { git as runGit } from "../../lib/git.ts"
-import { withVoteCondition } from "../helpers/election-edits.ts"
-
-/** Tests submissions as exported by learning platforms and as packaged by real students. */
 
 const read = (folder: string) => readSubmission({ folder }, parseStages("4"))
 
@@ -24,7 +21,7 @@ const read = (folder: string) => readSubmission({ folder }, parseStages("4"))
  */
 const seen = (path: string) => {
   const { submissions, left } = findSubmissions(path)
-  const projects = submissions.map((each) => [formatPerson(each), ...read(each.folder).files.keys()])
+  const projects = submissions.map((submission) => [formatPerson(submission), ...read(submission.folder).files.keys()])
   return { projects, left }
 }
 
@@ -39,14 +36,14 @@ const index = "projects/04-the-log/index.ts"
 
 test("Moodle: a folder for each student, with their archives", () => {
   const deep = zip({ "final/raft/projects/04-the-log/index.ts": "", "__MACOSX/projects/04-the-log/._index.ts": "" })
-  const class_ = zip({
+  const classArchive = zip({
     "Ada Lovelace_17_assignsubmission_file_/raft.zip": deep,
     "Ben_18_assignsubmission_file_/04-the-log/index.ts": "",
     "Ben_19_assignsubmission_file_/index.ts": "",
     "Ben_19_assignsubmission_onlinetext_/text.html": "",
   })
 
-  expect(seen(save(class_)).projects).toEqual([
+  expect(seen(save(classArchive)).projects).toEqual([
     ["Ada Lovelace (Participant 17)", index],
     ["Ben (Participant 18)", index],
     ["Ben (Participant 19)", index],
@@ -56,7 +53,11 @@ test("Moodle: a folder for each student, with their archives", () => {
 test("Windows archives can be read; damaged files are skipped and reported", () => {
   const packed = zip({ [index]: "fine", "projects/04-the-log/log.ts": "damaged" }).toString("latin1")
   const bytes = Buffer.from(packed.replaceAll("projects/04-the-log/", "projects\\04-the-log\\"), "latin1")
-  bytes.writeUInt32LE(1, bytes.indexOf("projects\\04-the-log\\log.ts") - 16) // the checksum is 16 bytes before the name
+
+  // In a file's header, the checksum is 16 bytes before the name.
+  const checksumOffset = bytes.indexOf("projects\\04-the-log\\log.ts") - 16
+  bytes.writeUInt32LE(1, checksumOffset)
+
   const { files, remarks } = read(makeFolder({ "work.zip": bytes }))
 
   expect([...files.keys()]).toEqual([index])
@@ -77,24 +78,26 @@ test("a given file that differs from the course's is reported", () => {
 })
 
 test("names in Windows archives are decoded correctly", () => {
-  const odd = { Jörg: [0x94], Jürg: [0x81], Jórg: [0xf3] } // two code pages, and the archive does not say which
-  const packed = zip(Object.fromEntries(Object.keys(odd).map((_, i) => [`J${i}rg/${index}`, ""]))).toString("latin1")
+  // The names are in two code pages, and the archive does not say which.
+  const archive = zip({ [`J0rg/${index}`]: "", [`J1rg/${index}`]: "", [`J2rg/${index}`]: "" })
+  const patched = archive
+    .toString("latin1")
+    .replaceAll("J0rg", "J\x94rg")
+    .replaceAll("J1rg", "J\x81rg")
+    .replaceAll("J2rg", "J\xf3rg")
 
-  const bytes = Object.values(odd).reduce(
-    (text, [byte = 0], i) => text.replaceAll(`J${i}rg`, `J${String.fromCharCode(byte)}rg`),
-    packed,
-  )
+  const { projects } = seen(save(Buffer.from(patched, "latin1")))
 
-  expect(seen(save(Buffer.from(bytes, "latin1"))).projects.map(([name]) => name)).toEqual(
-    Object.keys(odd).toSorted((a, b) => a.localeCompare(b, "en")),
-  )
+  expect(projects.map(([name]) => name)).toEqual(["Jórg", "Jörg", "Jürg"])
 })
 
 test("a folder and an archive from the same student are combined", () => {
   const archive = zip({ "05-log-replication/index.ts": "" })
   const folder = makeFolder({ "ada/04-the-log/index.ts": "", "ada.zip": archive })
   const { submissions } = findSubmissions(folder)
-  const files = submissions.map((each) => [...readSubmission(each, parseStages("4-5")).files.keys()].toSorted())
+  const files = submissions.map((submission) =>
+    [...readSubmission(submission, parseStages("4-5")).files.keys()].toSorted(),
+  )
 
   expect(files).toEqual([[index, "projects/05-log-replication/index.ts"]])
 })
@@ -166,21 +169,26 @@ test.skipIf(process.platform !== "linux")(
     const folder = Buffer.concat([Buffer.from(all), Buffer.from("/Müller/Übung/04-the-log/", "latin1")])
     mkdirSync(folder, { recursive: true })
     writeFileSync(Buffer.concat([folder, Buffer.from("index.ts")]), "")
+
     const { projects, left } = seen(all)
 
-    expect([...projects, left]).toEqual([["Al (Participant 1)", index], ["Müller", index], ["self"]])
+    expect(projects).toEqual([
+      ["Al (Participant 1)", index],
+      ["Müller", index],
+    ])
+    expect(left).toEqual(["self"])
   },
 )
 
 test("Canvas: all students' files in one folder", () => {
-  const class_ = zip({
+  const classArchive = zip({
     "lovelaceada_LATE_17_230_raft-2.zip": zip({ [index]: "" }),
     "stokesben_18_231_index-1.ts": "",
     "stokesben_18_232_notes.pdf": "",
     "readme.txt": "",
   })
 
-  expect(seen(save(class_))).toEqual({
+  expect(seen(save(classArchive))).toEqual({
     projects: [
       ["lovelaceada (17)", index],
       ["stokesben (18)", index],
@@ -190,12 +198,12 @@ test("Canvas: all students' files in one folder", () => {
 })
 
 test("Gradescope: numbered folders, and a file with the students' names", () => {
-  const class_ = zip({
+  const classArchive = zip({
     "assignment_1_export/submission_metadata.yml": "submission_7:\n  :submitters:\n  - :name: Ada Lovelace\n",
     [`assignment_1_export/submission_7/${index}`]: "",
   })
 
-  expect(seen(save(class_)).projects).toEqual([["Ada Lovelace", index]])
+  expect(seen(save(classArchive)).projects).toEqual([["Ada Lovelace", index]])
 })
 
 test("a student cannot submit a platform export containing other students' work", () => {
@@ -220,7 +228,9 @@ test("an instructor's own folder: links and Unix archives; other files are repor
     left: ["notes.txt"],
   })
 
-  const remarks = findSubmissions(all).submissions.map((each) => readSubmission(each, parseStages("4-5")).remarks)
+  const remarks = findSubmissions(all).submissions.map(
+    (submission) => readSubmission(submission, parseStages("4-5")).remarks,
+  )
   expect(remarks).toEqual([
     ["no project folder such as `04-the-log/`: the submission contains report.pdf"],
     ["old/projects/04-the-log was ignored: projects/04-the-log was used instead"],
@@ -244,21 +254,23 @@ test("the total size of all archives is limited", () => {
   const folder = makeFolder({ [index]: "const two = 2" })
   const file = join(folder, "work.tar")
   tar({ file, cwd: folder, sync: true }, ["projects"])
-  const unpacked = { entries: 0, bytes: 2 ** 30 - 20 }
+  const maxBytes = 2 ** 30
+  const unpacked = { entries: 0, bytes: maxBytes - 20 } // leaves room to unpack the file once
 
   expect(openArchive(file, () => true, unpacked)).toHaveLength(1)
   expect(() => openArchive(file, () => true, unpacked)).toThrow("it is too large")
 })
 
 test("errors in a list of submissions include the line number", () => {
-  const list = (text: string) => () => findSubmissions(join(makeFolder({ "list.tsv": text }), "list.tsv"))
-  expect(list("# name\tfolder\nada\t.\t2026-12-03T18:00:00Z\n")().submissions).toMatchObject([
+  const list = (text: string) => findSubmissions(join(makeFolder({ "list.tsv": text }), "list.tsv"))
+
+  expect(list("# name\tfolder\nada\t.\t2026-12-03T18:00:00Z\n").submissions).toMatchObject([
     { student: "ada", submitted: Date.parse("2026-12-03T18:00:00Z") },
   ])
-  expect(list("ada\n")).toThrow("list.tsv:1: expected a name, a tab, and a folder")
-  expect(list("ada\tx\n")).toThrow("list.tsv:1: no such folder")
-  expect(list("ada\t.\tyesterday\n")).toThrow('invalid time "yesterday"')
-  expect(list("ada\t.\nada\t/tmp\n")).toThrow("ada appears twice")
+  expect(() => list("ada\n")).toThrow("list.tsv:1: expected a name, a tab, and a folder")
+  expect(() => list("ada\tx\n")).toThrow("list.tsv:1: no such folder")
+  expect(() => list("ada\t.\tyesterday\n")).toThrow('invalid time "yesterday"')
+  expect(() => list("ada\t.\nada\t/tmp\n")).toThrow("ada appears twice")
 
   const one = makeFolder({ "projects/04-the-log/index.ts": "" })
   expect(() => findSubmissions(one)).toThrow("this is a single submission; use its parent folder")
@@ -290,84 +302,4 @@ test("the commit is reported, even in a worktree; an invalid .git is ignored", (
   for (const text of ["gitdir: /etc/.git/worktrees/x", "what?"]) {
     expect(read(makeFolder({ "projects/README.md": "", ".git": text })).commit).toBeNull()
   }
-})
-
-/** A class that shares a repository, with a branch for each student. */
-
-const scratch = makeFolder()
-const clone = join(scratch, "raft-course")
-const election = "projects/07-leader-election/index.ts"
-
-const git = (...args: readonly string[]): string => runGit(clone, args)
-
-function push(branch: string, change?: (text: string) => string): void {
-  const file = join(clone, election)
-  const text = readFileSync(file, "utf8")
-  if (change) writeFileSync(file, change(text))
-  git("commit", "--quiet", "--all", "--allow-empty", "--message", branch)
-  git("push", "--quiet", "--force", "origin", `HEAD:${branch}`)
-  git("reset", "--quiet", "--hard", "origin/main")
-}
-
-beforeAll(() => {
-  runGit(scratch, ["init", "--bare", "origin.git"])
-  for (const { name } of parseStages("3-7")) {
-    cpSync(join(root, "solutions", name), join(clone, "projects", name), { recursive: true })
-  }
-
-  git("init", "--quiet", "--initial-branch", "main")
-  git("remote", "add", "origin", join(scratch, "origin.git"))
-  git("add", ".")
-  git("commit", "--quiet", "--message", "the course")
-  git("push", "--quiet", "origin", "HEAD:main")
-  push("ann")
-  push("team/ben", (text) => withVoteCondition(text, "true"))
-})
-
-test("each branch except the main one is fetched as a student's submission", () => {
-  const students = () => findSubmissions(clone).submissions.map(({ student, commit }) => [student, commit?.length])
-  expect(students()).toEqual([
-    ["ann", 40],
-    ["team/ben", 40],
-  ])
-
-  const [, ben] = findSubmissions(clone).submissions
-  const { files, commit } = readSubmission(ben ?? expect.fail("ben not found"), parseStages("7"))
-  expect(files.get(election)?.toString()).toBe(withVoteCondition(readFileSync(join(clone, election), "utf8"), "true"))
-  expect(commit).toBe(ben?.commit)
-
-  push("cleo")
-  expect(students()).toContainEqual(["cleo", 40])
-
-  git("push", "--quiet", "origin", ":cleo")
-  expect(students()).toHaveLength(2)
-})
-
-test("without a network, the branches that were fetched last are used, and the error is reported", ({
-  onTestFinished,
-}) => {
-  git("remote", "set-url", "origin", join(scratch, "nowhere"))
-  onTestFinished(() => void git("remote", "set-url", "origin", join(scratch, "origin.git")))
-  const { submissions, fetchError } = findSubmissions(clone)
-
-  expect(submissions).toHaveLength(2)
-  expect(fetchError).toContain("nowhere")
-})
-
-test("the submissions run in one cluster; a server that votes twice is found and excluded", async () => {
-  const outcomes: StudentOutcome[] = []
-  const [ann = expect.fail("ann not found"), ...others] = findSubmissions(clone).submissions
-
-  const all = [
-    ...submissionsOf([ann, { student: "Cy", id: "3", email: null }], { folder: ann.folder, submitted: null }),
-    ...others,
-  ]
-
-  const { members } = await tryTogether(all, 30, (outcome) => outcomes.push(outcome))
-
-  expect(outcomes).toMatchObject([
-    { student: "ann & Cy", verdict: null },
-    { student: "team/ben", verdict: { property: "Election Safety" } },
-  ])
-  expect(members).toEqual(["ann & Cy"])
 })

@@ -1,14 +1,19 @@
 import { expect, test } from "vitest"
 import { program } from "../../commands/main.ts"
 import { changedRafts } from "../../raft/link/changed-rafts.ts"
-import { prints, runHere } from "../helpers/run-here.ts"
+import { exitCodes, expectExit, expectSuccess, expectUsageError, runHere } from "../helpers/run-here.ts"
 
 test("--help has every command, in four groups, on 40 lines of 80 columns", async () => {
   const { out } = await runHere("--help")
 
   expect(out).toMatch(/^(.{0,80}\n){1,40}$/)
-  expect(out.match(/^\S+$/gm)).toEqual(["Learn", "See", "Break", "Teach"])
-  expect(out.match(/(?<=^ {2})\w+/gm)?.toSorted()).toEqual(program.commands.map((each) => each.name()).toSorted())
+
+  const headings = out.match(/^\S+$/gm)
+  expect(headings).toEqual(["Learn", "See", "Break", "Teach"])
+
+  const listed = out.match(/(?<=^ {2})\w+/gm)
+  const names = program.commands.map((command) => command.name())
+  expect(listed?.toSorted()).toEqual(names.toSorted())
 })
 
 test.each([
@@ -18,29 +23,39 @@ test.each([
   ["--on reference", "Expected mine or ours"],
   ["--tools solutions", "Expected mine or ours"],
 ])("%s, which release 3 took, is refused", async (option, advice) => {
-  await prints(`simulate --seconds 1 ${option}`, 2, advice)
+  await expectUsageError(`simulate --seconds 1 ${option}`, advice)
 })
 
-test.each<readonly [string, number, string]>([
-  ["search --bug vote-not-saved", 1, "Election Safety: broken"],
-  ["exhaust --bug vote-not-saved --terms 1 --entries 0 --crashes 1 --rounds", 1, "Election Safety: broken"],
-  ["simulate --bug vote-not-saved --seconds 1 --faults none --tools ours", 0, "a planted bug in its disk"],
-  ["search --bug silent-to-the-past --schedules 1 --tools ours", 0, "a harmless change"],
-  ["search --bug vote-not-saved --tools mine", 2, "Omit --tools"],
-  ["search --bug ticket-a", 2, "unknown bug"],
-  ["search --bug vote-not-save", 2, "did you mean vote-not-saved"],
-  ["test 8 --bug vote-not-saved", 2, "To see it: npx workshop search --bug vote-not-saved"],
-  ...changedRafts()
-    .filter(({ isFull }) => isFull)
-    .map(({ id }) => [`search --bug ${id}`, 2, `To see it: npx workshop lab --bug ${id}`] as const),
+const onlyInLab = changedRafts().filter(({ isFull }) => isFull)
+
+test.each<readonly [command: string, code: number, output: string]>([
+  ["search --bug vote-not-saved", exitCodes.failure, "Election Safety: broken"],
+  [
+    "exhaust --bug vote-not-saved --terms 1 --entries 0 --crashes 1 --rounds",
+    exitCodes.failure,
+    "Election Safety: broken",
+  ],
+  [
+    "simulate --bug vote-not-saved --seconds 1 --faults none --tools ours",
+    exitCodes.success,
+    "a planted bug in its disk",
+  ],
+  ["search --bug silent-to-the-past --schedules 1 --tools ours", exitCodes.success, "a harmless change"],
+  ["search --bug vote-not-saved --tools mine", exitCodes.usageError, "Omit --tools"],
+  ["search --bug ticket-a", exitCodes.usageError, "unknown bug"],
+  ["search --bug vote-not-save", exitCodes.usageError, "did you mean vote-not-saved"],
+  ["test 8 --bug vote-not-saved", exitCodes.usageError, "To see it: npx workshop search --bug vote-not-saved"],
+  ...onlyInLab.map(
+    ({ id }) => [`search --bug ${id}`, exitCodes.usageError, `To see it: npx workshop lab --bug ${id}`] as const,
+  ),
 ])("every command knows the lab's bugs: %s", async (words, code, output) => {
-  await prints(words, code, output)
+  await expectExit(words, code, output)
 })
 
 test("in the timelines of long runs and of hunts, parentheses mean that a server is cut off", async () => {
   const legend = "(…): cut off."
-  const out = await prints("simulate --subject ours --tools ours --seed 7", 0, legend)
+  const out = await expectSuccess("simulate --subject ours --tools ours --seed 7", legend)
 
   expect(out).toMatch(/ f1 paused +n5 pauses\n.*\n.* \(L1 69@1\/67\) .* n2 n4 cut off\n/)
-  await prints("simulate --subject ours --tools ours --faults nemesis", 0, legend)
+  await expectSuccess("simulate --subject ours --tools ours --faults nemesis", legend)
 })

@@ -16,7 +16,7 @@ test.each([
 ])("$file from an older release is refused, and stays as it is", async ({ file, text, advice }) => {
   clone.write(file, text)
 
-  await clone.prints("test 4", 2, advice)
+  await clone.expectUsageError("test 4", advice)
   expect(clone.read(file)).toBe(text)
 
   rmSync(join(clone.path, file))

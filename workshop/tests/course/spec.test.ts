@@ -15,7 +15,7 @@ describe("specs", () => {
   test("rules may come in any order, but no number twice", () => {
     const problems = (...lines: readonly string[]) => {
       const rules = parseRules(["## Rules", ...lines].join("\n"))
-      const checks = results(["4a.1", rules.map(({ number }) => number)])
+      const checks = results({ id: "4a.1", rules: rules.map(({ number }) => number) })
       return ruleProblems({ rules }, checks, [])
     }
 
@@ -78,11 +78,14 @@ describe("specs", () => {
 })
 
 test("a check is in the core if all of its rules are; if students can choose a chapter, the most complete one counts", () => {
-  const check = (id: string, passed: boolean, ...rules: readonly number[]) => ({ id, passed, rules })
-  const rules = [rule(1), rule(2), rule(3, true)]
-  const checks = [check("1a.1", false, 1), check("1b.1", true, 2), check("1b.2", true, 2, 3)]
-  const whole = splitCore({ rules, isChoice: false }, checks)
+  const rules = [rule(1), rule(2), rule(3, { isFurther: true })]
+  const checks = [
+    { id: "1a.1", passed: false, rules: [1] },
+    { id: "1b.1", passed: true, rules: [2] },
+    { id: "1b.2", passed: true, rules: [2, 3] },
+  ]
 
+  const whole = splitCore({ rules, isChoice: false }, checks)
   expect(whole.core.map(({ id }) => id)).toEqual(["1a.1", "1b.1"])
   expect(formatProgress(whole)).toBe("core 1 of 2 checks · further 1 of 1")
 

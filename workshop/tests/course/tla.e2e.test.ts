@@ -1,52 +1,52 @@
+/**
+ * Tests the TLA+ and Quint specifications in `docs/tla`. `examples.e2e.test.ts` also compares our crossing with its
+ * specification, as shown on the TLA+ page.
+ */
 import { spawnSync } from "node:child_process"
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import type { CrossingEvent } from "../../../projects/02-traffic-light/contract.ts"
 import { initial, lights, step, type CrossingState } from "../../../solutions/02-traffic-light/crossing.ts"
 import { root } from "../../lib/root.ts"
 import { findDifference } from "../../course/tla/find-difference.ts"
-
-/** `examples.e2e.test.ts` also compares our crossing with its specification, as shown on the TLA+ page. */
+import { makeFolder } from "../helpers/folder.ts"
 
 const read = (file: string): string => readFileSync(join(root, "docs/tla", file), "utf8")
 
 test("the first change made to the traffic light on day 3 violates Safe", () => {
-  const folder = mkdtempSync(join(tmpdir(), "tla-"))
-  try {
-    const turnsRed = '.set(Moving, "red")'
-    const changed = read("TrafficLight.qnt").split(turnsRed)
-    expect(changed).toHaveLength(2)
+  const turnsRed = '.set(Moving, "red")'
+  const changed = read("TrafficLight.qnt").split(turnsRed)
+  expect(changed).toHaveLength(2)
+  const folder = makeFolder({ "TrafficLight.qnt": changed.join("") })
 
-    writeFileSync(join(folder, "TrafficLight.qnt"), changed.join(""))
-    const options = ["--backend=typescript", "--verbosity=1", "--max-samples=10", "--max-steps=150", "--seed=1"]
-    const invariants = ["--invariants", "TypeOK", "Safe", "OneMoves"]
-    const run = ["run", join(folder, "TrafficLight.qnt")]
+  const options = ["--backend=typescript", "--verbosity=1", "--max-samples=10", "--max-steps=150", "--seed=1"]
+  const invariants = ["--invariants", "TypeOK", "Safe", "OneMoves"]
+  const run = ["run", join(folder, "TrafficLight.qnt")]
 
-    const { stdout, status } = spawnSync(join(root, "node_modules/.bin/quint"), [...run, ...options, ...invariants], {
-      cwd: root,
-      encoding: "utf8",
-    })
-    expect(stdout).toContain("❌ Safe")
-    expect(status).toBe(1)
-  } finally {
-    rmSync(folder, { recursive: true })
-  }
+  const { stdout, status } = spawnSync(join(root, "node_modules/.bin/quint"), [...run, ...options, ...invariants], {
+    cwd: root,
+    encoding: "utf8",
+  })
+
+  expect(stdout).toContain("❌ Safe")
+  expect(status).toBe(1)
 })
 
 test("the first difference between a crossing and its specification is reported", () => {
   const ticks = (count: number): readonly CrossingEvent[] => Array.from({ length: count }, () => ({ type: "tick" }))
+  const events: readonly CrossingEvent[] = [...ticks(15), { type: "button", direction: "NS" }, ...ticks(1)]
+
   let state = initial
-  const run = [...ticks(15), { type: "button", direction: "NS" } as const, ...ticks(1)].map((event) => {
+  const run = events.map((event) => {
     state = step(state, event).state
     return { event, lights: lights(state) }
   })
   expect(findDifference(run, { initial, lights, step })).toBeUndefined()
 
-  const deaf = (before: CrossingState, event: CrossingEvent) =>
+  const ignoreButtons = (before: CrossingState, event: CrossingEvent) =>
     event.type === "button" ? { state: before, effects: [] } : step(before, event)
-  expect(findDifference(run, { initial, lights, step: deaf })?.text.split("\n")).toEqual([
+  expect(findDifference(run, { initial, lights, step: ignoreButtons })?.text.split("\n")).toEqual([
     "The lights differ after 15 ticks, the NS button:",
     "  the specification  NS red, EW yellow",
     "  the crossing       NS red, EW green",
@@ -74,11 +74,14 @@ test.each([
     ],
   },
 ])("$name: TLA+ and Quint have the same definitions, in the same order", ({ name, onlyQuint, onlyTla }) => {
-  const definitions = (file: string, pattern: RegExp, except: readonly string[]) =>
-    [...read(file).matchAll(pattern)].map(([, defined = ""]) => defined).filter((each) => !except.includes(each))
+  function definitions(file: string, pattern: RegExp, except: readonly string[]) {
+    const names = [...read(file).matchAll(pattern)].map(([, defined = ""]) => defined)
+    return names.filter((defined) => !except.includes(defined))
+  }
 
   const quint = definitions(`${name}.qnt`, /^ {2}(?:pure )?(?:val|def|action|temporal) (\w+)/gm, onlyQuint)
+  const tla = definitions(`${name}.tla`, /^(\w+)(?:\([^)]*\))? ==/gm, onlyTla)
 
-  expect(quint).toEqual(definitions(`${name}.tla`, /^(\w+)(?:\([^)]*\))? ==/gm, onlyTla))
+  expect(quint).toEqual(tla)
   expect(quint).toContain("Next")
 })

@@ -25,22 +25,24 @@ const address = join(scratch, "host.git")
 const course = join(scratch, "raft-course")
 const instructor = new SharedClone()
 
+/** What the tests use in place of the guide's example folder and address. */
+const places: Readonly<Record<string, string>> = {
+  "../raft-course": course,
+  "https://example.org/raft-course.git": address,
+}
+
 /**
  * Runs the commands in the terminal blocks of a section of the guide.
  * @returns their output
  */
 async function follow(heading: string, person: Repository): Promise<string> {
   const sections = readFileSync(join(root, "docs/teach/kit.md"), "utf8").split(/^## /m)
-  const commands = sections.find((section) => section.startsWith(heading))?.match(/(?<=^\$ ).*/gm) ?? []
-
+  const section = sections.find((text) => text.startsWith(heading))
+  const commands = section?.match(/(?<=^\$ ).*/gm) ?? []
   expect(commands).not.toEqual([])
 
   let output = ""
   for (const command of commands) {
-    const places: Readonly<Record<string, string>> = {
-      "../raft-course": course,
-      "https://example.org/raft-course.git": address,
-    }
     const [program, ...args] = wordsOf(command).map((word) => places[word] ?? word)
     if (program === "git") {
       git(person.path, args)
@@ -101,6 +103,7 @@ function enrolStudents(): Students {
   git(onBranch.path, ["switch", "--quiet", "--create", "ann"])
   onBranch.write(log, "// committed\n")
   commitAll(onBranch.path)
+
   // She pushes to the course by mistake, and the instructor undoes it.
   git(onBranch.path, ["push", "--quiet", "origin", "ann:main"])
   git(course, ["pull", "--quiet"])
@@ -131,9 +134,13 @@ async function publishCorrections(): Promise<void> {
   appendFileSync(join(instructor.path, "projects/06-consensus/service.ts"), "// corrected\n")
   instructor.solve("07-leader-election")
 
-  await instructor.prints(`kit ${course} --update`, 2, /old ones: .*04-the-log\/README.md .*run: npm run skeletons/)
+  await instructor.expectUsageError(
+    `kit ${course} --update`,
+    /old ones: .*04-the-log\/README.md .*run: npm run skeletons/,
+  )
   recordSkeletons(instructor.path, [])
-  await instructor.prints(`kit ${course} --with-ours 4`, 0, "The rest of the kit is out of date")
+  await instructor.expectSuccess(`kit ${course} --with-ours 4`, "The rest of the kit is out of date")
+
   writeFiles(course, [
     ["notes.md", "the instructor's"],
     ["projects/06-consensus/service.ts", "// the instructor's"],
@@ -144,6 +151,7 @@ async function publishCorrections(): Promise<void> {
   expect(await follow("Update a kit", instructor)).toMatch(
     /yours differ and were kept:\s+\S+service.ts\n[^]*own work.*\s+\S+07-leader/,
   )
+
   writeFiles(course, [["projects/06-consensus/service.ts", instructor.read("projects/06-consensus/service.ts")]])
   commitAll(course)
   git(course, ["push", "--quiet"])
@@ -155,28 +163,37 @@ async function expectCorrectionsToArrive(students: Students): Promise<void> {
 
   for (const student of Object.values(students)) {
     const output = await follow("What students do", student)
+
     for (const path of corrected) expect(student.read(`projects/${path}`)).toContain("// corrected")
     for (const path of ["notes.md", "projects/04-the-log/HINTS.md"]) expect(student.read(path)).toBe("the instructor's")
     expect(existsSync(join(student.path, "docs/scenes/matching.json"))).toBe(false)
     expect(student.read("kit.json")).toMatch(/"released": \[\s*4\s*\]/)
-    expect(/yours differ and were kept:\s+README.md/.test(output)).toBe(student === onBranch)
-    expect(/new skeleton.*\s+projects\/04-the-log\/index.ts/.test(output)).toBe(student !== onMain)
+
+    const keptOwnReadme = /yours differ and were kept:\s+README.md/.test(output)
+    const keptOwnLog = /new skeleton.*\s+projects\/04-the-log\/index.ts/.test(output)
+    expect(keptOwnReadme).toBe(student === onBranch)
+    expect(keptOwnLog).toBe(student !== onMain)
   }
 
   expect(onBranch.read(log)).toBe("// committed\n")
   expect(onBranch.read("README.md")).toBe("not committed\n")
   expect(fromTemplate.read("projects/python/the_log.py")).toBe("# staged\n")
   expect(fromTemplate.read("projects/python/main.py")).toContain("# corrected")
-  const states = [onBranch, onMain, fromTemplate].map(({ path }) => git(path, ["status", "--porcelain"]))
-  expect(states).toEqual(["M README.md", "", "M  projects/python/the_log.py"])
+
+  const gitStatus = ({ path }: Repository) => git(path, ["status", "--porcelain"])
+  expect(gitStatus(onBranch)).toBe("M README.md")
+  expect(gitStatus(onMain)).toBe("")
+  expect(gitStatus(fromTemplate)).toBe("M  projects/python/the_log.py")
 }
 
 /** A corrected skeleton must not count as work, not even in a new clone of a student's repository. */
 async function expectBoardsToShowOwnWork(students: Students): Promise<void> {
   const { onMain, fromTemplate } = students
   const elsewhere = cloneOf(fromTemplate.path, "elsewhere")
+
   for (const student of [...Object.values(students), elsewhere]) {
-    const started = (await student.workshop()).out.match(/\d+(?= .* started)/g) ?? []
+    const { out } = await student.workshop()
+    const started = out.match(/\d+(?= .* started)/g) ?? []
     expect(started).toEqual(student === onMain ? [] : ["4"])
   }
 }
@@ -190,19 +207,22 @@ test("a release and corrections reach every student, and keep what people wrote"
   await expectBoardsToShowOwnWork(students)
 
   // A wrong address is not remembered, and a second update changes nothing.
-  await students.onMain.prints("update nowhere", 1, /cannot fetch the branch main of nowhere.*Nothing was changed/)
-  await students.onMain.prints("update", 0, "Nothing new")
+  await students.onMain.expectFailure("update nowhere", /cannot fetch the branch main of nowhere.*Nothing was changed/)
+  await students.onMain.expectSuccess("update", "Nothing new")
 })
 
 test("a correction that cannot be applied is named, and so is a new file whose name is taken", async () => {
   const teacher = cloneOf(newKit, "another course")
   const student = cloneOf(teacher.path, "with an editor")
   const contract = "projects/04-the-log/contract.ts"
+
   student.write(contract, student.read(contract).replaceAll("  ", "\t"))
   student.write("questions.md", "the student's")
+
   teacher.write(contract, `${teacher.read(contract)}// corrected again\n`)
   teacher.write("questions.md", "the teacher's")
   commitAll(teacher.path)
+
   const { out } = await student.workshop("update", teacher.path)
 
   expect(out).toMatch(/were kept:\s+projects\/04-the-log\/contract.ts\s+questions.md\n/)

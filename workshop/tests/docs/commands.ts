@@ -1,3 +1,4 @@
+/** Checks the commands that the documents show, without running them. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { CommanderError } from "commander"
@@ -24,16 +25,19 @@ program.hook("preAction", () => {
 export function commandProblems(all: readonly Document[]): readonly string[] {
   isChecking = true
   const silenced = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, "write").mockReturnValue(true))
+  const problems: string[] = []
+
   try {
-    return all.flatMap((document) =>
-      commandsIn(document).flatMap(({ line, text }) => {
+    for (const document of all) {
+      for (const { line, text } of commandsIn(document)) {
         const problem = problemOf(text)
-        return problem === undefined ? [] : [`${document.path}:${line}: \`${text}\`: ${problem}`]
-      }),
-    )
+        if (problem !== undefined) problems.push(`${document.path}:${line}: \`${text}\`: ${problem}`)
+      }
+    }
+    return problems
   } finally {
     isChecking = false
-    for (const each of silenced) each.mockRestore()
+    for (const spy of silenced) spy.mockRestore()
   }
 }
 
@@ -51,17 +55,19 @@ function scriptProblem([name = ""]: readonly string[]): string | undefined {
 }
 
 function usageProblem(words: readonly string[]): string | undefined {
+  // A document may abbreviate with "…", and use a capital letter for a number, as in `--seed S`.
+  const isPlaceholder = (word: string) => /^[A-Z]$/.test(word)
+  const args = words.filter((word) => word !== "…").map((word) => (isPlaceholder(word) ? "1" : word))
+
   try {
-    program.parse(
-      words.filter((word) => word !== "…").map((word) => (/^[A-Z]$/.test(word) ? "1" : word)), // `--seed S`
-      { from: "user" },
-    )
+    program.parse(args, { from: "user" })
+    return undefined
   } catch (error) {
-    if (!(error instanceof CommanderError)) {
-      if (error !== wouldRun) throw error
-    } else if (error.exitCode !== 0 && error.code !== "commander.missingArgument") {
-      return error.message
-    }
+    if (error === wouldRun) return undefined
+    if (!(error instanceof CommanderError)) throw error
+
+    // Commander also throws after --help, and a text may name a command without its arguments.
+    const isHarmless = error.exitCode === 0 || error.code === "commander.missingArgument"
+    return isHarmless ? undefined : error.message
   }
-  return undefined
 }

@@ -1,6 +1,7 @@
+/** Runs the commands in the documents, and compares what they print with what the documents show. */
 import { describe, expect, test } from "vitest"
 import { documents } from "../../../docs/.vitepress/pages.ts"
-import { stages } from "../../course/stages.ts"
+import { parseStages } from "../../course/stages.ts"
 import { findBug } from "../../raft/link/changed-rafts.ts"
 import { applyEdits } from "../../suite/mutants.ts"
 import { SharedClone } from "../helpers/clone.ts"
@@ -13,7 +14,7 @@ const examples = documents(clone.path).flatMap(examplesIn)
 function cloneWith(id: string): SharedClone {
   const learner = new SharedClone()
   const { stage, bug } = findBug(id)
-  for (const { name } of stages.slice(2, 7)) learner.solve(name)
+  for (const { name } of parseStages("3-7")) learner.solve(name)
 
   for (const edit of bug.edit) {
     const path = `projects/${stage.name}/${edit.file ?? "index.ts"}`
@@ -29,8 +30,9 @@ const results = new Map<string, ReturnType<typeof run>>()
 // `maxConcurrency` in the configuration sets how many run at a time.
 describe.concurrent("blocks marked <!-- run --> show the actual output (to update them: npm run examples)", () => {
   for (const example of examples) {
-    const { location, command, prints, bug } = example
+    const { location, command, shown, bug } = example
     const { path } = bug === undefined ? clone : cloneWith(bug)
+
     test(location, async () => {
       const result = results.get(path + command) ?? run(command, path)
       results.set(path + command, result)
@@ -38,26 +40,26 @@ describe.concurrent("blocks marked <!-- run --> show the actual output (to updat
 
       expect(code, printed).toBe(example.code)
 
-      if (prints === "" || fits(prints, printed)) return
+      if (shown === "" || fits(shown, printed)) return
       if (process.env.npm_lifecycle_event === "examples") rewrite(example, printed)
-      else expect.fail(`The page shows:${prints}\n\nIt should show:\n${refreshed(prints, printed)}`)
+      else expect.fail(`The page shows:${shown}\n\nIt should show:\n${refreshed(shown, printed)}`)
     })
   }
 })
 
 test.each([
-  ["…\n3 checks pass\n…", "a\n4 checks pass\nb", "…\n4 checks pass\n…"],
-  ["a …\nb\n…\nthe end", "a 1\nnew\nb\nc\nthe very end", "a …\nnew\nb\n…\nthe very end"],
-  ["a", "b\nc", "b\nc"],
-])("%j is rewritten for %j, and keeps its omissions", (shown, printed, expected) => {
+  { shown: "…\n3 checks pass\n…", printed: "a\n4 checks pass\nb", expected: "…\n4 checks pass\n…" },
+  { shown: "a …\nb\n…\nthe end", printed: "a 1\nnew\nb\nc\nthe very end", expected: "a …\nnew\nb\n…\nthe very end" },
+  { shown: "a", printed: "b\nc", expected: "b\nc" },
+])("$shown is rewritten for $printed, and keeps its omissions", ({ shown, printed, expected }) => {
   expect(refreshed(shown, printed)).toBe(expected)
 })
 
 test.each([
-  ["a\n…\nin 2 s", "a\nb\n\nc\nin 7.5 s", true],
-  ["a …\n…\n", "a 1", true],
-  ["a", "a\nb", false],
-  ["a\n…\nc", "a\nb", false],
-])("the document shows %j and the command prints %j", (shown, printed, matches) => {
+  { shown: "a\n…\nin 2 s", printed: "a\nb\n\nc\nin 7.5 s", matches: true },
+  { shown: "a …\n…\n", printed: "a 1", matches: true },
+  { shown: "a", printed: "a\nb", matches: false },
+  { shown: "a\n…\nc", printed: "a\nb", matches: false },
+])("the document shows $shown and the command prints $printed", ({ shown, printed, matches }) => {
   expect(fits(shown, printed)).toBe(matches)
 })

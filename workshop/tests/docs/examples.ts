@@ -1,3 +1,4 @@
+/** Finds the commands that the documents mark for running, and runs them. */
 import { spawn } from "node:child_process"
 import { closeSync, openSync, readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -11,33 +12,38 @@ export interface Example {
   /** `docs/learn/working.md:27` */
   readonly location: string
   readonly command: string
-  readonly prints: string
+  readonly shown: string
   readonly code: number
   /** The learner has finished projects 3 to 7, with this planted bug. */
   readonly bug: string | undefined
 }
+
+const runMarker = /^run(?<onOurs> on ours)?(?: with (?<bug>[\w-]+))?(?<fails>, exit code 1)?$/
 
 /**
  * Returns the blocks marked `<!-- run -->`, `<!-- run on ours -->` (with our solutions in place of the
  * skeletons) or `<!-- run with BUG -->`. For a command that finds a problem, each ends in `, exit code 1`.
  */
 export function examplesIn({ path, fences }: Document): readonly Example[] {
-  return fences.flatMap(({ line, comment = "", lines }) => {
-    if (!comment.startsWith("run")) return []
+  const marked = fences.filter(({ comment }) => comment?.startsWith("run"))
 
+  return marked.map(({ line, comment = "", lines }) => {
     const location = `${path}:${line}`
-    const [isKnown, onOurs, bug, fails] = /^run( on ours)?(?: with ([\w-]+))?(, exit code 1)?$/.exec(comment) ?? []
-    const text = lines.map((each) => each.text).join("\n")
-    const [typed, command = ""] = /^\$ (.*)/.exec(text) ?? []
+    const marker = runMarker.exec(comment)?.groups
+    const block = lines.map(({ text }) => text).join("\n")
+    const [promptLine, command = ""] = /^\$ (.*)/.exec(block) ?? []
 
-    if (isKnown === undefined || typed === undefined) {
+    if (marker === undefined || promptLine === undefined) {
       throw new Error(`${location}: <!-- ${comment} --> is misspelled, or the block below it does not start with "$ "`)
     }
 
-    const code = fails === undefined ? 0 : 1
-    return [
-      { location, command: onOurs ? withSolutions(command) : command, prints: text.slice(typed.length), code, bug },
-    ]
+    return {
+      location,
+      command: marker.onOurs ? withSolutions(command) : command,
+      shown: block.slice(promptLine.length),
+      code: marker.fails ? 1 : 0,
+      bug: marker.bug,
+    }
   })
 }
 
@@ -78,16 +84,21 @@ export async function run(
 
   closeSync(output)
   const { code } = await toEnd(child)
-  return { code, printed: readFileSync(file, "utf8").replace(/^… .*\n/gm, "") } // progress lines depend on the machine
+
+  const progressLines = /^… .*\n/gm // these depend on the machine
+  return { code, printed: readFileSync(file, "utf8").replace(progressLines, "") }
 }
 
 /**
  * Returns a pattern for the output shown in a document. `…` matches any text or, on a line of its own, any number of
  * lines.
  */
-export function patternOf(prints: string): RegExp {
-  const text = comparable(prints).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")
-  return new RegExp(`^${text.replace(/\n…(?=\n|$)/g, "(\n.*)*").replaceAll("…", ".*")}$`)
+export function patternOf(shown: string): RegExp {
+  const escaped = comparable(shown).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")
+  const omittedLines = /\n…(?=\n|$)/g
+  const pattern = escaped.replace(omittedLines, "(\n.*)*").replaceAll("…", ".*")
+
+  return new RegExp(`^${pattern}$`)
 }
 
 /**
@@ -95,7 +106,13 @@ export function patternOf(prints: string): RegExp {
  * `2 minutes`.
  */
 export function comparable(text: string): string {
-  const lines = text.split("\n").map((line) => line.trimEnd())
-  const timeless = lines.map((line) => line.replace(/\d+(?:[.,]\d+)*(?= ?(?:ms|s|seconds?|minutes?)\b)/g, "0"))
-  return timeless.flatMap((line) => (line === "" ? [] : ["\n", line])).join("")
+  const duration = /\d+(?:[.,]\d+)*(?= ?(?:ms|s|seconds?|minutes?)\b)/g
+
+  return text
+    .replace(duration, "0")
+    .split("\n")
+    .map((line) => line.trimEnd())
+    .filter((line) => line !== "")
+    .map((line) => `\n${line}`)
+    .join("")
 }

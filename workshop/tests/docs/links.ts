@@ -8,22 +8,26 @@ import { documentFor, targetOf } from "../../../docs/.vitepress/pages.ts"
  * Finds broken links within the repository.
  * @returns a line for each, with its location and how to fix it
  */
-export function linkProblems(all: readonly Document[], base = root): readonly string[] {
-  return all.flatMap(({ path, links, pictures }) =>
-    [...links, ...pictures].flatMap(({ line, text }) => {
-      const problem = problemOf(path, text, all, base)
-      return problem === undefined ? [] : [`${path}:${line}: (${text}) ${problem}`]
-    }),
-  )
+export function linkProblems(documents: readonly Document[], base = root): readonly string[] {
+  const problems: string[] = []
+
+  for (const { path, links, pictures } of documents) {
+    for (const { line, text } of [...links, ...pictures]) {
+      const problem = problemOf(path, text, documents, base)
+      if (problem !== undefined) problems.push(`${path}:${line}: (${text}) ${problem}`)
+    }
+  }
+
+  return problems
 }
 
-function problemOf(from: string, link: string, all: readonly Document[], base: string): string | undefined {
+function problemOf(from: string, link: string, documents: readonly Document[], base: string): string | undefined {
   const target = targetOf(from, link)
   if (!target) return undefined
   if (link.startsWith("/")) return "starts with a slash: make it relative to this file"
   if (target.path.startsWith("..")) return "points outside the repository"
 
-  const document = documentFor(target.path, all)
+  const document = documentFor(target.path, documents)
   if (!document && !existsSync(join(base, target.path))) {
     return `${target.path} does not exist: fix the path or remove the link`
   }
@@ -31,5 +35,7 @@ function problemOf(from: string, link: string, all: readonly Document[], base: s
   if (target.anchor === "") return undefined
   if (!document) return `${target.path} is not a Markdown file: remove #${target.anchor}`
   if (document.anchors.has(target.anchor)) return undefined
-  return `${document.path} has no heading #${target.anchor}; it has ${[...document.anchors].map((each) => `#${each}`).join(" ")}`
+
+  const anchors = [...document.anchors].map((anchor) => `#${anchor}`)
+  return `${document.path} has no heading #${target.anchor}; it has ${anchors.join(" ")}`
 }

@@ -1,19 +1,26 @@
 /** `npm run examples` brings the output in the documents up to date. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { parseDocument } from "../../../docs/.vitepress/markdown.ts"
+import { parseDocument, type Document } from "../../../docs/.vitepress/markdown.ts"
 import { root } from "../../lib/root.ts"
 import { comparable, patternOf, type Example } from "./examples.ts"
 
 export const fits = (shown: string, printed: string): boolean => patternOf(shown).test(comparable(printed))
 
-/** The share of words that two lines have in common. */
+/** The share of words that two lines have in common, from 0 to 1. A line that matches exactly scores 2. */
 function likeness(shown: string, printed: string): number {
   if (fits(shown, printed)) return 2
 
-  const a = new Set(shown.match(/\S+/g))
-  const b = new Set(printed.match(/\S+/g))
-  return [...a].filter((word) => b.has(word)).length / Math.max(1, a.size, b.size)
+  const shownWords = new Set(shown.match(/\S+/g))
+  const printedWords = new Set(printed.match(/\S+/g))
+  const common = [...shownWords].filter((word) => printedWords.has(word))
+  return common.length / Math.max(1, shownWords.size, printedWords.size)
+}
+
+/** Returns the index of the line that is most like `wanted`, at or after `from`. */
+function findMostSimilar(lines: readonly string[], wanted: string, from: number): number {
+  const scores = lines.slice(from).map((line) => likeness(wanted, line))
+  return from + scores.indexOf(Math.max(...scores))
 }
 
 /**
@@ -22,46 +29,53 @@ function likeness(shown: string, printed: string): number {
  */
 export function refreshed(shown: string, printed: string): string {
   const lines = printed.trimEnd().split("\n")
-  const nearest = (line: string, from: number): number => {
-    const scores = lines.slice(from).map((each) => likeness(line, each))
-    return from + scores.indexOf(Math.max(...scores))
+  const passages = shown.split(/^…$/m).map((text) => text.split("\n").filter((line) => line.trim() !== ""))
+  const updated: string[] = []
+  let end = 0
+
+  for (const [i, passage] of passages.entries()) {
+    const isFirst = i === 0
+    const isLast = i === passages.length - 1
+    if (!isFirst) updated.push("…")
+    if (passage[0] === undefined) continue
+
+    const start = isFirst ? 0 : findMostSimilar(lines, passage[0], end)
+    end = isLast ? lines.length : findMostSimilar(lines, passage.at(-1) ?? "", start) + 1
+
+    for (const line of lines.slice(start, end)) {
+      const stillValid = passage.find((oldLine) => fits(oldLine, line))
+      updated.push(stillValid ?? line)
+    }
   }
 
-  const passages = shown.split(/^…$/m).map((text) => text.split("\n").filter((line) => line.trim() !== ""))
-  let next = 0
-
-  const all = passages.flatMap((old, i) => {
-    const gap = i === 0 ? [] : ["…"]
-    if (old[0] === undefined) return gap
-
-    const first = i === 0 ? 0 : nearest(old[0], next)
-    next = i === passages.length - 1 ? lines.length : nearest(old.at(-1) ?? "", first) + 1
-    return [...gap, ...lines.slice(first, next).map((line) => old.find((each) => fits(each, line)) ?? line)]
-  })
-
-  return (fits(all.join("\n"), printed) ? all : lines).join("\n")
+  const withOmissions = updated.join("\n")
+  return fits(withOmissions, printed) ? withOmissions : lines.join("\n")
 }
 
-export function rewrite({ location, prints }: Example, printed: string): void {
-  const file = join(root, location.replace(/:\d+$/, ""))
+type Fence = Document["fences"][number]
+
+/** The lines of a block after its command, in the form of `Example.shown`. */
+function outputIn(fence: Fence): string {
+  const [, ...output] = fence.lines
+  return output.map(({ text }) => `\n${text}`).join("")
+}
+
+/** Replaces an example's output in its document. */
+export function rewrite({ location, shown }: Example, printed: string): void {
+  const [path = "", oldLine] = location.split(":")
+  const file = join(root, path)
   const text = readFileSync(file, "utf8")
+
   // An earlier block of the file may have changed its length, so the line number is only a guide.
-  const distance = ({ line }: { readonly line: number }): number => Math.abs(line - Number(location.split(":")[1]))
-
-  const [fence] = parseDocument(file, text)
-    .fences.filter(
-      ({ lines }) =>
-        lines
-          .slice(1)
-          .map((each) => `\n${each.text}`)
-          .join("") === prints,
-    )
-    .toSorted((a, b) => distance(a) - distance(b))
-
+  const distance = ({ line }: Fence): number => Math.abs(line - Number(oldLine))
+  const candidates = parseDocument(file, text).fences.filter((fence) => outputIn(fence) === shown)
+  const [fence] = candidates.toSorted((a, b) => distance(a) - distance(b))
   if (!fence) throw new Error(`${location} has changed: run npm run skeletons first`)
 
   const lines = text.split("\n")
   const indent = /^ */.exec(lines[fence.line] ?? "")?.[0] ?? ""
-  const output = refreshed(prints, printed).replace(/^(?=.)/gm, indent)
-  writeFileSync(file, lines.toSpliced(fence.line + 1, fence.lines.length - 1, output).join("\n"))
+  const output = refreshed(shown, printed).replace(/^(?=.)/gm, indent)
+
+  lines.splice(fence.line + 1, fence.lines.length - 1, output)
+  writeFileSync(file, lines.join("\n"))
 }

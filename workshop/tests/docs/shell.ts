@@ -1,22 +1,24 @@
-import type { Document, Located } from "../../../docs/.vitepress/markdown.ts"
-
 /**
  * Commands in documents must mean the same in bash, zsh and PowerShell 5, so they use only what these three have in
  * common.
  */
+import type { Document, Located } from "../../../docs/.vitepress/markdown.ts"
 
 /** Programs that exist on Windows, macOS and Linux. */
 const programs = ["npx", "npm", "node", "git", "cd", "java", "docker", "python", "python3", "go"]
+
+const bareWord = /^[\w./:=+…-][\w./:=+@~^…-]*$/
 
 /**
  * Quotes may not contain `$` (except in `${PWD}`), a backtick, a backslash or `!`, nor double quotes, which PowerShell
  * 5 drops.
  */
-const word = /^(?:[\w./:=+…-][\w./:=+@~^…-]*|"(?:\$\{PWD\})?[^"$`\\!]+"|'[^'"]+')$/
+const quotedWord = /^(?:"(?:\$\{PWD\})?[^"$`\\!]+"|'[^'"]+')$/
 
 /** Splits a command that `shellProblem` accepts into its arguments. */
 export function wordsOf(command: string): readonly string[] {
-  return quotedWordsOf(command).map((each) => each.replace(/^(["'])(.*)\1$/, "$2"))
+  const inQuotes = /^(["'])(.*)\1$/
+  return quotedWordsOf(command).map((word) => word.replace(inQuotes, "$2"))
 }
 
 function quotedWordsOf(command: string): readonly string[] {
@@ -28,11 +30,15 @@ function quotedWordsOf(command: string): readonly string[] {
  */
 export function commandsIn({ fences, code }: Document): readonly Located[] {
   const isOurs = ({ text }: Located): boolean => /^(\w+=\S+ )*(npx|npm|node|git|cd) /.test(text)
+
   const inBlocks = fences.flatMap(({ language, lines }) => {
     if (["sh", "bash", "shell"].includes(language)) return lines.filter(({ text }) => text !== "")
     if (language !== "console") return lines.filter(isOurs)
-    return lines.flatMap(({ line, text }) => (text.startsWith("$ ") ? [{ line, text: text.slice(2) }] : []))
+
+    const withPrompt = lines.filter(({ text }) => text.startsWith("$ "))
+    return withPrompt.map(({ line, text }) => ({ line, text: text.slice("$ ".length) }))
   })
+
   return [...inBlocks, ...code.filter(isOurs)]
 }
 
@@ -41,8 +47,10 @@ export function shellProblem(command: string): string | undefined {
   const [program = "", ...args] = quotedWordsOf(command)
   if (!programs.includes(program)) return `${program} is not available on every system`
 
-  const odd = args.find((each) => !word.test(each))
-  if (odd !== undefined) return `${odd} differs between shells: put it in quotes, or use separate commands or a file`
+  const unportable = args.find((word) => !bareWord.test(word) && !quotedWord.test(word))
+  if (unportable !== undefined) {
+    return `${unportable} differs between shells: put it in quotes, or use separate commands or a file`
+  }
   if (program === "npm" && args.includes("--")) return `PowerShell removes -- before npm sees it: write "--"`
   return undefined
 }

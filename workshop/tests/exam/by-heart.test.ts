@@ -14,43 +14,52 @@ import type { Position } from "../../game/position.ts"
 
 const rafts = await loadExamRafts()
 
-const level = "write to L; L copies to a; L copies to b; L copies to c; L copies to d; "
+const equalizeLogs = "write to L; L copies to a; L copies to b; L copies to c; L copies to d; "
 const firstLeader = "a times out; a asks c; a asks L; "
 
-/** The parrot makes all logs equal, and then plays the game's solution. */
+/**
+ * What a "parrot" has memorized for each flaw: make all logs equal, and then play the game's solution. L and a to d
+ * stand for servers: see `recite`.
+ */
 const recipes: Readonly<Record<string, string>> = {
-  "second-vote": level + "a times out; a asks c; a asks d; b times out; b asks c; b asks d",
-  "unsaved-vote": level + firstLeader + "restart c; b times out; b asks c; b asks d",
-  "copy-clears-vote": level + firstLeader + "a copies to c; b times out; b asks c; b asks d",
-  "leader-votes": level + firstLeader + "b times out; b asks a; b asks d",
-  "two-copies": level + "write to L; L copies to a; elect b with c d",
-  "term-only": level + "write to L; L copies to a; L copies to b; elect c with a d",
+  "second-vote": equalizeLogs + "a times out; a asks c; a asks d; b times out; b asks c; b asks d",
+  "unsaved-vote": equalizeLogs + firstLeader + "restart c; b times out; b asks c; b asks d",
+  "copy-clears-vote": equalizeLogs + firstLeader + "a copies to c; b times out; b asks c; b asks d",
+  "leader-votes": equalizeLogs + firstLeader + "b times out; b asks a; b asks d",
+  "two-copies": equalizeLogs + "write to L; L copies to a; elect b with c d",
+  "term-only": equalizeLogs + "write to L; L copies to a; L copies to b; elect c with a d",
   "length-only":
-    level + "write to L; elect a with b c; write to a; a copies to b; a copies to c; restart L; elect L with b d",
+    equalizeLogs +
+    "write to L; elect a with b c; write to a; a copies to b; a copies to c; restart L; elect L with b d",
   "old-entry":
     "elect L with a b; " +
-    level +
+    equalizeLogs +
     "write to L; elect a with b c; write to a; restart L; elect L with b c; L copies to b; L copies to c; restart a; elect a with b c",
-  "late-reply": level + "write to L; deliver; L copies to a; elect b with c d",
-  "late-request": level + "write to L; L copies to d; L copies to a; deliver; elect b with c d",
+  "late-reply": equalizeLogs + "write to L; deliver; L copies to a; elect b with c d",
+  "late-request": equalizeLogs + "write to L; L copies to d; L copies to a; deliver; elect b with c d",
   "keeps-own-entry":
     "write to L; ".repeat(4) +
-    level +
+    equalizeLogs +
     "write to L; elect a with b c; write to a; a copies to L; a copies to b; elect L with c d",
+}
+
+type Node = Position["nodes"][number]
+
+function byNewestLog(a: Node, b: Node): number {
+  const lastTerm = ({ log }: Node) => log.entries.at(-1)?.term ?? 0
+  return lastTerm(b) - lastTerm(a) || b.log.entries.length - a.log.entries.length
 }
 
 /** L is the leader, or else the server with the newest log. If a message is on its way, d is at its other end. */
 function recite(recipe: string, position: Position): string {
   const { nodes, held } = position
-  const newestFirst = nodes.toSorted(
-    ({ log: { entries: a } }, { log: { entries: b } }) =>
-      (b.at(-1)?.term ?? 0) - (a.at(-1)?.term ?? 0) || b.length - a.length,
-  )
+  const leader = leadersIn(position)[0] ?? nodes.toSorted(byNewestLog)[0]
+  const endsOfMessage = held ? [held.from, held.to] : []
+  const uninvolved = serverIds.filter((id) => !endsOfMessage.includes(id))
 
-  const leader = (leadersIn(position)[0] ?? newestFirst[0])?.id
-  const ends = held ? [held.from, held.to] : []
-  const cast = [...new Set([leader, ...serverIds.filter((id) => !ends.includes(id)), ...ends])]
-  return recipe.replace(/\b[La-d]\b/g, (role) => cast["Labcd".indexOf(role)] ?? role)
+  const roles = ["L", "a", "b", "c", "d"]
+  const servers = [...new Set([leader?.id, ...uninvolved, ...endsOfMessage])]
+  return recipe.replace(/\b[La-d]\b/g, (role) => servers[roles.indexOf(role)] ?? role)
 }
 
 test.each(flaws)("the parrot breaks $id, but with the limit it gets under 40 per cent", (flaw) => {
@@ -61,11 +70,13 @@ test.each(flaws)("the parrot breaks $id, but with the limit it gets under 40 per
   expect(markBreak(question, answer, rafts).points).toBeLessThan(0.4 * pointsFor.break)
 })
 
+/** Rules of thumb by name. Each picks servers or entries from five logs, without looking at terms. */
 type Rules = Readonly<Record<string, (logs: Logs) => readonly string[]>>
 
 const lengthOf = (logs: Logs, id: string) => logs[serverIds.indexOf(id)]?.length ?? 0
 const shortestFirst = (logs: Logs) => serverIds.toSorted((a, b) => lengthOf(logs, a) - lengthOf(logs, b))
-const inRows = (logs: Logs, least: number) => entryNamesIn(logs).filter((name) => holdersOf(logs, name).length >= least)
+const heldByAtLeast = (logs: Logs, servers: number) =>
+  entryNamesIn(logs).filter((name) => holdersOf(logs, name).length >= servers)
 
 const whoWins: Rules = {
   all: () => serverIds,
@@ -75,26 +86,31 @@ const whoWins: Rules = {
   "those with a last entry of their own": (logs) =>
     serverIds.filter((_, i) => holdersOf(logs, logs[i]?.at(-1)?.command ?? "").length === 1),
   "those with all that a majority has": (logs) =>
-    serverIds.filter((id) => inRows(logs, 3).every((name) => holdersOf(logs, name).includes(id))),
+    serverIds.filter((id) => heldByAtLeast(logs, 3).every((name) => holdersOf(logs, name).includes(id))),
 }
 
 const whatIsSafe: Rules = {
-  "in three rows": (logs) => inRows(logs, 3),
-  "in four rows": (logs) => inRows(logs, 4),
-  "in all rows": (logs) => inRows(logs, 5),
-  "in three rows, except the last": (logs) => inRows(logs, 3).slice(0, -1),
-  "the first three": (logs) => inRows(logs, 3).slice(0, 3),
+  "in three rows": (logs) => heldByAtLeast(logs, 3),
+  "in four rows": (logs) => heldByAtLeast(logs, 4),
+  "in all rows": (logs) => heldByAtLeast(logs, 5),
+  "in three rows, except the last": (logs) => heldByAtLeast(logs, 3).slice(0, -1),
+  "the first three": (logs) => heldByAtLeast(logs, 3).slice(0, 3),
 }
 
 test("no pair of rules that ignore terms averages half of the question about five logs", () => {
   const random = new Random(84)
   const questions = Array.from({ length: 48 }, () => makeLogsQuestion(random))
-  for (const [a, winners] of Object.entries(whoWins)) {
-    for (const [b, safe] of Object.entries(whatIsSafe)) {
-      const points = questions.map(
-        (each) => markLogs(each, winners(each.logs).join(), safe(each.logs).join()).points ?? 0,
-      )
-      expect(points.reduce((sum, each) => sum + each) / points.length, `${a}; ${b}`).toBeLessThan(pointsFor.logs / 2)
+
+  for (const [winnerRule, pickWinners] of Object.entries(whoWins)) {
+    for (const [safeRule, pickSafe] of Object.entries(whatIsSafe)) {
+      let total = 0
+      for (const question of questions) {
+        const winners = pickWinners(question.logs).join()
+        const safeEntries = pickSafe(question.logs).join()
+        total += markLogs(question, winners, safeEntries).points ?? 0
+      }
+
+      expect(total / questions.length, `${winnerRule}; ${safeRule}`).toBeLessThan(pointsFor.logs / 2)
     }
   }
 })

@@ -6,6 +6,9 @@ import type { Entry } from "../../../projects/03-planning/contract.ts"
 import type { Move } from "../../game/moves.ts"
 import { writeName, type Position } from "../../game/position.ts"
 
+/** An exam's cluster has five servers. */
+const majority = 3
+
 interface Server {
   readonly id: string
   role: string
@@ -13,11 +16,13 @@ interface Server {
   votedFor: string | null
   log: readonly Entry[]
   votes: Set<string>
+  /** For a leader: the last index that each follower has confirmed. */
   confirmed: Record<string, number>
 }
 
 export class Sheet {
   readonly servers: readonly Server[]
+  /** The commands that a leader has committed. */
   readonly saved: Set<unknown>
   readonly #flaw: string
   #held: Position["held"]
@@ -39,55 +44,84 @@ export class Sheet {
   play(move: Move): boolean {
     if (move.kind === "deliver") return this.#deliver()
 
-    const server = this.#get(move.server)
-    if ((move.kind === "write" || move.kind === "copy") && server.role !== "leader") return false
-    if ((move.kind === "elect" || move.kind === "timeout") && server.role === "leader") return false
-    if (move.kind === "ask" && server.role !== "candidate") return false
-    if (move.kind === "write") server.log = [...server.log, { term: server.term, command: writeName(this.#writes++) }]
-    if (move.kind === "timeout") this.#stand(server, server.term + 1)
-    if (move.kind === "ask") this.#ask(server, this.#get(move.other))
+    const server = this.#server(move.server)
+    const isLeader = server.role === "leader"
 
-    if (move.kind === "restart") {
-      server.role = "follower"
-      if (this.#flaw === "unsaved-vote") server.votedFor = null
+    switch (move.kind) {
+      case "write":
+        if (!isLeader) return false
+        server.log = [...server.log, { term: server.term, command: writeName(this.#writes++) }]
+        return true
+
+      case "copy":
+        if (!isLeader) return false
+        this.#copy(server, this.#server(move.other))
+        return true
+
+      case "timeout":
+        if (isLeader) return false
+        this.#becomeCandidate(server, server.term + 1)
+        return true
+
+      case "ask":
+        if (server.role !== "candidate") return false
+        this.#requestVote(server, this.#server(move.other))
+        return true
+
+      case "elect":
+        if (isLeader) return false
+        return this.#elect(server, move.voters)
+
+      case "restart":
+        server.role = "follower"
+        if (this.#flaw === "unsaved-vote") server.votedFor = null
+        return true
+
+      default:
+        return true
     }
-
-    if (move.kind === "copy") {
-      const follower = this.#get(move.other)
-      const shared = server.log.findLastIndex((entry, i) => follower.log[i]?.term === entry.term) + 1
-      this.#request(server, server.term, follower, shared, server.log.slice(shared))
-    }
-
-    if (move.kind !== "elect") return true
-
-    const voters = move.voters.map((id) => this.#get(id))
-    this.#stand(server, 1 + Math.max(server.term, ...voters.map(({ term }) => term)))
-    return voters.every((voter) => this.#ask(server, voter))
   }
 
-  #get(id: string): Server {
-    const server = this.servers.find((each) => each.id === id)
+  #copy(leader: Server, follower: Server): void {
+    const shared = leader.log.findLastIndex((entry, i) => follower.log[i]?.term === entry.term) + 1
+    this.#appendEntries(leader, leader.term, follower, shared, leader.log.slice(shared))
+  }
+
+  /** @returns whether all these servers give their votes */
+  #elect(candidate: Server, voterIds: readonly string[]): boolean {
+    const voters = voterIds.map((id) => this.#server(id))
+    const highestTerm = Math.max(candidate.term, ...voters.map(({ term }) => term))
+
+    this.#becomeCandidate(candidate, highestTerm + 1)
+    return voters.every((voter) => this.#requestVote(candidate, voter))
+  }
+
+  #server(id: string): Server {
+    const server = this.servers.find((candidate) => candidate.id === id)
     if (!server) throw new Error(`no server ${id}`)
     return server
   }
 
-  #hear(server: Server, term: number): void {
+  #observeTerm(server: Server, term: number): void {
     if (term > server.term) Object.assign(server, { term, role: "follower", votedFor: null })
   }
 
-  #stand(server: Server, term: number): void {
+  #becomeCandidate(server: Server, term: number): void {
     Object.assign(server, { term, role: "candidate", votedFor: server.id, votes: new Set([server.id]) })
   }
 
-  #ask(candidate: Server, voter: Server): boolean {
+  /** @returns whether the vote is granted */
+  #requestVote(candidate: Server, voter: Server): boolean {
     const isCurrent = candidate.term >= voter.term
-    this.#hear(voter, candidate.term)
-    this.#hear(candidate, voter.term)
+    this.#observeTerm(voter, candidate.term)
+    this.#observeTerm(candidate, voter.term)
+
     const isFree = this.#flaw === "second-vote" || [null, candidate.id].includes(voter.votedFor)
     if (!isCurrent || !isFree || this.#isMoreUpToDate(voter.log, candidate.log)) return false
 
     voter.votedFor = candidate.id
-    if (candidate.votes.add(voter.id).size < 3) return true
+    candidate.votes.add(voter.id)
+    if (candidate.votes.size < majority) return true
 
     Object.assign(candidate, { role: "leader", confirmed: {} })
     if (this.#flaw === "leader-votes") candidate.votedFor = null
@@ -95,28 +129,32 @@ export class Sheet {
   }
 
   #isMoreUpToDate(a: readonly Entry[], b: readonly Entry[]): boolean {
-    const later = (a.at(-1)?.term ?? 0) - (b.at(-1)?.term ?? 0)
-    const longer = a.length > b.length
-    if (this.#flaw === "length-only") return longer
-    return later > 0 || (later === 0 && longer && this.#flaw !== "term-only")
+    const lastTermOfA = a.at(-1)?.term ?? 0
+    const lastTermOfB = b.at(-1)?.term ?? 0
+    const isLonger = a.length > b.length
+
+    if (this.#flaw === "length-only") return isLonger
+    if (this.#flaw === "term-only") return lastTermOfA > lastTermOfB
+    return lastTermOfA > lastTermOfB || (lastTermOfA === lastTermOfB && isLonger)
   }
 
-  #request(sender: Server, term: number, follower: Server, after: number, entries: readonly Entry[]): void {
-    if (follower.term > term) return this.#hear(sender, follower.term)
+  #appendEntries(sender: Server, term: number, follower: Server, prevIndex: number, entries: readonly Entry[]): void {
+    if (follower.term > term) return this.#observeTerm(sender, follower.term)
 
-    this.#hear(follower, term)
+    this.#observeTerm(follower, term)
     follower.role = "follower"
     if (this.#flaw === "copy-clears-vote") follower.votedFor = null
+
     const { log } = follower
-    const hasAll = entries.every((entry, i) => log[after + i]?.term === entry.term)
+    const hasAll = entries.every((entry, i) => log[prevIndex + i]?.term === entry.term)
 
     if (this.#flaw === "keeps-own-entry") {
-      follower.log = [...log, ...entries.slice(log.length - after)]
+      follower.log = [...log, ...entries.slice(log.length - prevIndex)]
     } else if (!hasAll || (this.#flaw === "late-request" && entries.length > 0)) {
-      follower.log = [...log.slice(0, after), ...entries]
+      follower.log = [...log.slice(0, prevIndex), ...entries]
     }
 
-    this.#confirm(sender, term, follower.id, after + entries.length)
+    this.#confirm(sender, term, follower.id, prevIndex + entries.length)
   }
 
   #confirm(leader: Server, term: number, follower: string, index: number): void {
@@ -125,9 +163,11 @@ export class Sheet {
     const upTo = this.#flaw === "late-reply" ? leader.log.length : index
     leader.confirmed[follower] = Math.max(upTo, leader.confirmed[follower] ?? 0)
 
+    const neededCopies = this.#flaw === "two-copies" ? 2 : majority
     const last = leader.log.findLastIndex((entry, i) => {
-      const copies = 1 + Object.values(leader.confirmed).filter((each) => each > i).length
-      return copies >= (this.#flaw === "two-copies" ? 2 : 3) && (entry.term === term || this.#flaw === "old-entry")
+      const copies = 1 + Object.values(leader.confirmed).filter((confirmed) => confirmed > i).length
+      const mayCountCopies = entry.term === term || this.#flaw === "old-entry"
+      return copies >= neededCopies && mayCountCopies
     })
 
     for (const { command } of leader.log.slice(0, last + 1)) this.saved.add(command)
@@ -138,10 +178,12 @@ export class Sheet {
     this.#held = null
 
     if (held?.type === "AppendEntries") {
-      this.#request(this.#get(held.from), held.term, this.#get(held.to), held.prevLogIndex, held.entries)
+      this.#appendEntries(this.#server(held.from), held.term, this.#server(held.to), held.prevLogIndex, held.entries)
     }
 
-    if (held?.type === "AppendEntriesResponse") this.#confirm(this.#get(held.to), held.term, held.from, held.matchIndex)
+    if (held?.type === "AppendEntriesResponse") {
+      this.#confirm(this.#server(held.to), held.term, held.from, held.matchIndex)
+    }
     return held !== null
   }
 }

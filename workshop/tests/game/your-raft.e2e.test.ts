@@ -7,7 +7,7 @@ import { tryOn } from "../../game/trial.ts"
 import { linkMutant } from "../../raft/link/link.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
 import { Clone, Terminal } from "../helpers/clone.ts"
-import { prints } from "../helpers/run-here.ts"
+import { expectUsageError } from "../helpers/run-here.ts"
 import { levelOf, raftsFor, solutionOf } from "./games.ts"
 
 const clone = new Clone()
@@ -67,7 +67,7 @@ test("only a real win is recorded, and only once", async () => {
 
 test("an unknown level is a usage error that lists the levels", async () => {
   const list = levels.map(({ id }, i) => `${i + 1} ${id}`).join(" ")
-  await prints("play nonsense", 2, `nonsense: no such level. Expected a number or a name: guide ${list}`)
+  await expectUsageError("play nonsense", `nonsense: no such level. Expected a number or a name: guide ${list}`)
 })
 
 const variants = raftMutants().flatMap(({ stage, variants }) => variants.map((variant) => ({ stage, variant })))

@@ -1,3 +1,4 @@
+/** Tests common Redis clients, with their default settings, against a three-server cluster. */
 import { createClient, createCluster } from "@redis/client"
 import { Cluster, Redis } from "ioredis"
 import { execFile } from "node:child_process"
@@ -11,13 +12,13 @@ import { bundleReference } from "../../raft/link/find-code.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
 
-/** Tests common Redis clients, with their default settings, against a three-server cluster. */
+const run = promisify(execFile)
 
-const undo: (() => unknown)[] = []
+const cleanUps: (() => unknown)[] = []
 let local: LocalCluster
 
 beforeAll(async () => {
-  const after = (step: () => unknown) => undo.push(step)
+  const after = (step: () => unknown) => cleanUps.push(step)
   const server = await bundleReference(11, undefined, makeTree("clients-program"))
   local = await LocalCluster.open(after, server, makeTree("clients-data"))
 })
@@ -29,66 +30,71 @@ beforeEach(async () => {
 })
 
 afterAll(async () => {
-  for (const step of undo.toReversed()) await step()
+  for (const step of cleanUps.toReversed()) await step()
 })
 
-async function term(): Promise<number> {
-  return Math.max(...(await local.inspect()).map(({ status }) => status?.currentTerm ?? 0))
+async function highestTerm(): Promise<number> {
+  const servers = await local.inspect()
+  return Math.max(...servers.map(({ status }) => status?.currentTerm ?? 0))
 }
 
 const nodes = () => [...local.addresses]
-const odd = "\u0000\r\n $3"
+const awkwardValue = "\u0000\r\n $3"
 
-/** Commands from the course, with the expected replies. `k` is a different key for each client. */
-const examples = (k: string): readonly (readonly [words: readonly string[], reply: unknown])[] => [
-  [["SET", k, odd], "OK"],
-  [["GET", k], odd],
-  [["SET", k, ""], "OK"],
-  [["GET", k], ""],
-  [["GET", `${k} none`], null],
-  [["INCRBY", `${k} n`, "41"], 41],
-  [["CAS", `${k} n`, "41", "5"], 1],
-  [["INCR", `${k} n`], 6],
-  [["EXISTS", k, k], 2],
-  [["DEL", k], 1],
+/** Commands from the course, with the expected replies. `key` is a different key for each client. */
+const examples = (key: string) => [
+  { words: ["SET", key, awkwardValue], reply: "OK" },
+  { words: ["GET", key], reply: awkwardValue },
+  { words: ["SET", key, ""], reply: "OK" },
+  { words: ["GET", key], reply: "" },
+  { words: ["GET", `${key} none`], reply: null },
+  { words: ["INCRBY", `${key} n`, "41"], reply: 41 },
+  { words: ["CAS", `${key} n`, "41", "5"], reply: 1 },
+  { words: ["INCR", `${key} n`], reply: 6 },
+  { words: ["EXISTS", key, key], reply: 2 },
+  { words: ["DEL", key], reply: 1 },
 ]
 
-type Ask = (words: readonly string[]) => Promise<unknown>
+type SendRequest = (words: readonly string[]) => Promise<unknown>
 
-async function runExamples(name: string, ask: Ask): Promise<void> {
-  for (const [words, reply] of examples(name)) {
-    expect(await ask(words), words).toEqual(reply)
+async function runExamples(name: string, request: SendRequest): Promise<void> {
+  for (const { words, reply } of examples(name)) {
+    expect(await request(words), words.join(" ")).toEqual(reply)
   }
 
   const many = Array.from({ length: 1_000 }, (_, i) => String(i))
-  expect(await Promise.all(many.map((text) => ask(["ECHO", text])))).toEqual(many)
-  await expect(ask(["NOPE", name])).rejects.toThrow("unknown command 'NOPE'")
+  expect(await Promise.all(many.map((text) => request(["ECHO", text])))).toEqual(many)
+
+  await expect(request(["NOPE", name])).rejects.toThrow("unknown command 'NOPE'")
 }
 
 /** Retries with new keys after an election, which some clients report as an error. */
-async function retryAfterElection(work: (k: string, leader: number) => Promise<void>): Promise<void> {
+async function retryAfterElection(work: (key: string, leader: number) => Promise<void>): Promise<void> {
   for (let tries = 1; ; tries++) {
     const port = local.port(await local.leader())
-    const before = await term()
+    const before = await highestTerm()
+
     try {
       await work(`${expect.getState().currentTestName ?? ""} ${tries}`, port)
       return
     } catch (error) {
       await local.leader()
-      if ((await term()) === before) throw error
+      if ((await highestTerm()) === before) throw error
     }
   }
 }
 
 test("ioredis", async () => {
-  await retryAfterElection(async (k, port) => {
+  await retryAfterElection(async (key, port) => {
     const redis = new Redis(port)
     const cluster = new Cluster(nodes())
+
     try {
-      await runExamples(k, ([name = "", ...args]) => redis.call(name, ...args))
-      await runExamples(`${k} cluster`, ([name = "", ...args]) => cluster.call(name, ...args))
-      await expect(redis.multi().set(`${k} m`, "1").exec()).rejects.toThrow("MULTI")
-      expect(await redis.get(`${k} m`)).toBe(null)
+      await runExamples(key, ([name = "", ...args]) => redis.call(name, ...args))
+      await runExamples(`${key} cluster`, ([name = "", ...args]) => cluster.call(name, ...args))
+
+      await expect(redis.multi().set(`${key} m`, "1").exec()).rejects.toThrow("MULTI")
+      expect(await redis.get(`${key} m`)).toBe(null)
     } finally {
       redis.disconnect()
       cluster.disconnect()
@@ -97,14 +103,17 @@ test("ioredis", async () => {
 })
 
 test("node-redis", async () => {
-  await retryAfterElection(async (k, port) => {
+  await retryAfterElection(async (key, port) => {
     const client = await createClient({ socket: { port } }).connect()
     const cluster = await createCluster({ rootNodes: nodes().map((socket) => ({ socket })) }).connect()
+
     try {
-      await runExamples(k, (words) => client.sendCommand(words))
-      await runExamples(`${k} cluster`, (words) => cluster.sendCommand(words[1], false, [...words]))
-      await expect(client.multi().set(`${k} m`, "1").exec()).rejects.toThrow("MULTI")
-      expect(await client.get(`${k} m`)).toBe(null)
+      await runExamples(key, (words) => client.sendCommand(words))
+      const isReadOnly = false
+      await runExamples(`${key} cluster`, (words) => cluster.sendCommand(words[1], isReadOnly, [...words]))
+
+      await expect(client.multi().set(`${key} m`, "1").exec()).rejects.toThrow("MULTI")
+      expect(await client.get(`${key} m`)).toBe(null)
     } finally {
       client.destroy()
       cluster.destroy()
@@ -115,14 +124,14 @@ test("node-redis", async () => {
 const python = `
 import json, sys, redis
 from redis.cluster import RedisCluster
-k, port, leader = sys.argv[1], int(sys.argv[2]), int(sys.argv[3])
+key, port, leader = sys.argv[1], int(sys.argv[2]), int(sys.argv[3])
 for r in redis.Redis(port=leader, decode_responses=True), RedisCluster(host="127.0.0.1", port=port, decode_responses=True):
-  print(json.dumps([r.set(k, ""), r.get(k), r.get("none"), r.incr(k + " n"), r.exists(k), r.delete(k)]))
+  print(json.dumps([r.set(key, ""), r.get(key), r.get("none"), r.incr(key + " n"), r.exists(key), r.delete(key)]))
 `
 
 test.skipIf(!isInstalled("/usr/bin/python3", "-c", "import redis"))("redis-py (Debian's python3-redis)", async () => {
-  await retryAfterElection(async (k, port) => {
-    const { stdout } = await run("/usr/bin/python3", ["-c", python, k, String(nodes()[0]?.port), String(port)])
+  await retryAfterElection(async (key, port) => {
+    const { stdout } = await run("/usr/bin/python3", ["-c", python, key, String(nodes()[0]?.port), String(port)])
     expect(stdout).toBe('[true, "", null, 1, 1, 1]\n[true, "", null, 2, 1, 1]\n')
   })
 })
@@ -130,13 +139,13 @@ test.skipIf(!isInstalled("/usr/bin/python3", "-c", "import redis"))("redis-py (D
 test.skipIf(!isInstalled("redis-cli", "--version"))(
   "redis-cli and redis-benchmark (Debian's redis-tools)",
   async () => {
-    const any = String(nodes()[0]?.port)
-    await retryAfterElection(async (k, port) => {
-      const { stdout } = await run("redis-cli", ["-c", "-p", any, "SET", k, "some words"])
+    const anyPort = String(nodes()[0]?.port)
+    await retryAfterElection(async (key, port) => {
+      const { stdout } = await run("redis-cli", ["-c", "-p", anyPort, "SET", key, "some words"])
       expect(stdout).toBe("OK\n")
-      expect(await run("redis-cli", ["-c", "-p", any, "GET", k])).toMatchObject({ stdout: "some words\n" })
+      expect(await run("redis-cli", ["-c", "-p", anyPort, "GET", key])).toMatchObject({ stdout: "some words\n" })
 
-      const { stdout: checked } = await run("redis-cli", ["--cluster", "check", `127.0.0.1:${any}`])
+      const { stdout: checked } = await run("redis-cli", ["--cluster", "check", `127.0.0.1:${anyPort}`])
       expect(checked).toContain("All 16384 slots covered")
 
       const load = ["-t", "ping,set,get,incr", "-n", "2000", "-P", "16", "-q"]
@@ -146,43 +155,50 @@ test.skipIf(!isInstalled("redis-cli", "--version"))(
   },
 )
 
+/**
+ * Opens more connections than a server accepts. Returns the first reply on anyPort of them, or "closed to make room".
+ */
+async function overcrowd(port: number): Promise<string> {
+  const crowd = Array.from({ length: 1_100 }, () => createConnection({ port, host: "127.0.0.1" }))
+
+  const answer = await new Promise((resolve) => {
+    for (const socket of crowd) {
+      socket.on("error", () => undefined)
+      socket.on("data", resolve)
+      // Happens if connecting takes so long that the first connections are considered idle.
+      socket.on("close", () => resolve("closed to make room"))
+    }
+  })
+
+  for (const socket of crowd) socket.destroy()
+  return String(answer)
+}
+
 test("malformed and huge requests are rejected and servers keep running", async () => {
-  await retryAfterElection(async (k, port) => {
-    const ask = (...all: readonly string[]) => send(port, encodeCommand(...all), (reply) => reply.endsWith("\r\n"))
-    expect(await send(port, `POST / HTTP/1.1\r\nHost: x\r\n\r\nSET ${k} 1\r\n`)).toMatch(/^-ERR/)
-    expect(await ask("EXISTS", k)).toBe(":0\r\n")
+  await retryAfterElection(async (key, port) => {
+    const request = (...all: readonly string[]) => send(port, encodeCommand(...all), (reply) => reply.endsWith("\r\n"))
+
+    expect(await send(port, `POST / HTTP/1.1\r\nHost: x\r\n\r\nSET ${key} 1\r\n`)).toMatch(/^-ERR/)
+    expect(await request("EXISTS", key)).toBe(":0\r\n")
     expect(await send(port, `*2\r\n$3\r\nGET\r\n$9999999\r\n${"x".repeat(3_000_000)}`)).toMatch(/^-ERR/)
-    expect(await ask("SET", k, "x".repeat(1_000_000))).toBe("+OK\r\n")
-    expect(await ask("SET", k, "x".repeat(1_100_000))).toMatch(/^-ERR a command must not exceed/)
-    expect(await ask("KEYS", "*a".repeat(51))).toMatch(/^-ERR a pattern/)
+
+    expect(await request("SET", key, "x".repeat(1_000_000))).toBe("+OK\r\n")
+    expect(await request("SET", key, "x".repeat(1_100_000))).toMatch(/^-ERR a command must not exceed/)
+    expect(await request("KEYS", "*a".repeat(51))).toMatch(/^-ERR a pattern/)
+
     // In upper case, these two bytes are characters that no reply can hold.
     for (const name of ["CLIENT", "CLUSTER", "COMMAND", "HELLO", "SELECT", "SESSION", "RAFT", "\u00ff"]) {
-      expect(await ask(name, "\u00ff\u00b5")).toMatch(/^[-*$]/)
+      expect(await request(name, "\u00ff\u00b5")).toMatch(/^[-*$]/)
     }
 
-    const many = Array.from({ length: 250 }, () =>
-      send(port, encodeCommand("EXISTS", k).repeat(40), (reply) => reply.split("\r\n").length > 40),
-    )
-    expect(new Set(await Promise.all(many))).toEqual(new Set([":1\r\n".repeat(40)]))
+    const depth = 40
+    const batch = encodeCommand("EXISTS", key).repeat(depth)
+    const hasAllReplies = (received: string) => received.split("\r\n").length > depth
+    const clients = Array.from({ length: 250 }, () => send(port, batch, hasAllReplies))
+    for (const replies of await Promise.all(clients)) expect(replies).toBe(":1\r\n".repeat(depth))
 
-    const crowd = Array.from({ length: 1_100 }, () => createConnection({ port, host: "127.0.0.1" }))
-    // Happens if connecting takes so long that the first connections are considered idle.
-    const closed = "closed to make room"
-
-    const answer = await new Promise((resolve) => {
-      for (const socket of crowd) {
-        socket
-          .on("error", () => undefined)
-          .on("data", resolve)
-          .on("close", () => {
-            resolve(closed)
-          })
-      }
-    })
-
-    for (const socket of crowd) socket.destroy()
-    expect(String(answer)).toMatch(new RegExp(`^-ERR too many clients|^${closed}`))
-    await expect.poll(() => ask("EXISTS", k)).toBe(":1\r\n")
+    expect(await overcrowd(port)).toMatch(/^-ERR too many clients|^closed to make room/)
+    await expect.poll(() => request("EXISTS", key)).toBe(":1\r\n")
   })
 })
 
@@ -192,32 +208,31 @@ test("when the leader is killed, cluster clients keep working and numbered comma
   io.on("error", () => undefined)
   node.on("error", () => undefined)
   await node.connect()
-  await Promise.all([insist(() => io.set("before", "io")), insist(() => node.set("before too", "node"))])
-  const session = String(await insist(() => io.call("SESSION", "OPEN")))
+
+  await Promise.all([retry(() => io.set("before", "io")), retry(() => node.set("before too", "node"))])
+  const session = String(await retry(() => io.call("SESSION", "OPEN")))
   const victim = await local.leader()
 
   for (let i = 1; i <= 100; i++) {
     if (i === 30) local.kill(victim)
-    const count = await insist(() => io.call("SESSION", "ONCE", session, String(i), "INCR", "counted"))
+    const count = await retry(() => io.call("SESSION", "ONCE", session, String(i), "INCR", "counted"))
     expect(count).toBe(i)
   }
 
-  expect(await insist(() => node.get("before"))).toBe("io")
-  expect(await insist(() => io.get("before too"))).toBe("node")
+  expect(await retry(() => node.get("before"))).toBe("io")
+  expect(await retry(() => io.get("before too"))).toBe("node")
 
   io.disconnect()
   node.destroy()
 })
 
 /** Retries a request until it succeeds. */
-async function insist<T>(ask: () => Promise<T>): Promise<T> {
+async function retry<T>(request: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
-      return await ask()
+      return await request()
     } catch {
       await wait(20)
     }
   }
 }
-
-const run = promisify(execFile)

@@ -30,6 +30,7 @@ afterEach(() => vi.useRealTimers())
 test("a command for a machine that does not respond is not sent, even if the connection is made later", async () => {
   vi.useFakeTimers()
   const { connections, accept } = switchedOff()
+
   const sent = connections.send(address, ["INCR", "n"], Date.now() + 500)
   await vi.advanceTimersByTimeAsync(500)
 
@@ -39,14 +40,15 @@ test("a command for a machine that does not respond is not sent, even if the con
   accept(late)
   await vi.runAllTimersAsync()
 
-  expect(late.command.mock.calls).toHaveLength(0)
-  expect(late.close.mock.calls).toHaveLength(1)
+  expect(late.command).not.toHaveBeenCalled()
+  expect(late.close).toHaveBeenCalledOnce()
 })
 
 test("`close` does not wait for a machine that does not respond", async () => {
   vi.useFakeTimers()
   const { connections } = switchedOff()
   void connections.send(address, ["INCR", "n"], Date.now() + 60_000)
+
   const closed = vi.fn()
   void connections.close().then(closed)
   await vi.advanceTimersByTimeAsync(1_000)
@@ -69,13 +71,16 @@ test("a command that cannot be encoded gets an error reply, so that a client doe
   })
 })
 
-test("a client that falls idle a second time can still make room for a new one", async () => {
-  // The listener needs a finished project 1.
-  const bundled = await bundleText(reference, 'export * from "./projects/10-the-system/given/listener.ts"', {
-    format: "cjs",
-  })
+/** Loads the given listener, bundled with our solutions, since it needs a finished project 1. */
+async function loadListener(): Promise<typeof Listening> {
+  const source = 'export * from "./projects/10-the-system/given/listener.ts"'
+  const { outputFiles } = await bundleText(reference, source, { format: "cjs" })
 
-  const { listen } = evaluate(bundled.outputFiles[0]?.text ?? "", createRequire(import.meta.url)) as typeof Listening
+  return evaluate(outputFiles[0]?.text ?? "", createRequire(import.meta.url)) as typeof Listening
+}
+
+test("a client that falls idle a second time can still make room for a new one", async () => {
+  const { listen } = await loadListener()
   const timeouts = vi.spyOn(Socket.prototype, "setTimeout")
   const port = await freePort()
 
@@ -92,23 +97,25 @@ test("a client that falls idle a second time can still make room for a new one",
     await listener.close()
   })
 
-  const ask = async (client: Socket): Promise<string> => {
+  const sendGet = async (client: Socket): Promise<string> => {
     client.write("*2\r\n$3\r\nGET\r\n$1\r\nx\r\n")
     return String(await once(client, "data"))
   }
 
   const first = connect(port, "127.0.0.1")
   clients.push(first)
-  await ask(first)
+  await sendGet(first)
+
   // Waiting for the real timeout would take 30 seconds.
   const fallIdle = () => timeouts.mock.contexts.find((socket) => socket instanceof Socket)?.emit("timeout")
   fallIdle()
-  await ask(first)
+  await sendGet(first)
   fallIdle()
 
-  for (let i = 0; i < 1_000; i++) {
+  const maxClients = 1_000
+  for (let i = 0; i < maxClients; i++) {
     const client = connect(port, "127.0.0.1")
     clients.push(client)
-    expect(await ask(client)).toBe("+OK\r\n")
+    expect(await sendGet(client)).toBe("+OK\r\n")
   }
 })

@@ -1,6 +1,7 @@
 /**
- * Project 11's real gate, directory and founding around our replica, in virtual time. Unlike the clusters of the
- * suites, these servers begin without a configuration, and an operator loses and confuses their folders.
+ * Simulates the given code with which project 11's servers recognize each other (`Gate`, `Directory` and `tryToFound`),
+ * around our replica and in virtual time. Unlike the clusters of the suites, these servers begin without a
+ * configuration, and an operator loses and confuses their data folders.
  */
 import { pick, random, type Random } from "../../../projects/08-testing/given/random.ts"
 import type {
@@ -21,6 +22,30 @@ const clusterFile = Object.fromEntries(names.map((name) => [name, { raft: addres
 
 /** In ticks. The faults end at `calm`, and the cluster must have recovered by `end`. */
 const time = { heartbeat: 5, hello: 20, election: 15, calm: 1_000, end: 3_000 }
+
+/** The most ticks that the operator spends on each activity. */
+const operatorTicks = { beforeMistake: 100, withForeignFolder: 60, beforeRepair: 200, repair: 600, betweenRequests: 30 }
+
+const chances = {
+  /** The operator starts a server on another cluster's folder. */
+  foreignFolder: 0.15,
+  /** The operator starts a server on a folder that it has used before. */
+  formerFolder: 0.25,
+  /** A new folder is made with `--new`, and not with `--join`. */
+  asFounder: 0.7,
+  /** A server of a new cluster starts at once. */
+  promptStart: 0.7,
+  /** A link delivers its next packet in this tick. */
+  delivery: 0.7,
+  /** A client writes in this tick. */
+  write: 0.05,
+}
+
+/** In each tick, a random number selects the first of these events whose limit is above it. */
+const faultLimits = { stop: 0.012, start: 0.045, cut: 0.055, reconnect: 0.085 }
+
+/** When a packet is sent, its link keeps this many of the earlier ones. */
+const maxBacklog = 30
 
 interface Folder {
   identity: Identity
@@ -44,14 +69,14 @@ interface Link {
   isCut: boolean
 }
 
-export type Verdict = "all is well" | "a committed entry is lost" | "the cluster does not recover"
+export type GateResult = "all is well" | "a committed entry is lost" | "the cluster does not recover"
 
 export class GateSimulation {
   /** How often a server was started on another folder than its last. */
   slips = 0
   readonly #code: Project
   readonly #step: FullStep
-  readonly #next: Random
+  readonly #random: Random
   readonly #reusesIds: boolean
   readonly #folders = new Map<string, Folder>()
   readonly #running = new Map<string, Server>()
@@ -60,58 +85,72 @@ export class GateSimulation {
   readonly #applied = new Map<number, string>()
   #isLost = false
   #now = 0
-  #made = 0
+  #lastFolderId = 0
 
   /** @param reusesIds  a fault: a new folder gets the id of the one that it replaces */
-  constructor(code: Project, seed: number, reusesIds = false) {
+  constructor(code: Project, seed: number, { reusesIds = false } = {}) {
     this.#code = code
-    this.#next = random(seed)
+    this.#random = random(seed)
     this.#reusesIds = reusesIds
     const step = code.stepWith(code.chapters)
 
     this.#step = (node, event) => {
       const stepped = step(node, event)
-      for (const effect of stepped.effects) if (effect.type === "apply") this.#note(effect.index, effect.entry)
+      for (const effect of stepped.effects) {
+        if (effect.type === "apply") this.#recordApplied(effect.index, effect.entry)
+      }
       return stepped
     }
   }
 
-  run(): Verdict {
+  run(): GateResult {
     const operator = this.#operate()
+
     for (; this.#now < time.end && !this.#isLost; this.#now++) {
       const isRepaired = operator.next().done === true
-      if (this.#now < time.calm) this.#disturb()
+      if (this.#now < time.calm) this.#injectFaults()
       if (this.#now === time.calm) this.#heal()
+
       this.#deliver()
       for (const server of this.#running.values()) this.#tick(server)
       if (isRepaired && this.#hasAppliedAll()) return "all is well"
     }
+
     return this.#isLost ? "a committed entry is lost" : "the cluster does not recover"
   }
 
-  /** Makes one slip at a time, and repairs it as docs/reference/operating.md says. */
+  /** Makes one mistake at a time, and repairs it as docs/reference/operating.md says. Each `yield` waits for a tick. */
   *#operate(): Generator<void> {
     const former = new Map<string, Folder | undefined>()
     this.#startOver()
+
     do {
-      yield* this.#wait(100)
-      const name = pick(names, this.#next)
+      yield* this.#wait(operatorTicks.beforeMistake)
+      const name = pick(names, this.#random)
       const before = former.get(name)
-      const dice = this.#next()
+      const dice = this.#random()
       former.set(name, this.#folders.get(name))
       this.slips++
 
-      if (dice < 0.15) {
+      if (dice < chances.foreignFolder) {
         this.#replace(name, this.#foreignFolder(name))
-        yield* this.#repair(60)
+        yield* this.#repair(operatorTicks.withForeignFolder)
       }
 
       // With reused ids, a former folder would be an older copy, against which there is no defence.
-      const isFormer = dice > 0.75 && before !== undefined && !this.#reusesIds
-      this.#replace(name, isFormer ? before : this.#newFolder(name, this.#next() < 0.7 ? names : []))
-      yield* this.#wait(200)
+      const isFormer = dice > 1 - chances.formerFolder && before !== undefined && !this.#reusesIds
+      if (isFormer) {
+        this.#replace(name, before)
+      } else {
+        const founders = this.#random() < chances.asFounder ? names : []
+        this.#replace(name, this.#newFolder(name, founders))
+      }
+      yield* this.#wait(operatorTicks.beforeRepair)
 
-      while (!(yield* this.#repair(600))) {
+      for (;;) {
+        const isRepaired = yield* this.#repair(operatorTicks.repair)
+        if (isRepaired) break
+
         if (this.#applied.size === 0) {
           former.clear()
           this.#startOver() // a folder was lost before the cluster had begun
@@ -123,7 +162,7 @@ export class GateSimulation {
   }
 
   *#wait(atMost: number): Generator<void> {
-    for (let left = atMost * this.#next(); left > 0; left--) yield
+    for (let left = atMost * this.#random(); left > 0; left--) yield
   }
 
   /**
@@ -133,15 +172,18 @@ export class GateSimulation {
   *#repair(ticks: number): Generator<void, boolean> {
     for (let tick = 0; tick < ticks; tick++) {
       yield
-      const leader = tick % 30 === 0 ? this.#leader() : undefined
+      const leader = tick % operatorTicks.betweenRequests === 0 ? this.#leader() : undefined
       if (!leader) continue
 
       const { voters, oldVoters, configured, commitIndex } = leader.replica.node
-      if (oldVoters.length > 0 || configured.index > commitIndex) continue
-      if (voters.join() === names.map((name) => this.#folders.get(name)?.identity.member).join()) return true
+      const isChangingMembers = oldVoters.length > 0 || configured.index > commitIndex
+      if (isChangingMembers) continue
+
+      const membersInUse = names.map((name) => this.#folders.get(name)?.identity.member)
+      if (voters.join() === membersInUse.join()) return true
 
       const members = names.flatMap((name) => leader.directory.find(name) ?? [])
-      if (members.length === names.length) this.#ask(leader, "RAFT", "members", ...members)
+      if (members.length === names.length) this.#sendCommand(leader, "RAFT", "members", ...members)
     }
     return false
   }
@@ -150,13 +192,15 @@ export class GateSimulation {
     for (const name of names) {
       this.#stop(name)
       this.#folders.set(name, this.#newFolder(name, names))
-      if (this.#now >= time.calm || this.#next() < 0.7) this.#start(name)
+      if (this.#now >= time.calm || this.#random() < chances.promptStart) this.#start(name)
     }
   }
 
   /** What `--new` makes or, without founders, `--join`. */
   #newFolder(name: string, founders: readonly string[]): Folder {
-    const member = `${name}@${this.#reusesIds ? 0 : ++this.#made}`
+    if (!this.#reusesIds) this.#lastFolderId++
+
+    const member = `${name}@${this.#lastFolderId}`
     return { identity: { member, cluster: null, founders }, saved: this.#code.firstSaved([]) }
   }
 
@@ -165,7 +209,7 @@ export class GateSimulation {
    * to have.
    */
   #foreignFolder(name: string): Folder {
-    const voters = names.map((each) => `${each}@foreign`)
+    const voters = names.map((voter) => `${voter}@foreign`)
     const entries = [
       { term: 1, command: { type: "configuration", voters, oldVoters: [] } },
       { term: 2, command: null },
@@ -194,7 +238,7 @@ export class GateSimulation {
 
     const send = (packet: Stamped): void => {
       const link = this.#links.find(({ from, to }) => from === packet.from && to === packet.to)
-      if (link) link.queue = [...link.queue.slice(-30), packet]
+      if (link) link.queue = [...link.queue.slice(-maxBacklog), packet]
     }
 
     const gate = new Gate({ identity: folder.identity, save: (identity) => (folder.identity = identity), send })
@@ -212,18 +256,24 @@ export class GateSimulation {
     for (const link of this.#links) if (link.from === name) link.queue = []
   }
 
-  #disturb(): void {
-    const a = pick(names, this.#next)
-    const b = pick(names, this.#next)
-    const dice = this.#next()
+  #injectFaults(): void {
+    const a = pick(names, this.#random)
+    const b = pick(names, this.#random)
+    const dice = this.#random()
     const between = this.#links.filter(({ from, to }) => (from === a && to === b) || (from === b && to === a))
 
-    if (dice < 0.012) this.#stop(a)
-    else if (dice < 0.045) this.#start(a)
-    else if (dice < 0.085) for (const link of between) link.isCut = dice < 0.055
+    if (dice < faultLimits.stop) {
+      this.#stop(a)
+    } else if (dice < faultLimits.start) {
+      this.#start(a)
+    } else if (dice < faultLimits.cut) {
+      for (const link of between) link.isCut = true
+    } else if (dice < faultLimits.reconnect) {
+      for (const link of between) link.isCut = false
+    }
 
     const leader = this.#leader()
-    if (leader && this.#next() < 0.05) this.#ask(leader, "SET", "x", String(this.#now))
+    if (leader && this.#random() < chances.write) this.#sendCommand(leader, "SET", "x", String(this.#now))
   }
 
   #heal(): void {
@@ -234,35 +284,38 @@ export class GateSimulation {
   #deliver(): void {
     for (const link of this.#links) {
       const server = this.#running.get(link.to)
-      while (server && !link.isCut && link.queue[0] && this.#next() < 0.7) {
+      if (!server || link.isCut) continue
+
+      while (link.queue[0] && this.#random() < chances.delivery) {
         const [packet, ...rest] = link.queue
         link.queue = rest
+
         server.directory.hear(packet)
         const message = server.gate.receive(packet)
-        if (message) this.#put(server, message)
+        if (message) this.#handle(server, message)
       }
     }
   }
 
   #tick(server: Server): void {
     if (this.#now % time.hello === 0) server.directory.greet()
-    if (this.#now % time.heartbeat === 0) this.#put(server, { type: "heartbeatTimeout" })
-    if (this.#now === server.timer.reset + time.election) this.#put(server, { type: "minimumElectionTimeout" })
+    if (this.#now % time.heartbeat === 0) this.#handle(server, { type: "heartbeatTimeout" })
+    if (this.#now === server.timer.reset + time.election) this.#handle(server, { type: "minimumElectionTimeout" })
     if (this.#now < server.timer.fires) return
 
     server.timer = { ...this.#newTimer(), reset: server.timer.reset }
-    this.#put(server, { type: "electionTimeout" })
+    this.#handle(server, { type: "electionTimeout" })
   }
 
   #newTimer(): Server["timer"] {
-    return { reset: this.#now, fires: this.#now + time.election * (1 + this.#next()) }
+    return { reset: this.#now, fires: this.#now + time.election * (1 + this.#random()) }
   }
 
-  #ask(server: Server, name: string, ...args: readonly string[]): void {
-    this.#put(server, { type: "request", client: this.#now, request: { type: "plain", command: { name, args } } })
+  #sendCommand(server: Server, name: string, ...args: readonly string[]): void {
+    this.#handle(server, { type: "request", client: this.#now, request: { type: "plain", command: { name, args } } })
   }
 
-  #put(server: Server, input: FullInput<number>): void {
+  #handle(server: Server, input: FullInput<number>): void {
     const { folder, gate, directory } = server
     const first = tryToFound(gate, directory, server.replica.node)
 
@@ -287,9 +340,11 @@ export class GateSimulation {
     }
   }
 
-  #note(index: number, entry: unknown): void {
+  #recordApplied(index: number, entry: unknown): void {
     const text = JSON.stringify(entry)
-    this.#isLost ||= (this.#applied.get(index) ?? text) !== text
+    const earlier = this.#applied.get(index)
+    if (earlier !== undefined && earlier !== text) this.#isLost = true
+
     this.#applied.set(index, text)
   }
 
@@ -299,8 +354,7 @@ export class GateSimulation {
   }
 
   #hasAppliedAll(): boolean {
-    return (
-      !this.#isLost && names.every((name) => this.#running.get(name)?.replica.node.lastApplied === this.#applied.size)
-    )
+    if (this.#isLost) return false
+    return names.every((name) => this.#running.get(name)?.replica.node.lastApplied === this.#applied.size)
   }
 }

@@ -16,7 +16,8 @@ import { GateSimulation } from "./gate-simulation.ts"
 let code: Project
 
 beforeAll(async () => {
-  code = await import((await bundleProject(parseStage("11"), reference, makeTree("gate"))).module)
+  const { module } = await bundleProject(parseStage("11"), reference, makeTree("gate"))
+  code = await import(module)
 })
 
 const seeds = Array.from({ length: 20 }, (_, i) => i + 1)
@@ -34,18 +35,25 @@ test("no committed entry is lost through crashes, lost folders and an operator's
 })
 
 test("the same runs lose an entry if a new folder keeps the old id", () => {
-  expect(seeds.some((seed) => new GateSimulation(code, seed, true).run() === "a committed entry is lost")).toBe(true)
+  const losesEntry = (seed: number) =>
+    new GateSimulation(code, seed, { reusesIds: true }).run() === "a committed entry is lost"
+
+  expect(seeds.some(losesEntry)).toBe(true)
 })
 
 const names = ["n1", "n2", "n3"]
-const ours = { founder: "n2@b" }
+const ourCluster = { founder: "n2@b" }
 
-function serverOf(name: string, cluster: ClusterId | null, voters: readonly string[] = []) {
+/** Creates the member `name@a`. With `hear`, it receives a Hello from the member `from@b`. */
+function createServer(name: string, cluster: ClusterId | null, voters: readonly string[] = []) {
   const sent: Stamped[] = []
   const lines: string[] = []
-  const send = (packet: Stamped): void => void sent.push(packet)
+  const send = (packet: Stamped): void => {
+    sent.push(packet)
+  }
+
   const address = { host: "127.0.0.1", port: 1 }
-  const clusterFile = Object.fromEntries(names.map((each) => [each, { raft: address, client: address }]))
+  const clusterFile = Object.fromEntries(names.map((id) => [id, { raft: address, client: address }]))
   const node = code.startNode(`${name}@a`, code.firstSaved(voters))
   const gate = new Gate({ identity: { member: node.id, cluster, founders: names }, save: () => undefined, send })
   const directory = new Directory({ gate, clusterFile, node: () => node, send, log: (line) => lines.push(line) })
@@ -58,35 +66,36 @@ function serverOf(name: string, cluster: ClusterId | null, voters: readonly stri
 }
 
 test("only a packet for this member, from its cluster, reaches Raft", () => {
-  const { gate } = serverOf("n1", ours)
-  const passed = (cluster: ClusterId, to: string) =>
+  const { gate } = createServer("n1", ourCluster)
+  const receive = (cluster: ClusterId, to: string) =>
     gate.receive({ type: "TimeoutNow", from: "n2", to: "n1", term: 1, stamp: { cluster, from: "n2@b", to } })
 
-  expect(passed(ours, "n1@a")).toEqual({ type: "TimeoutNow", from: "n2@b", to: "n1@a", term: 1 })
-  expect(passed(ours, "n1@former")).toBe(null)
-  expect(passed({ founder: "n2@c" }, "n1@a")).toBe(null)
+  expect(receive(ourCluster, "n1@a")).toEqual({ type: "TimeoutNow", from: "n2@b", to: "n1@a", term: 1 })
+  expect(receive(ourCluster, "n1@former")).toBe(null)
+  expect(receive({ founder: "n2@c" }, "n1@a")).toBe(null)
 })
 
 test("nothing is sent to the member that this one replaces", () => {
-  const { gate, sent } = serverOf("n1", ours)
+  const { gate, sent } = createServer("n1", ourCluster)
   for (const to of ["n1@former", "n2@b"]) gate.send({ type: "TimeoutNow", from: "n1@a", to, term: 1 })
 
   expect(sent.map(({ to }) => to)).toEqual(["n2"])
 })
 
 test("a cluster begins when all founders are in none, and until then they say for whom they wait", () => {
-  const n1 = serverOf("n1", null)
-  const n2 = serverOf("n2", null)
+  const n1 = createServer("n1", null)
+  const n2 = createServer("n2", null)
 
   const tryToBegin = ({ gate, directory, node }: typeof n1) =>
     tryToFound(gate, directory, node)?.log.entries ?? describeWait(gate, directory, node)
+
   expect(tryToBegin(n1)).toContain("n1 is waiting for n2, n3:")
 
   n1.hear("n2", null)
   n2.hear("n1", null)
   for (const server of [n1, n2]) expect(tryToBegin(server)).toContain("is waiting for n3:")
 
-  n1.hear("n3", ours)
+  n1.hear("n3", ourCluster)
   expect(tryToBegin(n1)).toContain("n3 is in a cluster already")
 
   for (const server of [n1, n2]) server.hear("n3", null)
@@ -98,23 +107,27 @@ test("a cluster begins when all founders are in none, and until then they say fo
 })
 
 test("a name stands for the member that runs under it, or else for the voter, and an id for itself", () => {
-  const { directory, hear } = serverOf("n1", ours, ["n1@a", "n2@a", "n3@a"])
+  const { directory, hear } = createServer("n1", ourCluster, ["n1@a", "n2@a", "n3@a"])
   hear("n2", null)
   hear("n3", { founder: "n3@b" })
-  const words = ["n1", "n2", "n2@a", "n3", "n3@b", "constructor"]
 
-  expect(words.map((word) => directory.find(word))).toEqual(["n1@a", "n2@b", "n2@a", "n3@a", undefined, undefined])
+  expect(directory.find("n1")).toBe("n1@a")
+  expect(directory.find("n2")).toBe("n2@b")
+  expect(directory.find("n2@a")).toBe("n2@a")
+  expect(directory.find("n3")).toBe("n3@a")
+  expect(directory.find("n3@b")).toBeUndefined()
+  expect(directory.find("constructor")).toBeUndefined()
 })
 
 test("a server of another cluster is reported once", () => {
-  const { hear, lines } = serverOf("n1", ours)
+  const { hear, lines } = createServer("n1", ourCluster)
   for (const founder of ["n3@b", "n3@c"]) hear("n3", { founder })
 
   expect(lines).toEqual([expect.stringContaining("n1 and n3 are from different clusters")])
 })
 
 test.for(["n2@a n2@b", "n2 n2@a", "n2@b n2", "n2 n2"])("members n1 %s is refused", async (words) => {
-  const { directory, node, hear } = serverOf("n1", ours, ["n1@a", "n2@a"])
+  const { directory, node, hear } = createServer("n1", ourCluster, ["n1@a", "n2@a"])
   hear("n2", null)
   const { members } = fullCommands({ node, request: () => expect.unreachable() }, directory)
 
@@ -122,7 +135,7 @@ test.for(["n2@a n2@b", "n2 n2@a", "n2@b n2", "n2 n2"])("members n1 %s is refused
 })
 
 test("the console does not call an order refused if it may still take effect", async () => {
-  const { directory, node } = serverOf("n1", ours, ["n1@a"])
+  const { directory, node } = createServer("n1", ourCluster, ["n1@a"])
   const replyTo = async (value: string) => {
     const { members } = fullCommands({ node, request: (_, answer) => answer({ type: "error", value }) }, directory)
     return await members?.run(["n1"])
@@ -133,7 +146,7 @@ test("the console does not call an order refused if it may still take effect", a
 })
 
 test("a voter that is missing from the cluster file is reported once", () => {
-  const { directory, lines } = serverOf("n1", ours, ["n1@a", "n4@a"])
+  const { directory, lines } = createServer("n1", ourCluster, ["n1@a", "n4@a"])
   directory.greet()
   directory.greet()
 

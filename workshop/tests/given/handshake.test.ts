@@ -1,3 +1,4 @@
+/** Tests the given `Handshake`, and what our own servers do in cases that the specs leave open. */
 import { once } from "node:events"
 import { createServer } from "node:net"
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest"
@@ -10,10 +11,9 @@ import { send } from "../../raft/cluster/status.ts"
 import { bundleProject } from "../../run/bundle.ts"
 import { reference } from "../../run/code-source.ts"
 
-/** Tests the given `Handshake`, and corners of our own servers in which the rules leave a learner's free. */
-
 async function load(project: string): Promise<unknown> {
-  return await import((await bundleProject(parseStage(project), reference, makeTree(`handshake-${project}`))).module)
+  const { module } = await bundleProject(parseStage(project), reference, makeTree(`handshake-${project}`))
+  return await import(module)
 }
 
 interface Listening {
@@ -22,7 +22,8 @@ interface Listening {
 }
 
 async function startKvServer(): Promise<Listening> {
-  return await ((await load("1")) as KvServer).startServer({ port: 0 })
+  const { startServer } = (await load("1")) as KvServer
+  return await startServer({ port: 0 })
 }
 
 async function startListener(): Promise<Listening> {
@@ -90,14 +91,18 @@ test("a name that is SESSION only in Unicode's upper case is a plain command", a
 
 test("our client takes a reply with more items than a decoder accepts by default", async () => {
   const port = await freePort()
-  const server = createServer((socket) =>
-    socket.once("data", () => socket.end(`*65537\r\n${"$1\r\nk\r\n".repeat(65_537)}`)),
-  )
+  const itemCount = 65_537
+  const reply = `*${itemCount}\r\n` + "$1\r\nk\r\n".repeat(itemCount)
 
+  const server = createServer((socket) => socket.once("data", () => socket.end(reply)))
   await once(server.listen(port, "127.0.0.1"), "listening")
-  onTestFinished(() => void server.close())
-  const client = await ((await load("1")) as KvServer).connect({ port })
+  onTestFinished(() => {
+    server.close()
+  })
+
+  const { connect } = (await load("1")) as KvServer
+  const client = await connect({ port })
   onTestFinished(() => client.close())
 
-  expect(await client.command("KEYS", "*")).toHaveProperty("items.length", 65_537)
+  expect(await client.command("KEYS", "*")).toHaveProperty("items.length", itemCount)
 })

@@ -1,3 +1,7 @@
+/**
+ * Follows docs/reference/operating.md with real servers, makes an operator's slips on the way, and counts the
+ * acknowledged writes.
+ */
 import { once } from "node:events"
 import {
   appendFileSync,
@@ -32,13 +36,9 @@ import {
   refusal,
   startCluster,
   waitForLine,
+  waitUntil,
   write,
 } from "./operator.ts"
-
-/**
- * Follows docs/reference/operating.md with real servers, makes an operator's slips on the way, and counts the
- * acknowledged writes.
- */
 
 const long = { timeout: 600_000 }
 
@@ -49,6 +49,7 @@ async function withOneBehind(): Promise<LocalCluster> {
   const cluster = await startCluster(11)
   await makeLeader(cluster, "n2")
   for (const id of cluster.ids) await catchUp(cluster, id)
+
   await stop(cluster, "n3")
   await write(cluster)
   return cluster
@@ -62,11 +63,12 @@ test(
     // With the leader down, n1's vote would elect n3.
     for (const id of ["n2", "n1"]) await stop(cluster, id)
     cluster.start("n3")
+
     const folder = pathIn(cluster, "n1")
     const advice = adviceFor("n1")
     const wal = readFileSync(join(folder, "wal"))
-    damage(join(folder, "wal"), "acknowledged") // the last write
 
+    damage(join(folder, "wal"), "acknowledged") // the last write
     expect(await refusal(cluster, "n1")).toContain(`${folder} has lost the end of its log`)
 
     writeFileSync(join(folder, "wal"), Buffer.from(wal).fill(0, wal.length - 512)) // a bad sector
@@ -95,9 +97,10 @@ test(
     cluster.start("n2")
     await waitForLine(cluster, "n1", "RAFT members n1 n2 n3")
 
-    await pollUntil("n2 to show both ids", async () =>
-      (await cluster.console("n2", "members"))?.match(/^n1@\w+, n2, n3; n1 now runs on another folder, as n1@\w+$/),
-    )
+    await pollUntil("n2 to show both ids", async () => {
+      const members = await cluster.console("n2", "members")
+      return members?.match(/^n1@\w+, n2, n3; n1 now runs on another folder, as n1@\w+$/)
+    })
 
     await stop(cluster, "n1")
     expect(await refusal(cluster, "n1", "--backup", pathIn(cluster, "empty.backup"))).toContain("has no entries")
@@ -112,25 +115,35 @@ test(
   },
 )
 
+/** Opens a session, and returns its name. */
+async function openSession(cluster: LocalCluster): Promise<string> {
+  const [reply = ""] = await ask(cluster, ["SESSION", "OPEN"])
+  const [, name = ""] = reply.split("\r\n")
+  return name
+}
+
 test("backup and restore: every write is there, and no session's name is given out again", long, async () => {
   const cluster = await withOneBehind()
   const file = pathIn(cluster, "store.backup")
-  const open = async (): Promise<string> => (await ask(cluster, ["SESSION", "OPEN"]))[0]?.split("\r\n")[1] ?? ""
+
   expect(await refusal(cluster, "n2", "--backup", file)).toContain("is in use")
+
   writeFileSync(pathIn(cluster, "other.new"), "somebody's file")
   expect(await refusal(cluster, "n3", "--backup", pathIn(cluster, "other"))).toContain("other.new already exists")
+
   let old = ""
   await followRecipe(cluster, "Backup and restore", async () => {
     await backUp(cluster, "n2", file)
-
     expect(cluster.linesOf("n2").join()).toMatch(/up to entry \d\d+, which is from term [1-9]/)
 
     cluster.start("n2")
-    old = await open()
+    old = await openSession(cluster)
     await restore(cluster, file)
   })
   await expectAllWrites(cluster)
-  await ask(cluster, ["SESSION", "ONCE", await open(), "1", "SET", "k", "new"])
+
+  const newSession = await openSession(cluster)
+  await ask(cluster, ["SESSION", "ONCE", newSession, "1", "SET", "k", "new"])
   expect(await ask(cluster, ["SESSION", "ONCE", old, "1", "SET", "k", "old"])).toEqual([
     expect.stringMatching(/^-NOSESSION/),
   ])
@@ -138,6 +151,7 @@ test("backup and restore: every write is there, and no session's name is given o
   await stop(cluster, "n3")
   rmSync(pathIn(cluster, "n3"), { recursive: true })
   expect(await refusal(cluster, "n3", "--restore", file)).toContain(`do not restore. ${adviceFor("n3")}`)
+
   renameSync(pathIn(cluster, "away-n3", "n3"), pathIn(cluster, "n3"))
   cluster.start("n3") // on its folder from before the restore
   for (const id of cluster.ids) await waitForLine(cluster, id, "are from different clusters")
@@ -145,6 +159,7 @@ test("backup and restore: every write is there, and no session's name is given o
 
   for (const id of cluster.ids) await stop(cluster, id)
   expect(await refusal(cluster, "n1", "--restore", pathIn(cluster, "n2"))).toContain(pathIn(cluster, "n2"))
+
   damage(file, "acknowledged")
   expect(await refusal(cluster, "n1", "--restore", file)).toContain(`${file} is damaged`)
 
@@ -162,7 +177,7 @@ test.for([
     identity: { member: "n1@0000aaaa", cluster: { founder: "n1@0000aaaa", begunAt: 5 }, founders: ["n1"] },
   },
 ])("a folder of release $release is refused and left as it is", long, async ({ identity }) => {
-  const cluster = await startCluster(11, 1)
+  const cluster = await startCluster(11, { voters: 1 })
   await write(cluster)
   await stop(cluster, "n1")
   writeFileSync(pathIn(cluster, "n1", ".identity"), JSON.stringify(identity))
@@ -187,8 +202,12 @@ test("of the backups of all folders, the latest has every write", long, async ()
     for (const id of cluster.ids) await backUp(cluster, id, pathIn(cluster, `${id}.backup`))
   })
 
-  const [n2 = 0, n3 = 0] = ["n2", "n3"].map((id) => Number(/up to entry (\d+)/.exec(cluster.linesOf(id).join())?.[1]))
-  expect(n2).toBeGreaterThan(n3)
+  function lastIndexInBackup(id: string): number {
+    const output = cluster.linesOf(id).join()
+    return Number(/up to entry (\d+)/.exec(output)?.[1])
+  }
+
+  expect(lastIndexInBackup("n2")).toBeGreaterThan(lastIndexInBackup("n3"))
 
   hideFiles(cluster, "n1")
   cluster.start("n1", ["--restore", pathIn(cluster, "n2.backup")])
@@ -196,18 +215,20 @@ test("of the backups of all folders, the latest has every write", long, async ()
 })
 
 test.for([
-  [10, "n1.journal"],
-  [11, "n1/wal"],
-] as const)("project %i: a follower that comes back with less is repaired", long, async ([project, name]) => {
+  { project: 10, name: "n1.journal" },
+  { project: 11, name: "n1/wal" },
+] as const)("project $project: a follower that comes back with less is repaired", long, async ({ project, name }) => {
   const cluster = await startCluster(project)
   const leader = await cluster.leader()
-  const [id = "", other = ""] = cluster.ids.filter((each) => each !== leader)
+  const [id = "", other = ""] = cluster.ids.filter((server) => server !== leader)
   const file = pathIn(cluster, name.replace("n1", id))
+
   cpSync(file, pathIn(cluster, "old"))
   await write(cluster)
   await catchUp(cluster, id)
+
   cluster.kill(id)
-  await pollUntil(`${id} to be gone`, () => isFree(cluster.port(id)).then((free) => free || null))
+  await waitUntil(`${id} to be gone`, () => isFree(cluster.port(id)))
   cpSync(pathIn(cluster, "old"), file)
   appendFileSync(file, "torn")
   cluster.start(id)
@@ -220,7 +241,7 @@ test.for([
 })
 
 test("a server refuses a folder that is in use through a link, and a journal of project 10", long, async () => {
-  const cluster = await startCluster(11, 1, 2)
+  const cluster = await startCluster(11, { voters: 1, spare: 2 })
   symlinkSync(pathIn(cluster, "n1"), pathIn(cluster, "n2"), "junction")
   expect(await refusal(cluster, "n2", "--new")).toContain("is in use by another server")
 
@@ -229,12 +250,14 @@ test("a server refuses a folder that is in use through a link, and a journal of 
 })
 
 test("a full store accepts writes again as soon as keys are deleted", long, async () => {
-  const cluster = await startCluster(11, 1)
+  const cluster = await startCluster(11, { voters: 1 })
   const value = "x".repeat(1_000_000)
-  const replies: string[] = []
-  for (let i = 1; i <= 25; i++) replies.push(...(await ask(cluster, ["SET", `k${i}`, value])))
 
-  expect(replies).toEqual([...Array<string>(24).fill("+OK\r\n"), "-ERR the state is too large: delete some keys\r\n"])
+  for (let i = 1; i <= 24; i++) {
+    expect(await ask(cluster, ["SET", `k${i}`, value])).toEqual(["+OK\r\n"])
+  }
+
+  expect(await ask(cluster, ["SET", "k25", value])).toEqual(["-ERR the state is too large: delete some keys\r\n"])
   expect(await ask(cluster, ["DEL", "k1"], ["SET", "k25", value])).toEqual([":1\r\n", "+OK\r\n"])
 })
 
@@ -249,7 +272,7 @@ test.for([10, 11] as const)(
   "project %i: HELLO and RESET do not change the replies to earlier commands",
   long,
   async (project) => {
-    const cluster = await startCluster(project, 1)
+    const cluster = await startCluster(project, { voters: 1 })
     await write(cluster)
     const replies = await send(cluster.port("n1"), "GET none\r\nHELLO 3\r\nGET none\r\nRESET\r\nQUIT\r\n")
 
@@ -258,15 +281,18 @@ test.for([10, 11] as const)(
 )
 
 test.for([10, 11] as const)("project %i: a server that stops answers its waiting clients", long, async (project) => {
-  const cluster = await startCluster(project, 1)
+  const cluster = await startCluster(project, { voters: 1 })
   const socket = createConnection(cluster.port("n1"), "127.0.0.1").setEncoding("latin1")
   afterTest(() => socket.destroy())
+
   let replies = ""
   socket.on("data", (text) => (replies += String(text)))
   const closed = once(socket, "close")
+
   await cluster.console("n1", "pause")
   socket.write("PING\r\nSET k v\r\n") // one packet, so the PONG shows that the SET has arrived
-  await pollUntil("the PONG", () => replies.includes("PONG") || null)
+  await waitUntil("the PONG", () => replies.includes("PONG"))
+
   cluster.stop("n1")
   await closed
 
@@ -288,12 +314,13 @@ test("with a secret, recorded packets are refused, also after their sender has r
   cluster.heal()
   await write(cluster)
   const replay = Buffer.concat(recorded)
+
   await stop(cluster, "n1")
   cluster.start("n1")
-
   await expectAllWrites(cluster) // this needs both servers, so n2 has heard from the new process
 
-  const attacker = createConnection(cluster.options.ports[1]?.raft ?? 0, "127.0.0.1").on("error", () => undefined)
+  const raftPortOfN2 = cluster.options.ports[1]?.raft ?? 0
+  const attacker = createConnection(raftPortOfN2, "127.0.0.1").on("error", () => undefined)
   afterTest(() => attacker.destroy())
   attacker.write(replay)
   await waitForLine(cluster, "n2", "a packet from n1 arrived twice")

@@ -1,3 +1,4 @@
+/** Helpers for tests that treat real servers as an operator would. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, onTestFinished, vi } from "vitest"
@@ -8,8 +9,6 @@ import { pipeline } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
 import { bundleReference } from "../../raft/link/find-code.ts"
 
-/** Helpers for tests that treat real servers as an operator would. */
-
 const programs = new Map<number, Promise<readonly string[]>>()
 
 /** The command that starts one of our servers. */
@@ -19,15 +18,27 @@ export function programOf(project: 10 | 11): Promise<readonly string[]> {
   return program
 }
 
-export const afterTest = (undo: () => unknown): void => onTestFinished(async () => void (await undo()))
+export function afterTest(cleanUp: () => unknown): void {
+  onTestFinished(async () => {
+    await cleanUp()
+  })
+}
 
-/** Starts new servers, which are killed after the test. Those beyond `voters` are not started. */
-export async function startCluster(project: 10 | 11, voters = 3, spare = 0): Promise<LocalCluster> {
+/** Polls until a condition holds. `description` says what is awaited, for the error after a timeout. */
+export async function waitUntil(description: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+  await pollUntil(description, async () => ((await condition()) ? true : null))
+}
+
+/** Starts new servers, which are killed after the test. Spare servers are in the cluster file, but are not started. */
+export async function startCluster(project: 10 | 11, { voters = 3, spare = 0 } = {}): Promise<LocalCluster> {
   const ids = serverNames(voters + spare)
   const cluster = await LocalCluster.open(afterTest, await programOf(project), makeTree("operator-data"), { ids })
-  const first = serverNames(voters)
-  for (const id of first) cluster.start(id, ["--new", ...(spare > 0 ? ["--voters", first.join()] : [])])
-  await cluster.leader(first)
+
+  const founders = serverNames(voters)
+  const flags = spare > 0 ? ["--new", "--voters", founders.join()] : ["--new"]
+  for (const id of founders) cluster.start(id, flags)
+
+  await cluster.leader(founders)
   return cluster
 }
 
@@ -52,31 +63,40 @@ export async function undisturbed(
   return replies.length === commands.length && !isDisturbed ? replies : null
 }
 
-const twenty = Array.from({ length: 20 }, (_, i) => `key${i}`)
+const keys = Array.from({ length: 20 }, (_, i) => `key${i}`)
 
-/** Has 20 writes acknowledged. */
+/** Writes 20 keys, and checks that each write is acknowledged. */
 export async function write(cluster: LocalCluster): Promise<void> {
-  const replies = await ask(cluster, ...twenty.map((key) => ["SET", key, "acknowledged"]))
+  const replies = await ask(cluster, ...keys.map((key) => ["SET", key, "acknowledged"]))
   expect(new Set(replies)).toEqual(new Set(["+OK\r\n"]))
 }
 
+/** Checks that the cluster has all keys from `writeKeys`. */
 export async function expectAllWrites(cluster: LocalCluster): Promise<void> {
-  expect(await ask(cluster, ["EXISTS", ...twenty])).toEqual([":20\r\n"])
+  expect(await ask(cluster, ["EXISTS", ...keys])).toEqual([":20\r\n"])
 }
 
 export async function makeLeader(cluster: LocalCluster, id: string): Promise<void> {
-  await pollUntil(`${id} to lead`, async () => {
+  await waitUntil(`${id} to lead`, async () => {
     const leader = await cluster.currentLeader()
     if (leader !== undefined && leader !== id) await cluster.console(leader, "transfer", id)
-    return leader === id || null
+    return leader === id
   })
 }
 
 /** Waits until a server has applied everything that the leader has now. */
 export async function catchUp(cluster: LocalCluster, id: string): Promise<void> {
-  const statusOf = async (server = "") => (await cluster.inspect([server]))[0]?.status
+  async function statusOf(server = "") {
+    const [inspected] = await cluster.inspect([server])
+    return inspected?.status
+  }
+
   const { commitIndex } = await pollUntil("a leader", async () => statusOf(await cluster.currentLeader()))
-  await pollUntil(`${id} to catch up`, async () => ((await statusOf(id))?.lastApplied ?? -1) >= commitIndex || null)
+
+  await waitUntil(`${id} to catch up`, async () => {
+    const status = await statusOf(id)
+    return (status?.lastApplied ?? -1) >= commitIndex
+  })
 }
 
 /**
@@ -85,17 +105,17 @@ export async function catchUp(cluster: LocalCluster, id: string): Promise<void> 
  */
 export async function refusal(cluster: LocalCluster, id: string, ...flags: readonly string[]): Promise<string> {
   const { server, folder } = cluster.options
-  const used =
+  const host =
     cluster.healthOf(id) === "running"
       ? new LocalCluster({ server, folder, ids: [id], ports: [await freePorts()], fresh: false })
       : cluster
 
-  onTestFinished(() => used.close())
-  used.start(id, flags)
+  onTestFinished(() => host.close())
+  host.start(id, flags)
 
-  expect(await used.exited(id)).toBe(1)
+  expect(await host.exited(id)).toBe(1)
 
-  return used.linesOf(id).join("\n")
+  return host.linesOf(id).join("\n")
 }
 
 export async function waitForLine(cluster: LocalCluster, id: string, text: string): Promise<string> {
@@ -110,6 +130,16 @@ export function damage(file: string, text: string): void {
   writeFileSync(file, bytes)
 }
 
+/** Returns the commands in the numbered steps under a heading in docs/reference/operating.md. */
+function documentedCommands(heading: string): readonly string[] {
+  const page = readFileSync(join(root, "docs/reference/operating.md"), "utf8")
+  const section = page.split("\n## ").find((text) => text.startsWith(`${heading}\n`))
+  const steps = section?.match(/^\d+\. .*/gm) ?? []
+
+  const matches = steps.join("\n").matchAll(/`(npx [^`]*|RAFT members [^`]*)`/g)
+  return [...matches].map(([, command = ""]) => command)
+}
+
 /**
  * Runs `work`, which must start servers and change members exactly as the numbered steps under a heading in
  * docs/reference/operating.md say.
@@ -119,36 +149,29 @@ export async function followRecipe(
   heading: string,
   work: () => Promise<void> | void,
 ): Promise<void> {
-  const page = readFileSync(join(root, "docs/reference/operating.md"), "utf8")
-  const steps =
-    page
-      .split(`\n## ${heading}\n`)[1]
-      ?.split("\n## ")[0]
-      ?.match(/^\d+\. .*/gm) ?? []
-
-  const written = [...steps.join("\n").matchAll(/`(npx [^`]*|RAFT members [^`]*)`/g)].map(([, line]) => line)
   const typed: string[] = []
   const start = cluster.start.bind(cluster)
-  const tell = cluster.console.bind(cluster)
+  const sendToConsole = cluster.console.bind(cluster)
 
-  const note = (...words: readonly string[]): void => {
-    const line = words.map((word) => word.replace(/.*[\\/]/, "")).join(" ")
+  const record = (...words: readonly string[]): void => {
+    const withoutFolders = words.map((word) => word.replace(/.*[\\/]/, ""))
+    const line = withoutFolders.join(" ")
     if (typed.at(-1) !== line) typed.push(line) // after an election, a command may have to be repeated
   }
 
   const spies = [
     vi.spyOn(cluster, "start").mockImplementation((id, flags = []) => {
-      note("npx workshop run 11 --id", id, ...flags)
+      record("npx workshop run 11 --id", id, ...flags)
       start(id, flags)
     }),
     vi.spyOn(cluster, "console").mockImplementation((id, ...words) => {
-      if (words[0] === "members" && words.length > 1) note("RAFT", ...words)
-      return tell(id, ...words)
+      if (words[0] === "members" && words.length > 1) record("RAFT", ...words)
+      return sendToConsole(id, ...words)
     }),
   ]
 
   await work()
   for (const spy of spies) spy.mockRestore()
 
-  expect(typed).toEqual(written)
+  expect(typed).toEqual(documentedCommands(heading))
 }

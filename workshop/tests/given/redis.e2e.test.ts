@@ -1,3 +1,7 @@
+/**
+ * Sends the same random pipelines to Redis and to our servers. The replies must be equal, except for the differences
+ * that project 1's spec lists. Comments below point them out.
+ */
 import fc from "fast-check"
 import { spawn } from "node:child_process"
 import { join } from "node:path"
@@ -19,17 +23,12 @@ import { reference as ours } from "../../run/code-source.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
 import { ask, undisturbed } from "./operator.ts"
 
-/**
- * Sends the same random pipelines to Redis and to our servers. The replies must be equal, except for the differences
- * that project 1's spec lists. Each of them has its place below.
- */
-
 type Words = readonly string[]
 
 const keys = ["a", "b", "ab", "", "__proto__", "a\r\nb", "\u0000\u00ff", "*"]
 const key = fc.oneof(fc.constantFrom("a", "b"), fc.constantFrom(...keys))
 
-const odd = [
+const nonIntegers = [
   "007",
   "-0",
   "+1",
@@ -48,26 +47,29 @@ const odd = [
   "\u00e9",
 ]
 
-const edges = [2n ** 53n + 1n, 2n ** 63n - 1n, 2n ** 63n, -(2n ** 63n), -(2n ** 63n) - 1n, 10n ** 30n].map(String)
-const value = fc.oneof(fc.integer({ min: -2, max: 2 }).map(String), fc.constantFrom(...odd, ...edges))
+const hugeIntegers = [2n ** 53n + 1n, 2n ** 63n - 1n, 2n ** 63n, -(2n ** 63n), -(2n ** 63n) - 1n, 10n ** 30n].map(
+  String,
+)
+const value = fc.oneof(fc.integer({ min: -2, max: 2 }).map(String), fc.constantFrom(...nonIntegers, ...hugeIntegers))
+
 /** A difference: `[` and `\` have no special meaning for us, and `**` matches the empty key. */
 const pattern = fc.constantFrom("*", "?", "a*", "*b", "a?", "??", "a*b", "*?", "", "_*_", "a")
 
-const named = (name: string, ...args: readonly fc.Arbitrary<string>[]): fc.Arbitrary<Words> =>
+const commandOf = (name: string, ...args: readonly fc.Arbitrary<string>[]): fc.Arbitrary<Words> =>
   fc.tuple(fc.constantFrom(name, name.toLowerCase()), ...args)
 
 const command = fc.oneof(
-  { weight: 5, arbitrary: named("GET", key) },
-  { weight: 4, arbitrary: named("SET", key, value) },
-  { weight: 3, arbitrary: fc.oneof(named("INCR", key), named("INCRBY", key, value)) },
-  { weight: 2, arbitrary: fc.oneof(named("DEL", key), named("DEL", key, key, key)) },
-  fc.oneof(named("EXISTS", key), named("EXISTS", key, key, key)),
-  named("CAS", key, value, value),
-  named("KEYS", pattern),
-  fc.oneof(named("PING"), named("PING", value), named("ECHO", value), named("NO\r\nPE", value)),
+  { weight: 5, arbitrary: commandOf("GET", key) },
+  { weight: 4, arbitrary: commandOf("SET", key, value) },
+  { weight: 3, arbitrary: fc.oneof(commandOf("INCR", key), commandOf("INCRBY", key, value)) },
+  { weight: 2, arbitrary: fc.oneof(commandOf("DEL", key), commandOf("DEL", key, key, key)) },
+  fc.oneof(commandOf("EXISTS", key), commandOf("EXISTS", key, key, key)),
+  commandOf("CAS", key, value, value),
+  commandOf("KEYS", pattern),
+  fc.oneof(commandOf("PING"), commandOf("PING", value), commandOf("ECHO", value), commandOf("NO\r\nPE", value)),
   fc.oneof(
-    ...["GET", "SET", "DEL", "EXISTS", "INCR", "INCRBY", "KEYS", "ECHO"].map((name) => named(name)),
-    ...["GET", "INCR", "KEYS", "ECHO", "PING"].map((name) => named(name, key, key)),
+    ...["GET", "SET", "DEL", "EXISTS", "INCR", "INCRBY", "KEYS", "ECHO"].map((name) => commandOf(name)),
+    ...["GET", "INCR", "KEYS", "ECHO", "PING"].map((name) => commandOf(name, key, key)),
   ),
 )
 
@@ -82,15 +84,23 @@ const cas = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end redis.ca
 const forRedis = ([name = "", ...args]: Words): Words =>
   name.toUpperCase() === "CAS" ? ["EVAL", cas, "1", ...args] : [name, ...args]
 
-/** Two differences: Redis returns keys in any order, and has more to say about an unknown command. */
-function asOurs(reply: string): string {
+/** A difference: Redis returns keys in any order. This sorts an array of bulk strings, and keeps other replies. */
+function sortKeys(reply: string): string {
   const [, head, items] = /^(\*\d+\r\n)([^]*)$/.exec(reply) ?? []
-  const keyOf = (item: string): string => item.slice(item.indexOf("\n") + 1, -2)
   if (items === undefined) return reply
-  return [head, ...repliesIn(items).toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))].join("")
+
+  const keyOf = (item: string): string => item.slice(item.indexOf("\n") + 1, -2)
+  const sorted = repliesIn(items).toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
+  return [head, ...sorted].join("")
 }
 
+/** A difference: Redis has more to say about an unknown command. */
 const shortened = (reply: string): string => reply.replace(/^(-ERR unknown command).*/, "$1")
+
+/** Pairs each command with its reply, except the first, which only empties the store. */
+function transcript(commands: readonly Words[], replies: Words) {
+  return commands.map((words, i) => ({ words, reply: shortened(replies[i] ?? "") })).slice(1)
+}
 
 async function startRedis(after: After): Promise<number> {
   const port = await freePort()
@@ -145,19 +155,20 @@ const servers: Readonly<Record<string, Start>> = {
 test.for(Object.entries(servers))("%s replies as Redis does", { timeout: 600_000 }, async ([name, start], { skip }) => {
   skip(!isInstalled("redis-server", "--version"), "needs redis-server")
   skip(name.includes("Python") && !isInstalled("python3", "--version"), "needs Python")
+
   await withCleanUp(async (after) => {
     const [redis, findPort] = await Promise.all([startRedis(after), start(after)])
     let port = await findPort()
+
     for (const commands of pipelines) {
-      const expected = (await pipeline(redis, commands.map(forRedis))).map(asOurs)
+      const expected = (await pipeline(redis, commands.map(forRedis))).map(sortKeys)
       const got = await pollUntil("replies from one leader", async () => {
         const replies = await undisturbed(port, commands)
         if (!replies) port = await findPort()
         return replies
       })
 
-      const table = (replies: Words) => commands.map((words, i) => [words, shortened(replies[i] ?? "")]).slice(1)
-      expect(table(got)).toEqual(table(expected))
+      expect(transcript(commands, got)).toEqual(transcript(commands, expected))
     }
   })
 })
@@ -165,14 +176,16 @@ test.for(Object.entries(servers))("%s replies as Redis does", { timeout: 600_000
 test("servers in Python and in TypeScript apply the same entries in the same way", async ({ skip }) => {
   skip(!isInstalled("redis-server", "--version"), "needs redis-server")
   skip(!isInstalled("python3", "--version"), "needs Python")
+
   await withCleanUp(async (after) => {
     const server = await bundleReference(10, undefined, makeTree("redis-program"))
     const typescript = await LocalCluster.open(after, server, makeTree("redis-data"))
-    const other = new LocalCluster({ ...typescript.options, server: pythonServer, fresh: false })
-    after(() => other.close())
-    other.start("n1")
+    const pythonCluster = new LocalCluster({ ...typescript.options, server: pythonServer, fresh: false })
+    after(() => pythonCluster.close())
+    pythonCluster.start("n1")
     for (const id of ["n2", "n3"]) typescript.start(id)
-    const values = [...odd, ...edges]
+
+    const values = [...nonIntegers, ...hugeIntegers]
 
     const writes = values.flatMap((text, i) => [
       ["SET", `k${i}`, text],
@@ -184,11 +197,11 @@ test("servers in Python and in TypeScript apply the same entries in the same way
 
     const inPython = await pollUntil("replies from the Python server as the leader", async () => {
       for (const id of ["n2", "n3"]) await typescript.console(id, "stepdown")
-      return await undisturbed(other.port("n1"), [...writes, ...reads])
+      return await undisturbed(pythonCluster.port("n1"), [...writes, ...reads])
     })
     expect(inPython).toEqual(await pipeline(redis, [...writes, ...reads]))
 
-    other.kill("n1")
+    pythonCluster.kill("n1")
     expect(await ask(typescript, ...reads)).toEqual(inPython.slice(writes.length))
   })
 })

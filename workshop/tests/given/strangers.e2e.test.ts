@@ -1,3 +1,6 @@
+/**
+ * Servers that are new, have moved, or are started on the wrong folder, next to a cluster that has acknowledged writes.
+ */
 import { renameSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
@@ -16,12 +19,9 @@ import {
   refusal,
   startCluster,
   waitForLine,
+  waitUntil,
   write,
 } from "./operator.ts"
-
-/**
- * Servers that are new, have moved, or are started on the wrong folder, next to a cluster that has acknowledged writes.
- */
 
 const long = { timeout: 600_000 }
 
@@ -51,7 +51,10 @@ async function restart(
  */
 async function letCampaign(cluster: LocalCluster, from: string, to: string): Promise<void> {
   let asked = 0
-  cluster.connection(from, to).onData = (bytes) => (asked += Number(bytes.includes("PreVote")))
+  cluster.connection(from, to).onData = (bytes) => {
+    if (bytes.includes("PreVote")) asked++
+  }
+
   await pollUntil(`${from} to ask ${to} five times`, async () => asked >= 5 || (await cluster.currentLeader()))
 }
 
@@ -63,26 +66,35 @@ test("a wiped server that is started with --new does not vote for one that has n
   const cluster = await openCluster()
   for (const id of ["n1", "n2"]) cluster.start(id, ["--new", "--voters", "n1,n2"])
   await cluster.leader(["n1", "n2"])
-  cluster.connection("n2", "n3").isCut = cluster.connection("n3", "n2").isCut = true
+
+  // n3 joins without ever reaching n2.
+  cluster.connection("n2", "n3").isCut = true
+  cluster.connection("n3", "n2").isCut = true
   cluster.start("n3", ["--join"])
 
-  await pollUntil("n2 to know that n3 is a voter", async () => {
+  await waitUntil("n2 to know that n3 is a voter", async () => {
     await makeLeader(cluster, "n1")
-    if ((await cluster.console("n1", "members")) === "n1, n2") await cluster.console("n1", "members", ...cluster.ids)
-    return (await cluster.console("n2", "members")) === "n1, n2, n3" || null
+    const knownToN1 = await cluster.console("n1", "members")
+    if (knownToN1 === "n1, n2") await cluster.console("n1", "members", ...cluster.ids)
+
+    const knownToN2 = await cluster.console("n2", "members")
+    return knownToN2 === "n1, n2, n3"
   })
 
+  // Only n1 and n3 get the writes.
   await stop(cluster, "n2")
   await write(cluster)
   for (const id of ["n1", "n3"]) await stop(cluster, id)
+
+  // n3 loses its folder, and n2 asks for its vote.
   hideFiles(cluster, "n3")
   cluster.isolate([])
   cluster.start("n3", ["--new"])
   await cluster.ready("n3")
   cluster.start("n2")
   await letCampaign(cluster, "n2", "n3")
-  cluster.start("n1")
 
+  cluster.start("n1")
   await expectAllWrites(cluster)
 })
 
@@ -91,6 +103,8 @@ test("a server that is started on its former folder does not elect a log without
   cluster.heal()
   await cluster.leader()
   for (const id of cluster.ids) await catchUp(cluster, id)
+
+  // n3 and then n2 move to new folders. n3's former folder is kept.
   await stop(cluster, "n3")
   const n3 = join(cluster.options.folder, "n3")
   const former = join(cluster.options.folder, "former")
@@ -100,15 +114,21 @@ test("a server that is started on its former folder does not elect a log without
   await stop(cluster, "n2")
   await rejoin(cluster, ["n2"])
   await catchUp(cluster, "n1")
+
+  // Only n1 and n3 get the writes.
   await stop(cluster, "n2")
   await write(cluster)
   for (const id of ["n1", "n3"]) await stop(cluster, id)
+
+  // n3 is started on its former folder, and n2 asks for its vote.
   const bringBack = hideFiles(cluster, "n3")
   renameSync(former, n3)
   cluster.start("n3")
   await cluster.ready("n3")
   cluster.start("n2")
   await letCampaign(cluster, "n2", "n3")
+
+  // n3 returns to its current folder.
   await stop(cluster, "n3")
   renameSync(n3, former)
   bringBack()
@@ -123,6 +143,7 @@ test("the folder of a trial restore is refused, and stops nobody if the operator
   await catchUp(cluster, "n3")
   const file = join(cluster.options.folder, "store.backup")
   await stop(cluster, "n3")
+
   const trial = withPorts(cluster, await Promise.all(cluster.ids.map(freePorts)))
   await backUp(trial, "n3", file) // a backup works at any address
   hideFiles(cluster, "n3")
@@ -139,9 +160,10 @@ test("the folder of a trial restore is refused, and stops nobody if the operator
 })
 
 test("a folder that has moved refuses a change of either of its new addresses", long, async () => {
-  const old = await startCluster(11, 1)
+  const old = await startCluster(11, { voters: 1 })
   await write(old)
   await stop(old, "n1")
+
   const own = await freePorts()
   const other = await freePorts()
   const cluster = withPorts(old, [own])
@@ -170,7 +192,8 @@ test(
 
     await makeLeader(three, "n3")
     const cluster = withPorts(three, [...three.options.ports, await freePorts()])
-    expect((await ask(three, ["RAFT", "members", ...cluster.ids]))[0]).toContain("restart every server")
+    const [reply] = await ask(three, ["RAFT", "members", ...cluster.ids])
+    expect(reply).toContain("restart every server")
 
     await followRecipe(cluster, "Adding a server", async () => {
       await restart(three.ids, three, cluster)

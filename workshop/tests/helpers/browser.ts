@@ -29,7 +29,7 @@ export async function accessibilityProblems(page: Page): Promise<unknown> {
 export const phone = { width: 390, height: 844 }
 export const laptop = { width: 1280, height: 720 }
 
-const types: Readonly<Record<string, string>> = {
+const contentTypes: Readonly<Record<string, string>> = {
   ".html": "text/html",
   ".js": "text/javascript",
   ".css": "text/css",
@@ -50,7 +50,7 @@ export async function openFile(
     const name = new URL(route.request().url()).pathname.slice(1)
     return route.fulfill({
       body: Buffer.from(files.get(name) ?? ""),
-      contentType: types[extname(name)] ?? "font/woff2",
+      contentType: contentTypes[extname(name)] ?? "font/woff2",
     })
   })
 
@@ -58,15 +58,27 @@ export async function openFile(
   return page
 }
 
-/** Runs in a page: the elements that are not wholly in sight, or that something else covers. */
-export const outOfSight = (
-  selector: string,
-): string => `[...document.querySelectorAll(${JSON.stringify(selector)})].filter((each) => {
-  const { top, bottom, left, right, height } = each.getBoundingClientRect()
-  const isCovered = document.elementFromPoint((left + right) / 2, bottom - 3)?.closest("#dock")?.contains(each) === false
-  return height > 0 && each.checkVisibility() && (top < -1 || left < -1 || bottom > innerHeight + 1 || right > innerWidth + 1 || isCovered)
-}).map((each) => each.outerHTML.slice(0, 100))`
+/** Returns a script for a page. It lists the elements that are not wholly in the window, or that the dock covers. */
+export function outOfSight(selector: string): string {
+  return `[...document.querySelectorAll(${JSON.stringify(selector)})]
+    .filter((element) => {
+      const { top, bottom, left, right, height } = element.getBoundingClientRect()
+      const isShown = height > 0 && element.checkVisibility()
+      const isOutside = top < -1 || left < -1 || bottom > innerHeight + 1 || right > innerWidth + 1
 
-/** Runs in a page: the controls that are too small for a finger. */
+      const atLowerEdge = document.elementFromPoint((left + right) / 2, bottom - 3)
+      const isCovered = atLowerEdge?.closest("#dock")?.contains(element) === false
+
+      return isShown && (isOutside || isCovered)
+    })
+    .map((element) => element.outerHTML.slice(0, 100))`
+}
+
+/** WCAG's minimum for the size of a target. */
+const minControlPixels = 24
+
+/** A script for a page. It lists the controls that are too small for a finger. */
 export const smallControls = `[...document.querySelectorAll("button, summary, select, .button")]
-  .filter((each) => each.checkVisibility() && Math.min(each.offsetWidth, each.offsetHeight) < 24).map((each) => each.outerHTML)`
+  .filter((control) => control.checkVisibility())
+  .filter((control) => Math.min(control.offsetWidth, control.offsetHeight) < ${minControlPixels})
+  .map((control) => control.outerHTML)`

@@ -1,11 +1,17 @@
 /** Made-up checks and rules. */
 import { usualOptions, type Failure } from "../../suite/protocol.ts"
 
-export function results(...checks: readonly (readonly [id: string, rules: readonly number[], failure?: Failure])[]) {
-  return checks.map(([id, rules, failure]) => ({ ...usualOptions, id, rules, failure, title: id, group: "4a A" }))
+interface PartialResult {
+  readonly id: string
+  readonly rules: readonly number[]
+  readonly failure?: Failure | undefined
 }
 
-export const rule = (number: number, isFurther = false) => ({
+export function results(...checks: readonly PartialResult[]) {
+  return checks.map(({ id, rules, failure }) => ({ ...usualOptions, id, rules, failure, title: id, group: "4a A" }))
+}
+
+export const rule = (number: number, { isFurther = false } = {}) => ({
   number,
   text: "",
   finePrint: "",

@@ -1,3 +1,4 @@
+/** Copies of this repository for end-to-end tests, and the means to run commands in them. */
 import { spawn, type ChildProcess } from "node:child_process"
 import { once } from "node:events"
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync } from "node:fs"
@@ -9,9 +10,9 @@ import type { main } from "../../commands/main.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { root } from "../../lib/root.ts"
-import { capture, prints, type CommandResult } from "./run-here.ts"
+import { capture, exitCodes, expectExit, type CommandResult } from "./run-here.ts"
 
-/** In milliseconds. Even on a busy machine, only a hung process takes this long. */
+/** Even on a busy machine, only a hung process takes this long. */
 export const patience = 600_000
 
 /** A repository in which a test runs commands. It has its own projects and saved results. */
@@ -42,9 +43,21 @@ export class Repository {
     return toEnd(this.start(...args))
   }
 
-  /** Runs `workshop …` and checks its exit code and output. See `prints`. */
-  prints(words: string, code: number, output: string | RegExp): Promise<string> {
-    return prints(words, code, output, (...args) => this.workshop(...args))
+  /** Runs `workshop …` and checks its exit code and output, like the functions of the same names in `run-here.ts`. */
+  expectExit(command: string, code: number, output: string | RegExp): Promise<string> {
+    return expectExit(command, code, output, (...args) => this.workshop(...args))
+  }
+
+  expectSuccess(command: string, output: string | RegExp): Promise<string> {
+    return this.expectExit(command, exitCodes.success, output)
+  }
+
+  expectFailure(command: string, output: string | RegExp): Promise<string> {
+    return this.expectExit(command, exitCodes.failure, output)
+  }
+
+  expectUsageError(command: string, output: string | RegExp): Promise<string> {
+    return this.expectExit(command, exitCodes.usageError, output)
   }
 
   startVitest(...args: readonly string[]): ChildProcess {
@@ -68,10 +81,12 @@ function start(cwd: string, program: string, args: readonly string[]): ChildProc
 
 export async function toEnd(child: ChildProcess): Promise<CommandResult> {
   child.stdin?.end()
+
   let out = ""
   let err = ""
   child.stdout?.setEncoding("utf8").on("data", (text: string) => (out += text))
   child.stderr?.setEncoding("utf8").on("data", (text: string) => (err += text))
+
   const [code] = (await once(child, "close")) as [number | null]
   return { code, out, err }
 }
@@ -146,7 +161,7 @@ export class SharedClone extends Repository {
 export class Clone extends SharedClone {
   constructor(name?: string) {
     super(name)
-    const courseFiles = readdirSync(this.path).filter((each) => each !== "projects")
+    const courseFiles = readdirSync(this.path).filter((entry) => entry !== "projects")
 
     beforeEach(() => {
       removeAllExcept(this.path, courseFiles)
@@ -167,8 +182,11 @@ export class LightClone extends Clone {
   readonly inFull = (...args: readonly string[]): Promise<CommandResult> => super.workshop(...args)
 
   override async workshop(...args: readonly string[]): Promise<CommandResult> {
-    const run = (this.#main ??= await this.#load())
-    return await capture(() => run(args, true))
+    this.#main ??= await this.#load()
+    const run = this.#main
+    const isLight = true
+
+    return await capture(() => run(args, isLight))
   }
 
   /** Loads the clone's own bundle of the command, since `root` is fixed when a module loads. */
@@ -178,8 +196,9 @@ export class LightClone extends Clone {
     vi.stubEnv("WORKSHOP_ROOT", this.path)
 
     try {
-      return (createRequire(import.meta.url)(join(this.path, ".workshop/command/main.mjs")) as { main: typeof main })
-        .main
+      const require = createRequire(import.meta.url)
+      const bundle = require(join(this.path, ".workshop/command/main.mjs")) as { main: typeof main }
+      return bundle.main
     } finally {
       vi.unstubAllEnvs()
     }
@@ -199,12 +218,13 @@ export class Terminal {
     onTestFinished(() => this.end())
   }
 
-  /** Types a line. Earlier output is discarded so that `shows` waits for new output. */
+  /** Types a line. Earlier output is discarded so that `waitFor` sees only new output. */
   type(line: string): void {
     this.#shown = ""
     this.#child.stdin?.write(`${line}\n`)
   }
 
+  /** Waits for output that matches, and returns the pattern's first group. */
   async shows(what: RegExp): Promise<string> {
     await expect.poll(() => this.#shown, { timeout: patience, interval: 50 }).toMatch(what)
     return what.exec(this.#shown)?.[1] ?? ""

@@ -1,3 +1,4 @@
+/** A quick grader for tests, and a check for programs that a test needs. */
 import { spawnSync } from "node:child_process"
 import { onTestFinished } from "vitest"
 import { nothingPrivate } from "../../classroom/grade/private.ts"

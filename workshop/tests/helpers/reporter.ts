@@ -1,6 +1,8 @@
 import { DefaultReporter, type TestModule, type TestSpecification } from "vitest/node"
 import { count, mark } from "../../lib/text/style.ts"
 
+const dotsPerLine = 20
+
 /**
  * Prints a dot for each file, then Vitest's failures and summary. Vitest's own `dot` prints thousands: one for each
  * test.
@@ -20,6 +22,9 @@ export default class DotForEachFile extends DefaultReporter {
 
   protected override printTestModule(file: TestModule): void {
     process.stdout.write(file.ok() ? "·" : mark.fail)
-    if (--this.#left % 20 === 0) this.log(this.#left === 0 ? "" : ` ${this.#left} to go`)
+
+    this.#left--
+    if (this.#left === 0) this.log("")
+    else if (this.#left % dotsPerLine === 0) this.log(` ${this.#left} to go`)
   }
 }

@@ -1,3 +1,4 @@
+/** Runs `workshop …` in the test's own process, and checks what it prints. */
 import { stripVTControlCharacters } from "node:util"
 import { expect, vi } from "vitest"
 import { main } from "../../commands/main.ts"
@@ -19,13 +20,22 @@ export interface CommandResult {
  */
 export const runHere = (...args: readonly string[]): Promise<CommandResult> => capture(() => main(args))
 
-export async function capture(run: () => Promise<void>): Promise<CommandResult> {
-  const [out, err] = ([process.stdout, process.stderr] as const).map((stream) => {
-    const written = vi.spyOn(stream, "write").mockReturnValue(true).mock.calls
-    return () => stripVTControlCharacters(written.map(([text]) => String(text)).join(""))
-  }) as [() => string, () => string]
+/** Silences a stream until the mocks are restored. Returns a function that gives what was written, without colours. */
+function recordWrites(stream: NodeJS.WriteStream): () => string {
+  const { calls } = vi.spyOn(stream, "write").mockReturnValue(true).mock
 
-  const before = process.exitCode
+  return () => {
+    const text = calls.map(([chunk]) => String(chunk)).join("")
+    return stripVTControlCharacters(text)
+  }
+}
+
+/** Calls a command's function, and returns the exit code that it sets and what it prints. */
+export async function capture(run: () => Promise<void>): Promise<CommandResult> {
+  const out = recordWrites(process.stdout)
+  const err = recordWrites(process.stderr)
+
+  const savedExitCode = process.exitCode
   const log = console.log
   process.exitCode = 0
 
@@ -33,24 +43,43 @@ export async function capture(run: () => Promise<void>): Promise<CommandResult> 
     await run()
     return { code: Number(process.exitCode), out: out(), err: err() }
   } finally {
-    process.exitCode = before
+    process.exitCode = savedExitCode
     console.log = log // `test` silences it
     vi.restoreAllMocks()
   }
 }
 
+export const exitCodes = { success: 0, failure: 1, usageError: 2 }
+
 /**
  * Runs `workshop …` and checks its exit code and output, treating any run of whitespace as one space.
  * @returns the output
  */
-export async function prints(words: string, code: number, output: string | RegExp, run = runHere): Promise<string> {
-  const { code: ended, out, err } = await run(...splitAtSpaces(words))
-  const printed: unknown = typeof output === "string" ? expect.stringContaining(output) : expect.stringMatching(output)
+export async function expectExit(
+  command: string,
+  code: number,
+  output: string | RegExp,
+  run = runHere,
+): Promise<string> {
+  const result = await run(...splitAtSpaces(command))
+  const printed = (result.out + result.err).replace(/\s+/g, " ")
 
-  expect(ended, words).toEqual(code)
-  expect((out + err).replace(/\s+/g, " "), words).toEqual(printed)
+  expect(result.code, `${command} printed: ${printed}`).toBe(code)
+  expect(printed, command).toMatch(output)
 
-  return out
+  return result.out
+}
+
+export function expectSuccess(command: string, output: string | RegExp, run = runHere): Promise<string> {
+  return expectExit(command, exitCodes.success, output, run)
+}
+
+export function expectFailure(command: string, output: string | RegExp, run = runHere): Promise<string> {
+  return expectExit(command, exitCodes.failure, output, run)
+}
+
+export function expectUsageError(command: string, output: string | RegExp, run = runHere): Promise<string> {
+  return expectExit(command, exitCodes.usageError, output, run)
 }
 
 /** Splits a command into its words. The path of this repository stays whole, even if it has a space. */

@@ -1,3 +1,4 @@
+/** Tests `npm run carry`, which updates the planted bugs and variants after a solution has changed. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { format, resolveConfig } from "prettier"
@@ -14,45 +15,52 @@ const election = "solutions/07-leader-election/index.ts"
 const read = (tree: string, path: string): string => readFileSync(join(tree, path), "utf8")
 
 /** The variable that says whether a server may still vote, whatever its name is today. */
-const variable = new RegExp(
-  `\\b${/const (\w+) =\s+\w+\.votedFor === null/.exec(read(root, election))?.[1] ?? ""}\\b`,
-  "g",
-)
+const variableName = /const (\w+) =\s+\w+\.votedFor === null/.exec(read(root, election))?.[1] ?? ""
+const variable = new RegExp(`\\b${variableName}\\b`, "g")
 
-/** The text of `path` with each change, by its id. */
-function outcomes(tree: string, path: string): ReadonlyMap<string, string> {
-  const edited = allChanges(tree).filter(({ edits }) => edits.has(path))
-  return new Map(edited.map(({ id, edits }) => [id, applyEdits(read(tree, path), edits.get(path) ?? [], path)]))
+/** Maps the id of each planted bug or variant to the text that it makes of `path`. */
+function editedTexts(tree: string, path: string): ReadonlyMap<string, string> {
+  const texts = new Map<string, string>()
+
+  for (const { id, edits } of allChanges(tree)) {
+    const editsOfFile = edits.get(path)
+    if (editsOfFile) texts.set(id, applyEdits(read(tree, path), editsOfFile, path))
+  }
+
+  return texts
 }
 
-const prettify = async (text: string): Promise<string> =>
-  await format(text, { ...(await resolveConfig(join(root, election))), parser: "babel-ts" })
+async function prettify(text: string): Promise<string> {
+  const config = await resolveConfig(join(root, election))
+  return await format(text, { ...config, parser: "babel-ts" })
+}
 
 test("project 7's planted bugs follow a rename, also when Prettier then breaks lines", async () => {
-  const tree = makeFolder()
   const diff = "tests/07-leader-election/bugs.diff"
-  const aboutVotes = read(root, diff)
-    .split(/^(?=[a-z])/m)
-    .filter((bug) => bug.search(variable) !== -1)
-  writeFiles(tree, [
-    [election, read(root, election)],
-    [diff, aboutVotes.join("")],
-  ])
-  const before = outcomes(tree, election)
+  const bugs = read(root, diff).split(/^(?=[a-z])/m)
+  const aboutVotes = bugs.filter((bug) => bug.search(variable) !== -1)
+  const tree = makeFolder({ [election]: read(root, election), [diff]: aboutVotes.join("") })
+  const before = editedTexts(tree, election)
+
   const rename = (text: string): string =>
     text.replace(variable, "aNameThatIsSoLongThatPrettierHasToBreakTheLinesThatUseIt")
   writeFileSync(join(tree, election), await prettify(rename(read(root, election))))
-  expect(() => outcomes(tree, election)).toThrow(/bugs\.diff:\d+: [\w-]+ does not fit .*npm run carry/)
+  expect(() => editedTexts(tree, election)).toThrow(/bugs\.diff:\d+: [\w-]+ does not fit .*npm run carry/)
 
   const { rewritten, stuck } = await carry(tree, (path) => read(root, path))
   expect(stuck).toEqual([])
-  expect(rewritten.length > 5).toBe(true)
-  const after = outcomes(tree, election)
+  expect(rewritten.length).toBeGreaterThan(5)
+
+  const after = editedTexts(tree, election)
   expect([...after.keys()]).toEqual([...before.keys()])
   for (const { id } of rewritten) {
-    expect(await prettify(after.get(id) ?? "")).toBe(await prettify(rename(before.get(id) ?? "")))
+    const carried = await prettify(after.get(id) ?? "")
+    const expected = await prettify(rename(before.get(id) ?? ""))
+    expect(carried).toBe(expected)
   }
-  expect(await carry(tree, (path) => read(root, path))).toEqual({ rewritten: [], stuck: [] })
+
+  const secondRun = await carry(tree, (path) => read(root, path))
+  expect(secondRun).toEqual({ rewritten: [], stuck: [] })
 })
 
 test("changes in one line are merged by words, and what cannot be merged is listed and left alone", async () => {
@@ -105,6 +113,6 @@ test("a stale bug is reported with its file and line, and not as the learner's f
   clone.write(election, clone.read(election).replace(variable, "renamedInATest"))
   const named = /tests\/07-leader-election\/bugs\.diff:\d+: vote-twice does not fit solutions\/07/
 
-  await clone.prints("verify 7", 1, named)
-  expect(await clone.prints("search --bug vote-twice", 2, named)).not.toContain("your files")
+  await clone.expectFailure("verify 7", named)
+  expect(await clone.expectUsageError("search --bug vote-twice", named)).not.toContain("your files")
 })

@@ -1,3 +1,4 @@
+/** Tests the soak test, which injects faults into a real cluster under load, and the checks that it relies on. */
 import { expect, test } from "vitest"
 import type { RespValue } from "../../../projects/10-the-system/contract.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
@@ -7,17 +8,29 @@ import { planFaults, runSoak, type PlannedFault } from "../../maintenance/soak/r
 import { makeTree } from "../../lib/trees.ts"
 import { messageOf } from "../../lib/text/style.ts"
 
+/** Runs SET, INCR, CAS or GET on a store, and returns the result that the load test expects. */
+function execute(store: Map<string, string>, words: readonly string[]): string | null {
+  const [name = "", key = "", value = "", next = ""] = words
+  const old = store.get(key) ?? null
+
+  if (name === "CAS") {
+    if (old !== value) return "0"
+    store.set(key, next)
+    return "1"
+  }
+
+  if (name === "SET") store.set(key, value)
+  if (name === "INCR") store.set(key, String(Number(old ?? 0) + 1))
+  return store.get(key) ?? null
+}
+
 /** Runs a load test on an in-process store. `reply` receives the correct result and may return a wrong one. */
-async function judge(reply: (words: readonly string[], correct: string | null) => string | null): Promise<string> {
+async function runLoad(reply: (words: readonly string[], correct: string | null) => string | null): Promise<string> {
   const store = new Map<string, string>()
+
   const command = (...words: readonly string[]): Promise<RespValue> => {
-    const [name = "", key = "", value = "", next = ""] = words
-    const old = store.get(key) ?? null
-    if (name === "SET") store.set(key, value)
-    if (name === "INCR") store.set(key, String(Number(old ?? 0) + 1))
-    if (name === "CAS" && old === value) store.set(key, next)
-    const correct = name === "CAS" ? (old === value ? "1" : "0") : (store.get(key) ?? null)
-    const text = reply(words, correct)
+    const [name] = words
+    const text = reply(words, execute(store, words))
     if (text === null) return Promise.resolve({ type: "null" })
     return Promise.resolve({ type: name === "GET" || name === "SET" ? "bulk" : "integer", value: text })
   }
@@ -31,39 +44,43 @@ async function judge(reply: (words: readonly string[], correct: string | null) =
 }
 
 test("a load test detects lost and duplicate writes, and stale reads", async () => {
-  expect(await judge((_, correct) => correct)).toBe("all is well")
+  expect(await runLoad((_, correct) => correct)).toBe("all is well")
 
   const isTotal = ([name, key]: readonly string[]) => name === "GET" && key === "total"
-  expect(await judge((words, correct) => (isTotal(words) ? "1" : correct))).toContain("some INCRs were lost")
-  expect(await judge((words, correct) => (isTotal(words) ? "999" : correct))).toContain("some were applied twice")
-  expect(await judge(([name], correct) => (name === "INCR" ? "1" : correct))).toContain("two INCRs returned 1")
-  expect(await judge(([name], correct) => (name === "GET" ? null : correct))).toContain("are not linearizable")
+  expect(await runLoad((words, correct) => (isTotal(words) ? "1" : correct))).toContain("some INCRs were lost")
+  expect(await runLoad((words, correct) => (isTotal(words) ? "999" : correct))).toContain("some were applied twice")
+  expect(await runLoad(([name], correct) => (name === "INCR" ? "1" : correct))).toContain("two INCRs returned 1")
+  expect(await runLoad(([name], correct) => (name === "GET" ? null : correct))).toContain("are not linearizable")
 })
 
-test("a pipeline's replies must fit the order of its commands", () => {
-  const check = (lines: string, replies: readonly string[]) => () =>
-    checkPipeline(
-      lines.split("; ").map((line) => line.split(" ")),
-      replies.map((reply) => `${reply.replace(/^\d$/, "$$1\r\n$&")}\r\n`),
-    )
+/** Checks commands, separated by "; ", against replies in RESP. A single digit stands for a bulk string. */
+function check(lines: string, replies: readonly string[]) {
+  const commands = lines.split("; ").map((line) => line.split(" "))
+  const encoded = replies.map((reply) => (/^\d$/.test(reply) ? `$1\r\n${reply}\r\n` : `${reply}\r\n`))
+  return checkPipeline(commands, encoded)
+}
 
-  expect(check("INCR k; GET k; DEL k; GET k", [":1", "1", ":1", "$-1"])()).toBe(4)
-  expect(check("INCR k; GET k; INCR k; GET k", ["-TRYAGAIN x", "$-1", "-UNKNOWN x", "1"])()).toBe(1)
-  expect(check("INCR k; GET k; DEL k", [":1", "$-1", ":1"])).toThrow("command 2 on a connection")
-  expect(check("GET k; INCR k", ["1", ":1"])).toThrow("command 1 on a connection")
-  expect(check("GET total; GET total", ["7", "6"])).toThrow("command 2 on a connection")
+test("a pipeline's replies must fit the order of its commands", () => {
+  expect(check("INCR k; GET k; DEL k; GET k", [":1", "1", ":1", "$-1"])).toBe(4)
+  expect(check("INCR k; GET k; INCR k; GET k", ["-TRYAGAIN x", "$-1", "-UNKNOWN x", "1"])).toBe(1)
+
+  expect(() => check("INCR k; GET k; DEL k", [":1", "$-1", ":1"])).toThrow("command 2 on a connection")
+  expect(() => check("GET k; INCR k", ["1", ":1"])).toThrow("command 1 on a connection")
+  expect(() => check("GET total; GET total", ["7", "6"])).toThrow("command 2 on a connection")
 })
 
 test("a seed determines the list of faults", () => {
-  const faults = planFaults(7, 11, 10)
-  expect(faults).toEqual(planFaults(7, 11, 10))
-  expect(faults).not.toEqual(planFaults(8, 11, 10))
+  const plan = ({ seed, project }: { seed: number; project: 10 | 11 }) => planFaults(seed, project, 10)
 
-  const of10 = planFaults(7, 10, 10).map(({ kind }) => kind)
-  expect(of10.filter((kind) => ["lost folder", "members", "transfer"].includes(kind))).toEqual([])
+  const faults = plan({ seed: 7, project: 11 })
+  expect(faults).toEqual(plan({ seed: 7, project: 11 }))
+  expect(faults).not.toEqual(plan({ seed: 8, project: 11 }))
+
+  const kindsInProject10 = plan({ seed: 7, project: 10 }).map(({ kind }) => kind)
+  for (const kind of ["lost folder", "members", "transfer"]) expect(kindsInProject10).not.toContain(kind)
 })
 
-async function soak(seed: number, bug: string | undefined, faults: readonly PlannedFault[]): Promise<string> {
+async function soak(faults: readonly PlannedFault[], { seed, bug }: { seed: number; bug?: string }): Promise<string> {
   const story: string[] = []
   const { violation } = await runSoak({ project: 11, seed, bug, faults, folder: makeTree("soak") }, (line) =>
     story.push(line),
@@ -74,19 +91,23 @@ async function soak(seed: number, bug: string | undefined, faults: readonly Plan
 const long = { timeout: 1_200_000 }
 
 test("three servers lose no data during five kinds of faults in quick succession", long, async () => {
-  const onLeader = ["kill", "cut off", "full disk", "transfer"] as const
-  const onFollower = ["lost folder"] as const
+  const onLeader = { on: [0], after: 20, lasts: 400 }
+  const onFollower = { ...onLeader, on: [1] }
 
-  const faults = [...onLeader, ...onFollower].map((kind, i): PlannedFault => {
-    return { kind, on: [i < onLeader.length ? 0 : 1], after: 20, lasts: 400 }
-  })
+  const faults: readonly PlannedFault[] = [
+    { kind: "kill", ...onLeader },
+    { kind: "cut off", ...onLeader },
+    { kind: "full disk", ...onLeader },
+    { kind: "transfer", ...onLeader },
+    { kind: "lost folder", ...onFollower },
+  ]
 
   const seed = 3 // with a secret, and with leases for reads
 
-  expect(await soak(seed, undefined, faults)).toBe("all is well")
+  expect(await soak(faults, { seed })).toBe("all is well")
 })
 
 test("a planted bug is found", long, async () => {
   const faults = [{ kind: "missing files", on: [1], after: 0, lasts: 0 }] as const
-  expect(await soak(0, "lost-folder-votes", faults)).toContain("but another server with this id started")
+  expect(await soak(faults, { seed: 0, bug: "lost-folder-votes" })).toContain("but another server with this id started")
 })

@@ -1,14 +1,28 @@
 import { expect, test } from "vitest"
 import { findUnmatched } from "../../run/compile/brackets.ts"
 
-test.each([
-  ["a block", "function f() {|  if (a) {|    b()|  c()|}|export {}", 2],
-  ["the last block", "function f() {|  if (a) {|    b()|}|export {}", 2],
-  ["a function, after one with an unusual layout", "function f() {|a()|}|function g() {|  b()||export {}", 4],
-  ["a call", "f(() => {|  g(a, {|    b: 1,|  }|})", 2],
-  ["a block, beside brackets that are no code", "function f() {|  a('}', /}/, `${b}}`) // }|export {}", 1],
-  ["one too many", "function f() {|  if (a) b()|  }|  c()|}", 3],
-  ["nothing", "function f() {|a +|}", undefined],
-])("the line of an unmatched bracket: %s", async (_, lines, expected) => {
-  expect((await findUnmatched(lines.replaceAll("|", "\n")))?.line).toBe(expected)
-})
+/** In `source`, each "|" stands for a line break. */
+const cases = [
+  { what: "a block", source: "function f() {|  if (a) {|    b()|  c()|}|export {}", line: 2 },
+  { what: "the last block", source: "function f() {|  if (a) {|    b()|}|export {}", line: 2 },
+  {
+    what: "a function, after one with an unusual layout",
+    source: "function f() {|a()|}|function g() {|  b()||export {}",
+    line: 4,
+  },
+  { what: "a call", source: "f(() => {|  g(a, {|    b: 1,|  }|})", line: 2 },
+  {
+    what: "a block, beside brackets that are no code",
+    source: "function f() {|  a('}', /}/, `${b}}`) // }|export {}",
+    line: 1,
+  },
+  { what: "one too many", source: "function f() {|  if (a) b()|  }|  c()|}", line: 3 },
+  { what: "nothing", source: "function f() {|a +|}", line: undefined },
+]
+
+for (const { what, source, line } of cases) {
+  test(`the line of an unmatched bracket: ${what}`, async () => {
+    const unmatched = await findUnmatched(source.replaceAll("|", "\n"))
+    expect(unmatched?.line).toBe(line)
+  })
+}

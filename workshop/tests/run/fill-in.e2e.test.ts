@@ -1,3 +1,7 @@
+/**
+ * Our solution fills in for some functions that a student has not written, whose bodies are still "stubs": calls of
+ * `notImplemented`. These tests check that this never earns or costs the student a check.
+ */
 import { afterAll, describe, expect, test } from "vitest"
 import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
 import { sourcesIn } from "../../lib/files.ts"
@@ -13,29 +17,36 @@ import { SuiteRunner } from "../../run/suite-runner.ts"
 import { skeletonIn } from "../../run/language.ts"
 import { judgeOptions, only } from "../helpers/fixtures.ts"
 import { styles, together, type Texts } from "./styles.ts"
+import { lineNumberOf } from "../helpers/text.ts"
 
 const runner = new SuiteRunner({ reuse: true })
 const judge = new SubmissionJudge(judgeOptions)
 
 afterAll(() => {
-  for (const each of [runner, judge]) each.close()
+  runner.close()
+  judge.close()
 })
 
+/** Takes a project's number, or the id of one of its checks. */
 const stageOf = (id: string): Stage => parseStage(String(parseInt(id, 10)))
+
 const skeleton = (n: number): Texts => readSkeletons(folder("projects", stageOf(String(n))))
 
-/** Our files as a student's. Default: all of the project's. */
+/** A project's skeleton, in which these files are replaced by our solutions. By default, all are. */
 function solved(n: number, ...files: readonly string[]): Texts {
   const stage = stageOf(String(n))
-  const all = files.length > 0 ? files : sourcesIn(".", folder("solutions", stage))
-  return Object.fromEntries(
-    all.map((file) => [`${folder("projects", stage)}/${file}`, solutionFile(stage, file) ?? ""]),
-  )
+  const solvedFiles = files.length > 0 ? files : sourcesIn(".", folder("solutions", stage))
+
+  const texts = { ...skeleton(n) }
+  for (const file of solvedFiles) {
+    texts[`${folder("projects", stage)}/${file}`] = solutionFile(stage, file) ?? ""
+  }
+  return texts
 }
 
 /** Changes the file whose path ends in `file`. */
 function edited(files: Texts, file: string, ...edits: readonly (readonly [string | RegExp, string])[]): Texts {
-  const path = Object.keys(files).find((each) => each.endsWith(`/${file}`) && !each.includes("/given/")) ?? ""
+  const path = Object.keys(files).find((name) => name.endsWith(`/${file}`) && !name.includes("/given/")) ?? ""
   let text = files[path] ?? ""
 
   for (const [from, to] of edits) {
@@ -51,34 +62,26 @@ const treeOf = (files: Texts, stage = stageOf("11")) => layOut("x", stage, new M
 const kindsOf = (checks: readonly CheckOutcome[]) =>
   Object.fromEntries(checks.map(({ id, failure }) => [id, failure?.kind ?? "passes"]))
 
-function tested(files: Texts, ids: readonly string[]): Promise<readonly CheckOutcome[]> {
+function runChecks(files: Texts, ids: readonly string[]): Promise<readonly CheckOutcome[]> {
   const stage = stageOf(ids[0] ?? "")
   const source = codeSourceFor(treeOf(files, stage), stage, "mine")
   return runner.test(stage, source, { select: only(...ids), retries: "all" })
 }
 
 async function expectResults(files: Texts, expected: Readonly<Record<string, string>>): Promise<void> {
-  expect(kindsOf(await tested(files, Object.keys(expected)))).toEqual(expected)
+  expect(kindsOf(await runChecks(files, Object.keys(expected)))).toEqual(expected)
 }
 
-const marker = [/^/, 'import { notImplemented } from "../not-implemented.ts"\n'] as const
+const importStub = [/^/, 'import { notImplemented } from "../not-implemented.ts"\n'] as const
 
 /** The core is done. `encode` handles only simple strings, `RespDecoder` is finished, and `connect` is untouched. */
-const halfOf1 = edited(
-  { ...skeleton(1), ...solved(1, "kv.ts", "queue.ts", "server.ts", "resp.ts") },
-  "resp.ts",
-  marker,
-  [
-    /export function encode.*\n/,
-    '$&  if (value.type !== "simple" && value.type !== "error") return notImplemented("encode", "1, rules 1 to 4")\n',
-  ],
-)
+const halfOf1 = edited(solved(1, "kv.ts", "queue.ts", "server.ts", "resp.ts"), "resp.ts", importStub, [
+  /export function encode.*\n/,
+  '$&  if (value.type !== "simple" && value.type !== "error") return notImplemented("encode", "1, rules 1 to 4")\n',
+])
 
 /** Flow is done, and the first of the snapshot chapter's handlers refuses every compaction. */
-const halfOf11 = edited({ ...skeleton(11), ...solved(11, "flow.ts") }, "snapshots.ts", [
-  /compact: .*/,
-  "compact: () => undefined,",
-])
+const halfOf11 = edited(solved(11, "flow.ts"), "snapshots.ts", [/compact: .*/, "compact: () => undefined,"])
 
 describe("the way in which code is written", () => {
   const statesOf = async (files: Texts): Promise<readonly string[]> => {
@@ -86,13 +89,21 @@ describe("the way in which code is written", () => {
     const all = await Promise.all(["1", "6", "8", "10", "11"].map((n) => own.attempts(stageOf(n))))
     return all.flat().map(({ file, name, state }) => `${file} ${name} ${state}`)
   }
-  const mixed = { ...halfOf1, ...skeleton(6), ...skeleton(8), ...skeleton(10), ...solved(10), ...halfOf11 }
+
+  const mixed = { ...halfOf1, ...skeleton(6), ...skeleton(8), ...solved(10), ...halfOf11 }
   const plain = statesOf(mixed)
 
   test("in the plain style, an export is unfinished if it can reach a stub", async () => {
-    const some = ["resp.ts encode", "client.ts connect", "commitment.ts step", "properties.ts properties"]
-    const others = ["resp.ts RespDecoder", "replica.ts handle", "flow.ts flow", "snapshots.ts maxPart"]
-    const expected = [...some.map((each) => `${each} unfinished`), ...others.map((each) => `${each} finished`)]
+    const expected = [
+      "resp.ts encode unfinished",
+      "client.ts connect unfinished",
+      "commitment.ts step unfinished",
+      "properties.ts properties unfinished",
+      "resp.ts RespDecoder finished",
+      "replica.ts handle finished",
+      "flow.ts flow finished",
+      "snapshots.ts maxPart finished",
+    ]
 
     expect(await plain).toEqual(expect.arrayContaining(expected))
   })
@@ -111,9 +122,10 @@ describe("the way in which code is written", () => {
     ),
     terse: together("imports without .ts", "arrow functions", "one line, with other names"),
   }
+
   const projects = [
     { files: halfOf1, expected: { "1a.1": "passes", "1a.2": "not-written", "1d.1": "passes", "1e.1": "not-written" } },
-    { files: { ...skeleton(10), ...solved(10) }, expected: { "10a.1": "passes", "10b.1": "passes" } },
+    { files: solved(10), expected: { "10a.1": "passes", "10b.1": "passes" } },
     {
       files: halfOf11,
       expected: {
@@ -132,11 +144,8 @@ describe("the way in which code is written", () => {
       const ids = Object.keys(expected)
       await expectResults(rewritten, expected)
 
-      const graded = await judge.judge(
-        stageOf(ids[0] ?? ""),
-        new Map(Object.entries(rewritten).map(([path, text]) => [path, Buffer.from(text)])),
-        only(...ids),
-      )
+      const submission = new Map(Object.entries(rewritten).map(([path, text]) => [path, Buffer.from(text)]))
+      const graded = await judge.judge(stageOf(ids[0] ?? ""), submission, only(...ids))
       expect(kindsOf(graded)).toEqual(expected)
     }
   })
@@ -145,13 +154,13 @@ describe("the way in which code is written", () => {
 describe("what one has started is one's own", () => {
   test("a stub in a branch that is never taken costs no check", async () => {
     const branch = '$&  if (arguments.length > 9) notImplemented("encode", "1, rules 1 to 4")\n'
-    const files = edited({ ...skeleton(1), ...solved(1) }, "resp.ts", marker, [/export function encode.*\n/, branch])
+    const files = edited(solved(1), "resp.ts", importStub, [/export function encode.*\n/, branch])
 
     await expectResults(files, { "1a.1": "passes", "1a.2": "passes", "1e.1": "passes" })
   })
 
   test("a half-written chapter does not take away a finished one that uses it", async () => {
-    const files = edited({ ...skeleton(11), ...solved(11, "snapshots.ts") }, "membership.ts", [
+    const files = edited(solved(11, "snapshots.ts"), "membership.ts", [
       /changeMembership: .*/,
       "changeMembership: () => undefined,",
     ])
@@ -164,28 +173,35 @@ describe("what one has started is one's own", () => {
     await expectResults(files, { "11e.39": "passes", "11e.40": "not-written", "11i.1": "not-written" })
   })
 
-  const startsReplica = edited({ ...skeleton(10), ...solved(10, "machine.ts") }, "replica.ts", [
+  const startsReplica = edited(solved(10, "machine.ts"), "replica.ts", [
     /notImplemented\("startReplica.*/,
     "{ node, service: { machine: { store: {}, applied: 0, opened: 0, sessions: {} }, waiting: [] } }",
   ])
 
   test.each([
-    ["in the same file", "handleAll", "", "not-written"],
+    { where: "in the same file", name: "handleAll", imported: "", kind: "not-written" },
     // They call each other forever.
-    ["through an import", "all", 'import { handleAll as all } from "./index.ts"\n', "threw"],
-    [
-      "from our solution",
-      "all",
-      'import { handleAll as all } from "../../solutions/10-the-system/replica.ts"\n',
-      "load",
-    ],
-  ])("a core function that only calls an optional one %s earns nothing", async (_, name, imported, kind) => {
+    {
+      where: "through an import",
+      name: "all",
+      imported: 'import { handleAll as all } from "./index.ts"\n',
+      kind: "threw",
+    },
+    {
+      where: "from our solution",
+      name: "all",
+      imported: 'import { handleAll as all } from "../../solutions/10-the-system/replica.ts"\n',
+      kind: "load",
+    },
+  ])("a core function that only calls an optional one $where earns nothing", async ({ name, imported, kind }) => {
     const call = [/notImplemented\("handle",.*/, `${name}(cluster, replica, [input])`] as const
-    await expectResults(edited(startsReplica, "replica.ts", call, [/^/, imported]), { "10b.2": kind })
+    const files = edited(startsReplica, "replica.ts", call, [/^/, imported])
+
+    await expectResults(files, { "10b.2": kind })
   })
 
   test("deleting a core file does not bring in ours", async () => {
-    const left = Object.entries({ ...skeleton(9), ...solved(9, "random.ts", "clock.ts", "timers.ts") })
+    const left = Object.entries(solved(9, "random.ts", "clock.ts", "timers.ts"))
     const files = Object.fromEntries(left.filter(([path]) => !path.endsWith("/server.ts")))
 
     await expectResults(files, { "9e.1": "not-written" })
@@ -193,8 +209,10 @@ describe("what one has started is one's own", () => {
 
   test("an error is reported at its line in the student's file", async () => {
     const files = edited(skeleton(11), "reads.ts", [/return notImplemented\("leaseFor.*/, 'throw new Error("mine")'])
+
     const path = `${folder("projects", stageOf("11"))}/reads.ts`
-    const line = (files[path] ?? "").split("\n").findIndex((text) => text.includes('"mine"')) + 1
+    const line = lineNumberOf(files[path] ?? "", '"mine"')
+
     const source = codeSourceFor(treeOf(files), stageOf("11"), "mine")
     const [check] = await runner.test(stageOf("11"), source, { select: only("11e.39"), maps: true })
 
@@ -205,17 +223,15 @@ describe("what one has started is one's own", () => {
 describe("what is done stays done", () => {
   test("an optional part that looks finished does not take away the core", async () => {
     const wrong = [/export function encode.*\n/, '$&  return Buffer.from("-no\\r\\n")\n'] as const
-    await expectResults(edited({ ...skeleton(1), ...solved(1) }, "resp.ts", wrong), {
+    await expectResults(edited(solved(1), "resp.ts", wrong), {
       "1a.1": "broken",
       "1d.1": "passes",
     })
   })
 
   test("a core may use more of one's own optional part than ours has", async () => {
-    const more = edited({ ...skeleton(1), ...solved(1) }, "resp.ts", [
-      /export class RespDecoder.*\n/,
-      "$&  static ready() {}\n",
-    ])
+    const more = edited(solved(1), "resp.ts", [/export class RespDecoder.*\n/, "$&  static ready() {}\n"])
+
     const files = edited(more, "server.ts", [
       /export (async )?function startServer.*\n/,
       'import { RespDecoder } from "./resp.ts"\n$&  RespDecoder.ready()\n',
@@ -225,10 +241,11 @@ describe("what is done stays done", () => {
   })
 
   test("a core may pass one's own optional part an argument that ours ignores", async () => {
-    const more = edited({ ...skeleton(9), ...solved(9) }, "timers.ts", [
+    const more = edited(solved(9), "timers.ts", [
       /stop\(\): void \{\n/,
       "stop(only?: TimerName): void {\n    if (only) return this.#cancel[only]?.()\n",
     ])
+
     const files = edited(more, "server.ts", [/ +this.#timers.start\(/, "    this.#timers.stop(name)\n$&"])
 
     await expectResults(files, { "9e.4": "passes" })
@@ -237,7 +254,8 @@ describe("what is done stays done", () => {
 
 test("a tool builds on a project in another language, and says what it cannot use", async () => {
   const bridge = { "projects/go/bridge.ts": "export const functionsIn = () => ({})" }
-  const skeletons = Object.assign({}, ...stages.slice(0, 7).map(({ n }) => skeleton(n))) as Texts
+  const skeletonFiles = stages.slice(0, 7).flatMap(({ n }) => Object.entries(skeleton(n)))
+  const skeletons = Object.fromEntries(skeletonFiles)
   const { tree } = treeOf({ ...skeletons, ...skeletonIn("go", stageOf("5")), ...bridge })
   const raft = await linkRaft({ tree, reference: [], fillIn: "all" })
 

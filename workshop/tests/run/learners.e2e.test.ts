@@ -1,9 +1,10 @@
+/** Runs the suites on code such as learners write: with typical mistakes, or with nothing but a project's core. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, expect, onTestFinished, test } from "vitest"
 import { furtherRules, isFurther } from "../../course/core.ts"
 import { readSpec } from "../../course/spec.ts"
-import { folder, parseStage, stages } from "../../course/stages.ts"
+import { folder, parseStage, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { editsIn } from "../../run/code-source.ts"
 import { codeSourceOf } from "../../run/load-mutants.ts"
@@ -12,6 +13,7 @@ import type { CheckOutcome } from "../../run/outcome.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { makeSkeletonTree } from "../../verify/jobs.ts"
 import { parseMutants, type Edit } from "../../suite/mutants.ts"
+import type { CheckInfo } from "../../suite/protocol.ts"
 import { only } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
@@ -23,7 +25,7 @@ const mistakes = changesIn("tests/learners.diff")
 const runner = new SuiteRunner({ reuse: true })
 afterAll(() => runner.close())
 
-async function outcomeOf(ids: readonly string[], edit: readonly Edit[], on = runner): Promise<readonly CheckOutcome[]> {
+async function runChecks(ids: readonly string[], edit: readonly Edit[], on = runner): Promise<readonly CheckOutcome[]> {
   const stage = parseStage(String(parseInt(ids[0] ?? "", 10)))
   return await on.test(stage, codeSourceOf(stage, { edit }), {
     maps: true,
@@ -34,10 +36,12 @@ async function outcomeOf(ids: readonly string[], edit: readonly Edit[], on = run
 }
 
 test.concurrent.each(mistakes)("$id: $what", async ({ id, what, edit }) => {
-  const [check] = await outcomeOf([id], edit)
+  const [check] = await runChecks([id], edit)
   const { summary, scenario, at } = check?.failure ?? {}
+  const report = [summary, scenario, at].join("\n")
 
-  for (const part of what.split("…")) expect([summary, scenario, at].join("\n")).toContain(part)
+  for (const part of what.split("…")) expect(report).toContain(part)
+
   // The report for a failed call includes either the call itself or the events leading up to it.
   if (what.startsWith("`")) expect(scenario).toEqual(expect.any(String))
 })
@@ -51,18 +55,21 @@ test.concurrent.each([
   // Check 4a.4 calls `entries`. It was not the first check in the process that died, so it runs again.
   ['Array.prototype.entries = () => process.kill(process.pid, "SIGKILL"); return 7', "expected 5, got 7"],
 ])("%s: only the checks that call the function fail", async (code, message) => {
-  const checks = await outcomeOf(["4a.3", "4a.4"], [{ find: lastIndex, replace: code }])
+  const checks = await runChecks(["4a.3", "4a.4"], [{ find: lastIndex, replace: code }])
   expect(checks.map(({ failure }) => failure?.summary)).toEqual([message, undefined])
 })
 
 test("a process in which a project left a timer is not reused for the next project", async () => {
-  const own = new SuiteRunner({ reuse: true }) // has only one process, so the next project would get the same one
-  onTestFinished(() => own.close())
-  const replace = "Array.prototype.map = () => []; setInterval(() => undefined, 1e9); return 7"
-  const first = await outcomeOf(["4a.3"], [{ find: lastIndex, replace }], own)
-  const next = await outcomeOf(["4a.4"], [], own)
+  // Has only one process, so the next project would get the same one.
+  const freshRunner = new SuiteRunner({ reuse: true })
+  onTestFinished(() => freshRunner.close())
 
-  expect([...first, ...next].map(({ failure }) => failure?.summary)).toEqual(["expected 5, got 7", undefined])
+  const replace = "Array.prototype.map = () => []; setInterval(() => undefined, 1e9); return 7"
+  const first = await runChecks(["4a.3"], [{ find: lastIndex, replace }], freshRunner)
+  const next = await runChecks(["4a.4"], [], freshRunner)
+
+  expect(first.map(({ failure }) => failure?.summary)).toEqual(["expected 5, got 7"])
+  expect(next.map(({ failure }) => failure?.summary)).toEqual([undefined])
 })
 
 test("interrupted code is retried in a new process", async () => {
@@ -75,7 +82,7 @@ test("interrupted code is retried in a new process", async () => {
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600)
     lastIndex.isBroken = false\n${lastIndex}`
 
-  const [check] = await outcomeOf(["4a.1"], [{ find: lastIndex, replace: sleeps }])
+  const [check] = await runChecks(["4a.1"], [{ find: lastIndex, replace: sleeps }])
 
   expect(check?.failure).toBeUndefined()
 })
@@ -90,6 +97,16 @@ test.each(["log-terms-as-text", "log-position-32-bit"])("%s is also found with a
   expect(checks.map(({ failure }) => failure?.kind)).toEqual([expect.stringMatching(/^(broken|threw)$/)])
 })
 
+/** Few random examples, and generous time limits. */
+const config = { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } }
+
+/** The edits that turn a project's skeleton into the shortest solution of its core. */
+function smallestCoreOf(stage: Stage) {
+  const changes = changesIn(`${folder("tests", stage)}/smallest-core.diff`)
+  const edits = changes.flatMap(({ edit }) => edit)
+  return editsIn(() => folder("projects", stage), edits)
+}
+
 // `verify` proves that the core needs no optional export. These rules are optional parts of exports that the core does
 // need.
 test.each([
@@ -103,7 +120,7 @@ test.each([
   const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
     retries: "all",
     select: (all) => all.filter(({ id, rules }) => groups.test(id) && !rules.some((rule) => further.has(rule))),
-    config: { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } },
+    config,
   })
 
   expect(checks.length).toBeGreaterThan(40)
@@ -113,47 +130,47 @@ test.each([
 test("project 9's simulator passes the core with a list for a clock, and without rules 34 and 38", async () => {
   const stage = parseStage("9")
   const further = furtherRules(readSpec(stage))
-  const edit = changesIn("tests/09-simulation/smallest-core.diff").flatMap(({ edit }) => edit)
-  const edits = editsIn(() => folder("projects", stage), edit)
+  const source = { tree: makeSkeletonTree(), reference: [], fillIn: stage.n, edits: smallestCoreOf(stage) }
 
-  const checks = await runner.test(
-    stage,
-    { tree: makeSkeletonTree(), reference: [], fillIn: stage.n, edits },
-    {
-      retries: "all",
-      // Of the long checks, one is enough: a correct Raft under faults that overlap.
-      select: (all) =>
-        all.filter(({ id, rules }) => /^9([be]|g\.[124]$)/.test(id) && !rules.some((rule) => further.has(rule))),
-      config: { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } },
-    },
-  )
+  // Of the long checks, one is enough: a correct Raft under faults that overlap.
+  const wanted = /^9([be]|g\.[124]$)/
+
+  const checks = await runner.test(stage, source, {
+    retries: "all",
+    select: (all) => all.filter(({ id, rules }) => wanted.test(id) && !rules.some((rule) => further.has(rule))),
+    config,
+  })
 
   expect(checks.length).toBeGreaterThan(40)
   expect(checks.filter(({ failure }) => failure)).toEqual([])
 })
 
 test.each([
-  [1, /./],
-  [2, /./],
-  [3, /./],
-  [10, /^10a/],
-  [11, /^11h\.(39|88)$/], // these are optional, but must not need anything optional of project 1
-])("project %i passes on the smallest cores of projects 1 to 3", async (n, wanted) => {
-  const stage = parseStage(String(n))
-  const edits = stages.slice(0, 3).flatMap((each) => {
-    const edit = changesIn(`${folder("tests", each)}/smallest-core.diff`).flatMap(({ edit }) => edit)
-    return Object.entries(editsIn(() => folder("projects", each), edit))
-  })
+  { project: 1, wanted: /./ },
+  { project: 2, wanted: /./ },
+  { project: 3, wanted: /./ },
+  { project: 10, wanted: /^10a/ },
+  { project: 11, wanted: /^11h\.(39|88)$/ }, // these are optional, but must not need anything optional of project 1
+])("project $project passes on the smallest cores of projects 1 to 3", async ({ project, wanted }) => {
+  const stage = parseStage(String(project))
+  const isOurSolution = project > 3
 
-  const ours = stages.slice(3).map((each) => each.n)
-  const source = { tree: makeSkeletonTree(), reference: ours, fillIn: n, edits: Object.fromEntries(edits) }
-  const own = new SuiteRunner() // the shared one would use our earlier projects
-  onTestFinished(() => own.close())
+  const edits = stages.slice(0, 3).flatMap((early) => Object.entries(smallestCoreOf(early)))
+  const source = {
+    tree: makeSkeletonTree(),
+    reference: stages.slice(3).map(({ n }) => n),
+    fillIn: isOurSolution ? "all" : project,
+    edits: Object.fromEntries(edits),
+  } as const
 
-  const checks = await own.test(stage, n > 3 ? { ...source, fillIn: "all" } : source, {
+  const freshRunner = new SuiteRunner() // the shared one would use our earlier projects
+  onTestFinished(() => freshRunner.close())
+
+  const mustPass = (check: CheckInfo) => isOurSolution || !isFurther(readSpec(stage), check)
+  const checks = await freshRunner.test(stage, source, {
     retries: "all",
-    select: (all) => all.filter((check) => wanted.test(check.id) && (n > 3 || !isFurther(readSpec(stage), check))),
-    config: { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } },
+    select: (all) => all.filter((check) => wanted.test(check.id) && mustPass(check)),
+    config,
   })
 
   expect(checks.length).toBeGreaterThan(1)

@@ -1,3 +1,4 @@
+/** Tests the results of a run: when they count as current, what a failure prints, and how slow code is judged. */
 import { afterAll, expect, test } from "vitest"
 import { parseStage } from "../../course/stages.ts"
 import { codeSourceOf } from "../../run/load-mutants.ts"
@@ -14,19 +15,21 @@ afterAll(() => runner.close())
 test("the board does not call a project done on the results of other code", async () => {
   const index = "projects/04-the-log/index.ts"
   clone.solve("04-the-log")
-  const right = clone.read(index)
-  // It passes, and breaks its own file while the suite runs.
-  const path = JSON.stringify(`${clone.path}/${index}`)
-  clone.write(index, `${right}\nglobalThis.process.getBuiltinModule("fs").writeFileSync(${path}, "export {}")`)
-  await clone.workshop("test", "4")
-  await clone.prints("", 0, "npx workshop test 4 shows your progress")
+  const solution = clone.read(index)
 
-  clone.write(index, right)
+  // This version passes, and breaks its own file while the suite runs.
+  const path = JSON.stringify(`${clone.path}/${index}`)
+  clone.write(index, `${solution}\nglobalThis.process.getBuiltinModule("fs").writeFileSync(${path}, "export {}")`)
   await clone.workshop("test", "4")
-  await clone.prints("", 0, /✔ 4 The log/)
-  clone.write(index, right.replace("log.entries.concat", "log.entries.slice(1).concat"))
-  await clone.prints("test 4a", 0, "10 of 10 checks pass")
-  await clone.prints("", 0, /▶ 4 The log .*some checks not run yet.* npx workshop test 4 shows your progress/)
+  await clone.expectSuccess("", "npx workshop test 4 shows your progress")
+
+  clone.write(index, solution)
+  await clone.workshop("test", "4")
+  await clone.expectSuccess("", /✔ 4 The log/)
+
+  clone.write(index, solution.replace("log.entries.concat", "log.entries.slice(1).concat"))
+  await clone.expectSuccess("test 4a", "10 of 10 checks pass")
+  await clone.expectSuccess("", /▶ 4 The log .*some checks not run yet.* npx workshop test 4 shows your progress/)
 })
 
 test("a failing check prints the fine print of its rule, once there is code that it could be about", async () => {
@@ -34,21 +37,19 @@ test("a failing check prints the fine print of its rule, once there is code that
 
   clone.solve("04-the-log")
   const index = "projects/04-the-log/index.ts"
+  const acceptsEverything = "export const appendEntries = (log: Log) => ({ success: true, log })\nfunction unused("
+  clone.write(index, clone.read(index).replace("export function appendEntries(", acceptsEverything))
 
-  clone.write(
-    index,
-    clone
-      .read(index)
-      .replace(
-        /export function appendEntries\(/,
-        "export const appendEntries = (log: Log) => ({ success: true, log })\nfunction unused(",
-      ),
+  await clone.expectFailure(
+    "test 4f.3",
+    /rule 17\. A message .* Fine print of rule 17: A message starts below the base if/,
   )
-  await clone.prints("test 4f.3", 1, /rule 17\. A message .* Fine print of rule 17: A message starts below the base if/)
 })
 
 test("after an endless loop, only the function that looped gets less time, and its other checks are undecided", async () => {
   const stage = parseStage("4")
+
+  // The first call computes for 400 ms.
   const slow = `const used = () => process.cpuUsage().user + process.cpuUsage().system
     for (const start = used(); !globalThis.hasSpun && used() - start < 400_000; );
     globalThis.hasSpun = true\n`
@@ -75,7 +76,8 @@ test("slow code whose calls keep returning passes", async () => {
 
   // The first 150 calls take 10 ms each, which is more than the limit.
   const replace = `const used = () => process.cpuUsage().user + process.cpuUsage().system
-    if ((globalThis.slowCalls = (globalThis.slowCalls ?? 0) + 1) <= 150) for (const start = used(); used() - start < 10_000; );\n${find}`
+    globalThis.slowCalls = (globalThis.slowCalls ?? 0) + 1
+    if (globalThis.slowCalls <= 150) for (const start = used(); used() - start < 10_000; );\n${find}`
 
   const [check] = await runner.test(stage, codeSourceOf(stage, { edit: [{ find, replace }] }), {
     select: only("4g.1"),

@@ -9,15 +9,21 @@ export type Texts = Readonly<Record<string, string>>
 
 export type Style = (files: Texts) => Texts | Promise<Texts>
 
+const givenFile = /\/(given\/|contract\.ts|not-implemented\.ts)/
+
 /** Rewrites each file that a student writes. `rewrite` returns its new text, or several files. */
 function eachFile(rewrite: (text: string, path: string) => string | Texts | Promise<string>): Style {
   return async (files) => {
     const all: Record<string, string> = {}
+
     for (const [path, text] of Object.entries(files)) {
-      const isOwn = path.endsWith(".ts") && !/\/(given\/|contract\.ts|not-implemented\.ts)/.test(path)
-      const rewritten = isOwn ? await rewrite(text, path) : text
-      Object.assign(all, typeof rewritten === "string" ? { [path]: rewritten } : rewritten)
+      const isStudents = path.endsWith(".ts") && !givenFile.test(path)
+      const rewritten = isStudents ? await rewrite(text, path) : text
+
+      if (typeof rewritten === "string") all[path] = rewritten
+      else Object.assign(all, rewritten)
     }
+
     return all
   }
 }
@@ -42,7 +48,38 @@ function withArrows(text: string): string {
   return [...arrows, ...rest].join("\n")
 }
 
-const marker = /import \{ notImplemented \} from ["']\.\.\/not-implemented\.ts["']/
+const stubImport = /import \{ notImplemented \} from ["']\.\.\/not-implemented\.ts["']/
+
+const siblingOf = (path: string, name: string): string => path.replace(/[^/]*$/, name)
+
+function moveToOtherFile(text: string, path: string): Texts {
+  const name = `my-${basename(path, ".ts")}`
+  return {
+    [path]: `export * from "./${name}.js"`,
+    [siblingOf(path, `${name}.ts`)]: text,
+  }
+}
+
+function callStubsThroughHelper(text: string, path: string): Texts {
+  const helper =
+    'import { notImplemented as stop } from "../not-implemented.ts"\nexport function todo(a, b) { stop(a, b) }'
+  const rewritten = text
+    .replace(stubImport, 'import * as later from "./later.ts"')
+    .replaceAll(/\bnotImplemented\(/g, "later.todo(")
+
+  return { [path]: rewritten, [siblingOf(path, "later.ts")]: helper }
+}
+
+/** Begins each exported function with text that looks like a call of `notImplemented`, but is none. */
+function mentionStubs(text: string): string {
+  const call = 'notImplemented("encode", "1, rules 1 to 4")'
+  const mentions = `\n// return ${call}\n/*\n${call}\n*/ void ['${call}', (notImplemented) => ${call}, { notImplemented: 1 }];\n`
+  const functionHead = /^export (async )?function .*\).*\{$/gm
+  const rewritten = text.replaceAll(functionHead, (head) => head + mentions)
+
+  const needsImport = text.includes("function") && !stubImport.test(text)
+  return needsImport ? `import { notImplemented } from "../not-implemented.ts"\n${rewritten}` : rewritten
+}
 
 export const styles = {
   "single quotes, semicolons, tabs and Windows line ends": eachFile((text) =>
@@ -54,26 +91,9 @@ export const styles = {
   ),
   "imports without .ts": eachFile((text) => text.replaceAll(/(from ["']\.\/[\w-]+)\.ts/g, "$1")),
   "export * in index.ts": eachFile((text) => text.replaceAll(/^export \{[^}]*\} from "\.\//gm, 'export * from "./')),
-  "all code moved to other files": eachFile((text, path) => ({
-    [path]: `export * from "./my-${basename(path, ".ts")}.js"`,
-    [path.replace(/[^/]*$/, "my-$&")]: text,
-  })),
-  "stubs call a helper in another file": eachFile((text, path) => ({
-    [path]: text
-      .replace(marker, 'import * as later from "./later.ts"')
-      .replaceAll(/\bnotImplemented\(/g, "later.todo("),
-    [path.replace(/[^/]*$/, "later.ts")]:
-      'import { notImplemented as stop } from "../not-implemented.ts"\nexport function todo(a, b) { stop(a, b) }',
-  })),
-  "comments, strings and locals that mention the stub": eachFile((text) => {
-    const call = 'notImplemented("encode", "1, rules 1 to 4")'
-    const mentions = `\n// return ${call}\n/*\n${call}\n*/ void ['${call}', (notImplemented) => ${call}, { notImplemented: 1 }];\n`
-
-    const imported =
-      marker.test(text) || !text.includes("function") ? "" : 'import { notImplemented } from "../not-implemented.ts"\n'
-
-    return imported + text.replaceAll(/^export (async )?function .*\).*\{$/gm, (head) => head + mentions)
-  }),
+  "all code moved to other files": eachFile(moveToOtherFile),
+  "stubs call a helper in another file": eachFile(callStubsThroughHelper),
+  "comments, strings and locals that mention the stub": eachFile(mentionStubs),
 } satisfies Record<string, Style>
 
 /** Applies several styles in order. */

@@ -17,11 +17,19 @@ if (!existsSync(site)) throw new Error("the site has not been built: run npm run
 /** GitHub Pages serves a site in a folder. A link that works there also works at the root. */
 const base = "http://site.example/some/folder/"
 
+const read = (path: string): string => readFileSync(join(site, path), "utf8")
+
+/** The lab, the game and the slides are not pages of VitePress. */
+const isStandalone = (path: string): boolean => /^(lab|slides)\//.test(path)
+
 /** The file that a web server would send. */
 function fileAt(address: string): string | undefined {
+  if (!address.startsWith(base)) return undefined
+
   const path = decodeURIComponent(address.replace(/[?#].*/, "").slice(base.length))
-  const file = join(site, path.replace(/(^|\/)$/, "$1index.html"))
-  return address.startsWith(base) && existsSync(file) ? file : undefined
+  const isFolder = path === "" || path.endsWith("/")
+  const file = isFolder ? join(site, path, "index.html") : join(site, path)
+  return existsSync(file) ? file : undefined
 }
 
 interface Link {
@@ -31,28 +39,38 @@ interface Link {
   readonly kind: string
 }
 
+/** Says what kind of place a link leads to, such as "heading", "page" or "part of source". */
+function describeDestination(href: string, address: string): string {
+  if (href.startsWith("#")) return "heading"
+
+  const specialPlace = /\/(lab\/[\w-]+|slides\/(?<!days\/slides\/)|source)/
+  const place = specialPlace.exec(address)?.[1] ?? "page"
+  return href.includes("#") ? `part of ${place}` : place
+}
+
 /**
  * The links in a page's HTML that stay on the site. Two are of a kind if they look alike and lead to the same kind of
  * place.
  */
 function linksIn(from: string): readonly Link[] {
-  return [...readFileSync(join(site, from), "utf8").matchAll(/<a [^>]*>/g)].flatMap(([tag]) => {
+  const found: Link[] = []
+
+  for (const [tag] of read(from).matchAll(/<a [^>]*>/g)) {
     const attribute = (name: string) => new RegExp(` ${name}="([^"]*)"`).exec(tag)?.[1] ?? ""
     const href = attribute("href").replaceAll("&amp;", "&")
     const address = new URL(href, base + from).href
-    if (new URL(address).origin !== new URL(base).origin) return []
+    if (new URL(address).origin !== new URL(base).origin) continue
 
-    const place = /\/(lab\/[\w-]+|slides\/(?<!days\/slides\/)|source)/.exec(address)?.[1] ?? "page"
-    const to = href.startsWith("#") ? "heading" : href.includes("#") ? `part of ${place}` : place
-    const look = attribute("class").replace(/ ?(active|data-\S+)/g, "")
-    return [{ from, href, address, kind: [look || "text", attribute("target"), "to", to].join(" ") }]
-  })
+    const classes = attribute("class").replace(/ ?(active|data-\S+)/g, "")
+    const kind = [classes || "text", attribute("target"), "to", describeDestination(href, address)].join(" ")
+    found.push({ from, href, address, kind })
+  }
+
+  return found
 }
 
-const pages = filesIn(".", site).filter(
-  (path) =>
-    path.endsWith(".html") && path !== "404.html" && !readFileSync(join(site, path), "utf8").includes("<title>Moved"),
-)
+const isRedirect = (path: string): boolean => read(path).includes("<title>Moved")
+const pages = filesIn(".", site).filter((path) => path.endsWith(".html") && path !== "404.html" && !isRedirect(path))
 
 const links = pages.flatMap(linksIn)
 
@@ -88,7 +106,7 @@ async function visit(path: string): Promise<Page> {
   const page = await context.newPage()
   await page.goto(base + path)
 
-  if (/^(lab|slides)\//.test(path)) await page.locator(".reveal.ready, #board *").first().waitFor({ state: "attached" })
+  if (isStandalone(path)) await page.locator(".reveal.ready, #board *").first().waitFor({ state: "attached" })
   else await page.waitForFunction("document.querySelector('#app').__vue_app__ !== undefined")
 
   return page
@@ -100,12 +118,16 @@ async function visit(path: string): Promise<Page> {
  */
 async function follow(link: Locator): Promise<Page> {
   const from = link.page()
-  const address = new URL((await link.getAttribute("href")) ?? "", from.url()).href
+  const href = await link.getAttribute("href")
+  const address = new URL(href ?? "", from.url()).href
   const file = fileAt(address) ?? expect.fail(`${from.url()} links to ${address}, which does not exist`)
-  const opened = (await link.getAttribute("target")) === "_blank" ? context.waitForEvent("page") : from
+
+  const opensNewTab = (await link.getAttribute("target")) === "_blank"
+  const opened = opensNewTab ? context.waitForEvent("page") : from
   await link.press("Enter") // some links are only visible while they have the focus
   const page = await opened
   await page.waitForURL((url) => fileAt(url.href) === file && url.hash === new URL(address).hash)
+
   const heading = /<h1 id="([^"]+)"/.exec(readFileSync(file, "utf8"))?.[1]
   const content = page.locator(heading === undefined ? "#dock *, .reveal.ready" : `h1[id="${heading}"]`)
   const missing = page.getByText("PAGE NOT FOUND", { exact: true })
@@ -122,59 +144,73 @@ test("every link leads to a file", () => {
 
 test("every page has a preview: its title, a description and a picture", () => {
   for (const path of pages) {
-    const html = readFileSync(join(site, path), "utf8")
+    const html = read(path)
     const tag = (name: string) => new RegExp(`<meta property="og:${name}" content="([^"]*)">`).exec(html)?.[1] ?? ""
-    expect([tag("title"), tag("description")], path).not.toContain("")
-    expect(tag("image"), path).toMatch(/preview\.png$/)
-    if (!URL.canParse(tag("image"))) expect(fileAt(new URL(tag("image"), base + path).href), path).toBeDefined()
+
+    expect(tag("title"), path).not.toBe("")
+    expect(tag("description"), path).not.toBe("")
+
+    const image = tag("image")
+    expect(image, path).toMatch(/preview\.png$/)
+
+    const isRelative = !URL.canParse(image)
+    if (isRelative) expect(fileAt(new URL(image, base + path).href), path).toBeDefined()
   }
 
-  expect(readFileSync(join(site, "projects/07-leader-election/index.html"), "utf8")).toMatch(
-    /og:description" content="In 2020, /,
-  )
+  expect(read("projects/07-leader-election/index.html")).toMatch(/og:description" content="In 2020, /)
 })
 
+const wideTablesScript = `[...document.querySelectorAll("table")]
+  .filter((table) => table.scrollWidth > table.clientWidth + 1 || table.clientWidth > ${phone.width})
+  .map((table) => table.textContent.slice(0, 60))`
+
 inBrowser("on a phone, no table has to be scrolled sideways", async () => {
-  const plain = await browser.newContext({ viewport: phone, javaScriptEnabled: false })
-  await plain.route("**", serve)
-  const page = await plain.newPage()
+  const withoutScripts = await browser.newContext({ viewport: phone, javaScriptEnabled: false })
+  await withoutScripts.route("**", serve)
+  const page = await withoutScripts.newPage()
 
-  const withTables = pages.filter(
-    (path) => !/^(lab|slides)\//.test(path) && readFileSync(join(site, path), "utf8").includes("<table"),
-  )
-
+  const withTables = pages.filter((path) => !isStandalone(path) && read(path).includes("<table"))
   expect(withTables.length).toBeGreaterThan(20)
 
   for (const path of withTables) {
     await page.goto(base + path)
-    const tooWide =
-      "[...document.querySelectorAll('table')].filter((each) => each.scrollWidth > each.clientWidth + 1 || each.clientWidth > 390)"
-    expect(await page.evaluate(`${tooWide}.map((each) => each.textContent.slice(0, 60))`), path).toEqual([])
+    expect(await page.evaluate(wideTablesScript), path).toEqual([])
   }
 
-  await plain.close()
+  await withoutScripts.close()
 })
 
-const firstOfEachKind = [...new Map(links.toReversed().map((link) => [link.kind, link])).values()]
+const firstByKind = new Map<string, Link>()
+for (const link of links) {
+  if (!firstByKind.has(link.kind)) firstByKind.set(link.kind, link)
+}
 
-inBrowser.each(firstOfEachKind)("$kind", async ({ from, href, address, kind }) => {
-  const page = await visit(from)
-  const look = kind.startsWith("text") ? ":not([class])" : `.${kind.split(" ")[0] ?? ""}`
+inBrowser.each([...firstByKind.values()])("$kind", async ({ from, href, address, kind }) => {
+  const [firstClass = ""] = kind.split(" ")
+  const classSelector = kind.startsWith("text") ? ":not([class])" : `.${firstClass}`
   const absolute = address.slice(new URL(base).origin.length) // the theme rewrites its links when the page has loaded
-  await follow(page.locator(`a${look}:is([href="${href}"], [href="${absolute}"]):visible`).first())
+  const selector = `a${classSelector}:is([href="${href}"], [href="${absolute}"]):visible`
+
+  const page = await visit(from)
+  await follow(page.locator(selector).first())
 })
 
 inBrowser.for([phone, laptop])(
   "at $width pixels, the front page plays level 1, and a win leads on",
   async (viewport) => {
-    const page = await follow((await visit("docs/learn/introduction.html")).locator("a.title"))
+    const introduction = await visit("docs/learn/introduction.html")
+    const page = await follow(introduction.locator("a.title"))
     await page.setViewportSize(viewport)
     const game = page.frameLocator("iframe[loading=lazy]")
     await game.locator("#dock .next").waitFor()
 
-    await expect
-      .poll(async () => ((await game.locator("#dock .next").boundingBox())?.y ?? Infinity) + 44, { timeout: patience })
-      .toBeLessThan(viewport.height)
+    // The game's button must be visible without scrolling.
+    const buttonHeight = 44
+    const buttonBottom = async () => {
+      const box = await game.locator("#dock .next").boundingBox()
+      return box ? box.y + buttonHeight : Infinity
+    }
+    await expect.poll(buttonBottom, { timeout: patience }).toBeLessThan(viewport.height)
 
     for (const selector of ["#dock .next", ".suggested", "#dock .next"]) await game.locator(selector).click()
     await game.locator(".missing").waitFor()
@@ -197,6 +233,7 @@ inBrowser("the front page's text does not wait for the game", async () => {
 inBrowser("a page's outline, and a search result", async () => {
   const page = await visit("projects/04-the-log/")
   await follow(page.locator("a.outline-link:visible").first())
+
   await page.getByRole("button", { name: "Search" }).click()
   await page.locator("#localsearch-input").fill("quorum")
   await follow(page.locator("a.result").first())
@@ -207,6 +244,7 @@ inBrowser("the lab's links to a scene and to a spec", async () => {
   await page.getByRole("button", { name: "continue by hand" }).click()
   await page.getByText("This step", { exact: true }).click()
   await follow(page.getByRole("link", { name: "project 7" }))
+
   await page.getByRole("button", { name: "Scenes", exact: true }).click()
   await follow(page.locator("#scenes a").first())
 })
@@ -215,7 +253,7 @@ inBrowser("the links in the slides' notes lead to files", async () => {
   for (const deck of filesIn("slides", site).filter((path) => path.endsWith(".html"))) {
     const page = await visit(deck)
     const addresses = await page.evaluate<string[]>("[...document.links].map(({ href }) => href)")
-    expect(addresses.filter((each) => each.startsWith(new URL(base).origin) && !fileAt(each))).toEqual([])
+    expect(addresses.filter((address) => address.startsWith(new URL(base).origin) && !fileAt(address))).toEqual([])
 
     await page.close()
   }

@@ -19,29 +19,26 @@ class Point {
 }
 
 describe.each([same, matches])("both comparisons", (assert) => {
-  test.each<[unknown, unknown]>([
-    [new Point(), { x: 1 }],
-    [{ x: 1, y: undefined }, { x: 1 }],
-    [{ x: 1 }, { y: undefined, x: 1 }],
-    [Buffer.from([1]), new Uint8Array([1])],
-    [
-      { nextIndex: {}, command: {} },
-      { nextIndex: {}, command: {} },
-    ],
-  ])("accept %o for %o", (got, expected) => {
+  test.each([
+    { got: new Point(), expected: { x: 1 } },
+    { got: { x: 1, y: undefined }, expected: { x: 1 } },
+    { got: { x: 1 }, expected: { y: undefined, x: 1 } },
+    { got: Buffer.from([1]), expected: new Uint8Array([1]) },
+    { got: { nextIndex: {}, command: {} }, expected: { nextIndex: {}, command: {} } },
+  ])("accept $got for $expected", ({ got, expected }) => {
     expect(verdict(assert, got, expected)).toBe("passes")
   })
 
-  test.each<[unknown, unknown]>([
-    [[1, 2], [1]],
-    [{ 0: 1 }, [1]],
-    [{ x: null }, { x: undefined }],
-    [new Set([1, 2]), new Set([1])],
-    [Buffer.from([1, 2]), new Uint8Array([1])],
-    [{ nextIndex: { n2: 1 } }, { nextIndex: {} }],
-    [{ matchIndex: { n2: 1, constructor: 1 } }, { matchIndex: { n2: 1 } }],
-    [{ command: { a: 1, b: 2 } }, { command: { a: 1 } }],
-  ])("reject %o for %o", (got, expected) => {
+  test.each([
+    { got: [1, 2], expected: [1] },
+    { got: { 0: 1 }, expected: [1] },
+    { got: { x: null }, expected: { x: undefined } },
+    { got: new Set([1, 2]), expected: new Set([1]) },
+    { got: Buffer.from([1, 2]), expected: new Uint8Array([1]) },
+    { got: { nextIndex: { n2: 1 } }, expected: { nextIndex: {} } },
+    { got: { matchIndex: { n2: 1, constructor: 1 } }, expected: { matchIndex: { n2: 1 } } },
+    { got: { command: { a: 1, b: 2 } }, expected: { command: { a: 1 } } },
+  ])("reject $got for $expected", ({ got, expected }) => {
     expect(verdict(assert, got, expected)).toBe("broken")
   })
 })
@@ -70,32 +67,51 @@ const entries = Array.from({ length: 90 }, (_, i) => ({ term: 1, command: `x=${i
 const text = "abcdefghij".repeat(200)
 const indexes = Object.fromEntries(entries.map((_, i) => [`n${i}`, 1]))
 
-test.each<[string, string, unknown, unknown]>([
-  [
-    "log.entries[70]: { command: 'x', term: 2 }",
-    "log.entries[70]: { command: 'x=70', term: 1 }",
-    { log: { entries: entries.with(70, { term: 2, command: "x" }) } },
-    { log: { entries } },
-  ],
-  ["[89]: missing", "[89]: { command: 'x=89', term: 1 }", entries.slice(0, -1), entries],
-  ["nextIndex.more: 2", "nextIndex.more: missing", { nextIndex: { ...indexes, more: 2 } }, { nextIndex: indexes }],
-  ["hijX", "hijY", [`${text}X${text}`], [`${text}Y${text}`]],
-  ["hijX", "hijY", Buffer.from(`${text}X`), Buffer.from(`${text}Y`)],
-  ["hij' => 1", "hij' => 2", new Map([[text, 1]]), new Map([[text, 2]])],
-  ["more: null", "more: [ {", { entries, more: null }, { entries, more: entries }],
-])("long values: the first line of each shows where they differ (%s)", (gotLine, expectedLine, got, expected) => {
-  for (const assert of [same, matches]) {
-    const failure = failureOf(() => assert(got, expected, "a scenario"))
-    expect(failure.got?.slice(0, 68)).toContain(gotLine)
-    expect(failure.expected?.slice(0, 68)).toContain(expectedLine)
-    expect(failure.summary).toContain(gotLine)
-  }
-})
+const firstLineLength = 68
+
+test.each([
+  {
+    gotLine: "log.entries[70]: { command: 'x', term: 2 }",
+    expectedLine: "log.entries[70]: { command: 'x=70', term: 1 }",
+    got: { log: { entries: entries.with(70, { term: 2, command: "x" }) } },
+    expected: { log: { entries } },
+  },
+  {
+    gotLine: "[89]: missing",
+    expectedLine: "[89]: { command: 'x=89', term: 1 }",
+    got: entries.slice(0, -1),
+    expected: entries,
+  },
+  {
+    gotLine: "nextIndex.more: 2",
+    expectedLine: "nextIndex.more: missing",
+    got: { nextIndex: { ...indexes, more: 2 } },
+    expected: { nextIndex: indexes },
+  },
+  { gotLine: "hijX", expectedLine: "hijY", got: [`${text}X${text}`], expected: [`${text}Y${text}`] },
+  { gotLine: "hijX", expectedLine: "hijY", got: Buffer.from(`${text}X`), expected: Buffer.from(`${text}Y`) },
+  { gotLine: "hij' => 1", expectedLine: "hij' => 2", got: new Map([[text, 1]]), expected: new Map([[text, 2]]) },
+  {
+    gotLine: "more: null",
+    expectedLine: "more: [ {",
+    got: { entries, more: null },
+    expected: { entries, more: entries },
+  },
+])(
+  "long values: the first line of each shows where they differ ($gotLine)",
+  ({ gotLine, expectedLine, got, expected }) => {
+    for (const assert of [same, matches]) {
+      const failure = failureOf(() => assert(got, expected, "a scenario"))
+      expect(failure.got?.slice(0, firstLineLength)).toContain(gotLine)
+      expect(failure.expected?.slice(0, firstLineLength)).toContain(expectedLine)
+      expect(failure.summary).toContain(gotLine)
+    }
+  },
+)
 
 test("a field that a pattern allows is not shown as the difference", () => {
-  expect(failureOf(() => matches({ extra: entries, x: 1 }, { x: 2 }, "a scenario")).summary).toBe(
-    "expected x: 2, got x: 1",
-  )
+  const { summary } = failureOf(() => matches({ extra: entries, x: 1 }, { x: 2 }, "a scenario"))
+  expect(summary).toBe("expected x: 2, got x: 1")
 })
 
 function failureOf(assert: () => void): CheckFailure["failure"] {

@@ -1,5 +1,6 @@
 /**
- * A safety check ends a run that throws, and blames nobody. So a fault in a generator would only make the checks blind.
+ * Tests the generators of the random runs that the safety checks use. Those checks silently end a run that throws, so
+ * a faulty generator would fail nothing, and only make them find less.
  */
 import { join } from "node:path"
 import { expect, test } from "vitest"
@@ -17,29 +18,48 @@ import { reference } from "../../run/code-source.ts"
 import { loadProject } from "../../suite/load-project.ts"
 import { defaultConfig } from "../../suite/protocol.ts"
 
-async function stepsOf<T>(stage: number, run: Run<T>, seeds: number): Promise<readonly T[]> {
+/** Returns the steps of as many runs as there are `seeds`, on our solution to a project. */
+async function stepsOf<T>(run: Run<T>, { stage, seeds }: { stage: number; seeds: number }): Promise<readonly T[]> {
   const build = await bundleProject(parseStage(String(stage)), reference, join(makeTree("bundles"), "ours"))
   await loadProject({ ...defaultConfig, ...build, byCheck: {}, stage, tree: root, kind: "solutions" })
+
   return Array.from({ length: seeds }, (_, seed) => [...run(new Choices(seed), [])]).flat()
 }
 
 test("every role gets every kind of message, from an older, its own and a newer term", async () => {
-  const kinds = (await stepsOf(7, oneServer, 500)).flatMap(({ before, event }) =>
-    "term" in event ? [`${before.role} ${event.type} ${Math.sign(event.term - before.currentTerm)}`] : [],
-  )
+  const steps = await stepsOf(oneServer, { stage: 7, seeds: 500 })
 
+  const kinds = new Set<string>()
+  for (const { before, event } of steps) {
+    if (!("term" in event)) continue
+
+    const relativeTerm = Math.sign(event.term - before.currentTerm)
+    kinds.add(`${before.role} ${event.type} ${relativeTerm}`)
+  }
+
+  // Three roles, four messages and three terms, except that a term never has a second leader.
   expect(kinds).not.toContain("leader AppendEntries 0")
-  expect(new Set(kinds).size).toBe(3 * 4 * 3 - 1)
+  expect(kinds.size).toBe(3 * 4 * 3 - 1)
 })
 
 test.each([5, 6, 7])("in project %i, no run throws, or has a step that correct servers cannot cause", async (stage) => {
-  const steps = [...(await stepsOf(stage, oneServer, 500)), ...(await stepsOf(stage, wholeCluster, 40))]
-  expect(
-    steps.flatMap(({ before, event }) => (event.type === "lead" ? [] : (whyImpossible(before, event) ?? []))),
-  ).toEqual([])
+  const ofOneServer = await stepsOf(oneServer, { stage, seeds: 500 })
+  const ofCluster = await stepsOf(wholeCluster, { stage, seeds: 40 })
+
+  const problems: string[] = []
+  for (const { before, event } of [...ofOneServer, ...ofCluster]) {
+    if (event.type === "lead") continue
+
+    const problem = whyImpossible(before, event)
+    if (typeof problem === "string") problems.push(problem)
+  }
+
+  expect(problems).toEqual([])
 })
 
 test("a service gives every kind of answer", async () => {
-  const types = (await stepsOf(6, oneService, 500)).flatMap(({ answers }) => answers.map(({ type }) => type))
+  const steps = await stepsOf(oneService, { stage: 6, seeds: 500 })
+
+  const types = steps.flatMap(({ answers }) => answers.map(({ type }) => type))
   expect(new Set(types)).toEqual(new Set(["applied", "overwritten", "refused"]))
 })

@@ -1,3 +1,4 @@
+/** Tests that a result of the wrong type (or "shape") gets a clear message, and never crashes a suite. */
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"
@@ -12,15 +13,15 @@ import { loadProject } from "../../suite/load-project.ts"
 import { defaultConfig } from "../../suite/protocol.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
-/** Nothing, a promise, and other types: as source code, and as a message shows them. */
+/** Values that no export may return: as source code, and as a pattern for how a message shows them. */
 const oddValues = [
-  ["undefined", "undefined"],
-  ["Promise.resolve(Symbol.iterator)", "(a Promise|Symbol\\(Symbol.iterator\\))"],
-  ["123n", "123n"],
-  ["[[[]]]", "(\\[ \\[ \\[\\] \\] \\]|\\[ \\[\\] \\])"],
+  { code: "undefined", shown: "undefined" },
+  { code: "Promise.resolve(Symbol.iterator)", shown: "(a Promise|Symbol\\(Symbol.iterator\\))" },
+  { code: "123n", shown: "123n" },
+  { code: "[[[]]]", shown: "(\\[ \\[ \\[\\] \\] \\]|\\[ \\[\\] \\])" },
 ] as const
 
-/** Each suite's way to the project. */
+/** The module through which each suite calls the project under test. */
 const subjects: readonly (() => Promise<{ readonly project: object }>)[] = [
   () => import("../../../tests/01-kv-server/project.ts"),
   () => import("../../../tests/02-traffic-light/project.ts"),
@@ -37,20 +38,32 @@ const subjects: readonly (() => Promise<{ readonly project: object }>)[] = [
 
 /** The names in a contract's `Project`. */
 function exportsOf({ name }: Stage): readonly string[] {
-  const [, contract = ""] = skeletonOf(`projects/${name}/contract.ts`).split("export interface Project")
-  return [...(contract.split("\n}")[0] ?? "").matchAll(/^ {2}(?:readonly )?(\w+)[:(<]/gm)].map(([, name = ""]) => name)
+  const [, rest = ""] = skeletonOf(`projects/${name}/contract.ts`).split("export interface Project")
+  const [body = ""] = rest.split("\n}")
+
+  const members = body.matchAll(/^ {2}(?:readonly )?(\w+)[:(<]/gm)
+  return [...members].map(([, member = ""]) => member)
 }
 
-/** Their form is the student's choice. */
-const free = ["emptyState", "initial"]
+/** Calls an export without arguments, or constructs it if its name is that of a class. */
+async function callExport(project: object, name: string): Promise<unknown> {
+  const found = Reflect.get(project, name) as new () => unknown
+  const isClass = /^[A-Z]/.test(name)
+
+  if (isClass) return await new found()
+  return await Reflect.apply(found, undefined, [])
+}
+
+/** The exports whose shape is the student's choice. */
+const ofAnyShape = ["emptyState", "initial"]
 
 test.each(stages)("project $n: whatever an export is or returns, the message says what it must", async (stage) => {
   const { project } = (await subjects[stage.n - 1]?.()) ?? { project: {} }
-  const names = exportsOf(stage).filter((name) => !free.includes(name))
+  const names = exportsOf(stage).filter((name) => !ofAnyShape.includes(name))
 
   expect(names.length).toBeGreaterThan(2)
 
-  for (const [code, shown] of oddValues) {
+  for (const { code, shown } of oddValues) {
     const module = join(makeFolder(), "index.mjs")
     writeFileSync(module, names.map((name) => `export function ${name}() { return ${code} }`).join("\n"))
 
@@ -65,14 +78,12 @@ test.each(stages)("project $n: whatever an export is or returns, the message say
     })
 
     for (const name of names) {
-      const use = async (): Promise<unknown> => {
-        const found = Reflect.get(project, name) as new () => unknown
-        return await (/^[A-Z]/.test(name) ? new found() : Reflect.apply(found, undefined, []))
-      }
+      const failure = await callExport(project, name).catch(
+        (error: unknown) => error instanceof CheckFailure && error.failure.summary,
+      )
 
-      const failure = await use().catch((error: unknown) => error instanceof CheckFailure && error.failure.summary)
-      const came = `(returned|resolved to|is) .*(${shown}|Function|\\{\\})`
-      expect(failure).toMatch(new RegExp(`^\`(new )?${name}\` ${came}.*, but (it|that) must \\w+ \\S`))
+      const actual = `(returned|resolved to|is) .*(${shown}|Function|\\{\\})`
+      expect(failure).toMatch(new RegExp(`^\`(new )?${name}\` ${actual}.*, but (it|that) must \\w+ \\S`))
     }
   }
 })
@@ -82,36 +93,35 @@ afterAll(() => runner.close())
 
 /** Skeletons in which every function and method returns one odd value after another. */
 const tree = makeSkeletonTree()
+const results = [...oddValues.map(({ code }) => code), "null", "{}", '"text"']
 
 writeFileSync(
   join(tree, "projects/not-implemented.ts"),
   `export class NotImplemented extends Error {}
   let calls = 0
-  export const notImplemented = () => [${oddValues.map(([code]) => code).join()}, null, {}, "text"][calls++ % 7]`,
+  export const notImplemented = () => [${results.join()}][calls++ % ${results.length}]`,
 )
 
 test.each(stages)("suite $n blames such results on the project, and shows no frame of ours", async (stage) => {
-  const select = <T extends { readonly expensive: boolean }>(all: readonly T[]) =>
-    all.filter(({ expensive }) => !expensive)
+  const earlierProjects = stages.slice(0, stage.n - 1).map(({ n }) => n)
+  const source = { tree, reference: earlierProjects }
 
-  const checks = await runner.test(
-    stage,
-    { tree, reference: stages.slice(0, stage.n - 1).map(({ n }) => n) },
-    { select },
-  )
+  const checks = await runner.test(stage, source, { select: (all) => all.filter(({ expensive }) => !expensive) })
 
-  const ours = checks.filter(
-    ({ failure }) => failure?.kind === "harness" || /\n\s+at /.test(Object.values(failure ?? {}).join()),
-  )
-
-  expect(ours.map(({ id, failure }) => [id, failure])).toEqual([])
+  const stackFrame = /\n\s+at /
+  for (const { id, failure } of checks) {
+    const report = Object.values(failure ?? {}).join()
+    expect(failure?.kind, `${id}: ${report}`).not.toBe("harness")
+    expect(report, id).not.toMatch(stackFrame)
+  }
   expect(checks.some(({ failure }) => failure?.kind === "shape")).toBe(true)
 })
 
 test("a printed stack trace keeps only the student's frames", () => {
-  const [theirs, ours] = ["projects/04-the-log/index.ts", ".workshop/suite.mjs"].map(
-    (file) => `    at f (${join(root, file)}:1:2)`,
-  )
+  const frameIn = (file: string) => `    at f (${join(root, file)}:1:2)`
+  const theirs = frameIn("projects/04-the-log/index.ts")
+  const ours = frameIn(".workshop/suite.mjs")
+
   const stack = [
     "Error: here",
     theirs,

@@ -14,7 +14,7 @@ clone.write("tests/02-traffic-light/variants.diff", "")
 test("the recorded check is tried first", async () => {
   for (const check of ["2a.2", "2a.3"]) {
     clone.write(record, JSON.stringify({ "the-bug": check }))
-    await clone.prints("verify 2 --bug the-bug", 0, `killed by ${check} `)
+    await clone.expectSuccess("verify 2 --bug the-bug", `killed by ${check} `)
   }
 })
 
@@ -22,14 +22,14 @@ test("an outdated record changes no verdict, and only --record replaces it", asy
   const outdated = JSON.stringify({ "the-bug": "2z.1", "a-removed-bug": "2a.1" })
   clone.write(record, outdated)
 
-  await clone.prints("verify 2", 0, "Verification passed")
+  await clone.expectSuccess("verify 2", "Verification passed")
   expect(clone.read(record)).toBe(outdated)
 
-  await clone.prints("verify 2 --record", 0, "Verification passed")
+  await clone.expectSuccess("verify 2 --record", "Verification passed")
   expect(JSON.parse(clone.read(record))).toEqual({ "the-bug": expect.stringMatching(/^2a\.\d+$/) })
 })
 
 test("a damaged record is named, with a way to replace it", async () => {
   clone.write(record, "<<<<<<< HEAD\n")
-  await clone.prints("verify 2", 2, /caught-by\.json: expected JSON.* verify 2 --record/)
+  await clone.expectUsageError("verify 2", /caught-by\.json: expected JSON.* verify 2 --record/)
 })

@@ -15,30 +15,37 @@ const bug: Bug = { id: "b", what: "", why: "", breaks: [3], edit: [] }
 describe("verify", () => {
   test("a planted bug counts as caught only if a failing check covers a rule that the bug breaks", () => {
     const planted = withCatchers(bug, { rules: [rule(2), rule(3)], isChoice: false })
+    const why = (check: { rules: readonly number[]; failure?: Failure }) =>
+      whySurvived(results({ id: "4a.1", ...check }), planted)
 
-    expect(whySurvived(results(["4a.1", [3], broken]), planted)).toBeUndefined()
-    expect(whySurvived(results(["4a.1", [3]]), planted)).toBe("survives: no check for rule 3 fails")
-    expect(whySurvived(results(["4a.1", [2], broken]), planted)).toMatch(
-      /none of the failing checks .* is a check for rule 3/,
-    )
-    expect(whySurvived(results(["4a.1", [3], harness]), planted)).toMatch(/^survives: no check for rule 3 fails except/)
+    expect(why({ rules: [3], failure: broken })).toBeUndefined()
+    expect(why({ rules: [3] })).toBe("survives: no check for rule 3 fails")
+    expect(why({ rules: [2], failure: broken })).toMatch(/none of the failing checks .* is a check for rule 3/)
+    expect(why({ rules: [3], failure: harness })).toMatch(/^survives: no check for rule 3 fails except/)
   })
 
   test("a bug in a core rule must fail a core check that cites such a rule", () => {
-    const spec = { rules: [rule(2), rule(3), rule(4, true)], isChoice: false }
-    const why = (breaks: readonly number[], cited: readonly number[]) =>
-      whySurvived(results(["4a.1", cited, broken]), withCatchers({ ...bug, breaks }, spec))
+    const spec = { rules: [rule(2), rule(3), rule(4, { isFurther: true })], isChoice: false }
 
-    expect(why([3, 4], [2, 3])).toBeUndefined()
-    expect(why([4], [3, 4])).toBeUndefined()
-    for (const cited of [[3, 4], [4], [2]]) expect(why([3, 4], cited)).toMatch(/is a core check for rule 3$/)
+    function why({ breaks, cited }: { breaks: readonly number[]; cited: readonly number[] }) {
+      const checks = results({ id: "4a.1", rules: cited, failure: broken })
+      return whySurvived(checks, withCatchers({ ...bug, breaks }, spec))
+    }
+
+    expect(why({ breaks: [3, 4], cited: [2, 3] })).toBeUndefined()
+    expect(why({ breaks: [4], cited: [3, 4] })).toBeUndefined()
+    for (const cited of [[3, 4], [4], [2]]) {
+      expect(why({ breaks: [3, 4], cited })).toMatch(/is a core check for rule 3$/)
+    }
   })
 
   test("if the core is one chapter, a bug must fail a check in the chapter of its rule", () => {
     const planted = withCatchers(bug, { rules: [{ ...rule(3), group: "11b" }], isChoice: true })
 
-    expect(whySurvived(results(["11b.1", [3], broken]), planted)).toBeUndefined()
-    expect(whySurvived(results(["11c.1", [3], broken]), planted)).toMatch(/is a core check for rule 3$/)
+    expect(whySurvived(results({ id: "11b.1", rules: [3], failure: broken }), planted)).toBeUndefined()
+    expect(whySurvived(results({ id: "11c.1", rules: [3], failure: broken }), planted)).toMatch(
+      /is a core check for rule 3$/,
+    )
   })
 
   test("a bug is found by its id, with or without its project's number", () => {
@@ -47,25 +54,28 @@ describe("verify", () => {
   })
 
   test("an error in the suite itself is reported", () => {
-    expect(harnessProblems("x", results(["4a.1", [1], harness], ["4a.2", [1], broken]))).toHaveLength(1)
+    const checks = results({ id: "4a.1", rules: [1], failure: harness }, { id: "4a.2", rules: [1], failure: broken })
+    expect(harnessProblems("x", checks)).toHaveLength(1)
   })
 
   test("on a skeleton, every check must fail with NotImplemented", () => {
-    expect(skeletonProblems(results(["4a.1", [1], notWritten]))).toEqual([])
-    expect(skeletonProblems(results(["4a.1", [1]], ["4a.2", [1], broken]))).toHaveLength(2)
+    expect(skeletonProblems(results({ id: "4a.1", rules: [1], failure: notWritten }))).toEqual([])
+
+    const passedAndBroken = results({ id: "4a.1", rules: [1] }, { id: "4a.2", rules: [1], failure: broken })
+    expect(skeletonProblems(passedAndBroken)).toHaveLength(2)
   })
 
   test("every rule must have a check, and checks must refer to existing rules", () => {
     const spec = { rules: [rule(1), rule(2)] }
-    const checks = results(["4a.1", [1]], ["4a.2", [3]])
+    const checks = results({ id: "4a.1", rules: [1] }, { id: "4a.2", rules: [3] })
 
     expect(ruleProblems(spec, checks, [])).toEqual([
       "README.md: no check covers rule 2",
       "check 4a.2 refers to rule 3, which is not in the spec",
     ])
-    expect(ruleProblems(spec, results(["4a.1", [1, 2]]), [bug])).toEqual([
+    expect(ruleProblems(spec, results({ id: "4a.1", rules: [1, 2] }), [bug])).toEqual([
       "bug b breaks rule 3, which is not in the spec",
     ])
-    expect(ruleProblems(spec, results(["4b.1", [1, 2]]), [])).toEqual(['check 4b.1 is in group "4a A"'])
+    expect(ruleProblems(spec, results({ id: "4b.1", rules: [1, 2] }), [])).toEqual(['check 4b.1 is in group "4a A"'])
   })
 })

@@ -1,24 +1,23 @@
 import { expect, test } from "vitest"
 import { reference } from "../../run/code-source.ts"
-import type { CheckOutcome } from "../../run/outcome.ts"
 import { hunt } from "../../verify/prove.ts"
 import { usualOptions } from "../../suite/protocol.ts"
 
 test.each([
-  ["idle", false, "late"],
-  ["busy", true, undefined],
-])("%s machine: a planted bug's timeout is compared with the reference", async (_, isBusy, kind) => {
+  { machine: "idle", isBusy: false, kind: "late" },
+  { machine: "busy", isBusy: true, kind: undefined },
+])("$machine machine: a planted bug's timeout is compared with the reference", async ({ isBusy, kind }) => {
   const bug = { ...reference, edits: {} }
   const check = { id: "1a.1", title: "", group: "", rules: [1], ...usualOptions }
 
-  const [found] = await hunt(
-    (source, more): Promise<readonly CheckOutcome[]> => {
-      const isLate = more?.config?.timeLimits === undefined && (isBusy || source === bug)
-      return Promise.resolve([{ ...check, failure: isLate ? { kind: "late", summary: "" } : undefined }])
-    },
-    bug,
-    {},
-  )
+  // Under the usual time limits, the bug is late. On a busy machine, our solution is late too.
+  const runSuite: Parameters<typeof hunt>[0] = (source, options) => {
+    const hasUsualLimits = options?.config?.timeLimits === undefined
+    const isLate = hasUsualLimits && (isBusy || source === bug)
+    return Promise.resolve([{ ...check, failure: isLate ? { kind: "late", summary: "" } : undefined }])
+  }
+
+  const [found] = await hunt(runSuite, bug, {})
 
   expect(found?.failure?.kind).toBe(kind)
 })

@@ -1,3 +1,4 @@
+/** Tests `search`, `exhaust` and `simulate`, on planted bugs and on a student's Raft. */
 import { createHash } from "node:crypto"
 import { join } from "node:path"
 import { expect, test } from "vitest"
@@ -5,16 +6,25 @@ import type { Raft } from "../../../../projects/08-testing/contract.ts"
 import { linkRaft, linkTesting } from "../../../raft/link/link.ts"
 import { reference } from "../../../run/code-source.ts"
 import { LightClone } from "../../helpers/clone.ts"
-import { prints, runHere } from "../../helpers/run-here.ts"
+import { exitCodes, expectFailure, expectSuccess, runHere } from "../../helpers/run-here.ts"
 import { onVoteRequest, withVoteCondition } from "../../helpers/election-edits.ts"
+import { lineNumberOf, unwrap } from "../../helpers/text.ts"
 
 /** Options for simulations that are short but still long enough to be useful. */
 const short = "--faults many --until-failure --seconds 5"
 
 const clone = new LightClone()
+const election = "projects/07-leader-election/index.ts"
+const stepDeclaration = /^export const step\b.*$/m
+
+/** Gives the student our project 7, and returns its source. */
+function solveElection(): string {
+  clone.solve("07-leader-election")
+  return clone.read(election)
+}
 
 /** Returns the printed command that reproduces a failure. */
-function again(out: string): readonly string[] {
+function reproducingCommand(out: string): readonly string[] {
   const command = /To reproduce: npx workshop (.*)/.exec(out)?.[1]
   if (command === undefined) throw new Error(`no command in ${out}`)
   return command.split(" ")
@@ -28,7 +38,7 @@ test("search finds, shrinks and explains Figure 8, and prints a command that rep
     /To see it: npx workshop lab leader-completeness --on ours\nTo reproduce: .* --bug commit-old-term --on ours\n/,
   )
 
-  const second = await runHere(...again(first.out))
+  const second = await runHere(...reproducingCommand(first.out))
   const story = (out: string) => out.slice(out.indexOf("Leader Completeness"))
   expect(story(second.out)).toBe(story(first.out))
   expect(second.out).toMatch(/Found in 1 schedule /)
@@ -39,31 +49,38 @@ test.each([
   ["simulate --until-failure --seed 9000001 --faults nemesis --bug vote-packed-number", "n1 has 1030"],
 ])("%s finds a bug that needs an unusual cluster, and says what is unusual", async (command, what) => {
   const first = await runHere(...command.split(" "))
-  for (const { code, out } of [first, await runHere(...again(first.out))]) {
+  const second = await runHere(...reproducingCommand(first.out))
+
+  for (const { code, out } of [first, second]) {
     expect(code).toBe(1)
-    expect(out.replace(/\s+/g, " ")).toContain(what)
+    expect(unwrap(out)).toContain(what)
     expect(out).not.toContain("To see it")
     expect(out).not.toMatch(/\|.{150}/)
   }
 })
 
 test("a correct Raft passes in unusual clusters", async () => {
-  await prints("search --subject ours --seed 9000001 --schedules 100", 0, "no violation")
-  await prints("simulate --subject ours --until-failure --faults nemesis --seed 9000001 --seeds 30", 0, "no failures")
+  await expectSuccess("search --subject ours --seed 9000001 --schedules 100", "no violation")
+  await expectSuccess(
+    "simulate --subject ours --until-failure --faults nemesis --seed 9000001 --seeds 30",
+    "no failures",
+  )
 })
 
 test("the first step that breaks a rule is reported, even if no Figure 3 property is violated", async () => {
   const story = /Election Safety: broken.*First broken rule, at action \d: One vote per term: .* n\d voted for/
-  await prints("search --bug vote-twice", 1, story)
+  await expectFailure("search --bug vote-twice", story)
 
   const early = /Seed 2 breaks a rule. An accepted command .* no harm from it in 3 schedules /
-  await prints("search --schedules 3 --bug rep-repeated-command", 1, early)
-  for (const args of [
+  await expectFailure("search --schedules 3 --bug rep-repeated-command", early)
+
+  const commands = [
     "search --schedules 20",
     "exhaust --servers 2 --terms 1 --entries 2 --messages 2",
     "simulate --servers 1 --seconds 2 --faults none",
-  ]) {
-    await prints(`${args} --bug rep-repeated-command`, 1, "An accepted command is a new entry (project 5): broken")
+  ]
+  for (const args of commands) {
+    await expectFailure(`${args} --bug rep-repeated-command`, "An accepted command is a new entry (project 5): broken")
   }
 })
 
@@ -78,7 +95,7 @@ test("unwritten functions are taken from our solution and listed; --on mine turn
 
   const own = await clone.workshop("search", "--tools", "mine", "--schedules", "20")
   expect(own.code).toBe(0)
-  expect(own.out.replace(/\s+/g, " ")).toMatch(
+  expect(unwrap(own.out)).toMatch(
     /your projects 3 to 7; .* from our solution: 3 functions in project 3, .*Tools: .* in project 8/,
   )
 
@@ -88,77 +105,87 @@ test("unwritten functions are taken from our solution and listed; --on mine turn
 })
 
 test("a mixed cluster: some servers run the student's Raft and others run the reference solution", async () => {
-  clone.solve("07-leader-election")
-  const path = "projects/07-leader-election/index.ts"
-  const correct = clone.read(path)
+  const correct = solveElection()
   const mixed = "--subject n1=mine,n2=mine,n3=ours --on ours"
 
-  await clone.prints(`search ${mixed} --schedules 20`, 0, "")
+  await clone.expectSuccess(`search ${mixed} --schedules 20`, "")
 
-  clone.write(path, withVoteCondition(correct, "true"))
-  await clone.prints(`search ${mixed}`, 1, "Election Safety: broken")
+  clone.write(election, withVoteCondition(correct, "true"))
+  await clone.expectFailure(`search ${mixed}`, "Election Safety: broken")
 
-  const ways =
+  const suggestedCommands =
     /every step: npx workshop test 7 --on ours --check 7g\.\d+ --seed .*To see it: npx workshop lab election-safety/
-  await clone.prints("test 7 --on ours", 1, ways)
+  await clone.expectFailure("test 7 --on ours", suggestedCommands)
 })
 
 test("a step that mutates its input, is not deterministic, or returns no state is reported", async () => {
-  clone.solve("07-leader-election")
-  const path = "projects/07-leader-election/index.ts"
-  const correct = clone.read(path)
-  clone.write(path, onVoteRequest(correct, "NODE.votedFor = null"))
+  const correct = solveElection()
 
-  await clone.prints("exhaust --on ours", 1, "`step` must not mutate its input")
+  clone.write(election, onVoteRequest(correct, "NODE.votedFor = null"))
+  await clone.expectFailure("exhaust --on ours", "`step` must not mutate its input")
 
-  const once = "const memory = compose; if ((memory.calls = (memory.calls ?? 0) + 1) === 30) throw new Error()"
-  clone.write(path, onVoteRequest(correct, once))
-  await clone.prints("search --on ours", 1, "`step` does not always")
+  const throwOnce = "const memory = compose; if ((memory.calls = (memory.calls ?? 0) + 1) === 30) throw new Error()"
+  clone.write(election, onVoteRequest(correct, throwOnce))
+  await clone.expectFailure("search --on ours", "`step` does not always")
 
-  clone.write(path, correct.replace(/^export const step\b.*$/m, "export const step = (): null => null"))
-  await clone.prints("simulate --on ours", 1, "`step` must return { state, effects")
+  clone.write(election, correct.replace(stepDeclaration, "export const step = (): null => null"))
+  await clone.expectFailure("simulate --on ours", "`step` must return { state, effects")
 
-  clone.write(path, correct + "\nexport const = 1")
-  await clone.prints("search --on ours", 2, /^workshop: projects\/07.*syntax error\) $/)
+  clone.write(election, correct + "\nexport const = 1")
+  await clone.expectUsageError("search --on ours", /^workshop: projects\/07.*syntax error\) $/)
 })
 
 test("simulate has the results that docs/reference/green.md lists", async () => {
   const brief = "simulate --servers 3 --seconds 12 --faults none"
 
-  await prints(`${brief} --bug wait-nobody`, 1, "Every client is answered: broken")
-  await prints("simulate --until-failure --bug refuses-from-fifty", 1, "Every client is answered: broken")
+  await expectFailure(`${brief} --bug wait-nobody`, "Every client is answered: broken")
+  await expectFailure("simulate --until-failure --bug refuses-from-fifty", "Every client is answered: broken")
 
-  clone.solve("07-leader-election")
-  const path = "projects/07-leader-election/index.ts"
-  const correct = clone.read(path)
+  const correct = solveElection()
   const slowly = "for (const end = performance.now() + 3; performance.now() < end; );"
 
-  for (const [body, options, code, output] of [
-    ["return { state: node, effects: [], because: [] }", "--until-failure", 1, "Recovery: broken"],
-    ["node.commitIndex = 0", "--faults nemesis", 1, "must not mutate its input"],
-    ["if (node.commitIndex === 7) throw new Error()", "--seconds 3", 1, "step throws: broken"],
-    [slowly, "--servers 1 --seconds 2", 0, "Safe and linearizable"],
-  ] as const) {
+  const cases = [
+    {
+      body: "return { state: node, effects: [], because: [] }",
+      options: "--until-failure",
+      code: exitCodes.failure,
+      output: "Recovery: broken",
+    },
+    {
+      body: "node.commitIndex = 0",
+      options: "--faults nemesis",
+      code: exitCodes.failure,
+      output: "must not mutate its input",
+    },
+    {
+      body: "if (node.commitIndex === 7) throw new Error()",
+      options: "--seconds 3",
+      code: exitCodes.failure,
+      output: "step throws: broken",
+    },
+    { body: slowly, options: "--servers 1 --seconds 2", code: exitCodes.success, output: "Safe and linearizable" },
+  ]
+
+  for (const { body, options, code, output } of cases) {
     const step = `export const step = (node, event) => { ${body}\n return compose(election, replication, commitment)(node, event) }`
-    clone.write(path, correct.replace(/^export const step\b.*$/m, step))
-    await clone.prints(`simulate --on ours ${options}`, code, output)
+    clone.write(election, correct.replace(stepDeclaration, step))
+    await clone.expectExit(`simulate --on ours ${options}`, code, output)
   }
 })
 
 test("an exception comes with its file and line, and a copied log is not told as a change", async () => {
-  clone.solve("07-leader-election")
-  const path = "projects/07-leader-election/index.ts"
-  const correct = clone.read(path)
+  const correct = solveElection()
   const throwing = onVoteRequest(correct, "if (NODE.log.entries.length > 0) throw new RangeError()")
-  const line = throwing.split("\n").findIndex((text) => text.includes("new RangeError")) + 1
-  clone.write(path, throwing)
+  const line = lineNumberOf(throwing, "new RangeError")
+  clone.write(election, throwing)
 
-  await clone.prints("search --on ours", 1, `RangeError: (at ${path}:${line})`)
+  await clone.expectFailure("search --on ours", `RangeError: (at ${election}:${line})`)
 
   const { initialNode, step } = await linkRaft(reference)
   const copying: Raft = { initialNode, step: (node, event) => structuredClone(step(node, event)) }
 
-  const story = (await linkTesting(reference)).explain(copying, {
+  const { explain } = await linkTesting(reference)
+  const story = explain(copying, {
     servers: 3,
     actions: [{ type: "timeout", server: "n1" }],
   })
@@ -180,17 +207,17 @@ test("a simulation prints a timeline and the SHA-256 of its trace, which is the 
   expect(second.out).toContain(hash)
 
   const restless = "simulate --bug timer-not-reset-on-ae --faults none --servers 3 --seconds 3"
-  await prints(restless, 1, /\d+ elections: the leader changes/)
+  await expectFailure(restless, /\d+ elections: the leader changes/)
 })
 
 test("--until-failure stops at the first failing seed and prints a command that reproduces it", async () => {
-  const bad = await prints(`simulate --bug vote-twice ${short}`, 1, "To see it: npx workshop lab election-safety")
-  const replayed = await runHere(...again(bad))
+  const bad = await expectFailure(`simulate --bug vote-twice ${short}`, "To see it: npx workshop lab election-safety")
+  const replayed = await runHere(...reproducingCommand(bad))
   const verdict = (out: string) => out.slice(out.indexOf("✘"), out.indexOf("To reproduce"))
 
   expect(replayed.code).toBe(1)
   expect(verdict(replayed.out)).toEqual(verdict(bad))
-  await prints(`simulate --subject ours ${short} --seeds 3`, 0, "3 simulations")
+  await expectSuccess(`simulate --subject ours ${short} --seeds 3`, "3 simulations")
 })
 
 test("code that is not written is recognized, whatever its error says", async () => {
@@ -199,7 +226,7 @@ test("code that is not written is recognized, whatever its error says", async ()
   for (const name of ["03-planning", "05-log-replication", "06-consensus", "07-leader-election"]) clone.solve(name)
 
   for (const words of ["search", "search --keep-going", "exhaust", "simulate"]) {
-    await clone.prints(`${words} --on mine`, 2, /is missing: in 4.* omit --on mine/)
+    await clone.expectUsageError(`${words} --on mine`, /is missing: in 4.* omit --on mine/)
   }
 
   const replication = "projects/05-log-replication/index.ts"
@@ -207,22 +234,21 @@ test("code that is not written is recognized, whatever its error says", async ()
     replication,
     `import * as stubs from "../not-implemented.ts"\n${clone.read(replication)}\nstubs.notImplemented("f", "4, rule 1")`,
   )
-  await clone.prints("test 5a.2", 1, "needs code that is missing from your project 4")
+  await clone.expectFailure("test 5a.2", "needs code that is missing from your project 4")
 
-  for (const name of [
+  const neededByTools = [
     "01-kv-server",
     "02-traffic-light",
     "04-the-log",
     "05-log-replication",
     "08-testing",
     "09-simulation",
-  ]) {
-    clone.solve(name)
-  }
+  ]
+  for (const name of neededByTools) clone.solve(name)
 
   const world = "projects/08-testing/world.ts"
   const stub = clone.read(world).replace(/export function restart.*/, '$& notImplemented("restart", "8, rule 13")')
   clone.write(world, `import { notImplemented } from "../not-implemented.ts"\n${stub}`)
 
-  await clone.prints("simulate --tools mine --on mine --faults many", 2, /`restart` is missing.* omit --on mine/)
+  await clone.expectUsageError("simulate --tools mine --on mine --faults many", /`restart` is missing.* omit --on mine/)
 })

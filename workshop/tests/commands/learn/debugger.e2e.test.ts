@@ -4,37 +4,38 @@ import { setTimeout as wait } from "node:timers/promises"
 import { expect, test } from "vitest"
 import * as z from "zod"
 import { Clone, Terminal } from "../../helpers/clone.ts"
+import { lineNumberOf } from "../../helpers/text.ts"
 
 const clone = new Clone()
+
+/** Waits until Node's debugger pauses, and returns the file and the line. */
+async function pausedAt(debug: Terminal): Promise<string> {
+  await debug.shows(/(break|step) in [^]*debug> /) // the word depends on the version of Node
+
+  debug.type(
+    "exec new Error().stack.split('\\n').find((line) => line.includes('.ts:')).replaceAll('\\\\', '/').slice(-60)",
+  )
+  return await debug.shows(/(projects\/\S+\.ts:\d+)/)
+}
 
 // In project 5, the function that a check calls is ours: it is made by `compose`.
 test("--inspect stops in the student's file, waits there for ten seconds, and steps to the next line", async () => {
   const file = "projects/05-log-replication/index.ts"
   clone.solve("05-log-replication")
-  const first =
-    1 +
-    clone
-      .read(file)
-      .split("\n")
-      .findIndex((line) => line.includes('return { effects: [{ type: "refused"'))
+  const firstLine = lineNumberOf(clone.read(file), 'return { effects: [{ type: "refused"')
+
   const child = clone.start("test", "5", "--on", "ours", "--check", "5b.1", "--inspect")
   const ended = once(child, "close")
   const command = new Terminal(child)
   const address = await command.shows(/ws:\/\/([\d.:]+)\//)
 
   const debug = new Terminal(spawn(process.execPath, ["inspect", address])) // Node's own debugger
-  const place = async (): Promise<string> => {
-    await debug.shows(/(break|step) in [^]*debug> /) // the word depends on the version of Node
+  expect(await pausedAt(debug)).toBe(`${file}:${firstLine}`)
 
-    debug.type(
-      "exec new Error().stack.split('\\n').find((line) => line.includes('.ts:')).replaceAll('\\\\', '/').slice(-60)",
-    )
-    return await debug.shows(/(projects\/\S+\.ts:\d+)/)
-  }
-  expect(await place()).toBe(`${file}:${first}`)
   await wait(10_000)
   debug.type("next")
-  expect(await place()).toBe(`${file}:${first + 2}`) // past an empty line
+  expect(await pausedAt(debug)).toBe(`${file}:${firstLine + 2}`) // past an empty line
+
   debug.type("cont")
   await command.shows(/1 of 1 check passes/)
   expect(await ended).toEqual([0, null])
@@ -42,9 +43,8 @@ test("--inspect stops in the student's file, waits there for ten seconds, and st
 
 test("the launch configuration for VS Code runs that command", () => {
   const configuration = z.object({ program: z.string(), args: z.array(z.string()) })
-  const { configurations } = z
-    .object({ configurations: z.array(configuration) })
-    .parse(JSON.parse(clone.read(".vscode/launch.json")))
+  const launchFile = z.object({ configurations: z.array(configuration) })
+  const { configurations } = launchFile.parse(JSON.parse(clone.read(".vscode/launch.json")))
 
   for (const { program, args } of configurations) {
     expect(clone.read(program.replace("${workspaceFolder}/", ""))).not.toBe("")

@@ -5,7 +5,7 @@ import { expect, test } from "vitest"
 import { readSkeletons, skeletonOf } from "../../../course/skeletons.ts"
 import { filesIn } from "../../../lib/files.ts"
 import { LightClone } from "../../helpers/clone.ts"
-import { prints } from "../../helpers/run-here.ts"
+import { expectSuccess, expectUsageError } from "../../helpers/run-here.ts"
 
 const clone = new LightClone()
 const project = "projects/04-the-log"
@@ -22,7 +22,7 @@ function textsIn(folder: string): Readonly<Record<string, string>> {
  */
 async function restore(printed: string): Promise<string> {
   const command = /To get it back: npx workshop (.*)/.exec(printed)?.[1] ?? expect.fail(`nothing was saved: ${printed}`)
-  return await clone.prints(command, 0, "Project 4 is as it was")
+  return await clone.expectSuccess(command, "Project 4 is as it was")
 }
 
 test("reset asks for confirmation, saves the student's work, and removes added files", async () => {
@@ -31,13 +31,13 @@ test("reset asks for confirmation, saves the student's work, and removes added f
   rmSync(join(clone.path, project, "contract.ts"))
   const work = textsIn(project)
 
-  await clone.prints("reset 4", 1, "use --yes")
+  await clone.expectFailure("reset 4", "use --yes")
   expect(textsIn(project)).toEqual(work)
 
-  const printed = await clone.prints("reset 4 --yes", 0, "Your work is saved in")
+  const printed = await clone.expectSuccess("reset 4 --yes", "Your work is saved in")
   expect(textsIn(project)).toEqual(readSkeletons(project))
 
-  await clone.prints("reset 4 --restore yesterday", 2, "no such copy of project 4; there are copies from 2")
+  await clone.expectUsageError("reset 4 --restore yesterday", "no such copy of project 4; there are copies from 2")
   await restore(printed)
   expect(textsIn(project)).toEqual(work)
 })
@@ -48,7 +48,7 @@ test.each(["README.md", "extra.ts", "notes/monday.txt", ".hidden"])(
     clone.write(`${project}/${file}`, "mine\n")
     const work = textsIn(project)
 
-    const printed = await clone.prints("reset 4 --yes", 0, "has been reset")
+    const printed = await clone.expectSuccess("reset 4 --yes", "has been reset")
     await restore(printed)
 
     expect(textsIn(project)).toEqual(work)
@@ -62,14 +62,14 @@ test("reset leaves other projects alone", async () => {
   const before = textsIn("projects")
 
   clone.solve("04-the-log")
-  await clone.prints("reset 4 --yes", 0, "has been reset")
+  await clone.expectSuccess("reset 4 --yes", "has been reset")
 
   expect(textsIn("projects")).toEqual(before)
 })
 
 test("--restore saves the work that it replaces, and every copy stays", async () => {
   clone.write(index, "// first try\n")
-  const firstSaved = await clone.prints("reset 4 --yes", 0, "has been reset")
+  const firstSaved = await clone.expectSuccess("reset 4 --yes", "has been reset")
   clone.write(index, "// second try\n")
   const secondSaved = await restore(firstSaved)
 
@@ -82,17 +82,17 @@ test("--restore saves the work that it replaces, and every copy stays", async ()
 
 test("reset brings back a project whose folder was deleted", async () => {
   rmSync(join(clone.path, project), { recursive: true })
-  await prints("hint 4", 2, "npx workshop reset 4 restores it", clone.inFull)
+  await expectUsageError("hint 4", "npx workshop reset 4 restores it", clone.inFull)
 
-  await clone.prints("reset 4 --yes", 0, "")
+  await clone.expectSuccess("reset 4 --yes", "")
   expect(textsIn(project)).toEqual(readSkeletons(project))
 })
 
 test("without git, work that was done before the first command counts as work, and reset removes it", async () => {
   clone.solve("04-the-log")
-  await prints("", 0, "The log started, not tested yet", clone.inFull)
+  await expectSuccess("", "The log started, not tested yet", clone.inFull)
 
-  await clone.prints("reset 4 --yes", 0, /Your work is saved .* has been reset/)
+  await clone.expectSuccess("reset 4 --yes", /Your work is saved .* has been reset/)
   expect(clone.read(index)).toBe(skeletonOf(index))
 })
 
@@ -102,15 +102,18 @@ test("start adds a skeleton in another language, and reset restores it; both sav
   const inTypeScript = clone.read(index)
 
   const switched = /Your work is saved in .*You write projects\/python\/the_log.py/
-  const typeScriptSaved = await clone.prints("start 4 --language python", 0, switched)
+  const typeScriptSaved = await clone.expectSuccess("start 4 --language python", switched)
   const skeleton = clone.read(file)
 
   clone.write(file, "# mine\n")
   expect((await clone.workshop("start", "4", "--language", "python")).out).not.toContain("kept")
   expect(clone.read(file)).toBe("# mine\n")
-  await clone.prints("start 5", 0, /Open projects\/python\/log_replication.py and start with lead.* Return the node /)
+  await clone.expectSuccess(
+    "start 5",
+    /Open projects\/python\/log_replication.py and start with lead.* Return the node /,
+  )
 
-  const pythonSaved = await clone.prints("reset 4 --yes", 0, /reset 4 --restore \S+ projects\/python\/the_log.py /)
+  const pythonSaved = await clone.expectSuccess("reset 4 --yes", /reset 4 --restore \S+ projects\/python\/the_log.py /)
   expect(clone.read(file)).toBe(skeleton)
   await restore(pythonSaved)
   expect(clone.read(file)).toBe("# mine\n")

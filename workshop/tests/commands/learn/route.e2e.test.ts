@@ -1,6 +1,6 @@
 /**
- * Follows learners who obey the board and the hints. `verify` proves the same for every project; this tests what they
- * see.
+ * Follows learners who do what the progress overview (the "board") and the hints say. `verify` proves that this works
+ * in every project; these tests check what the learners see.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -27,19 +27,22 @@ function solveFile(file: string): void {
 }
 
 test("on the route Raft first, project 7 stays done while project 5 is half written, and uses it once it passes", async () => {
-  await clone.prints("start --route raft-first", 0, "Project 4")
+  await clone.expectSuccess("start --route raft-first", "Project 4")
+
   clone.solve("04-the-log")
-  await clone.prints("test 4", 0, "Next: npx workshop start 7")
-  await clone.prints("", 0, "First read docs/learn/raft-first.md")
+  await clone.expectSuccess("test 4", "Next: npx workshop start 7")
+  await clone.expectSuccess("", "First read docs/learn/raft-first.md")
+
   clone.solve("07-leader-election")
-  expect(await clone.prints("test 7", 0, "uses our projects 5 and 6 until yours are done")).not.toMatch(/project 3|!/)
+  const out = await clone.expectSuccess("test 7", "uses our projects 5 and 6 until yours are done")
+  expect(out).not.toMatch(/project 3|!/)
 
   const lead = 'return { set: { role: "leader", leader: node.id } }'
   edit("projects/05-log-replication/index.ts", /return notImplemented\("lead".*/, lead)
-  await clone.prints("test 5", 1, "Next: make 5a.2 pass")
-  await clone.prints("", 0, /✔ 7 Leader election done ▶ 5 .* make this check pass: 5a\.2/)
-  await clone.prints("test 7d", 0, "uses our projects 5 and 6")
-  await clone.prints("", 0, /✔ 7 Leader election done ▶ 5 /)
+  await clone.expectFailure("test 5", "Next: make 5a.2 pass")
+  await clone.expectSuccess("", /✔ 7 Leader election done ▶ 5 .* make this check pass: 5a\.2/)
+  await clone.expectSuccess("test 7d", "uses our projects 5 and 6")
+  await clone.expectSuccess("", /✔ 7 Leader election done ▶ 5 /)
 
   clone.solve("05-log-replication")
   edit(
@@ -47,40 +50,40 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
     "  const leading",
     '  if (!("once" in lead)) console.log("my lead"), Object.assign(lead, { once: 1 })\n$&',
   )
-  await clone.prints("test 5", 0, "Next: npx workshop start 6")
-  await clone.prints("", 0, /✔ 7 Leader election done ✔ 5 .* ▶ 6 /)
-  await clone.prints("test 7d.9", 0, /uses our project 6 until yours is done.* my lead/)
+  await clone.expectSuccess("test 5", "Next: npx workshop start 6")
+  await clone.expectSuccess("", /✔ 7 Leader election done ✔ 5 .* ▶ 6 /)
+  await clone.expectSuccess("test 7d.9", /uses our project 6 until yours is done.* my lead/)
 })
 
 test("a chapter stays done while another one is half written or does not load, and the board follows the new one", async () => {
   const membership = "projects/11-the-rest-of-raft/membership.ts"
   solveFile("11-the-rest-of-raft/snapshots.ts")
-  await clone.prints("test 11c", 0, /(\d+) of \1 checks pass/)
+  await clone.expectSuccess("test 11c", /(\d+) of \1 checks pass/)
 
   edit(membership, /notImplemented\(.*\)/g, "undefined")
-  await clone.prints("test 11c.47", 0, "Each chapter's checks use our code for the other chapters")
-  await clone.prints("test 11 --check 11d.1 --check 11d.2", 1, "Next: make 11d.2 pass")
-  await clone.prints("", 0, /▶ 11 The rest of Raft core done .* make this check pass: 11d\.2/)
+  await clone.expectSuccess("test 11c.47", "Each chapter's checks use our code for the other chapters")
+  await clone.expectFailure("test 11 --check 11d.1 --check 11d.2", "Next: make 11d.2 pass")
+  await clone.expectSuccess("", /▶ 11 The rest of Raft core done .* make this check pass: 11d\.2/)
 
   edit(membership, "export const", "export export")
-  await clone.prints("test 11c", 1, "a syntax error")
-  await clone.prints("", 0, /core done .* make your files load/)
-  await clone.prints("hint", 0, "Your files do not load")
+  await clone.expectFailure("test 11c", "a syntax error")
+  await clone.expectSuccess("", /core done .* make your files load/)
+  await clone.expectSuccess("hint", "Your files do not load")
 })
 
 test("a hint is about the rules of the failing check, or says that there is none", async () => {
   clone.solve("06-consensus")
   edit("projects/06-consensus/commitment.ts", "!matches || ", "")
-  await clone.prints("test 6b.6", 1, "")
-  for (let i = 0; i < 2; i++) await clone.prints("hint 6", 0, /Did the message match\? \(hint 1 of 1 for 6b\.6\)/)
+  await clone.expectFailure("test 6b.6", "")
+  for (let i = 0; i < 2; i++) await clone.expectSuccess("hint 6", /Did the message match\? \(hint 1 of 1 for 6b\.6\)/)
 
   edit("projects/06-consensus/commitment.ts", "if (commitIndex <= lastApplied) return undefined", "")
-  expect(await clone.prints("test 6a.1", 1, "these rules are still firing")).not.toMatch(/kernel|Majority commit/)
-  await clone.prints("hint 6", 0, "There is no hint for this failure")
-  await clone.prints("test 3a.11", 0, "")
-  await clone.prints(
+  expect(await clone.expectFailure("test 6a.1", "these rules are still firing")).not.toMatch(/kernel|Majority commit/)
+  await clone.expectSuccess("hint 6", "There is no hint for this failure")
+
+  await clone.expectSuccess("test 3a.11", "")
+  await clone.expectSuccess(
     "hint 3",
-    0,
     /There is no hint for 3a\.11\. It checks rule 6, at projects\/03-planning\/further\.md:\d+/,
   )
 })
@@ -98,31 +101,29 @@ test("a run of one group does not send a learner to a later step, or into option
 
   const machine = "projects/10-the-system/machine.ts"
   edit(machine, "return open(state)", "return { state, result: error('ERR later') }")
-  await clone.prints(
+  await clone.expectFailure(
     "test 10a",
-    1,
     /10a\.2 needs a later step of the spec\. Check 10b\.1 comes before that\. Next: run all/,
   )
-  await clone.prints("test 10a.2", 1, "Next: make 10a.2 pass (step 3), in")
+  await clone.expectFailure("test 10a.2", "Next: make 10a.2 pass (step 3), in")
 
   clone.solve("10-the-system")
   edit(machine, /export function toRequest.*\n/, '$&  notImplemented("toRequest", "10, rule 10")\n')
   edit(machine, /^/, 'import { notImplemented } from "../not-implemented.ts"\n')
 
-  await clone.prints("test 10a", 0, "Those of the core pass. The others are optional. Next: run all")
+  await clone.expectSuccess("test 10a", "Those of the core pass. The others are optional. Next: run all")
 })
 
 test("a failure that names a rule is about that rule, whichever its check cites", () => {
   const check = { ...usualOptions, id: "11c.45", title: "", group: "", rules: [10, 13] }
-  const about = (expected: string) =>
-    brokenRules(
-      { stage: parseStage("11"), checks: [] },
-      { ...check, failure: withCitations({ kind: "broken", summary: "", expected }, 11) },
-    )
 
-  expect(["no change (rules 15 and 16)", "a reply (project 5, rules 10)", "8"].map(about)).toEqual([
-    [15, 16],
-    [10, 13],
-    [10, 13],
-  ])
+  function rulesNamedBy(expected: string) {
+    const stage = parseStage("11")
+    const failure = withCitations({ kind: "broken", summary: "", expected }, stage.n)
+    return brokenRules({ stage, checks: [] }, { ...check, failure })
+  }
+
+  expect(rulesNamedBy("no change (rules 15 and 16)")).toEqual([15, 16])
+  expect(rulesNamedBy("a reply (project 5, rules 10)")).toEqual([10, 13])
+  expect(rulesNamedBy("8")).toEqual([10, 13])
 })

@@ -7,7 +7,8 @@ import { writeFiles } from "../../../lib/files.ts"
 import { applyEdits } from "../../../suite/mutants.ts"
 import { allChanges } from "../../../verify/changes.ts"
 import { LightClone } from "../../helpers/clone.ts"
-import { prints } from "../../helpers/run-here.ts"
+import { expectFailure, expectSuccess } from "../../helpers/run-here.ts"
+import { lineNumberOf } from "../../helpers/text.ts"
 
 const clone = new LightClone()
 const kv = "projects/01-kv-server/kv.ts"
@@ -25,13 +26,7 @@ function edit(file: string, find: string, replace: string): void {
   clone.write(file, applyEdits(clone.read(file), [{ find, replace }], file))
 }
 
-const placeOf = (file: string, text: string): string =>
-  `${file}:${
-    clone
-      .read(file)
-      .split("\n")
-      .findIndex((line) => line.includes(text)) + 1
-  }`
+const placeOf = (file: string, text: string): string => `${file}:${lineNumberOf(clone.read(file), text)}`
 
 test("state in a module gets the same verdict in every run, and is named", async () => {
   edit(server, "  let state = emptyState\n", "")
@@ -39,7 +34,7 @@ test("state in a module gets the same verdict in every run, and is named", async
   const run = "test 1 --check 1d.1 --check 1d.3 --check 1d.7"
 
   for (let i = 0; i < 2; i++) {
-    const out = await clone.prints(run, 1, /1d\.3 and 1d\.7 fail here, but pass alone.* 1 of 3 checks pass/)
+    const out = await clone.expectFailure(run, /1d\.3 and 1d\.7 fail here, but pass alone.* 1 of 3 checks pass/)
     expect(out).toContain(placeOf(server, "let state"))
   }
 })
@@ -48,42 +43,44 @@ test("a wrong lookup gets its function's line, on the board too, and the hint fo
   edit(kv, "bulk(read(state, key))", "bulk(state[key])")
   const place = placeOf(kv, "function apply")
 
-  expect(await clone.prints(`test ${kv} --check 1c`, 1, `make 1c.16 pass, in ${place}`)).not.toContain("alone")
-  await clone.prints("", 0, new RegExp(`in ${place} .* Raft first`))
-  await clone.prints("hint kv.ts", 0, "Object.hasOwn")
+  expect(await clone.expectFailure(`test ${kv} --check 1c`, `make 1c.16 pass, in ${place}`)).not.toContain("alone")
+  await clone.expectSuccess("", new RegExp(`in ${place} .* Raft first`))
+  await clone.expectSuccess("hint kv.ts", "Object.hasOwn")
 })
 
 test("a missing brace is reported where it opens", async () => {
   edit(kv, "integer(sum) }\n  }\n", "integer(sum) }\n")
-  await clone.prints("test 1c", 1, `${placeOf(kv, "const add")}: the { in this line seems to lack its }`)
+  await clone.expectFailure("test 1c", `${placeOf(kv, "const add")}: the { in this line seems to lack its }`)
 })
 
 test("type errors take one line, but one that explains the failure is shown", async () => {
   edit(kv, "const has = (key: string)", "const first: string = command.args[0]\n  const has = (key)")
-  await prints("test 1c", 0, "1 type error (add --types for a list); the checks", clone.inFull)
+  await expectSuccess("test 1c", "1 type error (add --types for a list); the checks", clone.inFull)
 
   edit(kv, "result: ok", "result: okay")
-  await prints("test 1c", 1, /2 type errors .* may be the cause: \S+ Cannot find name 'okay'\. [━─]/, clone.inFull)
+  await expectFailure("test 1c", /2 type errors .* may be the cause: \S+ Cannot find name 'okay'\. [━─]/, clone.inFull)
 })
 
 test("a function that is begun, but for which ours runs, is named; an untouched one in an edited file is not", async () => {
   edit(kv, "INCRBY: add", 'INCRBY: () => notImplemented("apply", "1")')
   const told = "Our code runs in place of your `apply`"
   expect((await clone.inFull("run", "docs/examples/01-three-copies.ts")).err).toContain(told)
-  await clone.prints("test 2a.1", 1, told)
+  await clone.expectFailure("test 2a.1", told)
 
   edit("projects/03-planning/node.ts", 'notImplemented("others", "3, rule 5")', "[]")
-  expect(await clone.prints("test 5a.1", 1, "Project 5")).not.toMatch(/describe|isQuorum|in place of/)
+  expect(await clone.expectFailure("test 5a.1", "Project 5")).not.toMatch(/describe|isQuorum|in place of/)
 })
 
 test("our workflows run until a learner has written something or chosen a route", async () => {
   const args = ["--import", "tsx", "workshop/maintenance/whose-repository.ts"]
   const whose = (): string => execFileSync(process.execPath, args, { cwd: clone.path, encoding: "utf8" }).trim()
+
   expect(whose()).toBe("ours=false")
 
   writeFiles(clone.path, Object.entries(readSkeletons()))
   expect(whose()).toBe("ours=true")
-  await clone.prints("start --route raft-first", 0, "Project 4")
+
+  await clone.expectSuccess("start --route raft-first", "Project 4")
   expect(whose()).toBe("ours=false")
   expect(clone.read(routeFile.path)).toBe(`${routeFile.shipped}raft-first\n`)
 })

@@ -3,81 +3,96 @@ import { once } from "node:events"
 import { stripVTControlCharacters } from "node:util"
 import { expect, onTestFinished, test } from "vitest"
 import { Clone, environment, patience } from "../../helpers/clone.ts"
+import { inOrder } from "../../helpers/text.ts"
 
 const clone = new Clone()
 const index = "projects/04-the-log/index.ts"
 
-const begun = clone
+const withLastTerm = clone
   .read(index)
   .replace(/return notImplemented\("lastTerm".*/, "return log.entries.at(-1)?.term ?? log.base.term")
 
 const writeLastIndex = (code: string): void =>
-  clone.write(index, begun.replace(/return notImplemented\("lastIndex".*/, code))
+  clone.write(index, withLastTerm.replace(/return notImplemented\("lastIndex".*/, code))
+
+/** Watch mode sends this before it draws each screen. */
+const cursorHome = "\x1b[H"
 
 /** Starts `workshop …` as if in a terminal of 80 by 24. */
 function startInTerminal(...args: readonly string[]) {
-  const pretend = "data:text/javascript,Object.assign(process.stdout,{isTTY:true,columns:80,rows:24})"
-  const child = spawn(process.execPath, ["--import", pretend, "workshop/bin/workshop.js", ...args], {
+  const fakeTerminal = "data:text/javascript,Object.assign(process.stdout,{isTTY:true,columns:80,rows:24})"
+  const child = spawn(process.execPath, ["--import", fakeTerminal, "workshop/bin/workshop.js", ...args], {
     cwd: clone.path,
     env: environment(),
   })
 
-  onTestFinished(() => void child.kill())
+  onTestFinished(() => {
+    child.kill()
+  })
+
   let output = ""
   child.stdout.setEncoding("utf8").on("data", (text: string) => (output += text))
 
-  const pictures = (): readonly string[] =>
-    output.split("\x1b[H").map((text) => stripVTControlCharacters(text).replaceAll("\r", "").trimEnd())
+  const screens = (): readonly string[] =>
+    output.split(cursorHome).map((text) => stripVTControlCharacters(text).replaceAll("\r", "").trimEnd())
 
-  const shows = (what: RegExp): Promise<void> =>
-    expect.poll(() => pictures().at(-1), { timeout: patience, interval: 50 }).toMatch(what)
+  const waitFor = (what: RegExp): Promise<void> =>
+    expect.poll(() => screens().at(-1), { timeout: patience, interval: 50 }).toMatch(what)
 
-  return { child, pictures, shows }
+  return { child, screens, waitFor }
 }
 
 test("--watch shows what has changed, the first failure and its output on one screen; keys show the rest", async () => {
-  const { child, pictures, shows } = startInTerminal("test", "4a", "--watch")
-  await shows(/`lastIndex` is not written yet[^]* 0 of \d+ checks pass\nNext: make 4a\.1 pass[^]*q quit$/)
+  const { child, screens, waitFor } = startInTerminal("test", "4a", "--watch")
+  await waitFor(/`lastIndex` is not written yet[^]* 0 of \d+ checks pass\nNext: make 4a\.1 pass[^]*q quit$/)
 
   const noisy = "for (let i = 1; i <= 30; i++) console.log('line', i, 'x'.repeat(i === 28 ? 200 : 0));"
   writeLastIndex(`${noisy} return log.entries.length`)
-  await shows(
-    /✔ 4a\.1 and 4a\.2 pass now[^]*✘ 4a\.3 [^]*expected +5\n +got +\d[^]*printed in 4a\.3 \(last \d+ of 30 lines; \d+ more elsewhere\)[^]*line 30[^]*Next: make 4a\.3[^]*f the rest/,
+  await waitFor(
+    inOrder(
+      /✔ 4a\.1 and 4a\.2 pass now/,
+      /✘ 4a\.3 /,
+      /expected +5\n +got +\d/,
+      /printed in 4a\.3 \(last \d+ of 30 lines; \d+ more elsewhere\)/,
+      /line 30/,
+      /Next: make 4a\.3/,
+      /f the rest/,
+    ),
   )
 
   child.stdin.write("f")
-  await shows(/line 1 *\n[^]*page 1 of \d/)
+  await waitFor(/line 1 *\n[^]*page 1 of \d/)
 
   child.stdin.write(" ")
-  await shows(/line 20[^]*page 2 of \d/)
+  await waitFor(/line 20[^]*page 2 of \d/)
 
   child.stdin.write("l")
-  await shows(/4a Reading a log\n +✔ 4a\.1 /)
+  await waitFor(/4a Reading a log\n +✔ 4a\.1 /)
 
   child.stdin.write("h")
-  await shows(/hint \d of \d/)
+  await waitFor(/hint \d of \d/)
 
   writeLastIndex("return log.entries.length +")
-  await shows(/a syntax error[^]*Next: fix projects\/04-the-log\/index\.ts:\d+/)
+  await waitFor(/a syntax error[^]*Next: fix projects\/04-the-log\/index\.ts:\d+/)
 
   writeLastIndex("return 7")
-  await shows(/✘ 4a\.1 and 4a\.2 no longer pass[^]*Next: make 4a\.1/)
+  await waitFor(/✘ 4a\.1 and 4a\.2 no longer pass[^]*Next: make 4a\.1/)
 
   clone.solve("04-the-log")
-  await shows(/pass now[^]* (\d+) of \1 checks pass/)
+  await waitFor(/pass now[^]* (\d+) of \1 checks pass/)
 
   child.stdin.write("q")
   expect(await once(child, "close")).toEqual([0, null])
 
-  const lines = pictures().map((picture) => picture.split("\n"))
+  const lines = screens().map((screen) => screen.split("\n"))
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(24)
   expect(lines.flat().filter(({ length }) => length > 80)).toEqual([])
 })
 
 test("the board and a first step fit on a small screen", async () => {
-  const { child, pictures } = startInTerminal()
+  const { child, screens } = startInTerminal()
   await once(child, "close")
-  const [screen = ""] = pictures()
+  const [screen = ""] = screens()
 
   expect(screen).toMatch(/▶ +1 +Key-value server\n +not started: 2, 3, [^]*Your first step/)
   expect(screen.split("\n").length).toBeLessThan(24)
@@ -85,9 +100,8 @@ test("the board and a first step fit on a small screen", async () => {
 
 test("a single check shows everything that it prints, but none of our frames", async () => {
   writeLastIndex("for (let i = 1; i <= 1500; i++) console.log('line', i); console.log(new Error('here')); return 0")
-  const out = await clone.prints(
+  const out = await clone.expectSuccess(
     "test 4a.1",
-    0,
     /│ line 1 .*│ line 1500 │ Error: here │ at lastIndex \(.*index\.ts:\d+:\d+\) /,
   )
 

@@ -8,17 +8,22 @@ import { makeFolder } from "../../helpers/folder.ts"
 test("tutor writes instructions for a full clone, can run twice, and never overwrites a learner's file", () => {
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true)
   onTestFinished(() => write.mockRestore())
+
   const tree = makeFolder({ "CLAUDE.md": "mine\n" })
   const read = (path: string): string => readFileSync(join(tree, path), "utf8")
 
   expect(addTutorFiles(tree)).toBe(false)
   expect(filesIn(".", tree)).toEqual(["CLAUDE.md"])
 
-  const own = `mine\n${/Read .* here\./.exec(write.mock.calls.join())?.[0] ?? ""}\n`
-  writeFiles(tree, [["CLAUDE.md", own]])
+  // The learner adds the sentence that the refusal suggests.
+  const printed = write.mock.calls.join()
+  const suggestion = /Read .* here\./.exec(printed)?.[0] ?? ""
+  const learnersFile = `mine\n${suggestion}\n`
+  writeFiles(tree, [["CLAUDE.md", learnersFile]])
+
   expect(addTutorFiles(tree)).toBe(true)
   expect(addTutorFiles(tree)).toBe(true)
-  expect(read("CLAUDE.md")).toEqual(own)
+  expect(read("CLAUDE.md")).toEqual(learnersFile)
   expect(filesIn(".", tree)).toEqual([".github/copilot-instructions.md", "AGENTS.md", "CLAUDE.md"])
   expect(read("AGENTS.md")).toContain("`solutions/`, `tests/`")
   expect(read("AGENTS.md")).not.toMatch(/sealed|kit\.json|<!--/)

@@ -12,11 +12,12 @@ const storage = "projects/11-the-rest-of-raft/storage.ts"
 
 beforeEach(() => clone.solve("11-the-rest-of-raft"))
 
-/** A storage that cannot read any files but its own, and one that throws after it has created its files. */
-const withGuard = (guard: string): string =>
+/** Our storage, with another body for `openStorage`. That body can call the original as `open`. */
+const storageWith = (body: string): string =>
   `${ours.replace("export function openStorage(", "function open(")}
-  export const openStorage: typeof open = (options) => { ${guard} }`
+  export const openStorage: typeof open = (options) => { ${body} }`
 
+/** A storage that cannot read any files but its own. */
 const ownFormat = `
   const isMine = (name: string) => name.startsWith("mine-")
   const { folder } = options
@@ -25,14 +26,16 @@ const ownFormat = `
     get: (_, method) => (...args: unknown[]) =>
       method === "list"
         ? folder.list().map((name) => name.slice(5))
-        : Reflect.get(folder, method).apply(folder, args.map((each) => (typeof each === "string" ? "mine-" + each : each))),
+        : Reflect.get(folder, method).apply(folder, args.map((arg) => (typeof arg === "string" ? "mine-" + arg : arg))),
   })
   return open({ ...options, folder: renamed })`
 
+/** A storage that throws after it has created its files. */
 const throwing = `open(options); throw new Error("not yet")`
 
 test("`cluster` keeps data only for the code that wrote it, and its advice names only its own options", async () => {
   const port = String(await freeClusterPort(1))
+
   const run = async (until: RegExp, ...more: readonly string[]): Promise<string> => {
     const terminal = new Terminal(clone.start("cluster", "--project", "11", "--servers", "1", "--port", port, ...more))
     const output = await terminal.shows(until)
@@ -40,37 +43,36 @@ test("`cluster` keeps data only for the code that wrote it, and its advice names
     return output
   }
 
-  const settled = /^([^]*(leader in term \d+|--fresh))/
-  clone.write(storage, withGuard(throwing))
-  const failed = await run(settled)
+  const untilLeaderOrAdvice = /^([^]*(leader in term \d+|--fresh))/
+  clone.write(storage, storageWith(throwing))
+  const failed = await run(untilLeaderOrAdvice)
 
   expect(failed).toContain("not yet")
   expect(failed.match(/--\w+/g)).toEqual(["--fresh"])
 
-  clone.write(storage, withGuard(ownFormat))
-  expect(await run(settled)).toMatch(/starting without data[^]*leader in term 2/)
-  expect(await run(settled, "--subject", "ours")).toMatch(/starting without data[^]*leader in term 2/)
-  expect(await run(settled)).toMatch(/starting without data[^]*leader in term 2/)
+  clone.write(storage, storageWith(ownFormat))
+  expect(await run(untilLeaderOrAdvice)).toMatch(/starting without data[^]*leader in term 2/)
+  expect(await run(untilLeaderOrAdvice, "--subject", "ours")).toMatch(/starting without data[^]*leader in term 2/)
+  expect(await run(untilLeaderOrAdvice)).toMatch(/starting without data[^]*leader in term 2/)
   expect(await run(/^([^]*leader in term \d+)/)).not.toMatch(/starting without data|leader in term 2/)
 })
 
 test("if `run` cannot use data that other code wrote, it says so, and deletes nothing", async () => {
-  const [client, raft] = [await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`)
+  const client = `127.0.0.1:${await freePort()}`
+  const raft = `127.0.0.1:${await freePort()}`
   clone.write("one.json", JSON.stringify([{ id: "n1", client, raft }]))
   const words = ["run", "11", "--cluster", "one.json", "--id", "n1"]
 
   const runOurs = async (...more: readonly string[]): Promise<void> => {
     const terminal = new Terminal(clone.start(...words, "--subject", "ours", ...more))
-
     await terminal.shows(/n1 is ready/)
-
     await terminal.end()
   }
 
   await runOurs("--new")
-  clone.write(storage, withGuard(ownFormat))
+  clone.write(storage, storageWith(ownFormat))
 
-  await clone.prints(words.join(" "), 1, /unknown file.*were created by other code/)
+  await clone.expectFailure(words.join(" "), /unknown file.*were created by other code/)
 
   await runOurs()
 })

@@ -6,26 +6,28 @@ import { checkLinearizable, type Operation } from "../../../raft/linearizability
 let clients = 0
 
 /** Creates an operation on key `x`, each time with a new client. */
-const by = <const What extends object>(what: What, invoked: number, returned: number | null) =>
-  ({ ...what, client: `c${++clients}`, key: "x", invoked, returned }) as const
-
-function bruteForce(history: readonly Operation[]): boolean {
-  const attempt = (left: readonly Operation[], state: string | null): boolean =>
-    left.every(({ returned }) => returned === null) ||
-    left.some((operation) => {
-      const first = left.every(({ returned }) => returned === null || returned >= operation.invoked)
-      const next = first ? apply(state, operation) : undefined
-      return (
-        next !== undefined &&
-        attempt(
-          left.filter((each) => each !== operation),
-          next,
-        )
-      )
-    })
-  return attempt(history, null)
+function operationOf<const Fields extends object>(fields: Fields) {
+  clients++
+  return { ...fields, client: `c${clients}`, key: "x" }
 }
 
+/** Decides whether a history is linearizable by trying every order. Unanswered operations may be left out. */
+function bruteForce(history: readonly Operation[], state: string | null = null): boolean {
+  if (history.every(({ returned }) => returned === null)) return true
+
+  return history.some((operation) => {
+    const canBeFirst = history.every(({ returned }) => returned === null || returned >= operation.invoked)
+    if (!canBeFirst) return false
+
+    const next = apply(state, operation)
+    if (next === undefined) return false
+
+    const rest = history.filter((other) => other !== operation)
+    return bruteForce(rest, next)
+  })
+}
+
+/** Returns the key's value after an operation, or `undefined` if the operation's result is impossible. */
 function apply(state: string | null, operation: Operation): string | null | undefined {
   switch (operation.type) {
     case "read":
@@ -42,16 +44,17 @@ function apply(state: string | null, operation: Operation): string | null | unde
 
 const values = fc.constantFrom("1", "2", "3")
 
+/** An operation stays unanswered if two coins both say so: one time in four. */
 const times = fc
   .tuple(fc.nat(12), fc.nat(6), fc.boolean(), fc.boolean())
-  .map(([from, length, a, b]) => [from, a && b ? null : from + length] as const)
+  .map(([invoked, duration, coin1, coin2]) => ({ invoked, returned: coin1 && coin2 ? null : invoked + duration }))
 
 const operations: fc.Arbitrary<Operation> = fc
   .tuple(times, fc.constantFrom("read", "write", "cas"), values, fc.option(values), fc.boolean())
-  .map(([[invoked, returned], type, value, other, done]): Operation => {
-    if (type === "read") return by({ type, result: other }, invoked, returned)
-    if (type === "write") return by({ type, value }, invoked, returned)
-    return by({ type: "cas", expected: other, value, done: returned === null ? null : done }, invoked, returned)
+  .map(([time, type, value, other, done]): Operation => {
+    if (type === "read") return operationOf({ type, result: other, ...time })
+    if (type === "write") return operationOf({ type, value, ...time })
+    return operationOf({ type: "cas", expected: other, value, done: time.returned === null ? null : done, ...time })
   })
 
 test("the result matches a brute-force search, and the reported set of operations is minimal", () => {
@@ -64,9 +67,11 @@ test("the result matches a brute-force search, and the reported set of operation
 
       expect(bruteForce(found.part)).toBe(false)
 
-      for (const left of found.part) {
+      for (const omitted of found.part) {
+        const kept = found.part.filter((operation) => operation !== omitted)
+
         // Other operations may or may not have happened, as if they had not been answered.
-        const rest = history.map((each) => (found.part.includes(each) && each !== left ? each : forget(each)))
+        const rest = history.map((operation) => (kept.includes(operation) ? operation : withoutAnswer(operation)))
         expect(bruteForce(rest)).toBe(true)
       }
     }),
@@ -74,7 +79,7 @@ test("the result matches a brute-force search, and the reported set of operation
   )
 })
 
-function forget(operation: Operation): Operation {
+function withoutAnswer(operation: Operation): Operation {
   return operation.type === "cas" ? { ...operation, done: null, returned: null } : { ...operation, returned: null }
 }
 
@@ -85,15 +90,17 @@ function forget(operation: Operation): Operation {
 function realHistory(count: number, clientCount: number, keys: number): readonly Operation[] {
   const random = new Random(7)
   const store = new Map<string, string>()
-  const around = () => (clientCount / 2) * random.next()
+  const jitter = () => (clientCount / 2) * random.next()
 
   return Array.from({ length: count }, (_, i): Operation => {
     const key = `k${random.below(keys)}`
     const value = `v${i}`
     const isLost = i % 97 === 0
-    const times = { invoked: clientCount + i - around(), returned: isLost ? null : clientCount + i + around() }
+    const times = { invoked: clientCount + i - jitter(), returned: isLost ? null : clientCount + i + jitter() }
     const base = { client: `c${i % clientCount}`, key, ...times }
     const before = store.get(key) ?? null
+
+    // 50% reads, 30% writes, 10% CAS that succeed, and 10% CAS that fail.
     const dice = random.next()
     if (dice < 0.5) return { ...base, type: "read", result: before }
     if (isLost && random.chance(0.5)) return { ...base, type: "write", value } // this write has no effect
@@ -106,20 +113,23 @@ function realHistory(count: number, clientCount: number, keys: number): readonly
 }
 
 test.each([
-  [5_000, 20, 10],
-  [5_000, 20, 1],
-  [3_000, 5, 3],
-])("%i operations by %i clients on %i keys", (count, clientCount, keys) => {
+  { count: 5_000, clientCount: 20, keys: 10 },
+  { count: 5_000, clientCount: 20, keys: 1 },
+  { count: 3_000, clientCount: 5, keys: 3 },
+])("$count operations by $clientCount clients on $keys keys", ({ count, clientCount, keys }) => {
   const history = realHistory(count, clientCount, keys)
 
   expect(checkLinearizable(history).linearizable).toBe(true)
 
-  const answered = history.filter((each) => each.type === "read" && each.returned !== null)
-  const victim = answered[answered.length >> 1]
-  const old = history.find(({ type, key }) => type === "write" && key === victim?.key)
+  const answered = history.filter((operation) => operation.type === "read" && operation.returned !== null)
+  const victim = answered[Math.floor(answered.length / 2)]
+  const firstWrite = history.find(({ type, key }) => type === "write" && key === victim?.key)
+  const staleValue = firstWrite?.type === "write" ? firstWrite.value : ""
 
-  for (const result of ["never written", old?.type === "write" ? old.value : ""]) {
-    const wrong = history.map((each) => (each === victim && each.type === "read" ? { ...each, result } : each))
+  for (const result of ["never written", staleValue]) {
+    const wrong = history.map((operation) =>
+      operation === victim && operation.type === "read" ? { ...operation, result } : operation,
+    )
     const found = checkLinearizable(wrong)
     expect(found.linearizable).toBe(false)
 
@@ -136,15 +146,24 @@ test("a search that takes too long is inconclusive and does not count as a pass"
   const names = ["0", "1", "2", "3", "4", "5", "6", "7"]
   const pairs = names.flatMap((from) => names.filter((to) => to !== from).map((to) => [from, to] as const))
   const changes = [[null, "0"] as const, ...pairs, ["1", "0"] as const, ["1", "0"] as const]
-  const history = changes.map(([expected, value]) => by({ type: "cas", expected, value, done: true }, 0, 9))
-  const verdict = checkLinearizable(history, 5_000)
+  const history = changes.map(([expected, value]) =>
+    operationOf({ type: "cas", expected, value, done: true, invoked: 0, returned: 9 }),
+  )
+
+  const searchLimit = 5_000
+  const verdict = checkLinearizable(history, searchLimit)
 
   expect(verdict).toMatchObject({ linearizable: null, key: "x" })
 })
 
 test("the explanation includes a diagram and a description of the operations", () => {
-  const writes = ["1", "2"].map((value, i) => by({ type: "write", value }, 2 * i, 2 * i + 1))
-  const history = [...writes, by({ type: "read", result: "2" }, 4, 5), by({ type: "read", result: "1" }, 6, 8)]
+  const history = [
+    operationOf({ type: "write", value: "1", invoked: 0, returned: 1 }),
+    operationOf({ type: "write", value: "2", invoked: 2, returned: 3 }),
+    operationOf({ type: "read", result: "2", invoked: 4, returned: 5 }),
+    operationOf({ type: "read", result: "1", invoked: 6, returned: 8 }),
+  ]
+
   const found = checkLinearizable(history)
   if (found.linearizable) throw new Error("a stale read was accepted")
 

@@ -12,22 +12,26 @@ import { loadProgram } from "../../../raft/scenes/load-raft.ts"
 import { findScene } from "../../../raft/scenes/saved-scenes.ts"
 import { openProgram, type ProgramChoice } from "../../../raft/program/index.ts"
 import { applyEdits } from "../../../suite/mutants.ts"
-import { prints, runHere } from "../../helpers/run-here.ts"
+import { expectExit, runHere } from "../../helpers/run-here.ts"
 import { isInstalled } from "../../helpers/fixtures.ts"
 import { makeFolder } from "../../helpers/folder.ts"
+import { unwrap } from "../../helpers/text.ts"
 
 export type Edit = readonly [file: string, find: string, replace: string]
 
 function copyWith(from: string, to: string, edits: readonly Edit[]): void {
   cpSync(from, to, { recursive: true, dereference: true })
+
   for (const [file, find, replace] of edits) {
-    writeFileSync(join(to, file), applyEdits(readFileSync(join(to, file), "utf8"), [{ find, replace }], file))
+    const path = join(to, file)
+    const source = readFileSync(path, "utf8")
+    writeFileSync(path, applyEdits(source, [{ find, replace }], file))
   }
 }
 
-/** Like `prints`, with a program. */
+/** Runs `workshop … --program PROGRAM`, and checks its exit code and output. */
 export const withProgram = (program: string, words: string, code: number, output: string | RegExp): Promise<string> =>
-  prints(words, code, output, (...args) => runHere(...args, "--program", program))
+  expectExit(words, code, output, (...args) => runHere(...args, "--program", program))
 
 const [pythonName = ""] = commandIn(join(root, "workshop/languages/python"))
 const hasPython = isInstalled(pythonName, "--version")
@@ -35,6 +39,7 @@ const hasPython = isInstalled(pythonName, "--version")
 /** The command for the Python adapter, with edits. */
 export function python({ skip }: TestContext, ...edits: readonly Edit[]): string {
   skip(!hasPython, "needs Python")
+
   const folder = makeFolder()
   cpSync(join(root, "workshop/tests/raft/program/compacting.py"), join(folder, "compacting.py"))
   copyWith(join(root, "docs/adapters/python"), folder, edits)
@@ -43,13 +48,14 @@ export function python({ skip }: TestContext, ...edits: readonly Edit[]): string
 
 export const inRaft = (find: string, replace: string): Edit => ["raft.py", find, replace]
 export const inAdapter = (find: string, replace: string): Edit => ["adapter.py", find, replace]
-const debian = "/usr/share/gocode"
+
+const debianGoPath = "/usr/share/gocode"
 const etcdRaft = "src/go.etcd.io/etcd/raft"
 
 /** Builds the Go adapter once. The variable `PLANTED` turns on a bug. */
 const buildEtcd = memoize((): string => {
   const gopath = makeTree("etcd")
-  copyWith(join(debian, etcdRaft), join(gopath, etcdRaft), [
+  copyWith(join(debianGoPath, etcdRaft), join(gopath, etcdRaft), [
     [
       "log.go",
       "&& l.zeroTermOnErrCompacted(l.term(maxIndex)) == term {",
@@ -65,30 +71,38 @@ const buildEtcd = memoize((): string => {
   const env = {
     ...process.env,
     GO111MODULE: "off",
-    GOPATH: gopath + delimiter + debian,
+    GOPATH: gopath + delimiter + debianGoPath,
   }
 
   execFileSync("go", ["build", "-o", program, "./docs/adapters/go"], { cwd: root, env })
   return program
 })
 
+/** The command for the adapter around etcd's Raft, with one of the bugs that `buildEtcd` plants. */
 export function etcd({ skip }: TestContext, bug: string): string {
-  skip(!existsSync(join(debian, etcdRaft)) || !isInstalled("go", "version"), "needs Go and golang-etcd-server-dev")
+  skip(
+    !existsSync(join(debianGoPath, etcdRaft)) || !isInstalled("go", "version"),
+    "needs Go and golang-etcd-server-dev",
+  )
   return `PLANTED=${bug} "${buildEtcd(undefined)}"`
 }
 
 /** Opens the last scene that a command's output names, and checks that it ends with the same violation as the story. */
 export async function expectSameInLab(choice: ProgramChoice, out: string): Promise<void> {
-  const scene = findScene([...out.matchAll(/workshop lab (\S+) --/g)].at(-1)?.[1] ?? "")
+  const labCommands = [...out.matchAll(/workshop lab (\S+) --/g)]
+  const [, sceneName = ""] = labCommands.at(-1) ?? []
+  const scene = findScene(sceneName)
   expect(JSON.stringify(scene)).not.toContain("adapter.py")
 
   const opened = openProgram(choice)
   onTestFinished(() => opened?.close())
-  const last = (await loadProgram(opened)).replay({ ...scene, seed: 1 }).frames.at(-1)
+
+  const { replay } = await loadProgram(opened)
+  const last = replay({ ...scene, seed: 1 }).frames.at(-1)
   const violation = last?.broken ?? last?.brokenLaw
 
   expect(violation?.property).toBe(scene.title)
-  expect(out.replace(/\s+/g, " ")).toContain(violation?.what)
+  expect(unwrap(out)).toContain(violation?.what)
 }
 
 /** The edits that give the Python Raft snapshots. */

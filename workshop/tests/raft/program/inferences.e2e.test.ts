@@ -1,3 +1,4 @@
+/** What is inferred from replies (see workshop/raft/program/README.md), in steps that a search reaches only rarely. */
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import { linkTesting } from "../../../raft/link/link.ts"
@@ -10,8 +11,6 @@ import { reference } from "../../../run/code-source.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { python } from "./adapters.ts"
 
-/** What is inferred from replies (see workshop/raft/program/README.md), in steps that a search reaches only rarely. */
-
 type Step = readonly [server: string, reply: Partial<Reply>]
 
 function open(choice: ProgramChoice) {
@@ -20,7 +19,7 @@ function open(choice: ProgramChoice) {
   return program
 }
 
-/** A program whose choices are the replies that it then gives. */
+/** Opens a fake adapter that the test steers: it offers each step's reply as a choice, and gives the one chosen. */
 function puppet(steps: readonly Step[]) {
   const usual = {
     role: "follower",
@@ -29,9 +28,12 @@ function puppet(steps: readonly Step[]) {
     commit: 0,
     choices: steps.map(([, reply]) => JSON.stringify(reply)),
   }
+
   const script = `require("readline").createInterface({ input: process.stdin }).on("line", (line) =>
     console.log(JSON.stringify({ ...${JSON.stringify(usual)}, ...JSON.parse(JSON.parse(line).choice ?? "{}") })))`
-  return open({ program: `"${process.execPath}" "${join(makeFolder({ "puppet.cjs": script }), "puppet.cjs")}"` })
+
+  const folder = makeFolder({ "puppet.cjs": script })
+  return open({ program: `"${process.execPath}" "${join(folder, "puppet.cjs")}"` })
 }
 
 const actionOf = ([server, reply]: Step) =>
@@ -44,44 +46,58 @@ const votes = (vote: string): Step => ["n1", { term: 2, vote }]
 const hides: Step = ["n2", { stale: true }]
 const rivals = [leads("n1", 1), leads("n2", 2)]
 
-test.for<readonly [string, RegExp, ...Step[]]>([
-  [
-    "replaces, commits and compacts an entry",
-    /^No property.*\| +\(\?\)/s,
-    ...rivals,
-    compacts("n1", 2),
-    commits("n2", 2),
-  ],
-  ["also moves on to a term without a leader", /^No property.*as if this had not/s, ...rivals, compacts("n1", 3)],
-  ["compacts what a hidden leader may have sent", /^No property.*when last seen/s, hides, compacts("n1", 2)],
-  [
-    "commits what a hidden follower may have",
-    /^No property/,
-    hides,
-    ["n1", { role: "leader", term: 1, log: [[1, null]], commit: 1 }],
-  ],
-  ["compacts what nobody can have sent", /no server has committed entry 1/, compacts("n1", 2)],
-  [
-    "restores what a hidden leader may have sent",
-    /^No property/,
-    hides,
-    ["n1", { apply: [{ index: 1, commands: [] }] }],
-  ],
-  [
-    "learns of a commit before it replaces its entry",
-    /^No property/,
-    ...rivals,
-    commits("n3", 2),
-    ["n1", { term: 2, log: [[1, null]], commit: 2 }],
-  ],
-  ["moves its vote to the winner, in a later call", /^No property/, votes("n3"), leads("n2", 2), votes("n2")],
-  ["moves its vote to a server that has not won", /^A vote is never forgotten/, votes("n3"), votes("n2")],
-])("a server that %s", async ([, story, ...steps]) => {
-  const { raft, laws } = puppet(steps)
-  expect((await linkTesting(reference, laws)).explain(raft, { servers: 3, actions: steps.map(actionOf) })).toMatch(
-    story,
-  )
-})
+const cases: readonly { what: string; story: RegExp; steps: readonly Step[] }[] = [
+  {
+    what: "replaces, commits and compacts an entry",
+    story: /^No property.*\| +\(\?\)/s,
+    steps: [...rivals, compacts("n1", 2), commits("n2", 2)],
+  },
+  {
+    what: "also moves on to a term without a leader",
+    story: /^No property.*as if this had not/s,
+    steps: [...rivals, compacts("n1", 3)],
+  },
+  {
+    what: "compacts what a hidden leader may have sent",
+    story: /^No property.*when last seen/s,
+    steps: [hides, compacts("n1", 2)],
+  },
+  {
+    what: "commits what a hidden follower may have",
+    story: /^No property/,
+    steps: [hides, ["n1", { role: "leader", term: 1, log: [[1, null]], commit: 1 }]],
+  },
+  { what: "compacts what nobody can have sent", story: /no server has committed entry 1/, steps: [compacts("n1", 2)] },
+  {
+    what: "restores what a hidden leader may have sent",
+    story: /^No property/,
+    steps: [hides, ["n1", { apply: [{ index: 1, commands: [] }] }]],
+  },
+  {
+    what: "learns of a commit before it replaces its entry",
+    story: /^No property/,
+    steps: [...rivals, commits("n3", 2), ["n1", { term: 2, log: [[1, null]], commit: 2 }]],
+  },
+  {
+    what: "moves its vote to the winner, in a later call",
+    story: /^No property/,
+    steps: [votes("n3"), leads("n2", 2), votes("n2")],
+  },
+  {
+    what: "moves its vote to a server that has not won",
+    story: /^A vote is never forgotten/,
+    steps: [votes("n3"), votes("n2")],
+  },
+]
+
+for (const { what, story, steps } of cases) {
+  test(`a server that ${what}`, async () => {
+    const { raft, laws } = puppet(steps)
+    const { explain } = await linkTesting(reference, laws)
+
+    expect(explain(raft, { servers: 3, actions: steps.map(actionOf) })).toMatch(story)
+  })
+}
 
 test("the lab forgets a commit that was taken back", async () => {
   const branches = [
@@ -89,22 +105,27 @@ test("the lab forgets a commit that was taken back", async () => {
     [...rivals, compacts("n1", 2), commits("n2", 2)],
   ]
   const { replay } = await loadProgram(puppet(branches.flat()))
+
   for (const steps of branches) {
     const { frames } = replay({ servers: 3, actions: steps.map(actionOf).map(formatExactly), seed: 1 })
     expect(frames.map(({ broken }) => broken)).toEqual(steps.map(() => null))
   }
 })
 
-test.for<readonly [ProgramChoice, string, string]>([
-  [{ duplicates: false }, "t1", "V12+"],
-  [{ ordered: true }, "t1 t1 V12", "V12"],
-  [{ restarts: false }, "t1", "c1"],
-])("with %o, the lab offers only what can happen", async ([granted, before, action], context) => {
+// Actions are in the notation of scenes: see `raft/scenes/scene.ts`.
+test.for([
+  { granted: { duplicates: false }, before: "t1", action: "V12+" },
+  { granted: { ordered: true }, before: "t1 t1 V12", action: "V12" },
+  { granted: { restarts: false }, before: "t1", action: "c1" },
+])("with $granted, the lab offers only what can happen", async ({ granted, before, action }, context) => {
   const program = python(context)
   const usual = await loadProgram(open({ program }))
-  const kinder = await loadProgram(open({ program, ...granted }))
+  const restricted = await loadProgram(open({ program, ...granted }))
   const request = { servers: 3, actions: [...before.split(" "), action], seed: 1 }
 
-  expect([usual, kinder].map(({ replay }) => replay(request).frames.at(-1)?.possible)).toEqual([true, false])
-  expect(Array.from({ length: 200 }, (_, seed) => kinder.replay({ ...request, seed }).next)).not.toContain(action)
+  expect(usual.replay(request).frames.at(-1)?.possible).toBe(true)
+  expect(restricted.replay(request).frames.at(-1)?.possible).toBe(false)
+
+  const suggestions = Array.from({ length: 200 }, (_, seed) => restricted.replay({ ...request, seed }).next)
+  expect(suggestions).not.toContain(action)
 })

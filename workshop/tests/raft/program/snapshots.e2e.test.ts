@@ -1,77 +1,111 @@
+/** `--program` with snapshots. Each planted bug has a seed that finds it at once. */
 import { expect, test } from "vitest"
 import { expectSameInLab, inAdapter, inRaft, python, withProgram, withSnapshots, type Edit } from "./adapters.ts"
+import { exitCodes } from "../../helpers/run-here.ts"
 
-/** `--program` with snapshots. Each planted bug has a seed that finds it at once. */
-
-const edit = (find: string, replace: string): Edit => ["compacting.py", find, replace]
+const inCompacting = (find: string, replace: string): Edit => ["compacting.py", find, replace]
 const conflicts = "if len(self.history) < image.length or self.epoch_before(image.length) != image.last:"
-const savesNoCommands = edit('store("image", self.image)', 'store("image", [length, last, []])')
+const savesNoCommands = inCompacting('store("image", self.image)', 'store("image", [length, last, []])')
 
-const bugs: readonly (readonly [what: string, seed: number, story: RegExp, ...Edit[]])[] = [
-  [
-    "installs an older snapshot over newer state",
-    13,
-    /never goes back .*: broken.* is asked to take a snapshot.* receives Image .* lets its commit index fall from/,
-    edit("if image.length > self.decided + 1:", "if True:"),
-  ],
-  [
-    "keeps a log that conflicts with a snapshot",
-    17,
-    /keeps the entries after that one.* \| \(2\) 1 follower/,
-    edit(conflicts, "if False:"),
-  ],
-  ["deletes a log that agrees with a snapshot", 59, /deletes the entries after it/, edit(conflicts, "if True:")],
-  [
-    "does not restore its state machine after a restart",
-    2,
-    /which only its snapshot has.* crashes and restarts/,
-    edit('stored["image"])\n            self.restore()', 'stored["image"])\n            self.decided = self.base - 1'),
-  ],
-  ["saves a snapshot without its contents", 2, /It holds no commands, but .* have x=1/, savesNoCommands],
-  [
-    "sends its current state as an older snapshot",
-    2,
-    /It holds x=1, x=2.*, but the committed entries up to/,
-    edit("Image(self.epoch, *self.image)", "Image(self.epoch, *self.image[:2], self.commands)"),
-  ],
-  [
-    "gives a snapshot the current term",
-    1,
-    /but the committed entry \d is from term 1.* n1 \| \(3\)/,
-    edit("self.epoch_before(self.decided + 1), self.commands", "self.epoch, self.commands"),
-  ],
-  [
-    "discards entries that are not committed",
-    2,
-    /but no server has committed entry/,
-    edit(
-      "self.discard(self.decided + 1, self.epoch_before(self.decided + 1)",
-      "self.discard(len(self.history), self.newest()[0]",
-    ),
-  ],
-  [
-    "votes as if a log that is all in a snapshot were empty",
-    18,
-    /Leader Completeness: broken.* is asked to take a snapshot/,
-    inRaft("ballot.newest >= self.newest()", "(len(self.history) == self.base or ballot.newest >= self.newest())"),
-  ],
+const bugs = [
+  {
+    what: "installs an older snapshot over newer state",
+    seed: 13,
+    story:
+      /never goes back .*: broken.* is asked to take a snapshot.* receives Image .* lets its commit index fall from/,
+    edits: [inCompacting("if image.length > self.decided + 1:", "if True:")],
+  },
+  {
+    what: "keeps a log that conflicts with a snapshot",
+    seed: 17,
+    story: /keeps the entries after that one.* \| \(2\) 1 follower/,
+    edits: [inCompacting(conflicts, "if False:")],
+  },
+  {
+    what: "deletes a log that agrees with a snapshot",
+    seed: 59,
+    story: /deletes the entries after it/,
+    edits: [inCompacting(conflicts, "if True:")],
+  },
+  {
+    what: "does not restore its state machine after a restart",
+    seed: 2,
+    story: /which only its snapshot has.* crashes and restarts/,
+    edits: [
+      inCompacting(
+        'stored["image"])\n            self.restore()',
+        'stored["image"])\n            self.decided = self.base - 1',
+      ),
+    ],
+  },
+  {
+    what: "saves a snapshot without its contents",
+    seed: 2,
+    story: /It holds no commands, but .* have x=1/,
+    edits: [savesNoCommands],
+  },
+  {
+    what: "sends its current state as an older snapshot",
+    seed: 2,
+    story: /It holds x=1, x=2.*, but the committed entries up to/,
+    edits: [inCompacting("Image(self.epoch, *self.image)", "Image(self.epoch, *self.image[:2], self.commands)")],
+  },
+  {
+    what: "gives a snapshot the current term",
+    seed: 1,
+    story: /but the committed entry \d is from term 1.* n1 \| \(3\)/,
+    edits: [inCompacting("self.epoch_before(self.decided + 1), self.commands", "self.epoch, self.commands")],
+  },
+  {
+    what: "discards entries that are not committed",
+    seed: 2,
+    story: /but no server has committed entry/,
+    edits: [
+      inCompacting(
+        "self.discard(self.decided + 1, self.epoch_before(self.decided + 1)",
+        "self.discard(len(self.history), self.newest()[0]",
+      ),
+    ],
+  },
+  {
+    what: "votes as if a log that is all in a snapshot were empty",
+    seed: 18,
+    story: /Leader Completeness: broken.* is asked to take a snapshot/,
+    edits: [
+      inRaft("ballot.newest >= self.newest()", "(len(self.history) == self.base or ballot.newest >= self.newest())"),
+    ],
+  },
 ]
 
-test.for(bugs)("finds a Raft that %s, and the lab shows the same", async ([, seed, story, ...edits], context) => {
-  const program = python(context, ...withSnapshots, ...edits)
-  await expectSameInLab({ program }, await withProgram(program, `search --schedules 1 --seed ${seed}`, 1, story))
-})
+for (const { what, seed, story, edits } of bugs) {
+  test(`finds a Raft that ${what}, and the lab shows the same`, async (context) => {
+    const program = python(context, ...withSnapshots, ...edits)
+    const out = await withProgram(program, `search --schedules 1 --seed ${seed}`, exitCodes.failure, story)
+
+    await expectSameInLab({ program }, out)
+  })
+}
 
 test("a correct Raft raises no alarm, even if it gives no term and no index", async (context) => {
-  const out = await withProgram(python(context, ...withSnapshots), "search --schedules 8", 0, /Tested: .* snapshots\./)
+  const out = await withProgram(
+    python(context, ...withSnapshots),
+    "search --schedules 8",
+    exitCodes.success,
+    /Tested: .* snapshots\./,
+  )
 
   expect(out).not.toMatch(/(sending|saving) snapshots/)
 
-  const terse = [edit(', "term": peer.epoch_before(peer.base)', ""), edit('"index": length, ', "")]
-  await withProgram(python(context, ...withSnapshots, ...terse), "search --schedules 5", 0, "no violation")
+  const terse = [inCompacting(', "term": peer.epoch_before(peer.base)', ""), inCompacting('"index": length, ', "")]
+  await withProgram(
+    python(context, ...withSnapshots, ...terse),
+    "search --schedules 5",
+    exitCodes.success,
+    "no violation",
+  )
 })
 
-const eager = edit(
+const compactsAtOnce = inCompacting(
   "        super().decide(last)\n",
   "        super().decide(last)\n        self.decided >= self.base and self.compact()\n",
 )
@@ -82,7 +116,7 @@ const followerCommits = inRaft(
   "length - 1 if self.epoch_before(length) == self.epoch else min(sync.decided, length - 1)",
 )
 
-const inPairs = inAdapter(
+const handlesMessagesInPairs = inAdapter(
   'self.peer.on_message(call["from"], getattr(raft, name)(**fields))',
   `self.inbox = [*getattr(self, "inbox", []), (call["from"], getattr(raft, name)(**fields))]
             if len(self.inbox) == 2: [self.peer.on_message(*each) for each in vars(self).pop("inbox")]`,
@@ -93,16 +127,24 @@ const blankFirst = inRaft(
   "    def submit(self, command):\n        self.write(len(self.history), [self.epoch, None])\n",
 )
 
-test.for<readonly [string, number, ...Edit[]]>([
-  ["is alone, and appends two entries", 1, blankFirst],
-  ["handles two messages, and commits before its leader", 3, inPairs, followerCommits],
-])("no alarm for a server that %s in the call in which it compacts", async ([, servers, ...edits], context) => {
-  const program = python(context, ...withSnapshots, eager, ...edits)
-  await withProgram(program, `search --schedules 6 --servers ${servers}`, 0, "no violation")
-})
+const busyServers = [
+  { what: "is alone, and appends two entries", servers: 1, edits: [blankFirst] },
+  {
+    what: "handles two messages, and commits before its leader",
+    servers: 3,
+    edits: [handlesMessagesInPairs, followerCommits],
+  },
+]
+
+for (const { what, servers, edits } of busyServers) {
+  test(`no alarm for a server that ${what} in the call in which it compacts`, async (context) => {
+    const program = python(context, ...withSnapshots, compactsAtOnce, ...edits)
+    await withProgram(program, `search --schedules 6 --servers ${servers}`, exitCodes.success, "no violation")
+  })
+}
 
 test("simulate asks for snapshots too, and a hunt's story has them", async (context) => {
   const program = python(context, ...withSnapshots, savesNoCommands)
   const story = /A snapshot stands for .* Shrunk from .* is asked to take a snapshot/
-  await withProgram(program, "simulate --faults nemesis --servers 3 --seed 3", 1, story)
+  await withProgram(program, "simulate --faults nemesis --servers 3 --seed 3", exitCodes.failure, story)
 })

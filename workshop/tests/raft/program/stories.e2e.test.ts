@@ -1,3 +1,7 @@
+/**
+ * Tests the "story" that `search` prints for a failure: hangs and exits, an adapter's choices and notes, warnings, and
+ * more than one finding.
+ */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { join } from "node:path"
@@ -6,10 +10,8 @@ import { root } from "../../../lib/root.ts"
 import { linkTesting } from "../../../raft/link/link.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { reference } from "../../../run/code-source.ts"
-import { prints } from "../../helpers/run-here.ts"
+import { exitCodes, expectFailure, expectSuccess } from "../../helpers/run-here.ts"
 import { expectSameInLab, inAdapter, inRaft, python, withProgram, type Edit } from "./adapters.ts"
-
-/** What a search tells: hangs and exits, an adapter's choices and notes, warnings, and more than one finding. */
 
 const onVote = (line: string): Edit =>
   inRaft("    def on_vote(self, sender, vote):\n", `    def on_vote(self, sender, vote):\n        ${line}\n`)
@@ -38,13 +40,16 @@ describe("a Raft gets its story if it", () => {
     ],
   ])("%s", async ([, story, edit], context) => {
     const program = python(context, edit)
-    await expectSameInLab({ program }, await withProgram(program, "search --schedules 20", 1, story))
+    const out = await withProgram(program, "search --schedules 20", exitCodes.failure, story)
+
+    await expectSameInLab({ program }, out)
   })
 
   test("loops for ever", async (context) => {
     const program = openProgram({ program: python(context, onVote("while True: pass")) }, { start: 60, reply: 0.5 })
     onTestFinished(() => program?.close())
     const { raft, laws } = program ?? expect.fail()
+
     const testing = await linkTesting(reference, laws)
     const { schedule } = testing.search({ raft, servers: 3, seed: 1, schedules: 1 }).found ?? expect.fail()
 
@@ -60,9 +65,12 @@ test("a missing flush gets a hint, long before the adapter's time is up", async 
   )
 
   const child = spawn(process.execPath, [join(root, "workshop/bin/workshop.js"), "search", "--program", program])
-  onTestFinished(() => void child.kill())
+  onTestFinished(() => {
+    child.kill()
+  })
 
-  expect(String(await once(child.stderr, "data"))).toMatch(/^No reply from the adapter yet.*flush/)
+  const firstOutput = String(await once(child.stderr, "data"))
+  expect(firstOutput).toMatch(/^No reply from the adapter yet.*flush/)
 })
 
 test("a story has the choices that it needs, and their notes", async (context) => {
@@ -79,7 +87,7 @@ test("a story has the choices that it needs, and their notes", async (context) =
   const out = await withProgram(
     program,
     "search --schedules 5",
-    1,
+    exitCodes.failure,
     /after 4 actions.* On n\d, the guard falls asleep \(50%\)\. It snores\./,
   )
 
@@ -93,7 +101,7 @@ test("a program is started again when it asks for that, and its servers go on", 
     '    call = json.loads(line)\n    age = globals().get("age", 0) + 1\n    assert age < 700\n',
   )
   const program = python(context, wearsOut, inReply('"retire": age > 350'))
-  await withProgram(program, "search --schedules 5", 0, "no violation")
+  await withProgram(program, "search --schedules 5", exitCodes.success, "no violation")
 })
 
 describe("a candidate that has lost, and gives up its own vote,", () => {
@@ -104,7 +112,12 @@ describe("a candidate that has lost, and gives up its own vote,", () => {
 
   test('gets a warning; and "" is no vote', async (context) => {
     const program = python(context, givesUp, inAdapter("self.peer.backed,", 'self.peer.backed or "",'))
-    await withProgram(program, "search --schedules 5", 0, /no violation.* ! A candidate gives up its own vote/)
+    await withProgram(
+      program,
+      "search --schedules 5",
+      exitCodes.success,
+      /no violation.* ! A candidate gives up its own vote/,
+    )
   })
 
   test("is found if it still counts that vote", async (context) => {
@@ -112,17 +125,24 @@ describe("a candidate that has lost, and gives up its own vote,", () => {
       "        yes = ballot.epoch",
       "        if isinstance(self.role, Candidate): self.backed = None\n        yes = ballot.epoch",
     )
-    await withProgram(python(context, givesUp, goesOn), "search --schedules 30", 1, "Election Safety: broken")
+    await withProgram(
+      python(context, givesUp, goesOn),
+      "search --schedules 30",
+      exitCodes.failure,
+      "Election Safety: broken",
+    )
   })
 })
 
 test("after a broken rule, a search looks for harm until its minute is over", async (context) => {
   const forgets = inAdapter("self.peer.backed,", 'self.peer.backed if done["save"] else None,')
+
   let now = 0
   const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 20))
   onTestFinished(() => clock.mockRestore())
+
   const verdict = /no harm from it in [^(]*\(\S+ actions, ([6-9]\d|\d{3})\.\d s.*--keep-going.*To go on/
-  await withProgram(python(context, forgets), "search", 1, verdict)
+  await withProgram(python(context, forgets), "search", exitCodes.failure, verdict)
 })
 
 describe("--keep-going", () => {
@@ -135,7 +155,7 @@ describe("--keep-going", () => {
     )
 
     const list = /3 findings in 1 schedule .* 1\. Committed commands .* 2\. .*AssertionError.* 3\. .*ZeroDivisionError/
-    const out = await withProgram(program, "search --keep-going --schedules 1", 1, list)
+    const out = await withProgram(program, "search --keep-going --schedules 1", exitCodes.failure, list)
 
     expect(new Set(out.match(/workshop lab \S+/g)).size).toBe(3)
     await expectSameInLab({ program }, out)
@@ -144,8 +164,8 @@ describe("--keep-going", () => {
   test("works for the course's Rafts too, and tells the worst first", async () => {
     const list = /findings in 20 schedules .* 1\. Election Safety.* \d\. One vote per term/
 
-    await prints("search --keep-going --schedules 20 --bug vote-twice", 1, list)
-    await prints("search --keep-going --schedules 5 --subject ours", 0, "no violation")
+    await expectFailure("search --keep-going --schedules 20 --bug vote-twice", list)
+    await expectSuccess("search --keep-going --schedules 5 --subject ours", "no violation")
   })
 })
 
@@ -155,5 +175,7 @@ test("a story and its scene keep their commands if the bug depends on them", asy
     inRaft("    def submit(self, command):\n", '    def submit(self, command):\n        assert command != "=5"\n'),
   )
 
-  await expectSameInLab({ program }, await withProgram(program, "search --schedules 5", 1, "A client proposes 5 to"))
+  const out = await withProgram(program, "search --schedules 5", exitCodes.failure, "A client proposes 5 to")
+
+  await expectSameInLab({ program }, out)
 })

@@ -9,26 +9,33 @@ import { isYes, type Scene } from "../../../raft/scenes/scene.ts"
 
 const { replay } = await loadRaft("solutions")
 
+/** Replays a scene, and returns each request with its reply and the state in which its receiver was. */
 function exchangesIn({ servers, actions }: Pick<Scene, "servers" | "actions">) {
   const { initial, frames } = replay({ servers, actions, seed: 1 })
-  return applyFrames(initial, frames, actions).flatMap(({ action, frame }, at, states) => {
+  const states = applyFrames(initial, frames, actions)
+  const exchanges = []
+
+  for (const [i, { action, frame }] of states.entries()) {
     const request = action?.type === "deliver" ? action.message : undefined
-    const node = states[at - 1]?.nodes.find(({ id }) => id === request?.to)
+    if (request?.type !== "RequestVote" && request?.type !== "AppendEntries") continue
+
+    const node = states[i - 1]?.nodes.find(({ id }) => id === request.to)
     const reply = frame?.sent[0]
-    const isRequest = request?.type === "RequestVote" || request?.type === "AppendEntries"
-    return isRequest && node && reply ? [{ request, node, reply }] : []
-  })
+    if (node && reply) exchanges.push({ request, node, reply })
+  }
+
+  return exchanges
 }
 
 test("the lab and the game give the same reason for a refusal, and the reply itself gives none", () => {
-  const told = exchangesIn({ servers: 3, actions: "t1 V12 v21 t2 A12".split(" ") }).map(({ request, node, reply }) => [
-    paraphrase(reply)[0],
-    expectedAnswer(request, node)[1],
-    describeRefusal(node, request),
-  ])
+  // n1 wins term 1, n2 begins term 2, and then n1's heartbeat reaches n2.
+  const exchanges = exchangesIn({ servers: 3, actions: "t1 V12 v21 t2 A12".split(" ") })
+  const { request, node, reply } = exchanges.at(-1) ?? expect.fail("no request was answered")
   const why = "it is in term 2, and the message is from term 1"
 
-  expect(told.at(-1)).toEqual(["No", `${why} (the paper's section 5.1)`, `n2 refuses: ${why}`])
+  expect(paraphrase(reply)[0]).toBe("No")
+  expect(expectedAnswer(request, node)[1]).toBe(`${why} (the paper's section 5.1)`)
+  expect(describeRefusal(node, request)).toBe(`n2 refuses: ${why}`)
 })
 
 test("in the course's scenes, our Raft always gives the expected answer", () => {

@@ -1,3 +1,7 @@
+/**
+ * Tests project 9's hunts. A "ticket" describes a hidden bug, and a "nemesis" is a function that watches a simulation
+ * and injects faults. It wins the ticket if it brings the bug out.
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
@@ -16,7 +20,7 @@ import { checkLinearizable } from "../../../raft/linearizability/index.ts"
 import { reference } from "../../../run/code-source.ts"
 import { mixtures } from "../../../run/load-mutants.ts"
 import { LightClone } from "../../helpers/clone.ts"
-import { prints, runHere } from "../../helpers/run-here.ts"
+import { expectFailure, expectSuccess, runHere } from "../../helpers/run-here.ts"
 
 const correct = await linkRaft(reference)
 const hunting = await linkHunting(correct)
@@ -45,21 +49,23 @@ function anyAttack({ after, sent }: Seen, random: Dice, times: readonly number[]
 }
 
 const atRandom: CreateNemesis = (random) => {
-  const often = random.pick([0.02, 0.2, 1])
+  const attackChance = random.pick([0.02, 0.2, 1])
   const times = random.pick([[10], [400], [10, 400, 3_000, Infinity]])
-  return (seen) => (random.chance(often) ? [anyAttack(seen, random, times)] : [])
+  return (seen) => (random.chance(attackChance) ? [anyAttack(seen, random, times)] : [])
 }
 
-const lazy: Readonly<Record<string, CreateNemesis>> = {
+const crashesEverything: CreateNemesis = () => {
+  return ({ after }) => after.voters.map((server) => ({ kind: "crash", server, for: 100 }))
+}
+
+const crashesLeaders: CreateNemesis = () => {
+  return ({ after }) => (after.role === "leader" ? [{ kind: "crash", server: after.id, for: 200 }] : [])
+}
+
+const naiveNemeses = {
   "strikes at random": atRandom,
-  "crashes everything":
-    () =>
-    ({ after }) =>
-      after.voters.map((server) => ({ kind: "crash", server, for: 100 })),
-  "crashes every leader":
-    () =>
-    ({ after }) =>
-      after.role === "leader" ? [{ kind: "crash", server: after.id, for: 200 }] : [],
+  "crashes everything": crashesEverything,
+  "crashes every leader": crashesLeaders,
 }
 
 describe.each(ticketNames)("ticket %s", (name) => {
@@ -67,24 +73,26 @@ describe.each(ticketNames)("ticket %s", (name) => {
     expect(isWon(await trial(name, nemesis))).toBe(true)
   })
 
-  test.each(Object.entries(lazy))("is not won by a nemesis that %s", async (_, nemesis) => {
+  test.each(Object.entries(naiveNemeses))("is not won by a nemesis that %s", async (_, nemesis) => {
     expect(isWon(await trial(name, nemesis))).toBe(false)
   })
 })
 
 test("a nemesis that comes nowhere sees only the first lead", async () => {
-  expect(formatCounts(await trial("B", lazy["crashes everything"] ?? atRandom))).toEqual([
+  expect(formatCounts(await trial("B", crashesEverything))).toEqual([
     expect.stringMatching(/in +0 of 13 runs, a leader crashed for good/),
   ])
 })
 
-/** Without a limit on copies, each refusal would be answered twice, and so on. */
-const flooding: CreateNemesis =
-  () =>
-  ({ now, after, sent }) => [
-    ...(now < 2_000 && after.id === "n1" ? [{ kind: "isolate", server: "n2", for: 50 } as const] : []),
-    ...sent.map((message): Attack => ({ kind: "duplicate", message, after: 0 })),
-  ]
+/** Duplicates every message. Without a limit on copies, each refusal would be answered twice, and so on. */
+const flooding: CreateNemesis = () => {
+  return ({ now, after, sent }) => {
+    const attacks: Attack[] = []
+    if (now < 2_000 && after.id === "n1") attacks.push({ kind: "isolate", server: "n2", for: 50 })
+    for (const message of sent) attacks.push({ kind: "duplicate", message, after: 0 })
+    return attacks
+  }
+}
 
 test("no correct variant of projects 4 to 7 raises an alarm, under any of our nemeses or a random one", async () => {
   const written = ticketNames.flatMap((name) => [solution[`nemesis${name}`], ...Object.values(otherNemeses[name])])
@@ -94,8 +102,16 @@ test("no correct variant of projects 4 to 7 raises an alarm, under any of our ne
   for (const mixture of mixtures()) {
     const raft = await linkMixture(mixture)
     for (const nemesis of nemeses) {
-      const servers = written.includes(nemesis) ? 3 : 3 + (++seed % 3)
-      const { violation, history } = hunting.hunt({ seed: ++seed, servers, raft, nemesis: withFairPlay(nemesis) })
+      // The nemeses for tickets get three servers, and the others three to five.
+      let servers = 3
+      if (!written.includes(nemesis)) {
+        seed++
+        servers += seed % 3
+      }
+
+      seed++
+      const { violation, history } = hunting.hunt({ seed, servers, raft, nemesis: withFairPlay(nemesis) })
+
       expect(violation, `${mixture.choices}, ${seed}`).toBe(null)
       expect(checkLinearizable(history).linearizable, `${mixture.choices}, ${seed}`).toBe(true)
     }
@@ -103,15 +119,15 @@ test("no correct variant of projects 4 to 7 raises an alarm, under any of our ne
 })
 
 test("it is no alarm if the leader changes after the last request, and its successor cannot commit", () => {
-  const away: CreateNemesis =
-    () =>
-    ({ now }) =>
-      now < 60 ? [{ kind: "isolate", server: "n1", for: Infinity }] : []
+  const isolatesN1: CreateNemesis = () => {
+    return ({ now }) => (now < 60 ? [{ kind: "isolate", server: "n1", for: Infinity }] : [])
+  }
 
-  const { violation, happenings } = hunting.hunt({ seed: 175, servers: 3, raft: correct, nemesis: away })
+  const { violation, happenings } = hunting.hunt({ seed: 175, servers: 3, raft: correct, nemesis: isolatesN1 })
+  const finalCommitIndexes = happenings.at(-1)?.nodes.map(({ commitIndex }) => commitIndex)
 
   expect(violation).toBeNull()
-  expect(new Set(happenings.at(-1)?.nodes.map(({ commitIndex }) => commitIndex)).size).toBe(2)
+  expect(new Set(finalCommitIndexes).size).toBe(2)
 })
 
 test.each<readonly [string, (seen: Seen) => unknown]>([
@@ -122,7 +138,7 @@ test.each<readonly [string, (seen: Seen) => unknown]>([
   ["`by`: expected milliseconds", ({ sent }) => sent.map((message) => ({ kind: "delay", message, by: -5 }))],
   [
     "must be one of those in `sent`",
-    ({ sent }) => sent.map((each) => ({ kind: "duplicate", message: { ...each }, after: 0 })),
+    ({ sent }) => sent.map((message) => ({ kind: "duplicate", message: { ...message }, after: 0 })),
   ],
   ["read only", ({ sent }) => sent.map((message) => Object.assign(message, { term: 9 }))],
 ])("an unfair nemesis is stopped: %s", (why, cheat) => {
@@ -136,7 +152,7 @@ describe("workshop hunt", () => {
   const page = readFileSync(join(root, "projects/09-simulation/hunt.md"), "utf8")
 
   test("shows for the page's example what the page says, with a hint, and gives nothing away", async () => {
-    await clone.prints("hunt A", 2, "`nemesisA` is not written yet")
+    await clone.expectUsageError("hunt A", "`nemesisA` is not written yet")
 
     const [, example = "", output = ""] = /```ts\n([^]*?)```[^]*?\$ npx workshop hunt A\n([^]*?)```/.exec(page) ?? []
     clone.write(file, clone.read(file).replace(/export function nemesisA[^]*?\n\}\n/, example))
@@ -150,28 +166,34 @@ describe("workshop hunt", () => {
 
   test("tells a won hunt, saves it for the lab, and turns the nemesis on another Raft", async () => {
     clone.solve("09-simulation")
-    await clone.prints("hunt a", 0, /It forgets its vote.*npx workshop lab election-safety.*Ticket A is won/)
+    await clone.expectSuccess("hunt a", /It forgets its vote.*npx workshop lab election-safety.*Ticket A is won/)
 
     const scene = parseScene(clone.read(".workshop/scenes/election-safety.json"))
-    const { frames } = (await loadRaft(scene.raft)).replay({ servers: scene.servers, actions: scene.actions, seed: 1 })
+    const { replay } = await loadRaft(scene.raft)
+    const { frames } = replay({ servers: scene.servers, actions: scene.actions, seed: 1 })
     expect(frames.at(-1)?.broken?.property).toBe("Election Safety")
-    await clone.prints("hunt C --subject ours", 0, "This Raft survives your nemesis, in all 20 runs")
-    await clone.prints("hunt B --bug timer-reset-on-newer-term --seed 1", 1, /crash n\d for good.*Recovery: no leader/)
+
+    await clone.expectSuccess("hunt C --subject ours", "This Raft survives your nemesis, in all 20 runs")
+    await clone.expectFailure(
+      "hunt B --bug timer-reset-on-newer-term --seed 1",
+      /crash n\d for good.*Recovery: no leader/,
+    )
   })
 })
 
 describe("simulate --until-failure", () => {
   test("finds Figure 8 in a hunt, tells it, and prints a command that repeats it", async () => {
-    const found = await prints(
+    const found = await expectFailure(
       "simulate --until-failure --bug commit-old-term",
-      1,
       /hunts in .*Shrunk from \d+ actions to 2\d /,
     )
 
     const [, command = ""] = /To reproduce: npx workshop (.*--faults nemesis.*)/.exec(found) ?? []
-    const hashOf = (out: string) => /hash +(\w{64})/.exec(out)?.[1]
+    const repeated = await runHere(...command.split(" "))
 
-    expect(hashOf((await runHere(...command.split(" "))).out)).toBe(hashOf(found) ?? "a hash")
+    const hashOf = (out: string) => /hash +(\w{64})/.exec(out)?.[1]
+    expect(hashOf(found)).toBeDefined()
+    expect(hashOf(repeated.out)).toBe(hashOf(found))
   })
 
   test.each([
@@ -180,10 +202,13 @@ describe("simulate --until-failure", () => {
     ["heartbeat-skips-level", "A leader stays"],
     ["log-prev0", "Messages die down"],
   ])("finds that %s breaks: %s", async (bug, property) => {
-    await prints(`simulate --until-failure --bug ${bug} --seeds 15`, 1, `${property}: broken at`)
+    await expectFailure(`simulate --until-failure --bug ${bug} --seeds 15`, `${property}: broken at`)
   })
 
   test("makes a long run among the hunts", async () => {
-    await prints("simulate --until-failure --subject ours --seed 19 --seeds 3 --seconds 2", 0, "2 hunts and 1 long run")
+    await expectSuccess(
+      "simulate --until-failure --subject ours --seed 19 --seeds 3 --seconds 2",
+      "2 hunts and 1 long run",
+    )
   })
 })

@@ -1,3 +1,4 @@
+/** Tests `onRecentEntries`, which keeps long simulations fast by showing a property only the ends of the logs. */
 import { expect, test } from "vitest"
 import { findBug } from "../../../raft/link/changed-rafts.ts"
 import { linkMutant, linkRaft, linkSimulation, linkTesting } from "../../../raft/link/link.ts"
@@ -14,29 +15,33 @@ test.each([
 ])("%s is broken in the same step, and in the same words, by %s", async (name, id) => {
   const { stage, bug } = findBug(id)
   const raft = await linkMutant(stage, bug)
-  const one = properties.filter((each) => each.name === name)
+  const selected = properties.filter((property) => property.name === name)
 
-  const findings = (wanted: readonly Property[]) =>
-    Array.from({ length: 80 }, (_, seed) =>
-      search({ raft, servers: 3, seed, schedules: 1, properties: wanted }),
-    ).flatMap(({ found, actions }) => (found ? [[found.seed, actions, found.violation]] : []))
+  function findings(wanted: readonly Property[]) {
+    const results = []
+    for (let seed = 0; seed < 80; seed++) {
+      const { found, actions } = search({ raft, servers: 3, seed, schedules: 1, properties: wanted })
+      if (found) results.push({ seed: found.seed, actions, violation: found.violation })
+    }
+    return results
+  }
 
-  const expected = findings(one)
+  const expected = findings(selected)
 
   expect(expected.length).toBeGreaterThan(0)
-  expect(findings(onRecentEntries(one))).toEqual(expected)
+  expect(findings(onRecentEntries(selected))).toEqual(expected)
 })
 
 test("a property reads no more entries as the logs grow", async () => {
   const raft = await linkRaft(reference)
-  let most = 0
+  let longestLogSeen = 0
 
   const reader: Property = {
     kind: "always",
     name: "Log Matching",
     of: "state",
     broken: ({ nodes }) => {
-      most = Math.max(most, ...nodes.map(({ log }) => log.entries.length))
+      longestLogSeen = Math.max(longestLogSeen, ...nodes.map(({ log }) => log.entries.length))
       return null
     },
   }
@@ -51,5 +56,5 @@ test("a property reads no more entries as the logs grow", async () => {
   })
 
   expect(statistics.commits).toBeGreaterThan(100)
-  expect(most).toBeLessThan(15)
+  expect(longestLogSeen).toBeLessThan(15)
 })

@@ -1,7 +1,7 @@
 /** Makes a folder that is laid out like a year of MIT's course, with a Raft of ours in it. All the code is our own. */
 
 import { readFileSync } from "node:fs"
-import { join } from "node:path"
+import { basename, join } from "node:path"
 import { filesIn, readFiles, writeFiles } from "../../../../lib/files.ts"
 import { root } from "../../../../lib/root.ts"
 import { messageOf } from "../../../../lib/text/style.ts"
@@ -12,7 +12,7 @@ import type { Edit } from "../adapters.ts"
 
 export type Year = 2021 | 2023 | 2026
 
-/** If there is none, warns that the tests are skipped. */
+/** Whether a Go is installed that `--mit` can use. If not, warns that the tests are skipped. */
 export function hasCurrentGo(): boolean {
   try {
     findGo()
@@ -75,44 +75,53 @@ func init() { tester.Annotate("the author's own config.go") }`,
 
 /** Our solution, with commands of any type, and without project 6's service. */
 function solution(): readonly (readonly [string, string])[] {
-  return [...filesIn("solutions/go"), "workshop/languages/go/types.go"].map((path) => [
-    path.split("/").at(-1) ?? "",
-    read(path)
+  const paths = [...filesIn("solutions/go"), "workshop/languages/go/types.go"]
+
+  return paths.map((path) => {
+    const source = read(path)
       .replace("package main", "package raft")
       .replace("type JSON = json.RawMessage", "type JSON = interface{}")
-      .replace(/import "sort"\n([^]*)type Waiting struct[^]*/, "$1"),
-  ])
+      .replace(/import "sort"\n([^]*)type Waiting struct[^]*/, "$1")
+
+    return [basename(path), source]
+  })
 }
+
+/** The names and versions that differ between the years. */
+const conventions = {
+  2021: { module: "6.824", goVersion: "1.15", raftFolder: "raft", saveMethod: "SaveStateAndSnapshot" },
+  2023: { module: "6.5840", goVersion: "1.15", raftFolder: "raft", saveMethod: "Save" },
+  2026: { module: "6.5840", goVersion: "1.22", raftFolder: "raft1", saveMethod: "Save" },
+}
+
+/** The word "course" in an import path or in go.mod. */
+const modulePlaceholder = /\bcourse(?=\/|\ngo )/g
 
 /** @returns the Raft's folder, which is removed when the test ends */
 export function makeCourse(year: Year, ...edits: readonly Edit[]): string {
+  const { module, goVersion, raftFolder, saveMethod } = conventions[year]
+
   const files = new Map([...solution(), ...Object.entries(surroundings[year])])
   files.set("raft.go", read("workshop/tests/raft/program/mit/raft.go").replace("Sleep(50 *", "Sleep(usedByTheRaft *"))
-  files.set("../go.mod", `module course\ngo ${year < 2025 ? "1.15" : "1.22"}\nrequire example.com/checker v1.0.0\n`)
+  files.set("../go.mod", `module course\ngo ${goVersion}\nrequire example.com/checker v1.0.0\n`)
 
   for (const [file, find, replace] of edits) {
     files.set(file, applyEdits(files.get(file) ?? "", [{ find, replace }], file))
   }
 
-  const folder = join(makeFolder(), "my labs", year < 2025 ? "raft" : "raft1")
-  const inYear = (text: string): string =>
-    text
-      .replace(/\bcourse(?=\/|\ngo )/g, year < 2023 ? "6.824" : "6.5840")
-      .replaceAll("Save(", year < 2023 ? "SaveStateAndSnapshot(" : "Save(")
-
-  writeFiles(
-    folder,
-    [...files].map(([path, text]) => [path, inYear(text)]),
-  )
+  const folder = join(makeFolder(), "my labs", raftFolder)
+  for (const [path, template] of files) {
+    const text = template.replace(modulePlaceholder, module).replaceAll("Save(", `${saveMethod}(`)
+    writeFiles(folder, [[path, text]])
+  }
 
   return folder
 }
 
 /** Replaces whole words in all of a Raft's files. */
 export function rename(folder: string, names: Readonly<Record<string, string>>): void {
-  const renamed = (text: Buffer): string => String(text).replace(/\w+/g, (word) => names[word] ?? word)
-  writeFiles(
-    folder,
-    [...readFiles(filesIn(".", folder), folder)].map(([path, text]) => [path, renamed(text)]),
-  )
+  for (const [path, bytes] of readFiles(filesIn(".", folder), folder)) {
+    const renamed = String(bytes).replace(/\w+/g, (word) => names[word] ?? word)
+    writeFiles(folder, [[path, renamed]])
+  }
 }

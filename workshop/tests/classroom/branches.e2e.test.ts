@@ -1,0 +1,95 @@
+/** Tests the submissions of a class that shares a repository, with a branch for each student. */
+import { cpSync, readFileSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { beforeAll, expect, onTestFinished, test } from "vitest"
+import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
+import { readSubmission, submissionsOf } from "../../classroom/grade/read-submission.ts"
+import { tryTogether, type StudentOutcome } from "../../classroom/together/together.ts"
+import { parseStages } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
+import { makeFolder } from "../helpers/folder.ts"
+import { git as runGit } from "../../lib/git.ts"
+import { withVoteCondition } from "../helpers/election-edits.ts"
+
+const scratch = makeFolder()
+const clone = join(scratch, "raft-course")
+const election = "projects/07-leader-election/index.ts"
+
+const git = (...args: readonly string[]): string => runGit(clone, args)
+
+function push(branch: string, change?: (text: string) => string): void {
+  const file = join(clone, election)
+  const text = readFileSync(file, "utf8")
+  if (change) writeFileSync(file, change(text))
+
+  git("commit", "--quiet", "--all", "--allow-empty", "--message", branch)
+  git("push", "--quiet", "--force", "origin", `HEAD:${branch}`)
+  git("reset", "--quiet", "--hard", "origin/main")
+}
+
+beforeAll(() => {
+  runGit(scratch, ["init", "--bare", "origin.git"])
+  for (const { name } of parseStages("3-7")) {
+    cpSync(join(root, "solutions", name), join(clone, "projects", name), { recursive: true })
+  }
+
+  git("init", "--quiet", "--initial-branch", "main")
+  git("remote", "add", "origin", join(scratch, "origin.git"))
+  git("add", ".")
+  git("commit", "--quiet", "--message", "the course")
+  git("push", "--quiet", "origin", "HEAD:main")
+
+  push("ann")
+  push("team/ben", (text) => withVoteCondition(text, "true"))
+})
+
+test("each branch except the main one is fetched as a student's submission", () => {
+  const students = () =>
+    findSubmissions(clone).submissions.map(({ student, commit }) => ({ student, hashLength: commit?.length }))
+
+  expect(students()).toEqual([
+    { student: "ann", hashLength: 40 },
+    { student: "team/ben", hashLength: 40 },
+  ])
+
+  const [, ben] = findSubmissions(clone).submissions
+  const { files, commit } = readSubmission(ben ?? expect.fail("ben not found"), parseStages("7"))
+  expect(files.get(election)?.toString()).toBe(withVoteCondition(readFileSync(join(clone, election), "utf8"), "true"))
+  expect(commit).toBe(ben?.commit)
+
+  push("cleo")
+  expect(students()).toContainEqual({ student: "cleo", hashLength: 40 })
+
+  git("push", "--quiet", "origin", ":cleo")
+  expect(students()).toHaveLength(2)
+})
+
+test("without a network, the branches that were fetched last are used, and the error is reported", () => {
+  git("remote", "set-url", "origin", join(scratch, "nowhere"))
+  onTestFinished(() => {
+    git("remote", "set-url", "origin", join(scratch, "origin.git"))
+  })
+
+  const { submissions, fetchError } = findSubmissions(clone)
+
+  expect(submissions).toHaveLength(2)
+  expect(fetchError).toContain("nowhere")
+})
+
+test("the submissions run in one cluster; a server that votes twice is found and excluded", async () => {
+  const outcomes: StudentOutcome[] = []
+  const [ann = expect.fail("ann not found"), ...others] = findSubmissions(clone).submissions
+
+  const all = [
+    ...submissionsOf([ann, { student: "Cy", id: "3", email: null }], { folder: ann.folder, submitted: null }),
+    ...others,
+  ]
+
+  const { members } = await tryTogether(all, 30, (outcome) => outcomes.push(outcome))
+
+  expect(outcomes).toMatchObject([
+    { student: "ann & Cy", verdict: null },
+    { student: "team/ben", verdict: { property: "Election Safety" } },
+  ])
+  expect(members).toEqual(["ann & Cy"])
+})
