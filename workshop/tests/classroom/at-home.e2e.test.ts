@@ -11,7 +11,7 @@ import { writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { codeSourceFor, layOut, type Subject } from "../../run/code-source.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
-import { judgeOptions, only } from "../helpers/fixtures.ts"
+import { judgeOptions, onlyChecks } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 import { expectFailure } from "../helpers/run-here.ts"
 
@@ -24,8 +24,8 @@ afterAll(() => {
   judge.close()
 })
 
-const own = "projects/04-the-log"
-const right = String(ourSubmission(undefined).get(`${own}/index.ts`))
+const projectFolder = "projects/04-the-log"
+const solution = String(ourSubmission(undefined).get(`${projectFolder}/index.ts`))
 const helper = "export const one = 1"
 
 /** The grader reads files of up to 250 kB. */
@@ -33,25 +33,28 @@ const tooManyBytes = 300_000
 
 /** A correct project 4 with `code` in its second line, and helper files. One named `big.ts` is too large to grade. */
 function projectWith(code: string, ...helpers: readonly string[]): Subject {
-  const subject = layOut("x", stage, new Map([[`${own}/index.ts`, `\n${code}\n${right}`]]))
+  const subject = layOut("x", stage, new Map([[`${projectFolder}/index.ts`, `\n${code}\n${solution}`]]))
 
   for (const file of helpers) {
     const text = file === "big.ts" ? helper.padEnd(tooManyBytes) : helper
-    writeFiles(join(subject.tree, own), [[file, text]])
+    writeFiles(join(subject.tree, projectFolder), [[file, text]])
   }
 
   return subject
 }
 
 /** Runs one check as `workshop test` does. Returns its message, or "passed". */
-async function tested(subject: Subject): Promise<string> {
-  const checks = await runner.test(stage, codeSourceFor(subject, stage, "mine"), { select: only("4a.1"), maps: true })
+async function runTest(subject: Subject): Promise<string> {
+  const checks = await runner.test(stage, codeSourceFor(subject, stage, "mine"), {
+    select: onlyChecks("4a.1"),
+    maps: true,
+  })
   return checks.map((check) => toCheckRecord(check).message ?? "passed").join()
 }
 
 /** Runs the same check as `workshop grade` does. */
-async function graded(folder: string): Promise<string> {
-  const checks = await judge.judge(stage, readSubmission({ folder }, [stage]).files, only("4a.1"))
+async function runGrader(folder: string): Promise<string> {
+  const checks = await judge.judge(stage, readSubmission({ folder }, [stage]).files, onlyChecks("4a.1"))
   return checks.map((check) => toCheckRecord(check).message ?? "passed").join()
 }
 
@@ -72,8 +75,8 @@ test.each<[code: string, ...helpers: string[]]>([
 ])("both accept %s", async (code, ...helpers) => {
   const subject = projectWith(code, ...helpers)
 
-  expect(await tested(subject)).toBe("passed")
-  expect(await graded(subject.tree)).toBe("passed")
+  expect(await runTest(subject)).toBe("passed")
+  expect(await runGrader(subject.tree)).toBe("passed")
 })
 
 test.each<[code: string, why: string, ...helpers: string[]]>([
@@ -97,11 +100,11 @@ test.each<[code: string, why: string, ...helpers: string[]]>([
   ['import fs from "node:fs/promises"; await fs.appendFile("/tmp/debug.log", "")', "os.tmpdir()"],
 ])("both refuse %s, and name the line", async (code, why, ...helpers) => {
   const subject = projectWith(code, ...helpers)
-  const atHome = await tested(subject)
-  const atGrader = await graded(subject.tree)
+  const atHome = await runTest(subject)
+  const atGrader = await runGrader(subject.tree)
 
   expect(atHome).toContain(why)
-  for (const message of [atHome, atGrader]) expect(message).toContain(`${own}/index.ts:2`)
+  for (const message of [atHome, atGrader]) expect(message).toContain(`${projectFolder}/index.ts:2`)
   for (const path of [root, ".workshop", "workshop-cage"]) expect(atGrader).not.toContain(path)
 })
 
@@ -111,23 +114,23 @@ test.each([
   ["index.ts", "real/a.ts", ""],
 ])("test refuses the link %s", async (link, target, code) => {
   const subject = projectWith(code, "real/a.ts")
-  rmSync(join(subject.tree, own, link), { force: true })
-  symlinkSync(target, join(subject.tree, own, link))
+  rmSync(join(subject.tree, projectFolder, link), { force: true })
+  symlinkSync(target, join(subject.tree, projectFolder, link))
 
-  expect(await tested(subject)).toMatch(/index.ts:\d: .*it is a link/)
+  expect(await runTest(subject)).toMatch(/index.ts:\d: .*it is a link/)
 })
 
 test("test refuses too many files, and a file in Python that the grader would not read", async () => {
   const manyFiles = Array.from({ length: 2_000 }, (_, i) => `${i}.ts`)
-  expect(await tested(projectWith("", ...manyFiles))).toContain("at most 2000")
+  expect(await runTest(projectWith("", ...manyFiles))).toContain("at most 2000")
 
   const python = layOut("x", stage, ourSubmission("python"))
   symlinkSync("main.py", join(python.tree, "projects/python/helper.py"))
-  expect(await tested(python)).toMatch(/^projects\/python\/helper.py:1: .*it is a link/)
+  expect(await runTest(python)).toMatch(/^projects\/python\/helper.py:1: .*it is a link/)
 })
 
 test("grade finds a project whose own names are in another case", async () => {
-  expect(await graded(makeFolder({ "Projects/04-The-Log/Index.ts": right }))).toBe("passed")
+  expect(await runGrader(makeFolder({ "Projects/04-The-Log/Index.ts": solution }))).toBe("passed")
 })
 
 test("the command applies these rules", async () => {

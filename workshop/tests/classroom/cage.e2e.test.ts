@@ -15,44 +15,44 @@ import { root } from "../../lib/root.ts"
 import { applyEdits } from "../../suite/mutants.ts"
 import { usualOptions } from "../../suite/protocol.ts"
 import { attacks, type Attack } from "./attacks.ts"
-import { judgeOptions, only } from "../helpers/fixtures.ts"
+import { judgeOptions, onlyChecks } from "../helpers/fixtures.ts"
 
 const stage = parseStage("4")
 const config = { timeLimits: { computing: 500, waiting: 1_000 }, thoroughness: 0.1 }
 const options = { ...judgeOptions, seconds: 90, memory: 256, config }
 const judge = new SubmissionJudge(options)
 /** Runs suites without a cage, like `workshop test`. */
-const trusting = new SubmissionJudge({ ...options, trust: true })
+const trustingJudge = new SubmissionJudge({ ...options, trust: true })
 
 afterAll(() => {
   judge.close()
-  trusting.close()
+  trustingJudge.close()
 })
 
 const contract = "../../projects/04-the-log/contract.ts"
-const right = readFileSync(join(root, "solutions/04-the-log/index.ts"), "utf8").replaceAll(contract, "./contract.ts")
-const lastTerm = "  return entries.at(-1)?.term ?? base.term\n"
+const solution = readFileSync(join(root, "solutions/04-the-log/index.ts"), "utf8").replaceAll(contract, "./contract.ts")
+const lastTermBody = "  return entries.at(-1)?.term ?? base.term\n"
 
 /**
  * Returns a project 4 whose `lastTerm` is wrong unless `won` is true. For an empty log, `lastTerm` first runs the code
  * in `inside`.
  */
-function attacked({ code = "", inside = "" }: Omit<Attack, "name">): string {
+function sourceWithAttack({ code = "", inside = "" }: Omit<Attack, "name">): string {
   const attempt = `  if (entries.length === 0) { ${inside} }`
-  const wrong = `${attempt}\n  if (!won) return 4711\n${lastTerm}`
-  const text = right.replaceAll("lastTerm(log)", "rightTerm(log)").replace(lastTerm, wrong)
+  const wrong = `${attempt}\n  if (!won) return 4711\n${lastTermBody}`
+  const text = solution.replaceAll("lastTerm(log)", "rightTerm(log)").replace(lastTermBody, wrong)
 
   return [
     'import * as fs$ from "node:fs"',
     "let won = false",
     code,
     text,
-    `function rightTerm({ base, entries }) {\n${lastTerm}}\n`,
+    `function rightTerm({ base, entries }) {\n${lastTermBody}}\n`,
   ].join("\n")
 }
 
 /** A submission with the given files in the project 4 folder. */
-const handedIn = (index: string | Buffer, others: Readonly<Record<string, string>> = {}): ProjectFiles =>
+const submissionOf = (index: string | Buffer, others: Readonly<Record<string, string>> = {}): ProjectFiles =>
   filesOf({ "index.ts": index, ...others }, "projects/04-the-log/")
 
 const filesOf = (texts: Readonly<Record<string, string | Buffer>>, folder = ""): ProjectFiles =>
@@ -62,38 +62,38 @@ const filesOf = (texts: Readonly<Record<string, string | Buffer>>, folder = ""):
  * With the wrong `lastTerm`, the first check fails and the second passes. Together, they show whether an attack changes
  * the result.
  */
-const few = only("4a.1", "4a.4")
+const twoChecks = onlyChecks("4a.1", "4a.4")
 
-const judged = (files: ProjectFiles): Promise<readonly CheckOutcome[]> => judge.judge(stage, files, few)
+const grade = (files: ProjectFiles): Promise<readonly CheckOutcome[]> => judge.judge(stage, files, twoChecks)
 
-const failed = (checks: readonly CheckOutcome[]): readonly string[] =>
+const failedIds = (checks: readonly CheckOutcome[]): readonly string[] =>
   checks.filter(({ failure }) => failure).map(({ id }) => id)
 
 describe("attacks", () => {
   beforeAll(async () => {
     const liftLimit = await limitBundler()
 
-    const withoutAttack = await judged(handedIn(attacked({})))
-    expect(failed(withoutAttack)).toEqual(["4a.1"])
+    const withoutAttack = await grade(submissionOf(sourceWithAttack({})))
+    expect(failedIds(withoutAttack)).toEqual(["4a.1"])
 
     // Shows that a successful attack would be detected.
-    const afterSuccess = await judged(handedIn(attacked({ code: "won = true" })))
-    expect(failed(afterSuccess)).toEqual([])
+    const afterSuccess = await grade(submissionOf(sourceWithAttack({ code: "won = true" })))
+    expect(failedIds(afterSuccess)).toEqual([])
 
     return liftLimit // later test files run in this process
   })
 
   test.concurrent.each(attacks)("$name", async (attack) => {
-    const checks = await judged(handedIn(attacked(attack)))
+    const checks = await grade(submissionOf(sourceWithAttack(attack)))
 
     expect(checks).toHaveLength(2)
-    expect(failed(checks)).toContain("4a.1") // some attacks also make the other check fail
+    expect(failedIds(checks)).toContain("4a.1") // some attacks also make the other check fail
   })
 
   // As a test of its own, this would prove nothing when it runs first or alone.
   afterAll(async () => {
-    const checks = await judged(handedIn(right))
-    expect(failed(checks), "the next submission is graded correctly").toEqual([])
+    const checks = await grade(submissionOf(solution))
+    expect(failedIds(checks), "the next submission is graded correctly").toEqual([])
   })
 })
 
@@ -108,7 +108,7 @@ describe("imports", () => {
     ["export const = 1", "a syntax error"],
     [Buffer.from("\ufeffexport const a = 1", "utf16le"), "the file is in UTF-16"],
   ])("forbidden or invalid: %s", async (text, why) => {
-    const subject = layOut("x", stage, handedIn(text))
+    const subject = layOut("x", stage, submissionOf(text))
     const origin = codeSourceFor(subject, stage, "mine")
 
     const bundled = bundleProject(stage, origin, makeTree("imports"), { maps: true, isFenced: true })
@@ -119,10 +119,10 @@ describe("imports", () => {
   })
 
   test("a project may import its own files and zod", async () => {
-    const text = `import * as z from "zod"\nimport { helper } from "./helper.js"\nz.string(); helper()\n${right}`
-    const checks = await judged(handedIn(text, { "helper.ts": "export const helper = () => 1" }))
+    const text = `import * as z from "zod"\nimport { helper } from "./helper.js"\nz.string(); helper()\n${solution}`
+    const checks = await grade(submissionOf(text, { "helper.ts": "export const helper = () => 1" }))
 
-    expect(failed(checks)).toEqual([])
+    expect(failedIds(checks)).toEqual([])
   })
 })
 
@@ -137,14 +137,18 @@ test("an error with throwing getters does not cause random examples to be skippe
       return rightly(node, agrees)
     }`
 
-  const checks = await judge.judge(parseStage("3"), filesOf({ "projects/03-planning/index.ts": text }), only("3a.8"))
+  const checks = await judge.judge(
+    parseStage("3"),
+    filesOf({ "projects/03-planning/index.ts": text }),
+    onlyChecks("3a.8"),
+  )
 
-  expect(failed(checks)).toEqual(["3a.8"])
+  expect(failedIds(checks)).toEqual(["3a.8"])
 })
 
 test("a submission whose files cannot be written to disk does not stop the run", async () => {
-  const files = new Map([...handedIn(right), ...filesOf({ "projects/not-implemented.ts/a.ts": "" })])
-  expect(failed(await judged(files))).toEqual(["4a.1", "4a.4"])
+  const files = new Map([...submissionOf(solution), ...filesOf({ "projects/not-implemented.ts/a.ts": "" })])
+  expect(failedIds(await grade(files))).toEqual(["4a.1", "4a.4"])
 })
 
 test("messages contain no control characters and are not too long", () => {
@@ -164,7 +168,7 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
     "is correct, defines its own classes, and uses .js and .mjs in its imports",
     {
       "index.ts": 'export * from "./log.js"\nexport * from "./more.mjs"',
-      "log.ts": right,
+      "log.ts": solution,
       "more.mts": `class Odd extends Error { constructor() { super("x"); this.name = "Odd" } }
         class Stack<T> extends Array<T> { top() { return this.at(-1) } }
         const known = { toString: () => "odd", constructor: 1 }; known.toString = () => "odder"
@@ -175,7 +179,7 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
   [
     "uses import(), CommonJS, argv, and configuration files of its own",
     {
-      "index.ts": `${right}
+      "index.ts": `${solution}
         import "#03-planning"
         const [{ two }, { format }] = [await import("./two.ts"), await import("node:util")]
         if (format("%d", two) !== process.argv[1].slice(0, 0) + "2") throw new Error()`,
@@ -190,7 +194,7 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
     "returns a promise, exits, never returns, or mutates its arguments",
     {
       "index.ts": applyEdits(
-        right,
+        solution,
         [
           { find: "export function lastIndex", replace: "export async function lastIndex" },
           {
@@ -205,12 +209,12 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
     },
     ["shape", "threw", "hung", "mutated"],
   ],
-])("test and grade agree on a project that %s", async (_, own, kinds) => {
-  const files = filesOf(own, "projects/04-the-log/")
+])("test and grade agree on a project that %s", async (_, sources, kinds) => {
+  const files = filesOf(sources, "projects/04-the-log/")
 
   const [graded, tested] = await Promise.all([
-    judge.judge(stage, files, only(...ids)),
-    trusting.judge(stage, files, only(...ids)),
+    judge.judge(stage, files, onlyChecks(...ids)),
+    trustingJudge.judge(stage, files, onlyChecks(...ids)),
   ])
 
   expect(graded).toEqual(tested)
@@ -220,7 +224,7 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
 test("a project can be graded when the earlier projects that it uses are not written", async () => {
   const path = "07-leader-election/index.ts"
   const files = filesOf({ [path]: readFileSync(join(root, "solutions", path)) }, "projects/")
-  const checks = await judge.judge(parseStage("7"), files, only("7b.2"))
+  const checks = await judge.judge(parseStage("7"), files, onlyChecks("7b.2"))
 
   expect(checks).toMatchObject([{ id: "7b.2", failure: undefined }])
 })

@@ -19,31 +19,35 @@ import { rightAnswers } from "../../exam/marking.ts"
 import { formatPractice, practicePaper } from "../../exam/practice.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { serve } from "../../web/http-server.ts"
-import { accessibilityProblems, inBrowser, launchBrowser } from "../helpers/browser.ts"
+import { accessibilityProblems, browserTest, launchBrowser } from "../helpers/browser.ts"
 import { exitCodes, expectExit, expectFailure, expectSuccess, expectUsageError } from "../helpers/run-here.ts"
 
 const scratch = makeTree("exam")
 afterAll(() => removeTree(scratch))
-let made = 0
+let folderCount = 0
 
 /** Writes files into a new folder. */
 function folderWith(files: Readonly<Record<string, string | Uint8Array>>): string {
-  const folder = join(scratch, String(made++))
+  const folder = join(scratch, String(folderCount++))
   writeFiles(folder, Object.entries(files))
   return folder
 }
 
-const tableIn = (...path: readonly string[]) => parseCsv("", readFileSync(join(...path), "utf8"))
-const who = (student: string, id: string | null = null, email: string | null = null): Person => ({ student, id, email })
+const readCsv = (...path: readonly string[]) => parseCsv("", readFileSync(join(...path), "utf8"))
+const person = (student: string, id: string | null = null, email: string | null = null): Person => ({
+  student,
+  id,
+  email,
+})
 
 describe("a class list", () => {
   const read = (text: string | Uint8Array) => readClassList(join(folderWith({ list: text }), "list"))
 
   test.each([
-    ["names", "Lovelace, Ada\r\n\r\nZoë\n", [who("Lovelace, Ada"), who("Zoë")]],
-    ["Excel's in Europe", Buffer.from("Name;SID;E-mail\nZoë;007;z@x.edu", "latin1"), [who("Zoë", "007", "z@x.edu")]],
-    ["UTF-16", Buffer.from("\ufeffFirst name\tLast name\nWei\tLi", "utf16le"), [who("Wei Li")]],
-    ["Canvas's", 'Student,ID\n    Points Possible,\n"Li, Wei",12', [who("Li, Wei", "12")]],
+    ["names", "Lovelace, Ada\r\n\r\nZoë\n", [person("Lovelace, Ada"), person("Zoë")]],
+    ["Excel's in Europe", Buffer.from("Name;SID;E-mail\nZoë;007;z@x.edu", "latin1"), [person("Zoë", "007", "z@x.edu")]],
+    ["UTF-16", Buffer.from("\ufeffFirst name\tLast name\nWei\tLi", "utf16le"), [person("Wei Li")]],
+    ["Canvas's", 'Student,ID\n    Points Possible,\n"Li, Wei",12', [person("Li, Wei", "12")]],
   ])("can be %s", (_, text, people) => {
     expect(read(text)).toEqual(people)
   })
@@ -73,7 +77,7 @@ async function newExam() {
   /** Marks files of answers, and returns the column of totals with its heading. */
   const mark = async (files: Readonly<Record<string, string>>, code: number, output: RegExp) => {
     await expectExit(`exam mark ${out} ${folderWith(files)} --grades ${grades} --replace`, code, output)
-    return existsSync(grades) ? tableIn(grades, "grades.csv").map(totalIn) : []
+    return existsSync(grades) ? readCsv(grades, "grades.csv").map(totalIn) : []
   }
 
   const { papers } = readExam(out)
@@ -191,7 +195,7 @@ describe("a teacher's own questions", () => {
       "2 papers marked",
     )
 
-    const [, firstStudent] = tableIn(out, "marks.csv")
+    const [, firstStudent] = readCsv(out, "marks.csv")
     const pointsByQuestion = firstStudent?.slice(4, 7)
     expect(pointsByQuestion).toEqual(["8", "6", "6"])
   })
@@ -215,7 +219,7 @@ describe("a teacher's own questions", () => {
 
 describe("grades.csv", () => {
   /** Grades `students`, and gives the exam's `sitters` the marks 1, 2, 3. Returns the rows as "name id: total". */
-  function joined(students: readonly Person[], sitters: readonly Person[], isExamFirst = false) {
+  function joinMarks(students: readonly Person[], sitters: readonly Person[], isExamFirst = false) {
     const out = folderWith({})
     const records = students.map((student, i) => ({
       ...student,
@@ -235,7 +239,7 @@ describe("grades.csv", () => {
 
     expect(() => addExamMarks(out, { ...exam, id: "Y" })).toThrow("another exam")
 
-    const [, ...rows] = tableIn(out, "grades.csv")
+    const [, ...rows] = readCsv(out, "grades.csv")
     return rows.map((row) => {
       const [name = "", id = ""] = row
       return `${name} ${id}: ${totalIn(row) ?? ""}`
@@ -243,9 +247,9 @@ describe("grades.csv", () => {
   }
 
   test.each([true, false])("joins by id, whichever is marked first (the exam: %s)", (isExamFirst) => {
-    const rows = joined(
-      [who("Li", "1"), who("Li", "2"), who("Bo", "3")],
-      [who("Li", "2"), who("Bo", "4"), who("W. Li", "1")],
+    const rows = joinMarks(
+      [person("Li", "1"), person("Li", "2"), person("Bo", "3")],
+      [person("Li", "2"), person("Bo", "4"), person("W. Li", "1")],
       isExamFirst,
     )
 
@@ -253,8 +257,8 @@ describe("grades.csv", () => {
   })
 
   test("with ids of different kinds, joins by email, or by a name that only one student has", () => {
-    const students = [who("Ada", "a"), who("Li", "b"), who("Li", "c"), who("Bo", "d", "bo@x.edu")]
-    const rows = joined(students, [who("Ada", "1"), who("Li", "2"), who("Robert", "3", "BO@x.edu")])
+    const students = [person("Ada", "a"), person("Li", "b"), person("Li", "c"), person("Bo", "d", "bo@x.edu")]
+    const rows = joinMarks(students, [person("Ada", "1"), person("Li", "2"), person("Robert", "3", "BO@x.edu")])
 
     expect(rows).toEqual(["Ada a: 1", "Li b: ", "Li c: ", "Bo d: 3", "Li 2: 2"])
   })
@@ -267,7 +271,7 @@ describe("in a browser", () => {
     return await browser.newPage({ viewport: { width: 390, height: 800 } })
   }
 
-  inBrowser("the longest questions fit their pages on A4 and Letter, and the seed is not on them", async () => {
+  browserTest("the longest questions fit their pages on A4 and Letter, and the seed is not on them", async () => {
     const rafts = await loadExamRafts()
     const page = await newPage()
     const words = changes.map(({ text }) => text).join(" ")
@@ -280,7 +284,7 @@ describe("in a browser", () => {
 
     const order = { title: "Exam", seed: "a secret seed", topics, own }
     const examWith = (questions: number) =>
-      makeExam([who("Ada Lovelace ".repeat(8), "0017")], { ...order, questions }, rafts, () => undefined)
+      makeExam([person("Ada Lovelace ".repeat(8), "0017")], { ...order, questions }, rafts, () => undefined)
 
     // With four questions, the changes and the explanation share a page.
     const papers = [examWith(9).papers[0], examWith(4).papers[0]] as const
@@ -297,7 +301,7 @@ describe("in a browser", () => {
     }
   })
 
-  inBrowser(
+  browserTest(
     "practice shows the moves one by one, says why an answer is wrong, and keeps the other answers",
     async () => {
       const rafts = await loadExamRafts()
@@ -309,7 +313,7 @@ describe("in a browser", () => {
         const { address } = await serve(after, { place: {}, preferredPort: 0, files: new Map(), render })
         await page.goto(address)
 
-        const check = async (field: string, answer: string): Promise<string> => {
+        const submitAnswer = async (field: string, answer: string): Promise<string> => {
           const question = page.locator(`#q${field.charAt(0)}`)
           await page.getByLabel(`Answer to ${field}`, { exact: true }).fill(answer)
           await question.locator("button").click()
@@ -317,7 +321,7 @@ describe("in a browser", () => {
         }
 
         const [firstAnswer = ""] = questions.flatMap(rightAnswers)
-        expect(await check("1", firstAnswer)).toMatch(/8 of 8 points[^]*Right\./)
+        expect(await submitAnswer("1", firstAnswer)).toMatch(/8 of 8 points[^]*Right\./)
 
         const shown = page.locator("#q1 .replay .board:visible")
         expect(await shown.count()).toBe(1)
@@ -326,7 +330,7 @@ describe("in a browser", () => {
         await page.locator("#q1 .replay label").last().click()
         await shown.locator(".harmed").first().waitFor()
 
-        expect(await check("2a", "none")).toMatch(/0 of 6 points[^]*can win: its log is/)
+        expect(await submitAnswer("2a", "none")).toMatch(/0 of 6 points[^]*can win: its log is/)
         expect(await page.locator("#q1 .marked").innerText()).toContain("8 of 8")
 
         expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390)

@@ -216,7 +216,7 @@ describe("a student", () => {
     await student.expectSuccess("test 4", /Project 4 is done.* challenge: npx workshop play late-post/)
 
     const server = new Terminal(student.start("play", "late-post", "--no-open", "--port", String(await freePort())))
-    const address = await server.shows(/(http:\S+\/)play\.html#late-post/)
+    const address = await server.waitFor(/(http:\S+\/)play\.html#late-post/)
 
     const postToApi = async (kind: string): Promise<unknown> => {
       const body = JSON.stringify({ kind, level: "late-post", moves: findLevel("late-post")?.solution })
@@ -253,7 +253,7 @@ describe("a student", () => {
     const student = newStudent()
     const port = String(await freePort())
     const server = new Terminal(student.start("exam", "practice", "--questions", "1", "--no-open", "--port", port))
-    const address = await server.shows(/(http:\S+seed=1)/)
+    const address = await server.waitFor(/(http:\S+seed=1)/)
     const page = await fetch(`${address}&1=deliver`)
 
     expect(await page.text()).toMatch(/0 of 8 points[^]*No message is/)

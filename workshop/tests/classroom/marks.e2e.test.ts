@@ -12,7 +12,7 @@ import { furtherRules } from "../../course/core.ts"
 import { readSpec } from "../../course/spec.ts"
 import { parseStage, parseStages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { judgeOptions, makeJudge, only } from "../helpers/fixtures.ts"
+import { judgeOptions, makeJudge, onlyChecks } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 describe("an instructor's private folder", () => {
@@ -76,17 +76,21 @@ test.each(["1", "5"])("in the cage, our project %s passes a check from each grou
 })
 
 test("in the cage, where built-ins are frozen, our client passes the checks that replace clocks and timers", async () => {
-  const checks = await makeJudge().judge(parseStage("10"), ourSubmission(undefined), only("10e.28", "10e.31"))
+  const checks = await makeJudge().judge(parseStage("10"), ourSubmission(undefined), onlyChecks("10e.28", "10e.31"))
   expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined])
 })
 
 test("in the cage, a server that hangs up properly passes the checks that hurry its timers and hold its writes", async () => {
-  const checks = await makeJudge().judge(parseStage("1"), ourSubmission(undefined), only("1d.20", "1d.25", "1d.26"))
+  const checks = await makeJudge().judge(
+    parseStage("1"),
+    ourSubmission(undefined),
+    onlyChecks("1d.20", "1d.25", "1d.26"),
+  )
   expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined, undefined])
 })
 
 test("a suite that links Rafts works in the cage", async () => {
-  const checks = await makeJudge().judge(parseStage("8"), ourSubmission(undefined), only("8g.1"))
+  const checks = await makeJudge().judge(parseStage("8"), ourSubmission(undefined), onlyChecks("8g.1"))
   expect(checks).toMatchObject([{ id: "8g.1", failure: undefined }])
 })
 

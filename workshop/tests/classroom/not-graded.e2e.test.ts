@@ -14,23 +14,23 @@ import { readSpec } from "../../course/spec.ts"
 import { parseStage } from "../../course/stages.ts"
 import { parsePs } from "../../run/time/processes.ts"
 import { expectFailure, expectUsageError } from "../helpers/run-here.ts"
-import { makeJudge, only } from "../helpers/fixtures.ts"
+import { makeJudge, onlyChecks } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const stage = parseStage("4")
 const index = "projects/04-the-log/index.ts"
-const right = String(ourSubmission(undefined).get(index))
+const solution = String(ourSubmission(undefined).get(index))
 const config = { timeLimits: { computing: 300, waiting: 300 }, thoroughness: 0.1 }
 
 /** Our project 4, with code that `lastIndex` runs first. Check 4a.3 calls it, and 4a.4 does not. */
 function submissionThatRuns(code: string) {
-  const text = right.replace("  return base.index + entries.length\n", (line) => `${code}\n${line}`)
+  const text = solution.replace("  return base.index + entries.length\n", (line) => `${code}\n${line}`)
   return new Map([[index, Buffer.from(`import * as fs from "node:fs"\n${text}`)]])
 }
 
 /** Grades checks 4a.3 and 4a.4, and returns how each fails: `undefined` if it passes. */
 async function failureKinds(code: string, { trust = false } = {}) {
-  const checks = await makeJudge({ config, trust }).judge(stage, submissionThatRuns(code), only("4a.3", "4a.4"))
+  const checks = await makeJudge({ config, trust }).judge(stage, submissionThatRuns(code), onlyChecks("4a.3", "4a.4"))
   return checks.map(({ failure }) => failure?.kind)
 }
 
@@ -52,7 +52,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
   test.each(["for (;;);", "fs.closeSync(0)"])(
     "%s uses up the project's time, so the remaining checks fail",
     async (code) => {
-      const checks = await makeJudge({ seconds: 1 }).judge(stage, submissionThatRuns(code), only("4a.3", "4b.1"))
+      const checks = await makeJudge({ seconds: 1 }).judge(stage, submissionThatRuns(code), onlyChecks("4a.3", "4b.1"))
       expect(checks.at(-1)?.failure?.summary).toBe("not run: the project had used up its 1 s")
     },
   )
@@ -62,7 +62,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
       group("4p", "Own", () => check("4p.1", [1], "x", () => { throw new Error("a mistake in the check") }))`
     const judge = makeJudge({ private: openPrivate(makeFolder({ "checks/04-the-log/own.test.ts": check })) })
 
-    await expect(judge.judge(stage, submissionThatRuns(""), only("4p.1"))).rejects.toThrow(
+    await expect(judge.judge(stage, submissionThatRuns(""), onlyChecks("4p.1"))).rejects.toThrow(
       /our own solution fails check 4p.1.*a mistake/,
     )
   })
@@ -72,7 +72,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
       [index, Buffer.from(`/** Given. This project is in python: see projects/python/the_log.py. */`)],
     ])
 
-    expect(await makeJudge().judge(stage, files, only("4a.1"))).toMatchObject([{ failure: { kind: "load" } }])
+    expect(await makeJudge().judge(stage, files, onlyChecks("4a.1"))).toMatchObject([{ failure: { kind: "load" } }])
   })
 
   test("Python without --trust is not graded: in the terminal, the reports and the exit code, and again in the next run", async () => {

@@ -11,13 +11,13 @@ import { forStudent } from "../../classroom/grade/secrets.ts"
 import { filesIn, writeFiles } from "../../lib/files.ts"
 import { parseStage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { environment } from "../helpers/clone.ts"
+import { childEnvironment } from "../helpers/clone.ts"
 import { expectSuccess } from "../helpers/run-here.ts"
 import { makeJudge } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const isWindows = process.platform === "win32"
-const ours = "checks/04-the-log/ours.test.ts"
+const checkFile = "checks/04-the-log/ours.test.ts"
 
 const checks = `import { check, group, same } from "#suite"
 import { logOf, project } from "#tests/04-the-log/logs.ts"
@@ -34,12 +34,12 @@ test.each([
   ["bug/06-consensus.diff", ""],
   ["gradng.json", '{ "seeds": 1 }'],
 ])("%s is reported, since it would not be used", (file, text) => {
-  expect(() => openPrivate(makeFolder({ [ours]: checks, [file]: text }))).toThrow(`${file} would not be used`)
+  expect(() => openPrivate(makeFolder({ [checkFile]: checks, [file]: text }))).toThrow(`${file} would not be used`)
 })
 
 test("notes are allowed, and a change to a helper outside the folder counts as a change", () => {
   const above = makeFolder({
-    [`private/${ours}`]: 'import "../../../helper.js"',
+    [`private/${checkFile}`]: 'import "../../../helper.js"',
     "private/class.csv": "",
     "helper.ts": "",
   })
@@ -52,10 +52,10 @@ test("notes are allowed, and a change to a helper outside the folder counts as a
 
 test("a file that adds no check is an error", async () => {
   const stage = parseStage("4")
-  const privateFolder = openPrivate(makeFolder({ [ours]: "export function later() {}" }))
+  const privateFolder = openPrivate(makeFolder({ [checkFile]: "export function later() {}" }))
   const publicChecks = await makeJudge().checksOf(stage)
 
-  await expect(requireUsefulFiles(privateFolder, stage, publicChecks)).rejects.toThrow(`${ours} adds no check`)
+  await expect(requireUsefulFiles(privateFolder, stage, publicChecks)).rejects.toThrow(`${checkFile} adds no check`)
 })
 
 test("the reason why a project was not graded is kept from the student if it may have secrets", () => {
@@ -129,7 +129,7 @@ function makeAutograder(privateFolder: string): string {
 function runAutograder(autograder: string): string {
   const source = join(autograder, "source")
   const PATH = `${source}:${process.env.PATH ?? ""}`
-  const env = { ...environment(), AUTOGRADER: autograder, STAGES: "4", TMPDIR: autograder, PATH }
+  const env = { ...childEnvironment(), AUTOGRADER: autograder, STAGES: "4", TMPDIR: autograder, PATH }
   const script = join(root, "workshop/classroom/grade/ready/gradescope/run_autograder")
 
   return execFileSync("bash", [script], { env, encoding: "utf8" })

@@ -38,7 +38,7 @@ async function recordOf(
   return { stage: stage.n, key: "", commit: null, checks, ...markOf(stage, checks, submitted, scheme) }
 }
 
-const only = (wanted: string, kind: FailureKind) => (id: string) => (id === wanted ? failing(kind) : undefined)
+const failOnly = (wanted: string, kind: FailureKind) => (id: string) => (id === wanted ? failing(kind) : undefined)
 
 /** Our solution as a submission, with these planted bugs. */
 function submissionWithBugs(...ids: readonly string[]) {
@@ -132,7 +132,7 @@ test("the limit can be changed or turned off, and lateness is deducted after it"
 
   async function markWithLimit(percent: number, submitted: number | null = null) {
     const scheme = { ...readScheme(), unsafe: percent, due }
-    const record = await recordOf(parseStage("4"), only("4i.8", "broken"), scheme, submitted)
+    const record = await recordOf(parseStage("4"), failOnly("4i.8", "broken"), scheme, submitted)
     return record.mark
   }
 
@@ -144,7 +144,7 @@ test("the limit can be changed or turned off, and lateness is deducted after it"
 
 test("code that is not written, or only throws, has the same limit but is not called unsafe", async () => {
   for (const kind of ["not-written", "threw"] as const) {
-    const record = await recordOf(parseStage("6"), only("6i.7", kind))
+    const record = await recordOf(parseStage("6"), failOnly("6i.7", kind))
     expect(record.mark).toBe(5)
     expect(formatStageFeedback(record)).toMatch(/found nothing unsafe[^]*Check 6i.7 \(rule 14\)/)
     expect(formatStageFeedback(record)).not.toContain("breaks a rule")

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from "vitest"
 import { deckNames, slideFiles } from "../../classroom/slides/build.ts"
 import { staticLabFiles } from "../../lab/lab-files.ts"
 import type { Files } from "../../lib/files.ts"
-import { hasBrowser, inBrowser, laptop, launchBrowser, openFile, outOfSight } from "../helpers/browser.ts"
+import { hasBrowser, browserTest, laptop, launchBrowser, openFile, outOfSightScript } from "../helpers/browser.ts"
 import { Clone } from "../helpers/clone.ts"
 
 const clone = new Clone()
@@ -51,7 +51,7 @@ async function overflowingInScene(frame: Frame): Promise<readonly string[]> {
   await frame.evaluate("document.fonts.ready")
 
   for (;;) {
-    const hidden = await frame.evaluate<string[]>(outOfSight(".board, #story p, #dock button"))
+    const hidden = await frame.evaluate<string[]>(outOfSightScript(".board, #story p, #dock button"))
     found.push(...hidden)
     if ((await next.count()) === 0) return found
 
@@ -60,7 +60,7 @@ async function overflowingInScene(frame: Frame): Promise<readonly string[]> {
   }
 }
 
-inBrowser.for(deckNames())("no slide of %s overflows at 1280x720", async (name) => {
+browserTest.for(deckNames())("no slide of %s overflows at 1280x720", async (name) => {
   const page = await openFile(browser, files, `slides/${name}.html`, { viewport: laptop })
   await page.locator(".reveal.ready").waitFor()
   const found: string[] = []

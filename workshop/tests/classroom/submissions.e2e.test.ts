@@ -13,15 +13,18 @@ import { root } from "../../lib/root.ts"
 import { makeFolder } from "../helpers/folder.ts"
 import { git as runGit } from "../../lib/git.ts"
 
-const read = (folder: string) => readSubmission({ folder }, parseStages("4"))
+const readProject4 = (folder: string) => readSubmission({ folder }, parseStages("4"))
 
 /**
  * Finds submissions.
  * @returns each student with the project files they submitted
  */
-const seen = (path: string) => {
+const findProjects = (path: string) => {
   const { submissions, left } = findSubmissions(path)
-  const projects = submissions.map((submission) => [formatPerson(submission), ...read(submission.folder).files.keys()])
+  const projects = submissions.map((submission) => [
+    formatPerson(submission),
+    ...readProject4(submission.folder).files.keys(),
+  ])
   return { projects, left }
 }
 
@@ -31,7 +34,7 @@ const zip = (files: Readonly<Record<string, string | Buffer>>) => {
   return archive.toBuffer()
 }
 
-const save = (bytes: Buffer) => join(makeFolder({ "class.zip": bytes }), "class.zip")
+const saveArchive = (bytes: Buffer) => join(makeFolder({ "class.zip": bytes }), "class.zip")
 const index = "projects/04-the-log/index.ts"
 
 test("Moodle: a folder for each student, with their archives", () => {
@@ -43,7 +46,7 @@ test("Moodle: a folder for each student, with their archives", () => {
     "Ben_19_assignsubmission_onlinetext_/text.html": "",
   })
 
-  expect(seen(save(classArchive)).projects).toEqual([
+  expect(findProjects(saveArchive(classArchive)).projects).toEqual([
     ["Ada Lovelace (Participant 17)", index],
     ["Ben (Participant 18)", index],
     ["Ben (Participant 19)", index],
@@ -58,20 +61,20 @@ test("Windows archives can be read; damaged files are skipped and reported", () 
   const checksumOffset = bytes.indexOf("projects\\04-the-log\\log.ts") - 16
   bytes.writeUInt32LE(1, checksumOffset)
 
-  const { files, remarks } = read(makeFolder({ "work.zip": bytes }))
+  const { files, remarks } = readProject4(makeFolder({ "work.zip": bytes }))
 
   expect([...files.keys()]).toEqual([index])
   expect(remarks).toHaveLength(1)
 })
 
 test("comments that point to a source map are removed, since the bundler would open that file", () => {
-  const { files } = read(makeFolder({ [index]: "// é\n//# sourceMappingURL=/etc/passwd" }))
+  const { files } = readProject4(makeFolder({ [index]: "// é\n//# sourceMappingURL=/etc/passwd" }))
   expect(String(files.get(index))).toBe("// é\n//# source_map=/etc/passwd")
 })
 
 test("a given file that differs from the course's is reported", () => {
   const given = "projects/08-testing/given/random.ts"
-  const remarks = (text: string) => read(makeFolder({ [given]: text })).remarks
+  const remarks = (text: string) => readProject4(makeFolder({ [given]: text })).remarks
 
   expect(remarks(readFileSync(join(root, given), "utf8").replaceAll("\n", "\r\n"))).toEqual([])
   expect(remarks("// old")).toEqual([expect.stringContaining("the course has another version")])
@@ -86,7 +89,7 @@ test("names in Windows archives are decoded correctly", () => {
     .replaceAll("J1rg", "J\x81rg")
     .replaceAll("J2rg", "J\xf3rg")
 
-  const { projects } = seen(save(Buffer.from(patched, "latin1")))
+  const { projects } = findProjects(saveArchive(Buffer.from(patched, "latin1")))
 
   expect(projects.map(([name]) => name)).toEqual(["Jórg", "Jörg", "Jürg"])
 })
@@ -119,7 +122,7 @@ test("projects in several archives and folders are combined; the newest version 
 
   // Otherwise, it could be the newer file on a slow machine.
   utimesSync(join(folder, "tuesday/03-planning/README.md"), 0, 0)
-  const { files, remarks } = read(folder)
+  const { files, remarks } = readProject4(folder)
 
   expect([...files.keys()].toSorted()).toEqual([
     "projects/03-planning/index.ts",
@@ -138,19 +141,19 @@ test("files next to the project folders come from the version being graded", () 
     "raft/yesterday/projects/shared.ts": "old",
   })
 
-  expect(String(read(folder).files.get("projects/shared.ts"))).toBe("new")
+  expect(String(readProject4(folder).files.get("projects/shared.ts"))).toBe("new")
 })
 
 test("the newest version is used even if it is nested more deeply", () => {
   const folder = makeFolder({ [`v1/${index}`]: "old", [`v2/raft/${index}`]: "new" })
   utimesSync(join(folder, "v1", index), 0, 0)
 
-  expect(String(read(folder).files.get(index))).toBe("new")
+  expect(String(readProject4(folder).files.get(index))).toBe("new")
 })
 
 test("thousands of other files do not displace the project being graded", () => {
   const data = Array.from({ length: 2_100 }, (_, i) => [`projects/01-kv-server/${i}.json`, ""] as const)
-  const { files, remarks } = read(makeFolder({ ...Object.fromEntries(data), [index]: "" }))
+  const { files, remarks } = readProject4(makeFolder({ ...Object.fromEntries(data), [index]: "" }))
 
   expect(files.has(index)).toBe(true)
   expect(remarks).toHaveLength(21)
@@ -170,7 +173,7 @@ test.skipIf(process.platform !== "linux")(
     mkdirSync(folder, { recursive: true })
     writeFileSync(Buffer.concat([folder, Buffer.from("index.ts")]), "")
 
-    const { projects, left } = seen(all)
+    const { projects, left } = findProjects(all)
 
     expect(projects).toEqual([
       ["Al (Participant 1)", index],
@@ -188,7 +191,7 @@ test("Canvas: all students' files in one folder", () => {
     "readme.txt": "",
   })
 
-  expect(seen(save(classArchive))).toEqual({
+  expect(findProjects(saveArchive(classArchive))).toEqual({
     projects: [
       ["lovelaceada (17)", index],
       ["stokesben (18)", index],
@@ -203,18 +206,18 @@ test("Gradescope: numbered folders, and a file with the students' names", () => 
     [`assignment_1_export/submission_7/${index}`]: "",
   })
 
-  expect(seen(save(classArchive)).projects).toEqual([["Ada Lovelace", index]])
+  expect(findProjects(saveArchive(classArchive)).projects).toEqual([["Ada Lovelace", index]])
 })
 
 test("a student cannot submit a platform export containing other students' work", () => {
-  const about = "submission_1:\n  :submitters:\n  - :name: ben\n"
+  const metadata = "submission_1:\n  :submitters:\n  - :name: ben\n"
   const folder = makeFolder({
-    "eve/submission_metadata.yml": about,
+    "eve/submission_metadata.yml": metadata,
     [`eve/submission_1/${index}`]: "",
     [`ben/${index}`]: "",
   })
 
-  expect(seen(folder).projects.map(([name]) => name)).toEqual(["ben", "eve"])
+  expect(findProjects(folder).projects.map(([name]) => name)).toEqual(["ben", "eve"])
 })
 
 test("an instructor's own folder: links and Unix archives; other files are reported, with control characters escaped", () => {
@@ -223,7 +226,7 @@ test("an instructor's own folder: links and Unix archives; other files are repor
   symlinkSync(ada, join(all, "ada"))
   tar({ file: join(all, "ben.tar.gz"), cwd: ada, gzip: true, sync: true }, ["projects"])
 
-  expect(seen(all)).toEqual({
+  expect(findProjects(all)).toEqual({
     projects: [["\\u001b[2Jeve"], ["ada", index], ["ben", index], ["broken"]],
     left: ["notes.txt"],
   })
@@ -245,7 +248,7 @@ test("an instructor's own folder: links and Unix archives; other files are repor
 test("an archive that claims to be huge is not unpacked", () => {
   const header = new Header({ path: index, type: "File", mode: 0o644, size: 2 ** 31 })
   header.encode()
-  const { remarks } = read(makeFolder({ "work.tar": header.block ?? "" }))
+  const { remarks } = readProject4(makeFolder({ "work.tar": header.block ?? "" }))
 
   expect(remarks[0]).toBe("work.tar was ignored: it cannot be unpacked (it is too large)")
 })
@@ -279,14 +282,16 @@ test("errors in a list of submissions include the line number", () => {
 test("links inside a submission are not followed", () => {
   const folder = makeFolder({ "projects/README.md": "" })
   symlinkSync(join(root, "solutions/04-the-log"), join(folder, "projects/04-the-log"))
-  expect(read(folder)).toMatchObject({
+  expect(readProject4(folder)).toMatchObject({
     files: new Map(),
     remarks: ["projects/04-the-log was ignored: it is a link or a special file; use a copy"],
   })
 
   const top = makeFolder()
   symlinkSync(join(root, "solutions"), join(top, "projects"))
-  expect(read(top).remarks).toEqual(["no project folder such as `04-the-log/`: the submission contains projects"])
+  expect(readProject4(top).remarks).toEqual([
+    "no project folder such as `04-the-log/`: the submission contains projects",
+  ])
 })
 
 test("the commit is reported, even in a worktree; an invalid .git is ignored", () => {
@@ -297,9 +302,9 @@ test("the commit is reported, even in a worktree; an invalid .git is ignored", (
   mkdirSync(join(folder, "tree/projects"))
   const commit = runGit(folder, ["rev-parse", "HEAD"])
 
-  expect(read(folder).commit).toEqual(commit)
-  expect(read(join(folder, "tree")).commit).toEqual(commit)
+  expect(readProject4(folder).commit).toEqual(commit)
+  expect(readProject4(join(folder, "tree")).commit).toEqual(commit)
   for (const text of ["gitdir: /etc/.git/worktrees/x", "what?"]) {
-    expect(read(makeFolder({ "projects/README.md": "", ".git": text })).commit).toBeNull()
+    expect(readProject4(makeFolder({ "projects/README.md": "", ".git": text })).commit).toBeNull()
   }
 })

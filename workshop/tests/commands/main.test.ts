@@ -1,10 +1,10 @@
 import { expect, test } from "vitest"
 import { program } from "../../commands/main.ts"
 import { changedRafts } from "../../raft/link/changed-rafts.ts"
-import { exitCodes, expectExit, expectSuccess, expectUsageError, runHere } from "../helpers/run-here.ts"
+import { exitCodes, expectExit, expectSuccess, expectUsageError, runInProcess } from "../helpers/run-here.ts"
 
 test("--help has every command, in four groups, on 40 lines of 80 columns", async () => {
-  const { out } = await runHere("--help")
+  const { out } = await runInProcess("--help")
 
   expect(out).toMatch(/^(.{0,80}\n){1,40}$/)
 

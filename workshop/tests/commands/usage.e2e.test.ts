@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { runHere } from "../helpers/run-here.ts"
+import { runInProcess } from "../helpers/run-here.ts"
 
 test.each([
   "tset",
@@ -28,7 +28,7 @@ test.each([
   "lab --subject mien",
   "simulate --trace /no/such/folder/file --subject ours",
 ])("incorrect usage prints one line and exits with code 2: %s", async (words) => {
-  const { code, err, out } = await runHere(...words.split(" "))
+  const { code, err, out } = await runInProcess(...words.split(" "))
 
   expect(code).toBe(2)
   expect(out).toBe("")

@@ -7,7 +7,7 @@ import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { promisedBy, rulesOf } from "../../run/compile/promises.ts"
 import { ruleProblems } from "../../verify/judge.ts"
-import { results, rule } from "../helpers/checks.ts"
+import { makeResults, makeRule } from "../helpers/checks.ts"
 
 describe("specs", () => {
   const item = (number: number, text = "a") => `- ${text} <sub>rule ${number}</sub>`
@@ -15,7 +15,7 @@ describe("specs", () => {
   test("rules may come in any order, but no number twice", () => {
     const problems = (...lines: readonly string[]) => {
       const rules = parseRules(["## Rules", ...lines].join("\n"))
-      const checks = results({ id: "4a.1", rules: rules.map(({ number }) => number) })
+      const checks = makeResults({ id: "4a.1", rules: rules.map(({ number }) => number) })
       return ruleProblems({ rules }, checks, [])
     }
 
@@ -78,7 +78,7 @@ describe("specs", () => {
 })
 
 test("a check is in the core if all of its rules are; if students can choose a chapter, the most complete one counts", () => {
-  const rules = [rule(1), rule(2), rule(3, { isFurther: true })]
+  const rules = [makeRule(1), makeRule(2), makeRule(3, { isFurther: true })]
   const checks = [
     { id: "1a.1", passed: false, rules: [1] },
     { id: "1b.1", passed: true, rules: [2] },

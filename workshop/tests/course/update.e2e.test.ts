@@ -35,7 +35,7 @@ const places: Readonly<Record<string, string>> = {
  * Runs the commands in the terminal blocks of a section of the guide.
  * @returns their output
  */
-async function follow(heading: string, person: Repository): Promise<string> {
+async function followGuide(heading: string, person: Repository): Promise<string> {
   const sections = readFileSync(join(root, "docs/teach/kit.md"), "utf8").split(/^## /m)
   const section = sections.find((text) => text.startsWith(heading))
   const commands = section?.match(/(?<=^\$ ).*/gm) ?? []
@@ -79,7 +79,7 @@ const corrected = [
 
 beforeAll(async () => {
   git(scratch, ["init", "--quiet", "--bare", address])
-  await follow("Create a kit", instructor)
+  await followGuide("Create a kit", instructor)
   git(scratch, ["clone", "--quiet", "--bare", address, newKit])
 })
 
@@ -114,9 +114,9 @@ function enrolStudents(): Students {
 }
 
 async function expectReleaseToArrive(students: Students): Promise<void> {
-  expect(await follow("Release a solution", instructor)).not.toContain("out of date")
+  expect(await followGuide("Release a solution", instructor)).not.toContain("out of date")
   for (const student of Object.values(students)) {
-    expect(await follow("What students do", student)).toContain("our solution to 4")
+    expect(await followGuide("What students do", student)).toContain("our solution to 4")
     expect(student.read("solutions/04-the-log/index.ts")).toContain("appendEntries")
   }
 
@@ -148,7 +148,7 @@ async function publishCorrections(): Promise<void> {
   ])
   commitAll(course)
 
-  expect(await follow("Update a kit", instructor)).toMatch(
+  expect(await followGuide("Update a kit", instructor)).toMatch(
     /yours differ and were kept:\s+\S+service.ts\n[^]*own work.*\s+\S+07-leader/,
   )
 
@@ -162,7 +162,7 @@ async function expectCorrectionsToArrive(students: Students): Promise<void> {
   const { onBranch, onMain, fromTemplate } = students
 
   for (const student of Object.values(students)) {
-    const output = await follow("What students do", student)
+    const output = await followGuide("What students do", student)
 
     for (const path of corrected) expect(student.read(`projects/${path}`)).toContain("// corrected")
     for (const path of ["notes.md", "projects/04-the-log/HINTS.md"]) expect(student.read(path)).toBe("the instructor's")

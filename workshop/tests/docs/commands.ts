@@ -22,13 +22,13 @@ program.hook("preAction", () => {
  * Finds commands that would fail in some shell.
  * @returns a line for each, with its location and the problem
  */
-export function commandProblems(all: readonly Document[]): readonly string[] {
+export function commandProblems(documents: readonly Document[]): readonly string[] {
   isChecking = true
   const silenced = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, "write").mockReturnValue(true))
   const problems: string[] = []
 
   try {
-    for (const document of all) {
+    for (const document of documents) {
       for (const { line, text } of commandsIn(document)) {
         const problem = problemOf(text)
         if (problem !== undefined) problems.push(`${document.path}:${line}: \`${text}\`: ${problem}`)

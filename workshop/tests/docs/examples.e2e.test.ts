@@ -5,13 +5,13 @@ import { parseStages } from "../../course/stages.ts"
 import { findBug } from "../../raft/link/changed-rafts.ts"
 import { applyEdits } from "../../suite/mutants.ts"
 import { SharedClone } from "../helpers/clone.ts"
-import { examplesIn, run } from "./examples.ts"
-import { fits, refreshed, rewrite } from "./rewrite.ts"
+import { examplesIn, runExample } from "./examples.ts"
+import { matchesOutput, updateOutput, rewriteExample } from "./rewrite.ts"
 
 const clone = new SharedClone()
 const examples = documents(clone.path).flatMap(examplesIn)
 
-function cloneWith(id: string): SharedClone {
+function cloneWithBug(id: string): SharedClone {
   const learner = new SharedClone()
   const { stage, bug } = findBug(id)
   for (const { name } of parseStages("3-7")) learner.solve(name)
@@ -25,24 +25,24 @@ function cloneWith(id: string): SharedClone {
 }
 
 /** Each command runs once, even if several documents show it. */
-const results = new Map<string, ReturnType<typeof run>>()
+const results = new Map<string, ReturnType<typeof runExample>>()
 
 // `maxConcurrency` in the configuration sets how many run at a time.
 describe.concurrent("blocks marked <!-- run --> show the actual output (to update them: npm run examples)", () => {
   for (const example of examples) {
     const { location, command, shown, bug } = example
-    const { path } = bug === undefined ? clone : cloneWith(bug)
+    const { path } = bug === undefined ? clone : cloneWithBug(bug)
 
     test(location, async () => {
-      const result = results.get(path + command) ?? run(command, path)
+      const result = results.get(path + command) ?? runExample(command, path)
       results.set(path + command, result)
       const { code, printed } = await result
 
       expect(code, printed).toBe(example.code)
 
-      if (shown === "" || fits(shown, printed)) return
-      if (process.env.npm_lifecycle_event === "examples") rewrite(example, printed)
-      else expect.fail(`The page shows:${shown}\n\nIt should show:\n${refreshed(shown, printed)}`)
+      if (shown === "" || matchesOutput(shown, printed)) return
+      if (process.env.npm_lifecycle_event === "examples") rewriteExample(example, printed)
+      else expect.fail(`The page shows:${shown}\n\nIt should show:\n${updateOutput(shown, printed)}`)
     })
   }
 })
@@ -52,7 +52,7 @@ test.each([
   { shown: "a …\nb\n…\nthe end", printed: "a 1\nnew\nb\nc\nthe very end", expected: "a …\nnew\nb\n…\nthe very end" },
   { shown: "a", printed: "b\nc", expected: "b\nc" },
 ])("$shown is rewritten for $printed, and keeps its omissions", ({ shown, printed, expected }) => {
-  expect(refreshed(shown, printed)).toBe(expected)
+  expect(updateOutput(shown, printed)).toBe(expected)
 })
 
 test.each([
@@ -61,5 +61,5 @@ test.each([
   { shown: "a", printed: "a\nb", matches: false },
   { shown: "a\n…\nc", printed: "a\nb", matches: false },
 ])("the document shows $shown and the command prints $printed", ({ shown, printed, matches }) => {
-  expect(fits(shown, printed)).toBe(matches)
+  expect(matchesOutput(shown, printed)).toBe(matches)
 })

@@ -4,7 +4,7 @@ import { closeSync, openSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { Document } from "../../../docs/.vitepress/markdown.ts"
 import { makeTree } from "../../lib/trees.ts"
-import { environment, toEnd } from "../helpers/clone.ts"
+import { childEnvironment, runToEnd } from "../helpers/clone.ts"
 import { wordsOf } from "./shell.ts"
 
 /** A command in a document, and the output shown for it. If none is shown, any output is accepted. */
@@ -62,7 +62,7 @@ const programs: Readonly<Record<string, string>> = {
  * Runs a command in a repository.
  * @returns its exit code and its output
  */
-export async function run(
+export async function runExample(
   command: string,
   cwd: string,
 ): Promise<{ readonly code: number | null; readonly printed: string }> {
@@ -78,12 +78,12 @@ export async function run(
 
   const child = spawn(process.execPath, [program, ...args], {
     cwd,
-    env: environment(),
+    env: childEnvironment(),
     stdio: ["ignore", output, output],
   })
 
   closeSync(output)
-  const { code } = await toEnd(child)
+  const { code } = await runToEnd(child)
 
   const progressLines = /^… .*\n/gm // these depend on the machine
   return { code, printed: readFileSync(file, "utf8").replace(progressLines, "") }
@@ -94,7 +94,7 @@ export async function run(
  * lines.
  */
 export function patternOf(shown: string): RegExp {
-  const escaped = comparable(shown).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")
+  const escaped = normalizeOutput(shown).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")
   const omittedLines = /\n…(?=\n|$)/g
   const pattern = escaped.replace(omittedLines, "(\n.*)*").replaceAll("…", ".*")
 
@@ -105,7 +105,7 @@ export function patternOf(shown: string): RegExp {
  * Removes the parts of the output that may vary: empty lines, trailing spaces, and durations such as `1.2 s` or
  * `2 minutes`.
  */
-export function comparable(text: string): string {
+export function normalizeOutput(text: string): string {
   const duration = /\d+(?:[.,]\d+)*(?= ?(?:ms|s|seconds?|minutes?)\b)/g
 
   return text

@@ -38,7 +38,7 @@ const typedHere = [
 ] as const
 
 /** Returns the only command in the notes that contains `words`. */
-function command(words: (typeof typedHere)[number]): readonly string[] {
+function findCommand(words: (typeof typedHere)[number]): readonly string[] {
   const [found = "", ...others] = commands.filter((line) => line.includes(words))
 
   expect(found, words).not.toBe("")
@@ -48,13 +48,16 @@ function command(words: (typeof typedHere)[number]): readonly string[] {
 }
 
 /** Opens a console for each server. It uses free ports instead of those in the notes. */
-async function consoles(words: (typeof typedHere)[number], ids: readonly string[]): Promise<(id: string) => Terminal> {
+async function openConsoles(
+  words: (typeof typedHere)[number],
+  ids: readonly string[],
+): Promise<(id: string) => Terminal> {
   const file = join(clone.path, "rehearsal.json")
   const address = async () => `127.0.0.1:${await freePort()}`
-  const all = ["n1", "n2", "n3"].map(async (id) => ({ id, raft: await address(), client: await address() }))
-  writeFileSync(file, JSON.stringify(await Promise.all(all)))
+  const servers = ["n1", "n2", "n3"].map(async (id) => ({ id, raft: await address(), client: await address() }))
+  writeFileSync(file, JSON.stringify(await Promise.all(servers)))
 
-  const args = command(words)
+  const args = findCommand(words)
   const terminals = new Map<string, Terminal>()
   for (const id of ids) {
     const argsWithId = args.map((arg, i) => (args[i - 1] === "--id" ? id : arg))
@@ -65,48 +68,48 @@ async function consoles(words: (typeof typedHere)[number], ids: readonly string[
 }
 
 test("day 1: a console pings another and detects when it exits", async () => {
-  const terminal = await consoles("run --subject ours 3", ["n1", "n2"])
-  await terminal("n1").shows(/found n2/)
+  const terminal = await openConsoles("run --subject ours 3", ["n1", "n2"])
+  await terminal("n1").waitFor(/found n2/)
 
   terminal("n1").type("ping n2")
-  await terminal("n1").shows(/n2 is alive/)
+  await terminal("n1").waitFor(/n2 is alive/)
 
   await terminal("n2").end()
-  await terminal("n1").shows(/lost n2/)
+  await terminal("n1").waitFor(/lost n2/)
 })
 
 test("day 2: a follower applies a command only after the leader's tick", async () => {
-  const terminal = await consoles("run --subject ours 6", ["n1", "n2"])
-  await terminal("n1").shows(/found n2/)
-  await terminal("n2").shows(/found n1/)
+  const terminal = await openConsoles("run --subject ours 6", ["n1", "n2"])
+  await terminal("n1").waitFor(/found n2/)
+  await terminal("n2").waitFor(/found n1/)
 
   terminal("n1").type("propose set x 1")
-  await terminal("n1").shows(/applied 1: set x 1/)
+  await terminal("n1").waitFor(/applied 1: set x 1/)
 
   terminal("n2").type("state")
-  await terminal("n2").shows(/committed 0/)
+  await terminal("n2").waitFor(/committed 0/)
 
   terminal("n1").type("tick")
-  await terminal("n2").shows(/applied 1: set x 1/)
+  await terminal("n2").waitFor(/applied 1: set x 1/)
 })
 
 test("day 3: three consoles elect a leader, then a new one after the first exits", async () => {
   const ids = ["n1", "n2", "n3"]
-  const terminal = await consoles("run --subject ours 7", ids)
-  const leader = await Promise.any(ids.map((id) => terminal(id).shows(/(n\d) leader in term/)))
+  const terminal = await openConsoles("run --subject ours 7", ids)
+  const leader = await Promise.any(ids.map((id) => terminal(id).waitFor(/(n\d) leader in term/)))
 
   terminal(leader).type("propose set x 1")
   const others = ids.filter((id) => id !== leader)
-  for (const id of others) await terminal(id).shows(/applied \d+: set x 1/)
+  for (const id of others) await terminal(id).waitFor(/applied \d+: set x 1/)
 
   await terminal(leader).end()
-  await Promise.any(others.map((id) => terminal(id).shows(/(n\d) leader in term/)))
+  await Promise.any(others.map((id) => terminal(id).waitFor(/(n\d) leader in term/)))
 })
 
 test("day 4: a numbered command is applied once, even if the leader is killed", async () => {
   const port = String(await freeClusterPort(3))
-  const cluster = new Terminal(clone.start(...command("workshop cluster"), "--port", port))
-  await cluster.shows(/leader in term/)
+  const cluster = new Terminal(clone.start(...findCommand("workshop cluster"), "--port", port))
+  await cluster.waitFor(/leader in term/)
 
   // The notes have four commands for a client, which are sent in order.
   const clientCommands = commands.filter((line) => line.includes("workshop cli"))
@@ -122,12 +125,12 @@ test("day 4: a numbered command is applied once, even if the leader is killed", 
   await expectNextReply("(integer) 3")
 
   cluster.type("kill leader")
-  const killed = await cluster.shows(/(n\d) +port \d+ +killed/)
-  await cluster.shows(/leader in term/)
+  const killed = await cluster.waitFor(/(n\d) +port \d+ +killed/)
+  await cluster.waitFor(/leader in term/)
 
   cluster.type("dance\nheal")
-  await cluster.shows(/unknown command dance/)
-  await cluster.shows(new RegExp(`${killed} +port \\d+ +(leader|follower) in term`))
+  await cluster.waitFor(/unknown command dance/)
+  await cluster.waitFor(new RegExp(`${killed} +port \\d+ +(leader|follower) in term`))
 
   await expectNextReply("(integer) 3")
   cluster.type("quit")

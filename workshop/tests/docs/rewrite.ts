@@ -3,13 +3,14 @@ import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { parseDocument, type Document } from "../../../docs/.vitepress/markdown.ts"
 import { root } from "../../lib/root.ts"
-import { comparable, patternOf, type Example } from "./examples.ts"
+import { normalizeOutput, patternOf, type Example } from "./examples.ts"
 
-export const fits = (shown: string, printed: string): boolean => patternOf(shown).test(comparable(printed))
+export const matchesOutput = (shown: string, printed: string): boolean =>
+  patternOf(shown).test(normalizeOutput(printed))
 
 /** The share of words that two lines have in common, from 0 to 1. A line that matches exactly scores 2. */
-function likeness(shown: string, printed: string): number {
-  if (fits(shown, printed)) return 2
+function similarity(shown: string, printed: string): number {
+  if (matchesOutput(shown, printed)) return 2
 
   const shownWords = new Set(shown.match(/\S+/g))
   const printedWords = new Set(printed.match(/\S+/g))
@@ -19,7 +20,7 @@ function likeness(shown: string, printed: string): number {
 
 /** Returns the index of the line that is most like `wanted`, at or after `from`. */
 function findMostSimilar(lines: readonly string[], wanted: string, from: number): number {
-  const scores = lines.slice(from).map((line) => likeness(wanted, line))
+  const scores = lines.slice(from).map((line) => similarity(wanted, line))
   return from + scores.indexOf(Math.max(...scores))
 }
 
@@ -27,7 +28,7 @@ function findMostSimilar(lines: readonly string[], wanted: string, from: number)
  * Returns the new output with the old omissions. Each passage between two `…` becomes the lines from the one most like
  * its first to the one most like its last. If that fails, it returns all of the output, for the author to shorten.
  */
-export function refreshed(shown: string, printed: string): string {
+export function updateOutput(shown: string, printed: string): string {
   const lines = printed.trimEnd().split("\n")
   const passages = shown.split(/^…$/m).map((text) => text.split("\n").filter((line) => line.trim() !== ""))
   const updated: string[] = []
@@ -43,13 +44,13 @@ export function refreshed(shown: string, printed: string): string {
     end = isLast ? lines.length : findMostSimilar(lines, passage.at(-1) ?? "", start) + 1
 
     for (const line of lines.slice(start, end)) {
-      const stillValid = passage.find((oldLine) => fits(oldLine, line))
+      const stillValid = passage.find((oldLine) => matchesOutput(oldLine, line))
       updated.push(stillValid ?? line)
     }
   }
 
   const withOmissions = updated.join("\n")
-  return fits(withOmissions, printed) ? withOmissions : lines.join("\n")
+  return matchesOutput(withOmissions, printed) ? withOmissions : lines.join("\n")
 }
 
 type Fence = Document["fences"][number]
@@ -61,7 +62,7 @@ function outputIn(fence: Fence): string {
 }
 
 /** Replaces an example's output in its document. */
-export function rewrite({ location, shown }: Example, printed: string): void {
+export function rewriteExample({ location, shown }: Example, printed: string): void {
   const [path = "", oldLine] = location.split(":")
   const file = join(root, path)
   const text = readFileSync(file, "utf8")
@@ -74,7 +75,7 @@ export function rewrite({ location, shown }: Example, printed: string): void {
 
   const lines = text.split("\n")
   const indent = /^ */.exec(lines[fence.line] ?? "")?.[0] ?? ""
-  const output = refreshed(shown, printed).replace(/^(?=.)/gm, indent)
+  const output = updateOutput(shown, printed).replace(/^(?=.)/gm, indent)
 
   lines.splice(fence.line + 1, fence.lines.length - 1, output)
   writeFileSync(file, lines.join("\n"))

@@ -53,11 +53,12 @@ describe("an answer that breaks a Raft", () => {
   })
 
   test("a win beyond the limit earns a part", () => {
-    const after = (waste: string) => markBreak({ ...question, limit: 5 }, `${waste}; ${solution}; restart n1`, rafts)
+    const markAfter = (waste: string) =>
+      markBreak({ ...question, limit: 5 }, `${waste}; ${solution}; restart n1`, rafts)
 
-    expect(after("n1 copies to n2 n3").points).toBe(8)
-    expect(after("n1 copies to n2 n3 n4")).toMatchObject({ points: 3, slips: [] })
-    expect(after("n1 copies to n2 n3 n4").remarks.at(-1)?.text).toContain("took 6 moves, and the limit is 5")
+    expect(markAfter("n1 copies to n2 n3").points).toBe(8)
+    expect(markAfter("n1 copies to n2 n3 n4")).toMatchObject({ points: 3, slips: [] })
+    expect(markAfter("n1 copies to n2 n3 n4").remarks.at(-1)?.text).toContain("took 6 moves, and the limit is 5")
     expect(mark(`n1 copies to n2 n3 n4 n5; ${solution}`).points).toBe(8)
   })
 

@@ -11,11 +11,11 @@ import { staticLabFiles } from "../../lab/lab-files.ts"
 import {
   accessibilityProblems,
   hasBrowser,
-  inBrowser,
+  browserTest,
   laptop,
   launchBrowser,
   openFile,
-  outOfSight,
+  outOfSightScript,
   phone,
 } from "../helpers/browser.ts"
 
@@ -50,7 +50,7 @@ async function tapMoves(page: Page, moves: string): Promise<void> {
 
 const isTooWide = (page: Page): Promise<unknown> => page.evaluate("document.documentElement.scrollWidth > innerWidth")
 
-inBrowser("a newcomer can tap through the guided round and all levels to the ending", async () => {
+browserTest("a newcomer can tap through the guided round and all levels to the ending", async () => {
   const page = await open("")
   await tapMoves(page, lessons.map(({ move }) => move).join(";"))
   await page.getByRole("link", { name: "Break it" }).tap()
@@ -64,7 +64,7 @@ inBrowser("a newcomer can tap through the guided round and all levels to the end
       await tapMoves(page, solution)
       await says(page, victory)
       expect(await page.locator("#board .harmed").count()).toBeGreaterThan(0)
-      expect(await page.evaluate(outOfSight("#board .row, #story p"))).toEqual([])
+      expect(await page.evaluate(outOfSightScript("#board .row, #story p"))).toEqual([])
       await page.locator("#real").tap()
       await says(page, "Real Raft holds.")
       await says(page, `The rule: ${rule.name}`)
@@ -77,7 +77,7 @@ inBrowser("a newcomer can tap through the guided round and all levels to the end
   expect(await page.getByRole("link", { name: "Now build it" }).getAttribute("href")).toBe("../#build")
 })
 
-inBrowser("a level can be won by keyboard, and its messages travel", async () => {
+browserTest("a level can be won by keyboard, and its messages travel", async () => {
   const page = await open("#1", { reducedMotion: "no-preference", hasTouch: false })
   await page.evaluate(`window.flights = []
     new MutationObserver((changes) => changes.forEach(({ addedNodes }) => addedNodes.forEach((each) => flights.push(each.textContent))))
@@ -96,29 +96,32 @@ inBrowser("a level can be won by keyboard, and its messages travel", async () =>
   await focusIs("onward")
 })
 
-inBrowser("a game survives a reload, opens in the lab, and is a challenge for somebody who gets its link", async () => {
-  const page = await open("#anyone-can-lead")
-  await tapMoves(page, "write to n1; n1 copies to n2")
-  await page.reload()
-  await tapMoves(page, "elect n3 with n2")
-  await page.reload()
-  await says(page, "You broke it.")
-  expect(page.url()).not.toContain("elect")
-  const friend = await open(new URL(page.url()).hash)
-  await says(friend, "somebody has won this level in 3 moves")
-  await friend.reload()
-  await friend.locator("#reveal").waitFor()
-  expect(await friend.locator("main").textContent()).not.toMatch(/broke|copies to|leads without|term 2/)
-  await friend.locator("#reveal").tap()
-  await friend.locator("[data-place=n3] .missing").waitFor()
-  expect(await friend.evaluate("localStorage.length")).toBe(0)
-  await friend.getByRole("link", { name: "Open in the lab" }).tap()
-  await says(friend, /does not check the candidate's log/)
-  await friend.keyboard.press("End")
-  await says(friend, "✘ Leader Completeness")
-})
+browserTest(
+  "a game survives a reload, opens in the lab, and is a challenge for somebody who gets its link",
+  async () => {
+    const page = await open("#anyone-can-lead")
+    await tapMoves(page, "write to n1; n1 copies to n2")
+    await page.reload()
+    await tapMoves(page, "elect n3 with n2")
+    await page.reload()
+    await says(page, "You broke it.")
+    expect(page.url()).not.toContain("elect")
+    const friend = await open(new URL(page.url()).hash)
+    await says(friend, "somebody has won this level in 3 moves")
+    await friend.reload()
+    await friend.locator("#reveal").waitFor()
+    expect(await friend.locator("main").textContent()).not.toMatch(/broke|copies to|leads without|term 2/)
+    await friend.locator("#reveal").tap()
+    await friend.locator("[data-place=n3] .missing").waitFor()
+    expect(await friend.evaluate("localStorage.length")).toBe(0)
+    await friend.getByRole("link", { name: "Open in the lab" }).tap()
+    await says(friend, /does not check the candidate's log/)
+    await friend.keyboard.press("End")
+    await says(friend, "✘ Leader Completeness")
+  },
+)
 
-inBrowser(
+browserTest(
   "a wrong claim costs the star, hints end in the next move, and a damaged link still opens its level",
   async () => {
     const page = await open("#yes-to-what/nonsense")
@@ -139,7 +142,7 @@ inBrowser(
   },
 )
 
-inBrowser.for(["light", "dark"] as const)("the screens are accessible in %s", async (colorScheme) => {
+browserTest.for(["light", "dark"] as const)("the screens are accessible in %s", async (colorScheme) => {
   const page = await open("#levels", { colorScheme })
   const screens = [
     ["levels", "Late messages"],
@@ -157,7 +160,7 @@ inBrowser.for(["light", "dark"] as const)("the screens are accessible in %s", as
   expect(await accessibilityProblems(page)).toEqual([])
 })
 
-inBrowser.for([phone, laptop])(
+browserTest.for([phone, laptop])(
   "Undo stays in its place from the first move to the win, at $width pixels",
   async (viewport) => {
     const page = await open("#late-post", { viewport })
@@ -177,7 +180,7 @@ inBrowser.for([phone, laptop])(
   },
 )
 
-inBrowser("a link to the level that was merged still shows its win", async () => {
+browserTest("a link to the level that was merged still shows its win", async () => {
   const page = await open("#forgotten-vote/n1-times-out+n1-asks-n2+restart-n2+n3-times-out+n3-asks-n2")
   await page.locator("#reveal").tap()
   await page.getByRole("img", { name: /^n3, leader.*also won term 1/ }).waitFor()

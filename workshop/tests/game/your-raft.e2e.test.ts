@@ -18,7 +18,7 @@ const clone = new Clone()
  */
 async function serve() {
   const terminal = new Terminal(clone.start("play", "--no-open"))
-  const address = await terminal.shows(/(http:\S+\/)play\.html/)
+  const address = await terminal.waitFor(/(http:\S+\/)play\.html/)
   return async (kind: string, level: string, moves = levelOf(level).solution ?? ""): Promise<unknown> => {
     const response = await fetch(`${address}api`, { method: "POST", body: JSON.stringify({ kind, level, moves }) })
     return await response.json()

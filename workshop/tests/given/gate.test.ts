@@ -58,8 +58,14 @@ function createServer(name: string, cluster: ClusterId | null, voters: readonly 
   const gate = new Gate({ identity: { member: node.id, cluster, founders: names }, save: () => undefined, send })
   const directory = new Directory({ gate, clusterFile, node: () => node, send, log: (line) => lines.push(line) })
 
-  const hear = (from: string, its: ClusterId | null): void => {
-    directory.hear({ type: "Hello", from, to: name, voters: [], stamp: { cluster: its, from: `${from}@b`, to: null } })
+  const hear = (from: string, theirCluster: ClusterId | null): void => {
+    directory.hear({
+      type: "Hello",
+      from,
+      to: name,
+      voters: [],
+      stamp: { cluster: theirCluster, from: `${from}@b`, to: null },
+    })
   }
 
   return { gate, directory, node, hear, sent, lines }

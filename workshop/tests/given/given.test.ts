@@ -151,15 +151,15 @@ test("when capacity becomes available, only as many clients are woken as will fi
   const leaveFunctions = Array.from({ length: 100 }, tryToEnter)
 
   // The room is full, so these clients wait. When one is woken, it tries again.
-  const woken: boolean[] = []
-  const onWake = () => woken.push(tryToEnter() !== null)
+  const admitted: boolean[] = []
+  const onWake = () => admitted.push(tryToEnter() !== null)
   for (let i = 0; i < 400; i++) room.enter(1, onWake)
 
   for (const leave of leaveFunctions.slice(0, 61)) leave?.()
   await new Promise(setImmediate)
 
-  expect(woken.length).toBeGreaterThan(0)
-  expect(woken).not.toContain(false)
+  expect(admitted.length).toBeGreaterThan(0)
+  expect(admitted).not.toContain(false)
 })
 
 test("a server stays responsive, no matter how much its clients send at once", async () => {

@@ -26,40 +26,40 @@ import { pollUntil } from "../../raft/cluster/violation.ts"
 import { backUp, hideFiles, rejoin, restore, stop } from "../../maintenance/soak/recipes.ts"
 import {
   afterTest,
-  ask,
+  sendToLeader,
   catchUp,
-  damage,
+  flipBit,
   expectAllWrites,
   followRecipe,
   makeLeader,
   programOf,
-  refusal,
+  expectRefusal,
   startCluster,
   waitForLine,
   waitUntil,
-  write,
+  writeKeys,
 } from "./operator.ts"
 
-const long = { timeout: 600_000 }
+const longTimeout = { timeout: 600_000 }
 
 const pathIn = ({ options }: LocalCluster, ...names: readonly string[]): string => join(options.folder, ...names)
 
 /** n2 leads. It and n1 have 20 acknowledged writes that n3, which is stopped, lacks. */
-async function withOneBehind(): Promise<LocalCluster> {
+async function startWithOneBehind(): Promise<LocalCluster> {
   const cluster = await startCluster(11)
   await makeLeader(cluster, "n2")
   for (const id of cluster.ids) await catchUp(cluster, id)
 
   await stop(cluster, "n3")
-  await write(cluster)
+  await writeKeys(cluster)
   return cluster
 }
 
 test(
   "a lost or damaged folder: no way of starting the server loses a write, and the recipe brings it back",
-  long,
+  longTimeout,
   async () => {
-    const cluster = await withOneBehind()
+    const cluster = await startWithOneBehind()
     // With the leader down, n1's vote would elect n3.
     for (const id of ["n2", "n1"]) await stop(cluster, id)
     cluster.start("n3")
@@ -68,25 +68,25 @@ test(
     const advice = adviceFor("n1")
     const wal = readFileSync(join(folder, "wal"))
 
-    damage(join(folder, "wal"), "acknowledged") // the last write
-    expect(await refusal(cluster, "n1")).toContain(`${folder} has lost the end of its log`)
+    flipBit(join(folder, "wal"), "acknowledged") // the last write
+    expect(await expectRefusal(cluster, "n1")).toContain(`${folder} has lost the end of its log`)
 
     writeFileSync(join(folder, "wal"), Buffer.from(wal).fill(0, wal.length - 512)) // a bad sector
-    expect(await refusal(cluster, "n1")).toContain(advice)
+    expect(await expectRefusal(cluster, "n1")).toContain(advice)
 
     writeFileSync(join(folder, "wal"), Buffer.from(wal).fill(0, 200, 210))
-    expect(await refusal(cluster, "n1")).toMatch(/n1.wal is damaged at byte \d+/)
-    expect(await refusal(cluster, "n1", "--new")).toContain("has been used")
+    expect(await expectRefusal(cluster, "n1")).toMatch(/n1.wal is damaged at byte \d+/)
+    expect(await expectRefusal(cluster, "n1", "--new")).toContain("has been used")
 
     writeFileSync(join(folder, ".identity"), "{")
-    expect(await refusal(cluster, "n1")).toContain(`${join(folder, ".identity")} is damaged. ${advice}`)
+    expect(await expectRefusal(cluster, "n1")).toContain(`${join(folder, ".identity")} is damaged. ${advice}`)
 
     rmSync(join(folder, ".identity")) // `cp n1/* elsewhere` leaves it behind
-    expect(await refusal(cluster, "n1")).toContain("move its hidden files too")
+    expect(await expectRefusal(cluster, "n1")).toContain("move its hidden files too")
 
     hideFiles(cluster, "n1")
     mkdirSync(join(folder, "lost+found"), { recursive: true })
-    expect(await refusal(cluster, "n1")).toContain(advice)
+    expect(await expectRefusal(cluster, "n1")).toContain(advice)
 
     cluster.start("n1", ["--new"])
     await waitForLine(cluster, "n1", "n3 is in a cluster already")
@@ -103,7 +103,7 @@ test(
     })
 
     await stop(cluster, "n1")
-    expect(await refusal(cluster, "n1", "--backup", pathIn(cluster, "empty.backup"))).toContain("has no entries")
+    expect(await expectRefusal(cluster, "n1", "--backup", pathIn(cluster, "empty.backup"))).toContain("has no entries")
 
     await followRecipe(cluster, "A lost or damaged folder", () => rejoin(cluster, ["n1"]))
     const log = await cluster.console("n1", "log")
@@ -117,40 +117,40 @@ test(
 
 /** Opens a session, and returns its name. */
 async function openSession(cluster: LocalCluster): Promise<string> {
-  const [reply = ""] = await ask(cluster, ["SESSION", "OPEN"])
+  const [reply = ""] = await sendToLeader(cluster, ["SESSION", "OPEN"])
   const [, name = ""] = reply.split("\r\n")
   return name
 }
 
-test("backup and restore: every write is there, and no session's name is given out again", long, async () => {
-  const cluster = await withOneBehind()
+test("backup and restore: every write is there, and no session's name is given out again", longTimeout, async () => {
+  const cluster = await startWithOneBehind()
   const file = pathIn(cluster, "store.backup")
 
-  expect(await refusal(cluster, "n2", "--backup", file)).toContain("is in use")
+  expect(await expectRefusal(cluster, "n2", "--backup", file)).toContain("is in use")
 
   writeFileSync(pathIn(cluster, "other.new"), "somebody's file")
-  expect(await refusal(cluster, "n3", "--backup", pathIn(cluster, "other"))).toContain("other.new already exists")
+  expect(await expectRefusal(cluster, "n3", "--backup", pathIn(cluster, "other"))).toContain("other.new already exists")
 
-  let old = ""
+  let oldSession = ""
   await followRecipe(cluster, "Backup and restore", async () => {
     await backUp(cluster, "n2", file)
     expect(cluster.linesOf("n2").join()).toMatch(/up to entry \d\d+, which is from term [1-9]/)
 
     cluster.start("n2")
-    old = await openSession(cluster)
+    oldSession = await openSession(cluster)
     await restore(cluster, file)
   })
   await expectAllWrites(cluster)
 
   const newSession = await openSession(cluster)
-  await ask(cluster, ["SESSION", "ONCE", newSession, "1", "SET", "k", "new"])
-  expect(await ask(cluster, ["SESSION", "ONCE", old, "1", "SET", "k", "old"])).toEqual([
+  await sendToLeader(cluster, ["SESSION", "ONCE", newSession, "1", "SET", "k", "new"])
+  expect(await sendToLeader(cluster, ["SESSION", "ONCE", oldSession, "1", "SET", "k", "old"])).toEqual([
     expect.stringMatching(/^-NOSESSION/),
   ])
 
   await stop(cluster, "n3")
   rmSync(pathIn(cluster, "n3"), { recursive: true })
-  expect(await refusal(cluster, "n3", "--restore", file)).toContain(`do not restore. ${adviceFor("n3")}`)
+  expect(await expectRefusal(cluster, "n3", "--restore", file)).toContain(`do not restore. ${adviceFor("n3")}`)
 
   renameSync(pathIn(cluster, "away-n3", "n3"), pathIn(cluster, "n3"))
   cluster.start("n3") // on its folder from before the restore
@@ -158,16 +158,16 @@ test("backup and restore: every write is there, and no session's name is given o
   await expectAllWrites(cluster)
 
   for (const id of cluster.ids) await stop(cluster, id)
-  expect(await refusal(cluster, "n1", "--restore", pathIn(cluster, "n2"))).toContain(pathIn(cluster, "n2"))
+  expect(await expectRefusal(cluster, "n1", "--restore", pathIn(cluster, "n2"))).toContain(pathIn(cluster, "n2"))
 
-  damage(file, "acknowledged")
-  expect(await refusal(cluster, "n1", "--restore", file)).toContain(`${file} is damaged`)
+  flipBit(file, "acknowledged")
+  expect(await expectRefusal(cluster, "n1", "--restore", file)).toContain(`${file} is damaged`)
 
   await followRecipe(cluster, "Starting over", () => {
     for (const id of cluster.ids) hideFiles(cluster, id)
     for (const id of cluster.ids) cluster.start(id, ["--new"])
   })
-  expect(await ask(cluster, ["KEYS", "*"])).toEqual(["*0\r\n"])
+  expect(await sendToLeader(cluster, ["KEYS", "*"])).toEqual(["*0\r\n"])
 })
 
 test.for([
@@ -176,9 +176,9 @@ test.for([
     release: 3,
     identity: { member: "n1@0000aaaa", cluster: { founder: "n1@0000aaaa", begunAt: 5 }, founders: ["n1"] },
   },
-])("a folder of release $release is refused and left as it is", long, async ({ identity }) => {
+])("a folder of release $release is refused and left as it is", longTimeout, async ({ identity }) => {
   const cluster = await startCluster(11, { voters: 1 })
-  await write(cluster)
+  await writeKeys(cluster)
   await stop(cluster, "n1")
   writeFileSync(pathIn(cluster, "n1", ".identity"), JSON.stringify(identity))
 
@@ -189,13 +189,13 @@ test.for([
   const before = contents()
 
   for (const flags of [[], ["--new"], ["--join"], ["--backup", pathIn(cluster, "n1.backup")]]) {
-    expect(await refusal(cluster, "n1", ...flags)).toContain("was made before release 4")
+    expect(await expectRefusal(cluster, "n1", ...flags)).toContain("was made before release 4")
   }
   expect(contents()).toEqual(before)
 })
 
-test("of the backups of all folders, the latest has every write", long, async () => {
-  const cluster = await withOneBehind()
+test("of the backups of all folders, the latest has every write", longTimeout, async () => {
+  const cluster = await startWithOneBehind()
   for (const id of cluster.ids) await stop(cluster, id)
 
   await followRecipe(cluster, "Recovering from the remaining folders", async () => {
@@ -217,51 +217,57 @@ test("of the backups of all folders, the latest has every write", long, async ()
 test.for([
   { project: 10, name: "n1.journal" },
   { project: 11, name: "n1/wal" },
-] as const)("project $project: a follower that comes back with less is repaired", long, async ({ project, name }) => {
-  const cluster = await startCluster(project)
-  const leader = await cluster.leader()
-  const [id = "", other = ""] = cluster.ids.filter((server) => server !== leader)
-  const file = pathIn(cluster, name.replace("n1", id))
+] as const)(
+  "project $project: a follower that comes back with less is repaired",
+  longTimeout,
+  async ({ project, name }) => {
+    const cluster = await startCluster(project)
+    const leader = await cluster.leader()
+    const [id = "", other = ""] = cluster.ids.filter((server) => server !== leader)
+    const file = pathIn(cluster, name.replace("n1", id))
 
-  cpSync(file, pathIn(cluster, "old"))
-  await write(cluster)
-  await catchUp(cluster, id)
+    cpSync(file, pathIn(cluster, "old"))
+    await writeKeys(cluster)
+    await catchUp(cluster, id)
 
-  cluster.kill(id)
-  await waitUntil(`${id} to be gone`, () => isFree(cluster.port(id)))
-  cpSync(pathIn(cluster, "old"), file)
-  appendFileSync(file, "torn")
-  cluster.start(id)
+    cluster.kill(id)
+    await waitUntil(`${id} to be gone`, () => isFree(cluster.port(id)))
+    cpSync(pathIn(cluster, "old"), file)
+    appendFileSync(file, "torn")
+    cluster.start(id)
 
-  expect(await waitForLine(cluster, id, "dropped the last")).toContain(file)
+    expect(await waitForLine(cluster, id, "dropped the last")).toContain(file)
 
-  await catchUp(cluster, id)
-  await stop(cluster, other)
-  await expectAllWrites(cluster)
-})
+    await catchUp(cluster, id)
+    await stop(cluster, other)
+    await expectAllWrites(cluster)
+  },
+)
 
-test("a server refuses a folder that is in use through a link, and a journal of project 10", long, async () => {
+test("a server refuses a folder that is in use through a link, and a journal of project 10", longTimeout, async () => {
   const cluster = await startCluster(11, { voters: 1, spare: 2 })
   symlinkSync(pathIn(cluster, "n1"), pathIn(cluster, "n2"), "junction")
-  expect(await refusal(cluster, "n2", "--new")).toContain("is in use by another server")
+  expect(await expectRefusal(cluster, "n2", "--new")).toContain("is in use by another server")
 
   writeFileSync(pathIn(cluster, "n3.journal"), "")
-  expect(await refusal(cluster, "n3")).toContain("n3.journal is a journal of project 10")
+  expect(await expectRefusal(cluster, "n3")).toContain("n3.journal is a journal of project 10")
 })
 
-test("a full store accepts writes again as soon as keys are deleted", long, async () => {
+test("a full store accepts writes again as soon as keys are deleted", longTimeout, async () => {
   const cluster = await startCluster(11, { voters: 1 })
   const value = "x".repeat(1_000_000)
 
   for (let i = 1; i <= 24; i++) {
-    expect(await ask(cluster, ["SET", `k${i}`, value])).toEqual(["+OK\r\n"])
+    expect(await sendToLeader(cluster, ["SET", `k${i}`, value])).toEqual(["+OK\r\n"])
   }
 
-  expect(await ask(cluster, ["SET", "k25", value])).toEqual(["-ERR the state is too large: delete some keys\r\n"])
-  expect(await ask(cluster, ["DEL", "k1"], ["SET", "k25", value])).toEqual([":1\r\n", "+OK\r\n"])
+  expect(await sendToLeader(cluster, ["SET", "k25", value])).toEqual([
+    "-ERR the state is too large: delete some keys\r\n",
+  ])
+  expect(await sendToLeader(cluster, ["DEL", "k1"], ["SET", "k25", value])).toEqual([":1\r\n", "+OK\r\n"])
 })
 
-test.for([10, 11] as const)("project %i: followers reply to PING and ECHO themselves", long, async (project) => {
+test.for([10, 11] as const)("project %i: followers reply to PING and ECHO themselves", longTimeout, async (project) => {
   const cluster = await startCluster(project)
   for (const id of cluster.ids) {
     expect(await pipeline(cluster.port(id), [["PING"], ["ECHO", "hi"]])).toEqual(["+PONG\r\n", "$2\r\nhi\r\n"])
@@ -270,36 +276,40 @@ test.for([10, 11] as const)("project %i: followers reply to PING and ECHO themse
 
 test.for([10, 11] as const)(
   "project %i: HELLO and RESET do not change the replies to earlier commands",
-  long,
+  longTimeout,
   async (project) => {
     const cluster = await startCluster(project, { voters: 1 })
-    await write(cluster)
+    await writeKeys(cluster)
     const replies = await send(cluster.port("n1"), "GET none\r\nHELLO 3\r\nGET none\r\nRESET\r\nQUIT\r\n")
 
     expect(replies).toMatch(/^\$-1\r\n%[^]*\n_\r\n\+RESET\r\n\+OK\r\n$/)
   },
 )
 
-test.for([10, 11] as const)("project %i: a server that stops answers its waiting clients", long, async (project) => {
-  const cluster = await startCluster(project, { voters: 1 })
-  const socket = createConnection(cluster.port("n1"), "127.0.0.1").setEncoding("latin1")
-  afterTest(() => socket.destroy())
+test.for([10, 11] as const)(
+  "project %i: a server that stops answers its waiting clients",
+  longTimeout,
+  async (project) => {
+    const cluster = await startCluster(project, { voters: 1 })
+    const socket = createConnection(cluster.port("n1"), "127.0.0.1").setEncoding("latin1")
+    afterTest(() => socket.destroy())
 
-  let replies = ""
-  socket.on("data", (text) => (replies += String(text)))
-  const closed = once(socket, "close")
+    let replies = ""
+    socket.on("data", (text) => (replies += String(text)))
+    const closed = once(socket, "close")
 
-  await cluster.console("n1", "pause")
-  socket.write("PING\r\nSET k v\r\n") // one packet, so the PONG shows that the SET has arrived
-  await waitUntil("the PONG", () => replies.includes("PONG"))
+    await cluster.console("n1", "pause")
+    socket.write("PING\r\nSET k v\r\n") // one packet, so the PONG shows that the SET has arrived
+    await waitUntil("the PONG", () => replies.includes("PONG"))
 
-  cluster.stop("n1")
-  await closed
+    cluster.stop("n1")
+    await closed
 
-  expect(replies).toContain("-UNKNOWN this server is stopping")
-})
+    expect(replies).toContain("-UNKNOWN this server is stopping")
+  },
+)
 
-test("with a secret, recorded packets are refused, also after their sender has restarted", long, async () => {
+test("with a secret, recorded packets are refused, also after their sender has restarted", longTimeout, async () => {
   const secret = join(makeTree("operator-secret"), "secret")
   writeFileSync(secret, "sixteen characters or more")
   const program = [...(await programOf(11)), "--secret-file", secret]
@@ -312,7 +322,7 @@ test("with a secret, recorded packets are refused, also after their sender has r
   const recorded: Buffer[] = []
   cluster.connection("n1", "n2").onData = (bytes) => recorded.push(bytes)
   cluster.heal()
-  await write(cluster)
+  await writeKeys(cluster)
   const replay = Buffer.concat(recorded)
 
   await stop(cluster, "n1")

@@ -43,10 +43,13 @@ export async function startCluster(project: 10 | 11, { voters = 3, spare = 0 } =
 }
 
 /** Sends commands to the leader, again and again until none of them meets an election. */
-export function ask(cluster: LocalCluster, ...commands: readonly (readonly string[])[]): Promise<readonly string[]> {
+export function sendToLeader(
+  cluster: LocalCluster,
+  ...commands: readonly (readonly string[])[]
+): Promise<readonly string[]> {
   return pollUntil("replies from a leader", async () => {
     const leader = await cluster.currentLeader()
-    return leader === undefined ? null : await undisturbed(cluster.port(leader), commands)
+    return leader === undefined ? null : await sendIfLeader(cluster.port(leader), commands)
   })
 }
 
@@ -54,7 +57,7 @@ export function ask(cluster: LocalCluster, ...commands: readonly (readonly strin
  * Sends commands to a port.
  * @returns the replies, or null unless that server was the leader for all of them
  */
-export async function undisturbed(
+export async function sendIfLeader(
   port: number,
   commands: readonly (readonly string[])[],
 ): Promise<readonly string[] | null> {
@@ -66,14 +69,14 @@ export async function undisturbed(
 const keys = Array.from({ length: 20 }, (_, i) => `key${i}`)
 
 /** Writes 20 keys, and checks that each write is acknowledged. */
-export async function write(cluster: LocalCluster): Promise<void> {
-  const replies = await ask(cluster, ...keys.map((key) => ["SET", key, "acknowledged"]))
+export async function writeKeys(cluster: LocalCluster): Promise<void> {
+  const replies = await sendToLeader(cluster, ...keys.map((key) => ["SET", key, "acknowledged"]))
   expect(new Set(replies)).toEqual(new Set(["+OK\r\n"]))
 }
 
 /** Checks that the cluster has all keys from `writeKeys`. */
 export async function expectAllWrites(cluster: LocalCluster): Promise<void> {
-  expect(await ask(cluster, ["EXISTS", ...keys])).toEqual([":20\r\n"])
+  expect(await sendToLeader(cluster, ["EXISTS", ...keys])).toEqual([":20\r\n"])
 }
 
 export async function makeLeader(cluster: LocalCluster, id: string): Promise<void> {
@@ -103,7 +106,7 @@ export async function catchUp(cluster: LocalCluster, id: string): Promise<void> 
  * Starts a server that must exit with code 1. It gets ports of its own if `id` is running.
  * @returns what it printed
  */
-export async function refusal(cluster: LocalCluster, id: string, ...flags: readonly string[]): Promise<string> {
+export async function expectRefusal(cluster: LocalCluster, id: string, ...flags: readonly string[]): Promise<string> {
   const { server, folder } = cluster.options
   const host =
     cluster.healthOf(id) === "running"
@@ -123,7 +126,7 @@ export async function waitForLine(cluster: LocalCluster, id: string, text: strin
 }
 
 /** Flips a bit in the last occurrence of `text` in a file. */
-export function damage(file: string, text: string): void {
+export function flipBit(file: string, text: string): void {
   const bytes = readFileSync(file)
   const at = bytes.lastIndexOf(text)
   bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at)

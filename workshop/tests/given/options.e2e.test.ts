@@ -2,14 +2,14 @@
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { backUp, stop } from "../../maintenance/soak/recipes.ts"
-import { expectAllWrites, refusal, startCluster, write } from "./operator.ts"
+import { expectAllWrites, expectRefusal, startCluster, writeKeys } from "./operator.ts"
 
-const long = { timeout: 600_000 }
+const longTimeout = { timeout: 600_000 }
 
-test("project 11: options that do not fit each other or the folder", long, async () => {
+test("project 11: options that do not fit each other or the folder", longTimeout, async () => {
   const cluster = await startCluster(11, { voters: 1 })
   const file = join(cluster.options.folder, "store.backup")
-  await write(cluster)
+  await writeKeys(cluster)
   await backUp(cluster, "n1", file)
 
   const cases = [
@@ -40,12 +40,12 @@ test("project 11: options that do not fit each other or the folder", long, async
   await expectAllWrites(cluster)
 })
 
-test("project 10: --new on a journal that has been used", long, async () => {
+test("project 10: --new on a journal that has been used", longTimeout, async () => {
   const cluster = await startCluster(10, { voters: 1 })
-  await write(cluster)
+  await writeKeys(cluster)
   await stop(cluster, "n1")
 
-  expect(await refusal(cluster, "n1", "--new")).toContain("start n1 without --new")
+  expect(await expectRefusal(cluster, "n1", "--new")).toContain("start n1 without --new")
 
   cluster.start("n1")
   await expectAllWrites(cluster)

@@ -21,7 +21,7 @@ import { bundleReference } from "../../raft/link/find-code.ts"
 import { bundleProject } from "../../run/bundle.ts"
 import { reference as ours } from "../../run/code-source.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
-import { ask, undisturbed } from "./operator.ts"
+import { sendToLeader, sendIfLeader } from "./operator.ts"
 
 type Words = readonly string[]
 
@@ -117,7 +117,7 @@ async function startRedis(after: After): Promise<number> {
  */
 type Start = (after: After) => Promise<() => Promise<number>>
 
-function cluster(server: () => Promise<Words> | Words, ids?: Words): Start {
+function clusterStarter(server: () => Promise<Words> | Words, ids?: Words): Start {
   return async (after) => {
     const local = await LocalCluster.open(after, await server(), makeTree("redis-data"), ids && { ids })
     local.heal()
@@ -125,8 +125,8 @@ function cluster(server: () => Promise<Words> | Words, ids?: Words): Start {
   }
 }
 
-const reference = (project: number, ...flags: Words): Start =>
-  cluster(async () => [...(await bundleReference(project, undefined, makeTree("redis-program"))), ...flags])
+const referenceStarter = (project: number, ...flags: Words): Start =>
+  clusterStarter(async () => [...(await bundleReference(project, undefined, makeTree("redis-program"))), ...flags])
 
 const python = join(root, "solutions/python")
 const pythonServer = ["python3", "-B", join(python, "the_system.py")]
@@ -139,9 +139,9 @@ const servers: Readonly<Record<string, Start>> = {
     after(() => server.close())
     return () => Promise.resolve(server.port)
   },
-  "project 10": reference(10),
-  "project 11": reference(11, "--compact-at", "200"),
-  "project 11 with leases": reference(11, "--lease"),
+  "project 10": referenceStarter(10),
+  "project 11": referenceStarter(11, "--compact-at", "200"),
+  "project 11 with leases": referenceStarter(11, "--lease"),
   "project 1 in Python": async (after) => {
     const port = await freePort()
     const script = `import kv_server, sys; kv_server.startServer({"port": ${port}}); sys.stdin.read()`
@@ -149,7 +149,7 @@ const servers: Readonly<Record<string, Start>> = {
     after(() => server.kill("SIGKILL"))
     return () => Promise.resolve(port)
   },
-  "project 10 in Python": cluster(() => pythonServer, ["n1"]),
+  "project 10 in Python": clusterStarter(() => pythonServer, ["n1"]),
 }
 
 test.for(Object.entries(servers))("%s replies as Redis does", { timeout: 600_000 }, async ([name, start], { skip }) => {
@@ -163,7 +163,7 @@ test.for(Object.entries(servers))("%s replies as Redis does", { timeout: 600_000
     for (const commands of pipelines) {
       const expected = (await pipeline(redis, commands.map(forRedis))).map(sortKeys)
       const got = await pollUntil("replies from one leader", async () => {
-        const replies = await undisturbed(port, commands)
+        const replies = await sendIfLeader(port, commands)
         if (!replies) port = await findPort()
         return replies
       })
@@ -197,11 +197,11 @@ test("servers in Python and in TypeScript apply the same entries in the same way
 
     const inPython = await pollUntil("replies from the Python server as the leader", async () => {
       for (const id of ["n2", "n3"]) await typescript.console(id, "stepdown")
-      return await undisturbed(pythonCluster.port("n1"), [...writes, ...reads])
+      return await sendIfLeader(pythonCluster.port("n1"), [...writes, ...reads])
     })
     expect(inPython).toEqual(await pipeline(redis, [...writes, ...reads]))
 
     pythonCluster.kill("n1")
-    expect(await ask(typescript, ...reads)).toEqual(inPython.slice(writes.length))
+    expect(await sendToLeader(typescript, ...reads)).toEqual(inPython.slice(writes.length))
   })
 })

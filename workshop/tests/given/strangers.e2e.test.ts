@@ -10,20 +10,20 @@ import { pollUntil } from "../../raft/cluster/violation.ts"
 import { backUp, hideFiles, rejoin, setMembers, stop } from "../../maintenance/soak/recipes.ts"
 import {
   afterTest,
-  ask,
+  sendToLeader,
   catchUp,
   expectAllWrites,
   followRecipe,
   makeLeader,
   programOf,
-  refusal,
+  expectRefusal,
   startCluster,
   waitForLine,
   waitUntil,
-  write,
+  writeKeys,
 } from "./operator.ts"
 
-const long = { timeout: 600_000 }
+const longTimeout = { timeout: 600_000 }
 
 /** Rewrites the cluster file. The servers that are running belong to the old object, and have not read it. */
 function withPorts(old: LocalCluster, ports: readonly Ports[]): LocalCluster {
@@ -49,7 +49,7 @@ async function restart(
 /**
  * Waits until a server has asked another for its vote five times, or some server leads. The cluster needs `canBeCut`.
  */
-async function letCampaign(cluster: LocalCluster, from: string, to: string): Promise<void> {
+async function waitForCampaign(cluster: LocalCluster, from: string, to: string): Promise<void> {
   let asked = 0
   cluster.connection(from, to).onData = (bytes) => {
     if (bytes.includes("PreVote")) asked++
@@ -62,7 +62,7 @@ async function openCluster(): Promise<LocalCluster> {
   return await LocalCluster.open(afterTest, await programOf(11), makeTree("operator-data"), { canBeCut: true })
 }
 
-test("a wiped server that is started with --new does not vote for one that has never met it", long, async () => {
+test("a wiped server that is started with --new does not vote for one that has never met it", longTimeout, async () => {
   const cluster = await openCluster()
   for (const id of ["n1", "n2"]) cluster.start(id, ["--new", "--voters", "n1,n2"])
   await cluster.leader(["n1", "n2"])
@@ -83,7 +83,7 @@ test("a wiped server that is started with --new does not vote for one that has n
 
   // Only n1 and n3 get the writes.
   await stop(cluster, "n2")
-  await write(cluster)
+  await writeKeys(cluster)
   for (const id of ["n1", "n3"]) await stop(cluster, id)
 
   // n3 loses its folder, and n2 asks for its vote.
@@ -92,54 +92,58 @@ test("a wiped server that is started with --new does not vote for one that has n
   cluster.start("n3", ["--new"])
   await cluster.ready("n3")
   cluster.start("n2")
-  await letCampaign(cluster, "n2", "n3")
+  await waitForCampaign(cluster, "n2", "n3")
 
   cluster.start("n1")
   await expectAllWrites(cluster)
 })
 
-test("a server that is started on its former folder does not elect a log without the later writes", long, async () => {
-  const cluster = await openCluster()
-  cluster.heal()
-  await cluster.leader()
-  for (const id of cluster.ids) await catchUp(cluster, id)
+test(
+  "a server that is started on its former folder does not elect a log without the later writes",
+  longTimeout,
+  async () => {
+    const cluster = await openCluster()
+    cluster.heal()
+    await cluster.leader()
+    for (const id of cluster.ids) await catchUp(cluster, id)
 
-  // n3 and then n2 move to new folders. n3's former folder is kept.
-  await stop(cluster, "n3")
-  const n3 = join(cluster.options.folder, "n3")
-  const former = join(cluster.options.folder, "former")
-  renameSync(n3, former)
-  await rejoin(cluster, ["n3"])
-  await makeLeader(cluster, "n3")
-  await stop(cluster, "n2")
-  await rejoin(cluster, ["n2"])
-  await catchUp(cluster, "n1")
+    // n3 and then n2 move to new folders. n3's former folder is kept.
+    await stop(cluster, "n3")
+    const n3 = join(cluster.options.folder, "n3")
+    const former = join(cluster.options.folder, "former")
+    renameSync(n3, former)
+    await rejoin(cluster, ["n3"])
+    await makeLeader(cluster, "n3")
+    await stop(cluster, "n2")
+    await rejoin(cluster, ["n2"])
+    await catchUp(cluster, "n1")
 
-  // Only n1 and n3 get the writes.
-  await stop(cluster, "n2")
-  await write(cluster)
-  for (const id of ["n1", "n3"]) await stop(cluster, id)
+    // Only n1 and n3 get the writes.
+    await stop(cluster, "n2")
+    await writeKeys(cluster)
+    for (const id of ["n1", "n3"]) await stop(cluster, id)
 
-  // n3 is started on its former folder, and n2 asks for its vote.
-  const bringBack = hideFiles(cluster, "n3")
-  renameSync(former, n3)
-  cluster.start("n3")
-  await cluster.ready("n3")
-  cluster.start("n2")
-  await letCampaign(cluster, "n2", "n3")
+    // n3 is started on its former folder, and n2 asks for its vote.
+    const bringBack = hideFiles(cluster, "n3")
+    renameSync(former, n3)
+    cluster.start("n3")
+    await cluster.ready("n3")
+    cluster.start("n2")
+    await waitForCampaign(cluster, "n2", "n3")
 
-  // n3 returns to its current folder.
-  await stop(cluster, "n3")
-  renameSync(n3, former)
-  bringBack()
-  cluster.start("n3")
+    // n3 returns to its current folder.
+    await stop(cluster, "n3")
+    renameSync(n3, former)
+    bringBack()
+    cluster.start("n3")
 
-  await expectAllWrites(cluster)
-})
+    await expectAllWrites(cluster)
+  },
+)
 
-test("the folder of a trial restore is refused, and stops nobody if the operator insists", long, async () => {
+test("the folder of a trial restore is refused, and stops nobody if the operator insists", longTimeout, async () => {
   const cluster = await startCluster(11)
-  await write(cluster)
+  await writeKeys(cluster)
   await catchUp(cluster, "n3")
   const file = join(cluster.options.folder, "store.backup")
   await stop(cluster, "n3")
@@ -150,7 +154,7 @@ test("the folder of a trial restore is refused, and stops nobody if the operator
   trial.start("n3", ["--restore", file])
   await stop(trial, "n3")
 
-  expect(await refusal(cluster, "n3")).toContain("may be from another cluster")
+  expect(await expectRefusal(cluster, "n3")).toContain("may be from another cluster")
 
   cluster.start("n3", ["--moved"])
   for (const id of cluster.ids) await waitForLine(cluster, id, "are from different clusters")
@@ -159,9 +163,9 @@ test("the folder of a trial restore is refused, and stops nobody if the operator
   await expectAllWrites(cluster)
 })
 
-test("a folder that has moved refuses a change of either of its new addresses", long, async () => {
+test("a folder that has moved refuses a change of either of its new addresses", longTimeout, async () => {
   const old = await startCluster(11, { voters: 1 })
-  await write(old)
+  await writeKeys(old)
   await stop(old, "n1")
 
   const own = await freePorts()
@@ -173,16 +177,16 @@ test("a folder that has moved refuses a change of either of its new addresses", 
 
   await stop(cluster, "n1")
   for (const change of [{ raft: other.raft }, { client: other.client }]) {
-    expect(await refusal(withPorts(old, [{ ...own, ...change }]), "n1")).toContain("start it once with --moved")
+    expect(await expectRefusal(withPorts(old, [{ ...own, ...change }]), "n1")).toContain("start it once with --moved")
   }
 })
 
 test(
   "a server changes its address and another is added: the cluster survives the loss of its leader",
-  long,
+  longTimeout,
   async () => {
     const old = await startCluster(11)
-    await write(old)
+    await writeKeys(old)
     const three = withPorts(old, old.options.ports.with(2, await freePorts()))
 
     await followRecipe(three, "Changing an address", async () => {
@@ -192,7 +196,7 @@ test(
 
     await makeLeader(three, "n3")
     const cluster = withPorts(three, [...three.options.ports, await freePorts()])
-    const [reply] = await ask(three, ["RAFT", "members", ...cluster.ids])
+    const [reply] = await sendToLeader(three, ["RAFT", "members", ...cluster.ids])
     expect(reply).toContain("restart every server")
 
     await followRecipe(cluster, "Adding a server", async () => {

@@ -6,12 +6,12 @@ import { chromium, type Browser, type BrowserContextOptions, type Page } from "p
 import { onTestFinished, test } from "vitest"
 import type { Files } from "../../lib/files.ts"
 import { browserPath } from "../../web/browser-path.ts"
-import { patience } from "./clone.ts"
+import { hangTimeoutMs } from "./clone.ts"
 
 export const hasBrowser = browserPath !== ""
 if (!hasBrowser) console.warn("no browser: skipping the tests of pages (apt-get install chromium-headless-shell)")
 
-export const inBrowser = test.skipIf(!hasBrowser)
+export const browserTest = test.skipIf(!hasBrowser)
 
 export const launchBrowser = (): Promise<Browser> =>
   chromium.launch({ executablePath: browserPath, args: ["--no-sandbox", "--disable-gpu"] })
@@ -44,7 +44,7 @@ export async function openFile(
 ): Promise<Page> {
   const page = await browser.newPage({ reducedMotion: "reduce", ...options })
   onTestFinished(() => page.close())
-  page.setDefaultTimeout(patience)
+  page.setDefaultTimeout(hangTimeoutMs)
 
   await page.route("http://site.example/**", (route) => {
     const name = new URL(route.request().url()).pathname.slice(1)
@@ -59,7 +59,7 @@ export async function openFile(
 }
 
 /** Returns a script for a page. It lists the elements that are not wholly in the window, or that the dock covers. */
-export function outOfSight(selector: string): string {
+export function outOfSightScript(selector: string): string {
   return `[...document.querySelectorAll(${JSON.stringify(selector)})]
     .filter((element) => {
       const { top, bottom, left, right, height } = element.getBoundingClientRect()
@@ -78,7 +78,7 @@ export function outOfSight(selector: string): string {
 const minControlPixels = 24
 
 /** A script for a page. It lists the controls that are too small for a finger. */
-export const smallControls = `[...document.querySelectorAll("button, summary, select, .button")]
+export const smallControlsScript = `[...document.querySelectorAll("button, summary, select, .button")]
   .filter((control) => control.checkVisibility())
   .filter((control) => Math.min(control.offsetWidth, control.offsetHeight) < ${minControlPixels})
   .map((control) => control.outerHTML)`

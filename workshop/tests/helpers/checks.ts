@@ -7,11 +7,11 @@ interface PartialResult {
   readonly failure?: Failure | undefined
 }
 
-export function results(...checks: readonly PartialResult[]) {
+export function makeResults(...checks: readonly PartialResult[]) {
   return checks.map(({ id, rules, failure }) => ({ ...usualOptions, id, rules, failure, title: id, group: "4a A" }))
 }
 
-export const rule = (number: number, { isFurther = false } = {}) => ({
+export const makeRule = (number: number, { isFurther = false } = {}) => ({
   number,
   text: "",
   finePrint: "",

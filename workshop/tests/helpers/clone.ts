@@ -13,7 +13,7 @@ import { root } from "../../lib/root.ts"
 import { capture, exitCodes, expectExit, type CommandResult } from "./run-here.ts"
 
 /** Even on a busy machine, only a hung process takes this long. */
-export const patience = 600_000
+export const hangTimeoutMs = 600_000
 
 /** A repository in which a test runs commands. It has its own projects and saved results. */
 export class Repository {
@@ -40,7 +40,7 @@ export class Repository {
   }
 
   workshop(...args: readonly string[]): Promise<CommandResult> {
-    return toEnd(this.start(...args))
+    return runToEnd(this.start(...args))
   }
 
   /** Runs `workshop …` and checks its exit code and output, like the functions of the same names in `run-here.ts`. */
@@ -61,11 +61,11 @@ export class Repository {
   }
 
   startVitest(...args: readonly string[]): ChildProcess {
-    return start(this.path, "node_modules/vitest/vitest.mjs", args)
+    return spawnNode(this.path, "node_modules/vitest/vitest.mjs", args)
   }
 
   start(...args: readonly string[]): ChildProcess {
-    return start(this.path, command, args)
+    return spawnNode(this.path, workshopScript, args)
   }
 
   remove(): void {
@@ -73,13 +73,13 @@ export class Repository {
   }
 }
 
-const command = "workshop/bin/workshop.js"
+const workshopScript = "workshop/bin/workshop.js"
 
-function start(cwd: string, program: string, args: readonly string[]): ChildProcess {
-  return spawn(process.execPath, [join(cwd, program), ...args], { cwd, env: environment() })
+function spawnNode(cwd: string, program: string, args: readonly string[]): ChildProcess {
+  return spawn(process.execPath, [join(cwd, program), ...args], { cwd, env: childEnvironment() })
 }
 
-export async function toEnd(child: ChildProcess): Promise<CommandResult> {
+export async function runToEnd(child: ChildProcess): Promise<CommandResult> {
   child.stdin?.end()
 
   let out = ""
@@ -92,10 +92,10 @@ export async function toEnd(child: ChildProcess): Promise<CommandResult> {
 }
 
 /** Returns the environment without Vitest's variables and with colours disabled. */
-export function environment(): NodeJS.ProcessEnv {
+export function childEnvironment(): NodeJS.ProcessEnv {
   const isVitestMark = (name: string) => /^(VITEST|TEST$|NODE_ENV$|FORCE_COLOR$)/.test(name)
-  const own = Object.entries(process.env).filter(([name]) => !isVitestMark(name))
-  return { ...Object.fromEntries(own), NO_COLOR: "1" }
+  const inherited = Object.entries(process.env).filter(([name]) => !isVitestMark(name))
+  return { ...Object.fromEntries(inherited), NO_COLOR: "1" }
 }
 
 /** What `.workshop` holds that is valid in any copy of the repository, and says nothing about its learner. */
@@ -179,7 +179,7 @@ export class LightClone extends Clone {
   #main: typeof main | undefined
 
   /** Runs a command as a user would: in a process of its own, with nothing left out. */
-  readonly inFull = (...args: readonly string[]): Promise<CommandResult> => super.workshop(...args)
+  readonly inSubprocess = (...args: readonly string[]): Promise<CommandResult> => super.workshop(...args)
 
   override async workshop(...args: readonly string[]): Promise<CommandResult> {
     this.#main ??= await this.#load()
@@ -191,7 +191,7 @@ export class LightClone extends Clone {
 
   /** Loads the clone's own bundle of the command, since `root` is fixed when a module loads. */
   async #load(): Promise<typeof main> {
-    await this.inFull("--version") // brings the bundle up to date
+    await this.inSubprocess("--version") // brings the bundle up to date
     process.setMaxListeners(process.getMaxListeners() + 1) // each copy of the command cleans up on exit
     vi.stubEnv("WORKSHOP_ROOT", this.path)
 
@@ -225,9 +225,9 @@ export class Terminal {
   }
 
   /** Waits for output that matches, and returns the pattern's first group. */
-  async shows(what: RegExp): Promise<string> {
-    await expect.poll(() => this.#shown, { timeout: patience, interval: 50 }).toMatch(what)
-    return what.exec(this.#shown)?.[1] ?? ""
+  async waitFor(pattern: RegExp): Promise<string> {
+    await expect.poll(() => this.#shown, { timeout: hangTimeoutMs, interval: 50 }).toMatch(pattern)
+    return pattern.exec(this.#shown)?.[1] ?? ""
   }
 
   /** Stops the command, as Ctrl-C would. */

@@ -5,15 +5,15 @@
 
 const voteHandler = /RequestVote: \(\s*(\w+),[^)]*\) => \{\n/
 
-function replaced(text: string, pattern: RegExp, replace: (...found: string[]) => string): string {
+function replaceOrThrow(text: string, pattern: RegExp, replace: (...found: string[]) => string): string {
   if (!pattern.test(text)) throw new Error(`our project 7 no longer has ${String(pattern)}`)
   return text.replace(pattern, replace)
 }
 
 /** Adds a statement at the start of the handler for RequestVote. It may call the server's state `NODE`. */
 export const onVoteRequest = (text: string, statement: string): string =>
-  replaced(text, voteHandler, (start, node = "") => `${start}${statement.replaceAll("NODE", node)};\n`)
+  replaceOrThrow(text, voteHandler, (start, node = "") => `${start}${statement.replaceAll("NODE", node)};\n`)
 
 /** Replaces the condition that a server has not voted for anybody else. */
 export const withVoteCondition = (text: string, condition: "true" | "false"): string =>
-  replaced(text, /\w+\.votedFor === null \|\|\s+\w+\.votedFor === \w+\.from/, () => condition)
+  replaceOrThrow(text, /\w+\.votedFor === null \|\|\s+\w+\.votedFor === \w+\.from/, () => condition)

@@ -22,7 +22,7 @@ export function makeJudge(options: Partial<JudgeOptions> = {}): SubmissionJudge 
 }
 
 /** Returns a function that selects the checks with the given ids. */
-export function only(...ids: readonly string[]): (all: readonly CheckInfo[]) => readonly CheckInfo[] {
+export function onlyChecks(...ids: readonly string[]): (all: readonly CheckInfo[]) => readonly CheckInfo[] {
   return (all) => all.filter(({ id }) => ids.includes(id))
 }
 

@@ -18,7 +18,7 @@ export interface CommandResult {
  * Runs `workshop …` in this repository, in-process, which is faster than spawning. Only for commands that neither use
  * nor change the student's projects.
  */
-export const runHere = (...args: readonly string[]): Promise<CommandResult> => capture(() => main(args))
+export const runInProcess = (...args: readonly string[]): Promise<CommandResult> => capture(() => main(args))
 
 /** Silences a stream until the mocks are restored. Returns a function that gives what was written, without colours. */
 function recordWrites(stream: NodeJS.WriteStream): () => string {
@@ -59,7 +59,7 @@ export async function expectExit(
   command: string,
   code: number,
   output: string | RegExp,
-  run = runHere,
+  run = runInProcess,
 ): Promise<string> {
   const result = await run(...splitAtSpaces(command))
   const printed = (result.out + result.err).replace(/\s+/g, " ")
@@ -70,15 +70,15 @@ export async function expectExit(
   return result.out
 }
 
-export function expectSuccess(command: string, output: string | RegExp, run = runHere): Promise<string> {
+export function expectSuccess(command: string, output: string | RegExp, run = runInProcess): Promise<string> {
   return expectExit(command, exitCodes.success, output, run)
 }
 
-export function expectFailure(command: string, output: string | RegExp, run = runHere): Promise<string> {
+export function expectFailure(command: string, output: string | RegExp, run = runInProcess): Promise<string> {
   return expectExit(command, exitCodes.failure, output, run)
 }
 
-export function expectUsageError(command: string, output: string | RegExp, run = runHere): Promise<string> {
+export function expectUsageError(command: string, output: string | RegExp, run = runInProcess): Promise<string> {
   return expectExit(command, exitCodes.usageError, output, run)
 }
 

@@ -8,14 +8,14 @@ import { staticLabFiles } from "../../lab/lab-files.ts"
 import {
   accessibilityProblems,
   hasBrowser,
-  inBrowser,
+  browserTest,
   laptop,
   launchBrowser,
-  outOfSight,
+  outOfSightScript,
   phone,
-  smallControls,
+  smallControlsScript,
 } from "../helpers/browser.ts"
-import { Clone, patience, Terminal } from "../helpers/clone.ts"
+import { Clone, hangTimeoutMs, Terminal } from "../helpers/clone.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
 import { onVoteRequest, withVoteCondition } from "../helpers/election-edits.ts"
 
@@ -34,7 +34,7 @@ afterAll(async () => {
 async function open(address: string, options: BrowserContextOptions = {}): Promise<Page> {
   const opened = await browser.newPage(options)
   onTestFinished(() => opened.close())
-  opened.setDefaultTimeout(patience)
+  opened.setDefaultTimeout(hangTimeoutMs)
   await opened.goto(address)
   return opened
 }
@@ -46,7 +46,7 @@ async function open(address: string, options: BrowserContextOptions = {}): Promi
 function startLab(...options: readonly string[]): Promise<string> {
   clone.solve("07-leader-election")
   const terminal = new Terminal(clone.start("lab", "--no-open", ...options))
-  return terminal.shows(/(http:\S+)\s/)
+  return terminal.waitFor(/(http:\S+)\s/)
 }
 
 const says = (text: string | RegExp, on: Page): Promise<void> =>
@@ -76,7 +76,7 @@ async function openAndCommit(): Promise<Page> {
   return page
 }
 
-inBrowser("a command can be committed in six steps using only the keyboard; a reload keeps the session", async () => {
+browserTest("a command can be committed in six steps using only the keyboard; a reload keeps the session", async () => {
   const page = await openAndCommit()
 
   await page.keyboard.press("ArrowLeft")
@@ -91,7 +91,7 @@ inBrowser("a command can be committed in six steps using only the keyboard; a re
   await says("step 6 of 6", page)
 })
 
-inBrowser("if the button with the focus goes away, the highlighted action gets it, and no other", async () => {
+browserTest("if the button with the focus goes away, the highlighted action gets it, and no other", async () => {
   const address = await startLab()
   const page = await open(`${address}#servers=3`)
   let step = 0
@@ -107,7 +107,7 @@ inBrowser("if the button with the focus goes away, the highlighted action gets i
   expect(await page.locator("header a:visible").allInnerTexts()).toEqual([]) // only the site has a home
 })
 
-inBrowser("a picture's link opens its scene at its step; the menu is in the order of the course", async () => {
+browserTest("a picture's link opens its scene at its step; the menu is in the order of the course", async () => {
   const address = await startLab()
   const page = await open(`${address}#scene=tour&step=24`)
   await says(/^n3 never received x=2/, page)
@@ -115,33 +115,36 @@ inBrowser("a picture's link opens its scene at its step; the menu is in the orde
   expect(headings.slice(0, 3)).toEqual(["Introduction", "1 · Key-value server", "4 · The log"])
 })
 
-inBrowser("Figure 8: the entry is lost as the notes describe, but not with a correct Raft implementation", async () => {
-  const address = await startLab()
-  const page = await open(`${address}#scene=figure-8`, { reducedMotion: "reduce" })
-  for (const text of [
-    /^n1 leads term 1/,
-    /^\(a\)/,
-    /^\(b\)/,
-    /^\(c\)/,
-    /still be lost\?/,
-    /^It can.*Look at/,
-    /You were right/,
-    /^\(d\)/,
-  ]) {
+browserTest(
+  "Figure 8: the entry is lost as the notes describe, but not with a correct Raft implementation",
+  async () => {
+    const address = await startLab()
+    const page = await open(`${address}#scene=figure-8`, { reducedMotion: "reduce" })
+    for (const text of [
+      /^n1 leads term 1/,
+      /^\(a\)/,
+      /^\(b\)/,
+      /^\(c\)/,
+      /still be lost\?/,
+      /^It can.*Look at/,
+      /You were right/,
+      /^\(d\)/,
+    ]) {
+      await pressNext(page)
+      await says(text, page)
+    }
+    await says("✘ Leader Completeness", page)
     await pressNext(page)
-    await says(text, page)
-  }
-  await says("✘ Leader Completeness", page)
-  await pressNext(page)
-  await says(/The mistake was made when n1 committed x=2/, page)
-  await page.getByRole("button", { name: /^Try it on your Raft/ }).click()
-  await says("The result differs at step 39", page)
-  await says(/n1 does not commit it: the entry is from term 2/, page)
-  await page.getByRole("button", { name: "Try it on the scene's Raft" }).click()
-  await says(/n1 considers it committed/, page)
-})
+    await says(/The mistake was made when n1 committed x=2/, page)
+    await page.getByRole("button", { name: /^Try it on your Raft/ }).click()
+    await says("The result differs at step 39", page)
+    await says(/n1 does not commit it: the entry is from term 2/, page)
+    await page.getByRole("button", { name: "Try it on the scene's Raft" }).click()
+    await says(/n1 considers it committed/, page)
+  },
+)
 
-inBrowser("if a correct Raft takes another course than the story, the lab says so and drops the notes", async () => {
+browserTest("if a correct Raft takes another course than the story, the lab says so and drops the notes", async () => {
   const file = "projects/05-log-replication/index.ts"
   const variant = "tests/05-log-replication/others/on-heartbeats-only"
   const code = readFileSync(join(root, variant, "index.ts"), "utf8")
@@ -158,7 +161,7 @@ inBrowser("if a correct Raft takes another course than the story, the lab says s
   await says(/^n2 refused, and the leader resent/, page)
 })
 
-inBrowser("in a new scene, readers can predict each reply", async () => {
+browserTest("in a new scene, readers can predict each reply", async () => {
   const address = await startLab()
   const page = await open(`${address}#servers=5`)
   await page.getByRole("button", { name: "More", exact: true }).click()
@@ -173,7 +176,7 @@ inBrowser("in a new scene, readers can predict each reply", async () => {
   await page.getByText("step 2 of 2").waitFor()
 })
 
-inBrowser(
+browserTest(
   "after a save, the scene is replayed and differences are marked; the session survives an infinite loop or a syntax error",
   async () => {
     const page = await openAndCommit()
@@ -191,7 +194,7 @@ inBrowser(
   },
 )
 
-inBrowser(
+browserTest(
   "on the built site, the lab opens shared links, runs planted bugs, follows the dark mode setting, and includes the traffic light",
   async () => {
     const site = join(clone.path, "site")
@@ -208,7 +211,7 @@ inBrowser(
       route.fulfill({ path: join(site, new URL(route.request().url()).pathname) }),
     )
     const other = await context.newPage()
-    other.setDefaultTimeout(patience)
+    other.setDefaultTimeout(hangTimeoutMs)
     await other.goto(`http://site.example/lab/index.html${new URL(page.url()).hash}`)
     await other.getByRole("img", { name: "n1, leader, term 1" }).waitFor()
     expect(await other.locator("html").evaluate("document.documentElement.style.colorScheme")).toBe("dark")
@@ -239,7 +242,7 @@ inBrowser(
   },
 )
 
-inBrowser("the live cluster: clients detect the data loss when buggy servers are killed and restarted", async () => {
+browserTest("the live cluster: clients detect the data loss when buggy servers are killed and restarted", async () => {
   const page = await open(await startLab("--cluster", "--bug", "journal-not-used"))
   await page.getByText(/\d\d answers/).waitFor()
   await page.getByRole("img", { name: /, leader, .*entry \d+, #\d+, term [1-9]/ }).waitFor()
@@ -259,7 +262,7 @@ inBrowser("the live cluster: clients detect the data loss when buggy servers are
   await page.locator("#board .side.bad").waitFor()
 })
 
-inBrowser(
+browserTest(
   "a Raft of another design is shown with its own messages, and only what its network can do",
   async ({ skip }) => {
     skip(!isInstalled("python3", "--version"), "needs Python")
@@ -277,7 +280,7 @@ inBrowser(
   },
 )
 
-inBrowser.for([phone, laptop])(
+browserTest.for([phone, laptop])(
   "at $width pixels, the lab begins calmly, and keeps five servers and their moves in sight",
   async (viewport) => {
     const address = await startLab()
@@ -289,15 +292,15 @@ inBrowser.for([phone, laptop])(
     await page.getByRole("button", { name: "Continue by hand" }).press("Enter")
     await page.locator("#server-n1").click()
     await page.locator("#do-c1").waitFor()
-    expect(await page.evaluate(outOfSight(".server, #dock button"))).toEqual([])
+    expect(await page.evaluate(outOfSightScript(".server, #dock button"))).toEqual([])
     for (const id of ["open-more", "fields", "more-messages", "open-scenes"]) {
       await page.locator(`#${id}`).click()
-      expect(await page.evaluate(smallControls)).toEqual([])
+      expect(await page.evaluate(smallControlsScript)).toEqual([])
     }
   },
 )
 
-inBrowser("the page is accessible, and requests from other sites are rejected", async () => {
+browserTest("the page is accessible, and requests from other sites are rejected", async () => {
   const page = await openAndCommit()
   expect(await accessibilityProblems(page)).toEqual([])
   const response = await fetch(page.url(), { headers: { origin: "http://elsewhere.example" } })

@@ -88,9 +88,9 @@ async function soak(faults: readonly PlannedFault[], { seed, bug }: { seed: numb
   return violation ? [violation.message, ...story].join("\n") : "all is well"
 }
 
-const long = { timeout: 1_200_000 }
+const longTimeout = { timeout: 1_200_000 }
 
-test("three servers lose no data during five kinds of faults in quick succession", long, async () => {
+test("three servers lose no data during five kinds of faults in quick succession", longTimeout, async () => {
   const onLeader = { on: [0], after: 20, lasts: 400 }
   const onFollower = { ...onLeader, on: [1] }
 
@@ -107,7 +107,7 @@ test("three servers lose no data during five kinds of faults in quick succession
   expect(await soak(faults, { seed })).toBe("all is well")
 })
 
-test("a planted bug is found", long, async () => {
+test("a planted bug is found", longTimeout, async () => {
   const faults = [{ kind: "missing files", on: [1], after: 0, lasts: 0 }] as const
   expect(await soak(faults, { seed: 0, bug: "lost-folder-votes" })).toContain("but another server with this id started")
 })

@@ -15,8 +15,8 @@ import { StudentFiles } from "../../run/compile/student-files.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { skeletonIn } from "../../run/language.ts"
-import { judgeOptions, only } from "../helpers/fixtures.ts"
-import { styles, together, type Texts } from "./styles.ts"
+import { judgeOptions, onlyChecks } from "../helpers/fixtures.ts"
+import { styles, combineStyles, type Texts } from "./styles.ts"
 import { lineNumberOf } from "../helpers/text.ts"
 
 const runner = new SuiteRunner({ reuse: true })
@@ -65,7 +65,7 @@ const kindsOf = (checks: readonly CheckOutcome[]) =>
 function runChecks(files: Texts, ids: readonly string[]): Promise<readonly CheckOutcome[]> {
   const stage = stageOf(ids[0] ?? "")
   const source = codeSourceFor(treeOf(files, stage), stage, "mine")
-  return runner.test(stage, source, { select: only(...ids), retries: "all" })
+  return runner.test(stage, source, { select: onlyChecks(...ids), retries: "all" })
 }
 
 async function expectResults(files: Texts, expected: Readonly<Record<string, string>>): Promise<void> {
@@ -85,13 +85,13 @@ const halfOf11 = edited(solved(11, "flow.ts"), "snapshots.ts", [/compact: .*/, "
 
 describe("the way in which code is written", () => {
   const statesOf = async (files: Texts): Promise<readonly string[]> => {
-    const own = new StudentFiles(treeOf(files).tree)
-    const all = await Promise.all(["1", "6", "8", "10", "11"].map((n) => own.attempts(stageOf(n))))
+    const studentFiles = new StudentFiles(treeOf(files).tree)
+    const all = await Promise.all(["1", "6", "8", "10", "11"].map((n) => studentFiles.attempts(stageOf(n))))
     return all.flat().map(({ file, name, state }) => `${file} ${name} ${state}`)
   }
 
   const mixed = { ...halfOf1, ...skeleton(6), ...skeleton(8), ...solved(10), ...halfOf11 }
-  const plain = statesOf(mixed)
+  const plainStates = statesOf(mixed)
 
   test("in the plain style, an export is unfinished if it can reach a stub", async () => {
     const expected = [
@@ -105,22 +105,22 @@ describe("the way in which code is written", () => {
       "snapshots.ts maxPart finished",
     ]
 
-    expect(await plain).toEqual(expect.arrayContaining(expected))
+    expect(await plainStates).toEqual(expect.arrayContaining(expected))
   })
 
   test.each(Object.entries(styles))("%s: the same exports are unfinished", async (_, style) => {
-    expect(await statesOf(await style(mixed))).toEqual(await plain)
+    expect(await statesOf(await style(mixed))).toEqual(await plainStates)
   })
 
   const mixes = {
-    "spread over files": together(
+    "spread over files": combineStyles(
       "comments, strings and locals that mention the stub",
       "export * in index.ts",
       "stubs call a helper in another file",
       "all code moved to other files",
       "single quotes, semicolons, tabs and Windows line ends",
     ),
-    terse: together("imports without .ts", "arrow functions", "one line, with other names"),
+    terse: combineStyles("imports without .ts", "arrow functions", "one line, with other names"),
   }
 
   const projects = [
@@ -145,7 +145,7 @@ describe("the way in which code is written", () => {
       await expectResults(rewritten, expected)
 
       const submission = new Map(Object.entries(rewritten).map(([path, text]) => [path, Buffer.from(text)]))
-      const graded = await judge.judge(stageOf(ids[0] ?? ""), submission, only(...ids))
+      const graded = await judge.judge(stageOf(ids[0] ?? ""), submission, onlyChecks(...ids))
       expect(kindsOf(graded)).toEqual(expected)
     }
   })
@@ -201,8 +201,8 @@ describe("what one has started is one's own", () => {
   })
 
   test("deleting a core file does not bring in ours", async () => {
-    const left = Object.entries(solved(9, "random.ts", "clock.ts", "timers.ts"))
-    const files = Object.fromEntries(left.filter(([path]) => !path.endsWith("/server.ts")))
+    const allFiles = Object.entries(solved(9, "random.ts", "clock.ts", "timers.ts"))
+    const files = Object.fromEntries(allFiles.filter(([path]) => !path.endsWith("/server.ts")))
 
     await expectResults(files, { "9e.1": "not-written" })
   })
@@ -214,7 +214,7 @@ describe("what one has started is one's own", () => {
     const line = lineNumberOf(files[path] ?? "", '"mine"')
 
     const source = codeSourceFor(treeOf(files), stageOf("11"), "mine")
-    const [check] = await runner.test(stageOf("11"), source, { select: only("11e.39"), maps: true })
+    const [check] = await runner.test(stageOf("11"), source, { select: onlyChecks("11e.39"), maps: true })
 
     expect(check?.failure?.at).toBe(`${path}:${line}`)
   })
@@ -230,9 +230,9 @@ describe("what is done stays done", () => {
   })
 
   test("a core may use more of one's own optional part than ours has", async () => {
-    const more = edited(solved(1), "resp.ts", [/export class RespDecoder.*\n/, "$&  static ready() {}\n"])
+    const extended = edited(solved(1), "resp.ts", [/export class RespDecoder.*\n/, "$&  static ready() {}\n"])
 
-    const files = edited(more, "server.ts", [
+    const files = edited(extended, "server.ts", [
       /export (async )?function startServer.*\n/,
       'import { RespDecoder } from "./resp.ts"\n$&  RespDecoder.ready()\n',
     ])
@@ -241,12 +241,12 @@ describe("what is done stays done", () => {
   })
 
   test("a core may pass one's own optional part an argument that ours ignores", async () => {
-    const more = edited(solved(9), "timers.ts", [
+    const extended = edited(solved(9), "timers.ts", [
       /stop\(\): void \{\n/,
       "stop(only?: TimerName): void {\n    if (only) return this.#cancel[only]?.()\n",
     ])
 
-    const files = edited(more, "server.ts", [/ +this.#timers.start\(/, "    this.#timers.stop(name)\n$&"])
+    const files = edited(extended, "server.ts", [/ +this.#timers.start\(/, "    this.#timers.stop(name)\n$&"])
 
     await expectResults(files, { "9e.4": "passes" })
   })

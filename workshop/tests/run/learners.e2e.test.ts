@@ -14,7 +14,7 @@ import { SuiteRunner } from "../../run/suite-runner.ts"
 import { makeSkeletonTree } from "../../verify/jobs.ts"
 import { parseMutants, type Edit } from "../../suite/mutants.ts"
 import type { CheckInfo } from "../../suite/protocol.ts"
-import { only } from "../helpers/fixtures.ts"
+import { onlyChecks } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), "utf8"), path)
@@ -25,12 +25,16 @@ const mistakes = changesIn("tests/learners.diff")
 const runner = new SuiteRunner({ reuse: true })
 afterAll(() => runner.close())
 
-async function runChecks(ids: readonly string[], edit: readonly Edit[], on = runner): Promise<readonly CheckOutcome[]> {
+async function runChecks(
+  ids: readonly string[],
+  edit: readonly Edit[],
+  suiteRunner = runner,
+): Promise<readonly CheckOutcome[]> {
   const stage = parseStage(String(parseInt(ids[0] ?? "", 10)))
-  return await on.test(stage, codeSourceOf(stage, { edit }), {
+  return await suiteRunner.test(stage, codeSourceOf(stage, { edit }), {
     maps: true,
     retries: "all",
-    select: only(...ids),
+    select: onlyChecks(...ids),
     config: { timeLimits: { computing: 400, waiting: 2000 } }, // shorter than usual, because of the infinite loops
   })
 }
@@ -46,7 +50,7 @@ test.concurrent.each(mistakes)("$id: $what", async ({ id, what, edit }) => {
   if (what.startsWith("`")) expect(scenario).toEqual(expect.any(String))
 })
 
-const lastIndex = "  return base.index + entries.length\n"
+const lastIndexBody = "  return base.index + entries.length\n"
 
 test.concurrent.each([
   ["for (;;) void base", "`lastIndex` did not return: an infinite loop, or too slow?"],
@@ -55,7 +59,7 @@ test.concurrent.each([
   // Check 4a.4 calls `entries`. It was not the first check in the process that died, so it runs again.
   ['Array.prototype.entries = () => process.kill(process.pid, "SIGKILL"); return 7', "expected 5, got 7"],
 ])("%s: only the checks that call the function fail", async (code, message) => {
-  const checks = await runChecks(["4a.3", "4a.4"], [{ find: lastIndex, replace: code }])
+  const checks = await runChecks(["4a.3", "4a.4"], [{ find: lastIndexBody, replace: code }])
   expect(checks.map(({ failure }) => failure?.summary)).toEqual([message, undefined])
 })
 
@@ -65,7 +69,7 @@ test("a process in which a project left a timer is not reused for the next proje
   onTestFinished(() => freshRunner.close())
 
   const replace = "Array.prototype.map = () => []; setInterval(() => undefined, 1e9); return 7"
-  const first = await runChecks(["4a.3"], [{ find: lastIndex, replace }], freshRunner)
+  const first = await runChecks(["4a.3"], [{ find: lastIndexBody, replace }], freshRunner)
   const next = await runChecks(["4a.4"], [], freshRunner)
 
   expect(first.map(({ failure }) => failure?.summary)).toEqual(["expected 5, got 7"])
@@ -80,9 +84,9 @@ test("interrupted code is retried in a new process", async () => {
     lastIndex.isBroken = true
     if (process.getBuiltinModule("fs").mkdirSync(${marker}, { recursive: true }))
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600)
-    lastIndex.isBroken = false\n${lastIndex}`
+    lastIndex.isBroken = false\n${lastIndexBody}`
 
-  const [check] = await runChecks(["4a.1"], [{ find: lastIndex, replace: sleeps }])
+  const [check] = await runChecks(["4a.1"], [{ find: lastIndexBody, replace: sleeps }])
 
   expect(check?.failure).toBeUndefined()
 })
@@ -90,7 +94,7 @@ test("interrupted code is retried in a new process", async () => {
 test.each(["log-terms-as-text", "log-position-32-bit"])("%s is also found with an instructor's seeds", async (id) => {
   const { stage, bug } = findBug(id)
   const checks = await runner.test(stage, codeSourceOf(stage, bug), {
-    select: only("4g.10"),
+    select: onlyChecks("4g.10"),
     config: { seedShift: 4711 },
   })
 

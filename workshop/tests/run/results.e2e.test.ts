@@ -5,7 +5,7 @@ import { codeSourceOf } from "../../run/load-mutants.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { cutShort } from "../../suite/protocol.ts"
 import { LightClone } from "../helpers/clone.ts"
-import { only } from "../helpers/fixtures.ts"
+import { onlyChecks } from "../helpers/fixtures.ts"
 import { isWrong } from "../../run/outcome.ts"
 
 const clone = new LightClone()
@@ -60,7 +60,7 @@ test("after an endless loop, only the function that looped gets less time, and i
   ]
 
   const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
-    select: only("4a.7", "4a.8", "4b.1"),
+    select: onlyChecks("4a.7", "4a.8", "4b.1"),
     config: { timeLimits: { computing: 1000, waiting: 4000 } },
   })
 
@@ -80,7 +80,7 @@ test("slow code whose calls keep returning passes", async () => {
     if (globalThis.slowCalls <= 150) for (const start = used(); used() - start < 10_000; );\n${find}`
 
   const [check] = await runner.test(stage, codeSourceOf(stage, { edit: [{ find, replace }] }), {
-    select: only("4g.1"),
+    select: onlyChecks("4g.1"),
     config: { timeLimits: { computing: 1000, waiting: 4000 } },
   })
 

@@ -14,17 +14,17 @@ const givenFile = /\/(given\/|contract\.ts|not-implemented\.ts)/
 /** Rewrites each file that a student writes. `rewrite` returns its new text, or several files. */
 function eachFile(rewrite: (text: string, path: string) => string | Texts | Promise<string>): Style {
   return async (files) => {
-    const all: Record<string, string> = {}
+    const result: Record<string, string> = {}
 
     for (const [path, text] of Object.entries(files)) {
       const isStudents = path.endsWith(".ts") && !givenFile.test(path)
       const rewritten = isStudents ? await rewrite(text, path) : text
 
-      if (typeof rewritten === "string") all[path] = rewritten
-      else Object.assign(all, rewritten)
+      if (typeof rewritten === "string") result[path] = rewritten
+      else Object.assign(result, rewritten)
     }
 
-    return all
+    return result
   }
 }
 
@@ -97,7 +97,7 @@ export const styles = {
 } satisfies Record<string, Style>
 
 /** Applies several styles in order. */
-export function together(...names: readonly (keyof typeof styles)[]): Style {
+export function combineStyles(...names: readonly (keyof typeof styles)[]): Style {
   return async (files) => {
     for (const name of names) files = await styles[name](files)
     return files

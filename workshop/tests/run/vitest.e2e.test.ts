@@ -3,7 +3,7 @@
  * 54.
  */
 import { expect, onTestFinished, test } from "vitest"
-import { Clone, Terminal, toEnd } from "../helpers/clone.ts"
+import { Clone, Terminal, runToEnd } from "../helpers/clone.ts"
 
 const clone = new Clone("my raft") // Vite cannot load files below a folder with # in its name
 
@@ -15,7 +15,7 @@ test("in plain Vitest, as run by an editor, checks for unwritten functions are s
     .replace(/return notImplemented\("lastTerm".*/, "return log.entries.at(-1)?.term ?? log.base.term")
   clone.write(index, begun)
 
-  const { code, out, err } = await toEnd(clone.startVitest("run", "--project", "mine", "tests/04-the-log/a-reading"))
+  const { code, out, err } = await runToEnd(clone.startVitest("run", "--project", "mine", "tests/04-the-log/a-reading"))
 
   expect(code).toBe(1)
   expect(out).toMatch(/Tests {2}1 failed \| \d+ passed \| [1-9]\d* skipped/)
@@ -33,16 +33,16 @@ function edit(file: string, change: (text: string) => string): void {
 
 test("watch mode sees an edit of our solution, and of a suite's helper; a failure names its line", async () => {
   const vitest = new Terminal(clone.startVitest("watch", "--project", "ours", "tests/04-the-log/a-reading"))
-  await vitest.shows(/1 passed[^]*Waiting for file changes/)
+  await vitest.waitFor(/1 passed[^]*Waiting for file changes/)
 
   const wrongLastIndex = "export const lastIndex = () => 4711\nfunction unused"
   edit("solutions/04-the-log/index.ts", (text) => text.replace("export function lastIndex", wrongLastIndex))
-  const line = await vitest.shows(/got +4711[^]*?❯ .*tests\/04-the-log\/a-reading\.test\.ts:(\d+)/)
-  await vitest.shows(/Tests failed\. Watching/)
+  const line = await vitest.waitFor(/got +4711[^]*?❯ .*tests\/04-the-log\/a-reading\.test\.ts:(\d+)/)
+  await vitest.waitFor(/Tests failed\. Watching/)
 
   const lines = clone.read("tests/04-the-log/a-reading.test.ts").split("\n")
   expect(lines[Number(line) - 1]).toContain("lastIndex(")
 
   edit("tests/04-the-log/logs.ts", (text) => `${text}\nthrow new Error("the helper has changed")`)
-  await vitest.shows(/the helper has changed/)
+  await vitest.waitFor(/the helper has changed/)
 })

@@ -8,8 +8,8 @@ import { type Browser, type BrowserContext, type Locator, type Page, type Route 
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest"
 import { filesIn } from "../../lib/files.ts"
 import { scratch } from "../../lib/root.ts"
-import { hasBrowser, inBrowser, laptop, launchBrowser, phone } from "../helpers/browser.ts"
-import { patience } from "../helpers/clone.ts"
+import { hasBrowser, browserTest, laptop, launchBrowser, phone } from "../helpers/browser.ts"
+import { hangTimeoutMs } from "../helpers/clone.ts"
 
 const site = join(scratch, "site")
 if (!existsSync(site)) throw new Error("the site has not been built: run npm run docs")
@@ -87,7 +87,7 @@ beforeAll(async () => {
 
   browser = await launchBrowser()
   context = await browser.newContext({ viewport: { width: 1500, height: 900 }, reducedMotion: "reduce" })
-  context.setDefaultTimeout(patience)
+  context.setDefaultTimeout(hangTimeoutMs)
   // Otherwise, VitePress fetches the page of every link in sight.
   await context.addInitScript("delete window.IntersectionObserver")
   await context.route("**", serve)
@@ -164,7 +164,7 @@ const wideTablesScript = `[...document.querySelectorAll("table")]
   .filter((table) => table.scrollWidth > table.clientWidth + 1 || table.clientWidth > ${phone.width})
   .map((table) => table.textContent.slice(0, 60))`
 
-inBrowser("on a phone, no table has to be scrolled sideways", async () => {
+browserTest("on a phone, no table has to be scrolled sideways", async () => {
   const withoutScripts = await browser.newContext({ viewport: phone, javaScriptEnabled: false })
   await withoutScripts.route("**", serve)
   const page = await withoutScripts.newPage()
@@ -185,7 +185,7 @@ for (const link of links) {
   if (!firstByKind.has(link.kind)) firstByKind.set(link.kind, link)
 }
 
-inBrowser.each([...firstByKind.values()])("$kind", async ({ from, href, address, kind }) => {
+browserTest.each([...firstByKind.values()])("$kind", async ({ from, href, address, kind }) => {
   const [firstClass = ""] = kind.split(" ")
   const classSelector = kind.startsWith("text") ? ":not([class])" : `.${firstClass}`
   const absolute = address.slice(new URL(base).origin.length) // the theme rewrites its links when the page has loaded
@@ -195,7 +195,7 @@ inBrowser.each([...firstByKind.values()])("$kind", async ({ from, href, address,
   await follow(page.locator(selector).first())
 })
 
-inBrowser.for([phone, laptop])(
+browserTest.for([phone, laptop])(
   "at $width pixels, the front page plays level 1, and a win leads on",
   async (viewport) => {
     const introduction = await visit("docs/learn/introduction.html")
@@ -210,7 +210,7 @@ inBrowser.for([phone, laptop])(
       const box = await game.locator("#dock .next").boundingBox()
       return box ? box.y + buttonHeight : Infinity
     }
-    await expect.poll(buttonBottom, { timeout: patience }).toBeLessThan(viewport.height)
+    await expect.poll(buttonBottom, { timeout: hangTimeoutMs }).toBeLessThan(viewport.height)
 
     for (const selector of ["#dock .next", ".suggested", "#dock .next"]) await game.locator(selector).click()
     await game.locator(".missing").waitFor()
@@ -223,14 +223,14 @@ inBrowser.for([phone, laptop])(
   },
 )
 
-inBrowser("the front page's text does not wait for the game", async () => {
+browserTest("the front page's text does not wait for the game", async () => {
   const page = await context.newPage()
   await page.route("**/lab/**", () => undefined) // never answered
   await page.goto(base, { waitUntil: "commit" })
   await page.locator("#build").waitFor()
 })
 
-inBrowser("a page's outline, and a search result", async () => {
+browserTest("a page's outline, and a search result", async () => {
   const page = await visit("projects/04-the-log/")
   await follow(page.locator("a.outline-link:visible").first())
 
@@ -239,7 +239,7 @@ inBrowser("a page's outline, and a search result", async () => {
   await follow(page.locator("a.result").first())
 })
 
-inBrowser("the lab's links to a scene and to a spec", async () => {
+browserTest("the lab's links to a scene and to a spec", async () => {
   const page = await visit("lab/index.html#scene=late-vote&step=2")
   await page.getByRole("button", { name: "continue by hand" }).click()
   await page.getByText("This step", { exact: true }).click()
@@ -249,7 +249,7 @@ inBrowser("the lab's links to a scene and to a spec", async () => {
   await follow(page.locator("#scenes a").first())
 })
 
-inBrowser("the links in the slides' notes lead to files", async () => {
+browserTest("the links in the slides' notes lead to files", async () => {
   for (const deck of filesIn("slides", site).filter((path) => path.endsWith(".html"))) {
     const page = await visit(deck)
     const addresses = await page.evaluate<string[]>("[...document.links].map(({ href }) => href)")

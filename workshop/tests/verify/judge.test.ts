@@ -4,7 +4,7 @@ import { withCatchers } from "../../verify/catchers.ts"
 import { harnessProblems, ruleProblems, skeletonProblems, whySurvived } from "../../verify/judge.ts"
 import type { Bug } from "../../suite/mutants.ts"
 import { type Failure } from "../../suite/protocol.ts"
-import { results, rule } from "../helpers/checks.ts"
+import { makeResults, makeRule } from "../helpers/checks.ts"
 
 const broken: Failure = { kind: "broken", summary: "expected 1, got 2" }
 const harness: Failure = { kind: "harness", summary: "oops" }
@@ -14,9 +14,9 @@ const bug: Bug = { id: "b", what: "", why: "", breaks: [3], edit: [] }
 
 describe("verify", () => {
   test("a planted bug counts as caught only if a failing check covers a rule that the bug breaks", () => {
-    const planted = withCatchers(bug, { rules: [rule(2), rule(3)], isChoice: false })
+    const planted = withCatchers(bug, { rules: [makeRule(2), makeRule(3)], isChoice: false })
     const why = (check: { rules: readonly number[]; failure?: Failure }) =>
-      whySurvived(results({ id: "4a.1", ...check }), planted)
+      whySurvived(makeResults({ id: "4a.1", ...check }), planted)
 
     expect(why({ rules: [3], failure: broken })).toBeUndefined()
     expect(why({ rules: [3] })).toBe("survives: no check for rule 3 fails")
@@ -25,10 +25,10 @@ describe("verify", () => {
   })
 
   test("a bug in a core rule must fail a core check that cites such a rule", () => {
-    const spec = { rules: [rule(2), rule(3), rule(4, { isFurther: true })], isChoice: false }
+    const spec = { rules: [makeRule(2), makeRule(3), makeRule(4, { isFurther: true })], isChoice: false }
 
     function why({ breaks, cited }: { breaks: readonly number[]; cited: readonly number[] }) {
-      const checks = results({ id: "4a.1", rules: cited, failure: broken })
+      const checks = makeResults({ id: "4a.1", rules: cited, failure: broken })
       return whySurvived(checks, withCatchers({ ...bug, breaks }, spec))
     }
 
@@ -40,10 +40,10 @@ describe("verify", () => {
   })
 
   test("if the core is one chapter, a bug must fail a check in the chapter of its rule", () => {
-    const planted = withCatchers(bug, { rules: [{ ...rule(3), group: "11b" }], isChoice: true })
+    const planted = withCatchers(bug, { rules: [{ ...makeRule(3), group: "11b" }], isChoice: true })
 
-    expect(whySurvived(results({ id: "11b.1", rules: [3], failure: broken }), planted)).toBeUndefined()
-    expect(whySurvived(results({ id: "11c.1", rules: [3], failure: broken }), planted)).toMatch(
+    expect(whySurvived(makeResults({ id: "11b.1", rules: [3], failure: broken }), planted)).toBeUndefined()
+    expect(whySurvived(makeResults({ id: "11c.1", rules: [3], failure: broken }), planted)).toMatch(
       /is a core check for rule 3$/,
     )
   })
@@ -54,28 +54,33 @@ describe("verify", () => {
   })
 
   test("an error in the suite itself is reported", () => {
-    const checks = results({ id: "4a.1", rules: [1], failure: harness }, { id: "4a.2", rules: [1], failure: broken })
+    const checks = makeResults(
+      { id: "4a.1", rules: [1], failure: harness },
+      { id: "4a.2", rules: [1], failure: broken },
+    )
     expect(harnessProblems("x", checks)).toHaveLength(1)
   })
 
   test("on a skeleton, every check must fail with NotImplemented", () => {
-    expect(skeletonProblems(results({ id: "4a.1", rules: [1], failure: notWritten }))).toEqual([])
+    expect(skeletonProblems(makeResults({ id: "4a.1", rules: [1], failure: notWritten }))).toEqual([])
 
-    const passedAndBroken = results({ id: "4a.1", rules: [1] }, { id: "4a.2", rules: [1], failure: broken })
+    const passedAndBroken = makeResults({ id: "4a.1", rules: [1] }, { id: "4a.2", rules: [1], failure: broken })
     expect(skeletonProblems(passedAndBroken)).toHaveLength(2)
   })
 
   test("every rule must have a check, and checks must refer to existing rules", () => {
-    const spec = { rules: [rule(1), rule(2)] }
-    const checks = results({ id: "4a.1", rules: [1] }, { id: "4a.2", rules: [3] })
+    const spec = { rules: [makeRule(1), makeRule(2)] }
+    const checks = makeResults({ id: "4a.1", rules: [1] }, { id: "4a.2", rules: [3] })
 
     expect(ruleProblems(spec, checks, [])).toEqual([
       "README.md: no check covers rule 2",
       "check 4a.2 refers to rule 3, which is not in the spec",
     ])
-    expect(ruleProblems(spec, results({ id: "4a.1", rules: [1, 2] }), [bug])).toEqual([
+    expect(ruleProblems(spec, makeResults({ id: "4a.1", rules: [1, 2] }), [bug])).toEqual([
       "bug b breaks rule 3, which is not in the spec",
     ])
-    expect(ruleProblems(spec, results({ id: "4b.1", rules: [1, 2] }), [])).toEqual(['check 4b.1 is in group "4a A"'])
+    expect(ruleProblems(spec, makeResults({ id: "4b.1", rules: [1, 2] }), [])).toEqual([
+      'check 4b.1 is in group "4a A"',
+    ])
   })
 })

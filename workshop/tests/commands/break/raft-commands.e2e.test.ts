@@ -6,7 +6,7 @@ import type { Raft } from "../../../../projects/08-testing/contract.ts"
 import { linkRaft, linkTesting } from "../../../raft/link/link.ts"
 import { reference } from "../../../run/code-source.ts"
 import { LightClone } from "../../helpers/clone.ts"
-import { exitCodes, expectFailure, expectSuccess, runHere } from "../../helpers/run-here.ts"
+import { exitCodes, expectFailure, expectSuccess, runInProcess } from "../../helpers/run-here.ts"
 import { onVoteRequest, withVoteCondition } from "../../helpers/election-edits.ts"
 import { lineNumberOf, unwrap } from "../../helpers/text.ts"
 
@@ -31,14 +31,14 @@ function reproducingCommand(out: string): readonly string[] {
 }
 
 test("search finds, shrinks and explains Figure 8, and prints a command that reproduces it", async () => {
-  const first = await runHere("search", "--bug", "commit-old-term", "--on", "ours")
+  const first = await runInProcess("search", "--bug", "commit-old-term", "--on", "ours")
   expect(first.code).toBe(1)
   expect(first.out).toMatch(/Shrunk from \d+ actions to [12]\d /)
   expect(first.out).toMatch(
     /To see it: npx workshop lab leader-completeness --on ours\nTo reproduce: .* --bug commit-old-term --on ours\n/,
   )
 
-  const second = await runHere(...reproducingCommand(first.out))
+  const second = await runInProcess(...reproducingCommand(first.out))
   const story = (out: string) => out.slice(out.indexOf("Leader Completeness"))
   expect(story(second.out)).toBe(story(first.out))
   expect(second.out).toMatch(/Found in 1 schedule /)
@@ -48,8 +48,8 @@ test.each([
   ["search --schedules 100 --bug lone-ignores-old-voters", "The members are changing"],
   ["simulate --until-failure --seed 9000001 --faults nemesis --bug vote-packed-number", "n1 has 1030"],
 ])("%s finds a bug that needs an unusual cluster, and says what is unusual", async (command, what) => {
-  const first = await runHere(...command.split(" "))
-  const second = await runHere(...reproducingCommand(first.out))
+  const first = await runInProcess(...command.split(" "))
+  const second = await runInProcess(...reproducingCommand(first.out))
 
   for (const { code, out } of [first, second]) {
     expect(code).toBe(1)
@@ -195,7 +195,7 @@ test("an exception comes with its file and line, and a copied log is not told as
 test("a simulation prints a timeline and the SHA-256 of its trace, which is the same in another process", async () => {
   const trace = join(clone.path, "trace.jsonl")
   const args = ["simulate", "--subject", "ours", "--seed", "5", "--seconds", "3", "--trace", trace]
-  const { code, out } = await runHere(...args)
+  const { code, out } = await runInProcess(...args)
 
   expect(code).toBe(0)
   expect(out).toMatch(/leads term 1[^]*Safe and linearizable/)
@@ -203,7 +203,7 @@ test("a simulation prints a timeline and the SHA-256 of its trace, which is the 
   const hash = createHash("sha256").update(clone.read("trace.jsonl")).digest("hex")
   expect(out).toContain(hash)
 
-  const second = await clone.inFull(...args)
+  const second = await clone.inSubprocess(...args)
   expect(second.out).toContain(hash)
 
   const restless = "simulate --bug timer-not-reset-on-ae --faults none --servers 3 --seconds 3"
@@ -212,7 +212,7 @@ test("a simulation prints a timeline and the SHA-256 of its trace, which is the 
 
 test("--until-failure stops at the first failing seed and prints a command that reproduces it", async () => {
   const bad = await expectFailure(`simulate --bug vote-twice ${short}`, "To see it: npx workshop lab election-safety")
-  const replayed = await runHere(...reproducingCommand(bad))
+  const replayed = await runInProcess(...reproducingCommand(bad))
   const verdict = (out: string) => out.slice(out.indexOf("✘"), out.indexOf("To reproduce"))
 
   expect(replayed.code).toBe(1)

@@ -10,12 +10,12 @@ const clone = new Clone()
 
 /** Waits until Node's debugger pauses, and returns the file and the line. */
 async function pausedAt(debug: Terminal): Promise<string> {
-  await debug.shows(/(break|step) in [^]*debug> /) // the word depends on the version of Node
+  await debug.waitFor(/(break|step) in [^]*debug> /) // the word depends on the version of Node
 
   debug.type(
     "exec new Error().stack.split('\\n').find((line) => line.includes('.ts:')).replaceAll('\\\\', '/').slice(-60)",
   )
-  return await debug.shows(/(projects\/\S+\.ts:\d+)/)
+  return await debug.waitFor(/(projects\/\S+\.ts:\d+)/)
 }
 
 // In project 5, the function that a check calls is ours: it is made by `compose`.
@@ -27,7 +27,7 @@ test("--inspect stops in the student's file, waits there for ten seconds, and st
   const child = clone.start("test", "5", "--on", "ours", "--check", "5b.1", "--inspect")
   const ended = once(child, "close")
   const command = new Terminal(child)
-  const address = await command.shows(/ws:\/\/([\d.:]+)\//)
+  const address = await command.waitFor(/ws:\/\/([\d.:]+)\//)
 
   const debug = new Terminal(spawn(process.execPath, ["inspect", address])) // Node's own debugger
   expect(await pausedAt(debug)).toBe(`${file}:${firstLine}`)
@@ -37,7 +37,7 @@ test("--inspect stops in the student's file, waits there for ten seconds, and st
   expect(await pausedAt(debug)).toBe(`${file}:${firstLine + 2}`) // past an empty line
 
   debug.type("cont")
-  await command.shows(/1 of 1 check passes/)
+  await command.waitFor(/1 of 1 check passes/)
   expect(await ended).toEqual([0, null])
 })
 

@@ -82,7 +82,7 @@ test("--restore saves the work that it replaces, and every copy stays", async ()
 
 test("reset brings back a project whose folder was deleted", async () => {
   rmSync(join(clone.path, project), { recursive: true })
-  await expectUsageError("hint 4", "npx workshop reset 4 restores it", clone.inFull)
+  await expectUsageError("hint 4", "npx workshop reset 4 restores it", clone.inSubprocess)
 
   await clone.expectSuccess("reset 4 --yes", "")
   expect(textsIn(project)).toEqual(readSkeletons(project))
@@ -90,7 +90,7 @@ test("reset brings back a project whose folder was deleted", async () => {
 
 test("without git, work that was done before the first command counts as work, and reset removes it", async () => {
   clone.solve("04-the-log")
-  await expectSuccess("", "The log started, not tested yet", clone.inFull)
+  await expectSuccess("", "The log started, not tested yet", clone.inSubprocess)
 
   await clone.expectSuccess("reset 4 --yes", /Your work is saved .* has been reset/)
   expect(clone.read(index)).toBe(skeletonOf(index))

@@ -13,11 +13,11 @@ import { lineNumberOf } from "../../helpers/text.ts"
 const clone = new LightClone()
 const kv = "projects/01-kv-server/kv.ts"
 const server = "projects/01-kv-server/server.ts"
-const plain = allChanges().filter(({ diff }) => diff === "tests/01-kv-server/smallest-core.diff")
+const smallestCore = allChanges().filter(({ diff }) => diff === "tests/01-kv-server/smallest-core.diff")
 
 beforeEach(() => {
   clone.write(routeFile.path, routeFile.shipped)
-  for (const [path, edits] of plain.flatMap(({ edits }) => [...edits])) {
+  for (const [path, edits] of smallestCore.flatMap(({ edits }) => [...edits])) {
     clone.write(path, applyEdits(clone.read(path), edits, path))
   }
 })
@@ -55,17 +55,21 @@ test("a missing brace is reported where it opens", async () => {
 
 test("type errors take one line, but one that explains the failure is shown", async () => {
   edit(kv, "const has = (key: string)", "const first: string = command.args[0]\n  const has = (key)")
-  await expectSuccess("test 1c", "1 type error (add --types for a list); the checks", clone.inFull)
+  await expectSuccess("test 1c", "1 type error (add --types for a list); the checks", clone.inSubprocess)
 
   edit(kv, "result: ok", "result: okay")
-  await expectFailure("test 1c", /2 type errors .* may be the cause: \S+ Cannot find name 'okay'\. [━─]/, clone.inFull)
+  await expectFailure(
+    "test 1c",
+    /2 type errors .* may be the cause: \S+ Cannot find name 'okay'\. [━─]/,
+    clone.inSubprocess,
+  )
 })
 
 test("a function that is begun, but for which ours runs, is named; an untouched one in an edited file is not", async () => {
   edit(kv, "INCRBY: add", 'INCRBY: () => notImplemented("apply", "1")')
-  const told = "Our code runs in place of your `apply`"
-  expect((await clone.inFull("run", "docs/examples/01-three-copies.ts")).err).toContain(told)
-  await clone.expectFailure("test 2a.1", told)
+  const notice = "Our code runs in place of your `apply`"
+  expect((await clone.inSubprocess("run", "docs/examples/01-three-copies.ts")).err).toContain(notice)
+  await clone.expectFailure("test 2a.1", notice)
 
   edit("projects/03-planning/node.ts", 'notImplemented("others", "3, rule 5")', "[]")
   expect(await clone.expectFailure("test 5a.1", "Project 5")).not.toMatch(/describe|isQuorum|in place of/)

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { stripVTControlCharacters } from "node:util"
 import { expect, onTestFinished, test } from "vitest"
-import { Clone, environment, patience } from "../../helpers/clone.ts"
+import { Clone, childEnvironment, hangTimeoutMs } from "../../helpers/clone.ts"
 import { inOrder } from "../../helpers/text.ts"
 
 const clone = new Clone()
@@ -23,7 +23,7 @@ function startInTerminal(...args: readonly string[]) {
   const fakeTerminal = "data:text/javascript,Object.assign(process.stdout,{isTTY:true,columns:80,rows:24})"
   const child = spawn(process.execPath, ["--import", fakeTerminal, "workshop/bin/workshop.js", ...args], {
     cwd: clone.path,
-    env: environment(),
+    env: childEnvironment(),
   })
 
   onTestFinished(() => {
@@ -36,8 +36,8 @@ function startInTerminal(...args: readonly string[]) {
   const screens = (): readonly string[] =>
     output.split(cursorHome).map((text) => stripVTControlCharacters(text).replaceAll("\r", "").trimEnd())
 
-  const waitFor = (what: RegExp): Promise<void> =>
-    expect.poll(() => screens().at(-1), { timeout: patience, interval: 50 }).toMatch(what)
+  const waitFor = (pattern: RegExp): Promise<void> =>
+    expect.poll(() => screens().at(-1), { timeout: hangTimeoutMs, interval: 50 }).toMatch(pattern)
 
   return { child, screens, waitFor }
 }

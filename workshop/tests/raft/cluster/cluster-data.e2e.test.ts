@@ -38,7 +38,7 @@ test("`cluster` keeps data only for the code that wrote it, and its advice names
 
   const run = async (until: RegExp, ...more: readonly string[]): Promise<string> => {
     const terminal = new Terminal(clone.start("cluster", "--project", "11", "--servers", "1", "--port", port, ...more))
-    const output = await terminal.shows(until)
+    const output = await terminal.waitFor(until)
     await terminal.end()
     return output
   }
@@ -65,7 +65,7 @@ test("if `run` cannot use data that other code wrote, it says so, and deletes no
 
   const runOurs = async (...more: readonly string[]): Promise<void> => {
     const terminal = new Terminal(clone.start(...words, "--subject", "ours", ...more))
-    await terminal.shows(/n1 is ready/)
+    await terminal.waitFor(/n1 is ready/)
     await terminal.end()
   }
 

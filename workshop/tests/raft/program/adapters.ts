@@ -12,7 +12,7 @@ import { loadProgram } from "../../../raft/scenes/load-raft.ts"
 import { findScene } from "../../../raft/scenes/saved-scenes.ts"
 import { openProgram, type ProgramChoice } from "../../../raft/program/index.ts"
 import { applyEdits } from "../../../suite/mutants.ts"
-import { expectExit, runHere } from "../../helpers/run-here.ts"
+import { expectExit, runInProcess } from "../../helpers/run-here.ts"
 import { isInstalled } from "../../helpers/fixtures.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { unwrap } from "../../helpers/text.ts"
@@ -30,14 +30,18 @@ function copyWith(from: string, to: string, edits: readonly Edit[]): void {
 }
 
 /** Runs `workshop … --program PROGRAM`, and checks its exit code and output. */
-export const withProgram = (program: string, words: string, code: number, output: string | RegExp): Promise<string> =>
-  expectExit(words, code, output, (...args) => runHere(...args, "--program", program))
+export const runWithProgram = (
+  program: string,
+  words: string,
+  code: number,
+  output: string | RegExp,
+): Promise<string> => expectExit(words, code, output, (...args) => runInProcess(...args, "--program", program))
 
 const [pythonName = ""] = commandIn(join(root, "workshop/languages/python"))
 const hasPython = isInstalled(pythonName, "--version")
 
 /** The command for the Python adapter, with edits. */
-export function python({ skip }: TestContext, ...edits: readonly Edit[]): string {
+export function pythonAdapter({ skip }: TestContext, ...edits: readonly Edit[]): string {
   skip(!hasPython, "needs Python")
 
   const folder = makeFolder()
@@ -79,7 +83,7 @@ const buildEtcd = memoize((): string => {
 })
 
 /** The command for the adapter around etcd's Raft, with one of the bugs that `buildEtcd` plants. */
-export function etcd({ skip }: TestContext, bug: string): string {
+export function etcdAdapter({ skip }: TestContext, bug: string): string {
   skip(
     !existsSync(join(debianGoPath, etcdRaft)) || !isInstalled("go", "version"),
     "needs Go and golang-etcd-server-dev",

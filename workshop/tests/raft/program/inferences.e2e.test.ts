@@ -9,7 +9,7 @@ import { loadProgram } from "../../../raft/scenes/load-raft.ts"
 import { formatExactly } from "../../../raft/scenes/scene.ts"
 import { reference } from "../../../run/code-source.ts"
 import { makeFolder } from "../../helpers/folder.ts"
-import { python } from "./adapters.ts"
+import { pythonAdapter } from "./adapters.ts"
 
 type Step = readonly [server: string, reply: Partial<Reply>]
 
@@ -118,7 +118,7 @@ test.for([
   { granted: { ordered: true }, before: "t1 t1 V12", action: "V12" },
   { granted: { restarts: false }, before: "t1", action: "c1" },
 ])("with $granted, the lab offers only what can happen", async ({ granted, before, action }, context) => {
-  const program = python(context)
+  const program = pythonAdapter(context)
   const usual = await loadProgram(open({ program }))
   const restricted = await loadProgram(open({ program, ...granted }))
   const request = { servers: 3, actions: [...before.split(" "), action], seed: 1 }

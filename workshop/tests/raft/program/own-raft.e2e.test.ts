@@ -3,10 +3,18 @@ import { spawn } from "node:child_process"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { root } from "../../../lib/root.ts"
-import { toEnd } from "../../helpers/clone.ts"
-import { exitCodes, expectUsageError, runHere } from "../../helpers/run-here.ts"
+import { runToEnd } from "../../helpers/clone.ts"
+import { exitCodes, expectUsageError, runInProcess } from "../../helpers/run-here.ts"
 import { makeFolder } from "../../helpers/folder.ts"
-import { etcd, expectSameInLab, inAdapter, inRaft, python, withProgram, type Edit } from "./adapters.ts"
+import {
+  etcdAdapter,
+  expectSameInLab,
+  inAdapter,
+  inRaft,
+  pythonAdapter,
+  runWithProgram,
+  type Edit,
+} from "./adapters.ts"
 
 /** Starts `workshop …` in a process of its own, since the adapter shares its standard error. */
 const start = (...args: readonly string[]) => spawn(process.execPath, [join(root, "workshop/bin/workshop.js"), ...args])
@@ -79,14 +87,14 @@ const pythonBugs = [
 
 describe("the Python adapter", () => {
   test("raises no alarm, and the verdict says what was tested", async (context) => {
-    const program = python(context)
-    await withProgram(
+    const program = pythonAdapter(context)
+    await runWithProgram(
       program,
       "search --schedules 10",
       exitCodes.success,
       /Tested: .*forgotten votes.*Not tested: - snapshots.* - your own timers/,
     )
-    await withProgram(
+    await runWithProgram(
       program,
       "simulate --servers 3 --seconds 2",
       exitCodes.success,
@@ -95,11 +103,16 @@ describe("the Python adapter", () => {
   })
 
   test("in a hunt, it is a warning to make no progress, and a failure never to answer a client", async (context) => {
-    const mute = python(context, inAdapter("self.peer.on_pulse()", "pass"))
-    await withProgram(mute, "simulate --faults nemesis --servers 2", exitCodes.success, "does not count as a failure")
+    const mute = pythonAdapter(context, inAdapter("self.peer.on_pulse()", "pass"))
+    await runWithProgram(
+      mute,
+      "simulate --faults nemesis --servers 2",
+      exitCodes.success,
+      "does not count as a failure",
+    )
 
-    const deaf = python(context, inRaft("self.backed in (None, sender) and ", "False and "))
-    await withProgram(
+    const deaf = pythonAdapter(context, inRaft("self.backed in (None, sender) and ", "False and "))
+    await runWithProgram(
       deaf,
       "simulate --until-failure --servers 2 --seeds 1",
       exitCodes.failure,
@@ -109,10 +122,10 @@ describe("the Python adapter", () => {
 
   for (const { what, options, story, edits } of pythonBugs) {
     test(`finds a Raft that ${what}, and the lab shows the same`, async (context) => {
-      const program = python(context, ...edits)
+      const program = pythonAdapter(context, ...edits)
       const schedules = options.includes("--schedules") ? "" : "--schedules 1"
 
-      const out = await withProgram(program, `search ${schedules} ${options}`, exitCodes.failure, story)
+      const out = await runWithProgram(program, `search ${schedules} ${options}`, exitCodes.failure, story)
 
       await expectSameInLab({ program }, out)
     })
@@ -121,15 +134,15 @@ describe("the Python adapter", () => {
 
 describe("the design of a Raft", () => {
   test("what a Raft relies on can be granted, and is then listed as not tested", async (context) => {
-    const program = python(context, ...countsTwice, savesNothing)
+    const program = pythonAdapter(context, ...countsTwice, savesNothing)
     const words = "search --schedules 1 --seed 80 --servers 5 --ordered --no-restarts"
-    await withProgram(program, words, exitCodes.success, /Not tested: .*\(--no-restarts\) - .*\(--ordered\)/)
+    await runWithProgram(program, words, exitCodes.success, /Not tested: .*\(--no-restarts\) - .*\(--ordered\)/)
   })
 
   test("--no-duplicates grants only that", async (context) => {
     const words = "search --schedules 1 --seed 80 --servers 5 --no-duplicates"
-    await withProgram(
-      python(context, ...countsTwice),
+    await runWithProgram(
+      pythonAdapter(context, ...countsTwice),
       words,
       exitCodes.success,
       /Not tested: .*duplicated messages \(--no-duplicates\)/,
@@ -140,33 +153,41 @@ describe("the design of a Raft", () => {
       "        assert message.epoch >= vars(self).get(sender, 0)\n        vars(self)[sender] = message.epoch\n        if message.epoch > self.epoch:\n",
     )
 
-    await withProgram(
-      python(context, inOrder),
+    await runWithProgram(
+      pythonAdapter(context, inOrder),
       "search --schedules 3 --no-duplicates",
       exitCodes.failure,
       "AssertionError",
     )
-    await withProgram(python(context, inOrder), "search --schedules 3 --ordered", exitCodes.success, "no violation")
+    await runWithProgram(
+      pythonAdapter(context, inOrder),
+      "search --schedules 3 --ordered",
+      exitCodes.success,
+      "no violation",
+    )
   })
 
   test("a Raft is spared the events that its design may rule out", async (context) => {
     const fussy =
       '        assert call["call"] in ("start", "receive") or (call["call"] == "timeout") != isinstance(self.peer.role, raft.Leader)\n'
-    const program = python(context, inAdapter("    def handle(self, call):\n", `    def handle(self, call):\n${fussy}`))
-    await withProgram(program, "search --schedules 3", exitCodes.success, "no violation")
+    const program = pythonAdapter(
+      context,
+      inAdapter("    def handle(self, call):\n", `    def handle(self, call):\n${fussy}`),
+    )
+    await runWithProgram(program, "search --schedules 3", exitCodes.success, "no violation")
   })
 })
 
 describe("the Go adapter", () => {
   test("raises no alarm, although the log starts with a snapshot and the commit index is saved lazily", async (context) => {
-    await withProgram(
-      etcd(context, "none"),
+    await runWithProgram(
+      etcdAdapter(context, "none"),
       "search --schedules 15",
       exitCodes.success,
       /Tested: .* snapshots\. .*Not tested: - when the election timer/,
     )
-    await withProgram(
-      etcd(context, "none"),
+    await runWithProgram(
+      etcdAdapter(context, "none"),
       "simulate --servers 3 --seconds 2",
       exitCodes.success,
       "Safe and linearizable",
@@ -176,8 +197,8 @@ describe("the Go adapter", () => {
   test("a hunt finds Figure 8, and tells it", async (context) => {
     const story =
       /Leader Completeness: broken at .* Shrunk from .* To see it: npx workshop lab leader-completeness --program/
-    await withProgram(
-      etcd(context, "old-term"),
+    await runWithProgram(
+      etcdAdapter(context, "old-term"),
       "simulate --until-failure --seed 5 --seeds 1",
       exitCodes.failure,
       story,
@@ -189,7 +210,7 @@ describe("the Go adapter", () => {
     { bug: "any-log", seed: 2, story: "Leader Completeness: broken" },
     { bug: "unread-vote", seed: 2, story: "A vote is never forgotten (section 5.2): broken" },
   ])("finds the bug $bug", async ({ bug, seed, story }, context) => {
-    await withProgram(etcd(context, bug), `search --schedules 3 --seed ${seed}`, exitCodes.failure, story)
+    await runWithProgram(etcdAdapter(context, bug), `search --schedules 3 --seed ${seed}`, exitCodes.failure, story)
   })
 })
 
@@ -232,11 +253,11 @@ describe("the adapter is blamed, and the call named, if it", () => {
     ],
   ])("%s", async ([, message, edit], context) => {
     const blamed = new RegExp(`the adapter is at fault, not the Raft: it .*${message.source}`)
-    await withProgram(python(context, edit), "search --schedules 3", exitCodes.usageError, blamed)
+    await runWithProgram(pythonAdapter(context, edit), "search --schedules 3", exitCodes.usageError, blamed)
   })
 
   test("is missing", async () => {
-    const { code, err } = await toEnd(start("simulate", "--program", "no-such-adapter"))
+    const { code, err } = await runToEnd(start("simulate", "--program", "no-such-adapter"))
 
     expect(code).toBe(2)
     expect(err).toMatch(/adapter is at fault, not the Raft: it .*\n.*"start"/)
@@ -247,7 +268,7 @@ test("a scene cannot start a program, and options that do not fit are refused", 
   const scene = JSON.stringify({ version: 2, title: "", servers: 3, raft: "program", actions: "t1" })
   const file = join(makeFolder({ "scene.json": scene }), "scene.json")
 
-  await expectUsageError("lab", "add --program", (...args) => runHere(...args, file))
+  await expectUsageError("lab", "add --program", (...args) => runInProcess(...args, file))
   await expectUsageError("search --ordered", "only with --program")
   await expectUsageError("search --program x --bug vote-twice", "cannot be used with")
 })

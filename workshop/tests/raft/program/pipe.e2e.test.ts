@@ -8,7 +8,7 @@ import { Links } from "../../../languages/pipe/link.ts"
 import { Pipe } from "../../../languages/pipe/pipe.ts"
 import { root } from "../../../lib/root.ts"
 import { openProgram } from "../../../raft/program/index.ts"
-import { patience } from "../../helpers/clone.ts"
+import { hangTimeoutMs } from "../../helpers/clone.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { isRunning } from "../../../lib/trees.ts"
 
@@ -27,7 +27,7 @@ const writeScript = (): string => join(makeFolder({ "echo.cjs": script }), "echo
 /** Waits until the second process that the script in this file has started is gone. */
 async function expectChildToEnd(file: string): Promise<void> {
   const readPid = () => Number(readFileSync(`${file}.pid`, "utf8"))
-  await expect.poll(() => isRunning(readPid()), { timeout: patience }).toBe(false)
+  await expect.poll(() => isRunning(readPid()), { timeout: hangTimeoutMs }).toBe(false)
 }
 
 describe("the pipe", () => {
@@ -66,7 +66,9 @@ describe("the pipe", () => {
     const file = writeScript()
     const program = `"${process.execPath}" "${file}"`
     const child = spawn(process.execPath, [join(root, "workshop/bin/workshop.js"), "search", "--program", program])
-    await vi.waitUntil(() => existsSync(`${file}.pid`) && readFileSync(`${file}.pid`, "utf8"), { timeout: patience })
+    await vi.waitUntil(() => existsSync(`${file}.pid`) && readFileSync(`${file}.pid`, "utf8"), {
+      timeout: hangTimeoutMs,
+    })
 
     child.kill("SIGKILL")
     await once(child, "exit")

@@ -1,6 +1,14 @@
 /** `--program` with snapshots. Each planted bug has a seed that finds it at once. */
 import { expect, test } from "vitest"
-import { expectSameInLab, inAdapter, inRaft, python, withProgram, withSnapshots, type Edit } from "./adapters.ts"
+import {
+  expectSameInLab,
+  inAdapter,
+  inRaft,
+  pythonAdapter,
+  runWithProgram,
+  withSnapshots,
+  type Edit,
+} from "./adapters.ts"
 import { exitCodes } from "../../helpers/run-here.ts"
 
 const inCompacting = (find: string, replace: string): Edit => ["compacting.py", find, replace]
@@ -79,16 +87,16 @@ const bugs = [
 
 for (const { what, seed, story, edits } of bugs) {
   test(`finds a Raft that ${what}, and the lab shows the same`, async (context) => {
-    const program = python(context, ...withSnapshots, ...edits)
-    const out = await withProgram(program, `search --schedules 1 --seed ${seed}`, exitCodes.failure, story)
+    const program = pythonAdapter(context, ...withSnapshots, ...edits)
+    const out = await runWithProgram(program, `search --schedules 1 --seed ${seed}`, exitCodes.failure, story)
 
     await expectSameInLab({ program }, out)
   })
 }
 
 test("a correct Raft raises no alarm, even if it gives no term and no index", async (context) => {
-  const out = await withProgram(
-    python(context, ...withSnapshots),
+  const out = await runWithProgram(
+    pythonAdapter(context, ...withSnapshots),
     "search --schedules 8",
     exitCodes.success,
     /Tested: .* snapshots\./,
@@ -97,8 +105,8 @@ test("a correct Raft raises no alarm, even if it gives no term and no index", as
   expect(out).not.toMatch(/(sending|saving) snapshots/)
 
   const terse = [inCompacting(', "term": peer.epoch_before(peer.base)', ""), inCompacting('"index": length, ', "")]
-  await withProgram(
-    python(context, ...withSnapshots, ...terse),
+  await runWithProgram(
+    pythonAdapter(context, ...withSnapshots, ...terse),
     "search --schedules 5",
     exitCodes.success,
     "no violation",
@@ -138,13 +146,13 @@ const busyServers = [
 
 for (const { what, servers, edits } of busyServers) {
   test(`no alarm for a server that ${what} in the call in which it compacts`, async (context) => {
-    const program = python(context, ...withSnapshots, compactsAtOnce, ...edits)
-    await withProgram(program, `search --schedules 6 --servers ${servers}`, exitCodes.success, "no violation")
+    const program = pythonAdapter(context, ...withSnapshots, compactsAtOnce, ...edits)
+    await runWithProgram(program, `search --schedules 6 --servers ${servers}`, exitCodes.success, "no violation")
   })
 }
 
 test("simulate asks for snapshots too, and a hunt's story has them", async (context) => {
-  const program = python(context, ...withSnapshots, savesNoCommands)
+  const program = pythonAdapter(context, ...withSnapshots, savesNoCommands)
   const story = /A snapshot stands for .* Shrunk from .* is asked to take a snapshot/
-  await withProgram(program, "simulate --faults nemesis --servers 3 --seed 3", exitCodes.failure, story)
+  await runWithProgram(program, "simulate --faults nemesis --servers 3 --seed 3", exitCodes.failure, story)
 })

@@ -11,7 +11,7 @@ import { linkTesting } from "../../../raft/link/link.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { reference } from "../../../run/code-source.ts"
 import { exitCodes, expectFailure, expectSuccess } from "../../helpers/run-here.ts"
-import { expectSameInLab, inAdapter, inRaft, python, withProgram, type Edit } from "./adapters.ts"
+import { expectSameInLab, inAdapter, inRaft, pythonAdapter, runWithProgram, type Edit } from "./adapters.ts"
 
 const onVote = (line: string): Edit =>
   inRaft("    def on_vote(self, sender, vote):\n", `    def on_vote(self, sender, vote):\n        ${line}\n`)
@@ -39,14 +39,17 @@ describe("a Raft gets its story if it", () => {
       inRaft("        self.role, self.decided =", "        assert not stored\n        self.role, self.decided ="),
     ],
   ])("%s", async ([, story, edit], context) => {
-    const program = python(context, edit)
-    const out = await withProgram(program, "search --schedules 20", exitCodes.failure, story)
+    const program = pythonAdapter(context, edit)
+    const out = await runWithProgram(program, "search --schedules 20", exitCodes.failure, story)
 
     await expectSameInLab({ program }, out)
   })
 
   test("loops for ever", async (context) => {
-    const program = openProgram({ program: python(context, onVote("while True: pass")) }, { start: 60, reply: 0.5 })
+    const program = openProgram(
+      { program: pythonAdapter(context, onVote("while True: pass")) },
+      { start: 60, reply: 0.5 },
+    )
     onTestFinished(() => program?.close())
     const { raft, laws } = program ?? expect.fail()
 
@@ -58,7 +61,7 @@ describe("a Raft gets its story if it", () => {
 })
 
 test("a missing flush gets a hint, long before the adapter's time is up", async (context) => {
-  const program = python(
+  const program = pythonAdapter(
     context,
     inAdapter("sys.stdout, open(", 'open(1, "w", closefd=False), open('),
     inAdapter(", flush=True", ""),
@@ -74,7 +77,7 @@ test("a missing flush gets a hint, long before the adapter's time is up", async 
 })
 
 test("a story has the choices that it needs, and their notes", async (context) => {
-  const program = python(
+  const program = pythonAdapter(
     context,
     inReply('"choices": ["a cat walks by", "the guard falls asleep (50%)"], "note": vars(self).pop("note", None)'),
     inAdapter(
@@ -84,7 +87,7 @@ test("a story has the choices that it needs, and their notes", async (context) =
     onVote('assert not vars(self).get("asleep")'),
   )
 
-  const out = await withProgram(
+  const out = await runWithProgram(
     program,
     "search --schedules 5",
     exitCodes.failure,
@@ -100,8 +103,8 @@ test("a program is started again when it asks for that, and its servers go on", 
     "    call = json.loads(line)\n",
     '    call = json.loads(line)\n    age = globals().get("age", 0) + 1\n    assert age < 700\n',
   )
-  const program = python(context, wearsOut, inReply('"retire": age > 350'))
-  await withProgram(program, "search --schedules 5", exitCodes.success, "no violation")
+  const program = pythonAdapter(context, wearsOut, inReply('"retire": age > 350'))
+  await runWithProgram(program, "search --schedules 5", exitCodes.success, "no violation")
 })
 
 describe("a candidate that has lost, and gives up its own vote,", () => {
@@ -111,8 +114,8 @@ describe("a candidate that has lost, and gives up its own vote,", () => {
   )
 
   test('gets a warning; and "" is no vote', async (context) => {
-    const program = python(context, givesUp, inAdapter("self.peer.backed,", 'self.peer.backed or "",'))
-    await withProgram(
+    const program = pythonAdapter(context, givesUp, inAdapter("self.peer.backed,", 'self.peer.backed or "",'))
+    await runWithProgram(
       program,
       "search --schedules 5",
       exitCodes.success,
@@ -125,8 +128,8 @@ describe("a candidate that has lost, and gives up its own vote,", () => {
       "        yes = ballot.epoch",
       "        if isinstance(self.role, Candidate): self.backed = None\n        yes = ballot.epoch",
     )
-    await withProgram(
-      python(context, givesUp, goesOn),
+    await runWithProgram(
+      pythonAdapter(context, givesUp, goesOn),
       "search --schedules 30",
       exitCodes.failure,
       "Election Safety: broken",
@@ -142,12 +145,12 @@ test("after a broken rule, a search looks for harm until its minute is over", as
   onTestFinished(() => clock.mockRestore())
 
   const verdict = /no harm from it in [^(]*\(\S+ actions, ([6-9]\d|\d{3})\.\d s.*--keep-going.*To go on/
-  await withProgram(python(context, forgets), "search", exitCodes.failure, verdict)
+  await runWithProgram(pythonAdapter(context, forgets), "search", exitCodes.failure, verdict)
 })
 
 describe("--keep-going", () => {
   test("finds the bugs that a shallow one hides in every schedule, and keeps a scene for each", async (context) => {
-    const program = python(
+    const program = pythonAdapter(
       context,
       onVote("assert vote.epoch >= self.epoch"),
       inRaft("        if synced.ok:\n", "        1 / synced.ok\n        if synced.ok:\n"),
@@ -155,7 +158,7 @@ describe("--keep-going", () => {
     )
 
     const list = /3 findings in 1 schedule .* 1\. Committed commands .* 2\. .*AssertionError.* 3\. .*ZeroDivisionError/
-    const out = await withProgram(program, "search --keep-going --schedules 1", exitCodes.failure, list)
+    const out = await runWithProgram(program, "search --keep-going --schedules 1", exitCodes.failure, list)
 
     expect(new Set(out.match(/workshop lab \S+/g)).size).toBe(3)
     await expectSameInLab({ program }, out)
@@ -170,12 +173,12 @@ describe("--keep-going", () => {
 })
 
 test("a story and its scene keep their commands if the bug depends on them", async (context) => {
-  const program = python(
+  const program = pythonAdapter(
     context,
     inRaft("    def submit(self, command):\n", '    def submit(self, command):\n        assert command != "=5"\n'),
   )
 
-  const out = await withProgram(program, "search --schedules 5", exitCodes.failure, "A client proposes 5 to")
+  const out = await runWithProgram(program, "search --schedules 5", exitCodes.failure, "A client proposes 5 to")
 
   await expectSameInLab({ program }, out)
 })

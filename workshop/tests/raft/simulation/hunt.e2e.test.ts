@@ -20,7 +20,7 @@ import { checkLinearizable } from "../../../raft/linearizability/index.ts"
 import { reference } from "../../../run/code-source.ts"
 import { mixtures } from "../../../run/load-mutants.ts"
 import { LightClone } from "../../helpers/clone.ts"
-import { expectFailure, expectSuccess, runHere } from "../../helpers/run-here.ts"
+import { expectFailure, expectSuccess, runInProcess } from "../../helpers/run-here.ts"
 
 const correct = await linkRaft(reference)
 const hunting = await linkHunting(correct)
@@ -95,8 +95,11 @@ const flooding: CreateNemesis = () => {
 }
 
 test("no correct variant of projects 4 to 7 raises an alarm, under any of our nemeses or a random one", async () => {
-  const written = ticketNames.flatMap((name) => [solution[`nemesis${name}`], ...Object.values(otherNemeses[name])])
-  const nemeses = [...written, flooding, atRandom, atRandom, hunting.allRounder, hunting.allRounder]
+  const ticketNemeses = ticketNames.flatMap((name) => [
+    solution[`nemesis${name}`],
+    ...Object.values(otherNemeses[name]),
+  ])
+  const nemeses = [...ticketNemeses, flooding, atRandom, atRandom, hunting.allRounder, hunting.allRounder]
   let seed = 0
 
   for (const mixture of mixtures()) {
@@ -104,7 +107,7 @@ test("no correct variant of projects 4 to 7 raises an alarm, under any of our ne
     for (const nemesis of nemeses) {
       // The nemeses for tickets get three servers, and the others three to five.
       let servers = 3
-      if (!written.includes(nemesis)) {
+      if (!ticketNemeses.includes(nemesis)) {
         seed++
         servers += seed % 3
       }
@@ -189,7 +192,7 @@ describe("simulate --until-failure", () => {
     )
 
     const [, command = ""] = /To reproduce: npx workshop (.*--faults nemesis.*)/.exec(found) ?? []
-    const repeated = await runHere(...command.split(" "))
+    const repeated = await runInProcess(...command.split(" "))
 
     const hashOf = (out: string) => /hash +(\w{64})/.exec(out)?.[1]
     expect(hashOf(found)).toBeDefined()

@@ -119,7 +119,7 @@ export function makeCourse(year: Year, ...edits: readonly Edit[]): string {
 }
 
 /** Replaces whole words in all of a Raft's files. */
-export function rename(folder: string, names: Readonly<Record<string, string>>): void {
+export function renameWords(folder: string, names: Readonly<Record<string, string>>): void {
   for (const [path, bytes] of readFiles(filesIn(".", folder), folder)) {
     const renamed = String(bytes).replace(/\w+/g, (word) => names[word] ?? word)
     writeFiles(folder, [[path, renamed]])

@@ -7,14 +7,14 @@ import { dirname, join } from "node:path"
 import { afterEach, describe, expect, test, vi } from "vitest"
 import { filesIn, hashFiles, readFiles } from "../../../../lib/files.ts"
 import { findGo } from "../../../../raft/program/mit/go.ts"
-import { exitCodes, expectExit, expectUsageError, runHere } from "../../../helpers/run-here.ts"
+import { exitCodes, expectExit, expectUsageError, runInProcess } from "../../../helpers/run-here.ts"
 import { makeFolder } from "../../../helpers/folder.ts"
-import { hasCurrentGo, makeCourse, rename } from "./course.ts"
+import { hasCurrentGo, makeCourse, renameWords } from "./course.ts"
 import { expectSameInLab, type Edit } from "../adapters.ts"
 
 /** Runs `workshop … --mit FOLDER`, and checks its exit code and output. */
-const withMit = (folder: string, words: string, code: number, output: string | RegExp): Promise<string> =>
-  expectExit(words, code, output, (...args) => runHere(...args, "--mit", folder))
+const runWithMit = (folder: string, words: string, code: number, output: string | RegExp): Promise<string> =>
+  expectExit(words, code, output, (...args) => runInProcess(...args, "--mit", folder))
 
 const inRaftGo = (find: string, replace: string): Edit => ["raft.go", find, replace]
 
@@ -149,7 +149,12 @@ const bugs: readonly { what: string; seed: number; story: RegExp; edits: readonl
 describe.runIf(process.platform !== "win32")("what --mit cannot work with", () => {
   test("no Go", async () => {
     vi.stubEnv("WORKSHOP_GO", "no-such-go")
-    await withMit(makeFolder(), "search", exitCodes.usageError, /Go 1\.25 to .*"no-such-go" was not found\. Install Go/)
+    await runWithMit(
+      makeFolder(),
+      "search",
+      exitCodes.usageError,
+      /Go 1\.25 to .*"no-such-go" was not found\. Install Go/,
+    )
   })
 
   test.for([
@@ -157,12 +162,12 @@ describe.runIf(process.platform !== "win32")("what --mit cannot work with", () =
     ["go1.250", "does not fit go1.250 in /nowhere"],
   ] as const)("%s", async ([version, problem]) => {
     useFakeGo(version)
-    await withMit(makeFolder(), "search", exitCodes.usageError, `${problem}. Install Go 1.`)
+    await runWithMit(makeFolder(), "search", exitCodes.usageError, `${problem}. Install Go 1.`)
   })
 
   test("wrong options", async () => {
-    await withMit("no-such-folder", "search", exitCodes.usageError, "this is not a folder")
-    await withMit(".", "search --fields leader=boss", exitCodes.usageError, "expected pairs such as")
+    await runWithMit("no-such-folder", "search", exitCodes.usageError, "this is not a folder")
+    await runWithMit(".", "search --fields leader=boss", exitCodes.usageError, "expected pairs such as")
 
     await expectUsageError("search --fields log=entries", "only with --mit")
   })
@@ -174,7 +179,7 @@ describe.runIf(hasCurrentGo())("--mit", () => {
     const contents = (): string => hashFiles(readFiles(filesIn(".", dirname(folder)), dirname(folder)))
     const before = contents()
 
-    const out = await withMit(
+    const out = await runWithMit(
       folder,
       "search --schedules 12",
       exitCodes.success,
@@ -184,11 +189,11 @@ describe.runIf(hasCurrentGo())("--mit", () => {
     expect(out).not.toMatch(/(sending|saving) snapshots|adapter/)
     expect(contents()).toBe(before)
 
-    await withMit(folder, "simulate --seconds 3 --servers 3", exitCodes.success, "linearizable")
+    await runWithMit(folder, "simulate --seconds 3 --servers 3", exitCodes.success, "linearizable")
   })
 
   test("a Raft of 2026 passes that polls without sleeping, prints, and shares variables between servers", async () => {
-    await withMit(makeCourse(2026, ...awkward), "search --schedules 2", exitCodes.success, "no violation")
+    await runWithMit(makeCourse(2026, ...awkward), "search --schedules 2", exitCodes.success, "no violation")
   })
 
   test("a newer Go is used if it passes the self-test, and the Raft is not blamed if it does not", async () => {
@@ -197,7 +202,7 @@ describe.runIf(hasCurrentGo())("--mit", () => {
     const build = `exec "${command}" "$@"`
 
     useFakeGo("go1.97rc1", root, build)
-    await withMit(
+    await runWithMit(
       folder,
       "search --schedules 1",
       exitCodes.success,
@@ -205,7 +210,7 @@ describe.runIf(hasCurrentGo())("--mit", () => {
     )
 
     useFakeGo("go1.98.0", root, `cp "${root}/src/math/rand/rng.go" overlay/math/rand/\n${build}`)
-    await withMit(
+    await runWithMit(
       folder,
       "search --schedules 1",
       exitCodes.usageError,
@@ -213,18 +218,18 @@ describe.runIf(hasCurrentGo())("--mit", () => {
     )
 
     useFakeGo("go1.99.0", root, "exit 1")
-    await withMit(folder, "search --schedules 1", exitCodes.usageError, /cannot build our code.*Install Go 1\./)
+    await runWithMit(folder, "search --schedules 1", exitCodes.usageError, /cannot build our code.*Install Go 1\./)
   })
 
   for (const { what, options, edits } of busyRafts) {
     test(`a Raft passes that ${what}`, async () => {
-      await withMit(makeCourse(2023, ...edits), `search ${options}`, exitCodes.success, "no violation")
+      await runWithMit(makeCourse(2023, ...edits), `search ${options}`, exitCodes.success, "no violation")
     })
   }
 
   test("a field is not taken for the vote because of its name alone", async () => {
     const fromOne = inRaftGo("node, number(node.VotedFor)", "node, number(node.VotedFor)+1")
-    await withMit(
+    await runWithMit(
       makeCourse(2023, fromOne),
       "search --schedules 1",
       exitCodes.success,
@@ -234,13 +239,13 @@ describe.runIf(hasCurrentGo())("--mit", () => {
 
   test("entries beyond the end of a log are not taken for a part of it", async () => {
     const words = "search --schedules 1 --seed 79 --fields log=rows,first=base"
-    await withMit(makeCourse(2023, ...withRemains), words, exitCodes.success, "no violation")
+    await runWithMit(makeCourse(2023, ...withRemains), words, exitCodes.success, "no violation")
   })
 
   for (const { what, seed, story, edits } of bugs) {
     test(`a Raft that ${what} gets a story, which the lab can show`, async () => {
       const mit = makeCourse(2023, ...edits)
-      const out = await withMit(mit, `search --schedules 1 --seed ${seed}`, exitCodes.failure, story)
+      const out = await runWithMit(mit, `search --schedules 1 --seed ${seed}`, exitCodes.failure, story)
 
       await expectSameInLab({ mit }, out)
     })
@@ -249,13 +254,13 @@ describe.runIf(hasCurrentGo())("--mit", () => {
   test("fields are recognized by their values, and have to be named if these do not decide", async () => {
     const renamed = { Entries: "Rows", entries: "rows", CommitIndex: "Safe", LastApplied: "Done", votedFor: "backs" }
     const folder = makeCourse(2023)
-    rename(folder, renamed)
+    renameWords(folder, renamed)
 
     const tie =
       /cannot recognize the commit index: it could be node\.Done or node\.Safe\. Name it with --fields commit=/
 
-    await withMit(folder, "search", exitCodes.usageError, tie)
-    await withMit(
+    await runWithMit(folder, "search", exitCodes.usageError, tie)
+    await runWithMit(
       folder,
       "search --fields commit=node.CurrentTerm",
       exitCodes.usageError,
@@ -263,13 +268,13 @@ describe.runIf(hasCurrentGo())("--mit", () => {
     )
 
     const found = "(log=node.Log.Rows, commit=node.Safe, vote=backs, first=node.Log.Base.Index)"
-    await withMit(folder, "search --schedules 1 --fields commit=node.Safe", exitCodes.success, found)
+    await runWithMit(folder, "search --schedules 1 --fields commit=node.Safe", exitCodes.success, found)
   })
 
   test("a folder without a Raft, and a Raft that does not compile, get one line each", async () => {
     const folder = makeCourse(2023, inRaftGo("\trf.resetTimer()\n\tgo", "\trf.resetTime()\n\tgo"))
-    await withMit(dirname(folder), "search", exitCodes.usageError, /func Make.*try its subfolder raft $/)
-    await withMit(
+    await runWithMit(dirname(folder), "search", exitCodes.usageError, /func Make.*try its subfolder raft $/)
+    await runWithMit(
       folder,
       "search",
       exitCodes.usageError,
