@@ -1,8 +1,7 @@
 /** Tests the kit: the repository that `workshop kit` makes for students, with the suites and solutions sealed. */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
-import { isBuiltin } from "node:module"
 import { tmpdir } from "node:os"
-import { basename, dirname, join } from "node:path"
+import { basename, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { kit } from "../../commands/teach/kit.ts"
 import { filesIn, sourcesIn } from "../../lib/files.ts"
@@ -23,6 +22,7 @@ import { documents } from "../../../docs/.vitepress/pages.ts"
 import { tickets } from "../../../tests/09-simulation/tickets.ts"
 import { git } from "../../lib/git.ts"
 import { routeFile } from "../../course/routes.ts"
+import { expectImportsToExist } from "./kit-imports.ts"
 import { addPrivateFiles, findCopies, findLines, findPrivate, secretLines, type Published } from "./leaks.ts"
 
 /** The repository of an instructor who has worked in `projects/`, and the kits made from it. */
@@ -137,23 +137,7 @@ describe("a kit", () => {
 
 describe("in a kit", () => {
   test("all modules and packages that the command imports exist", () => {
-    const { dependencies, devDependencies } = JSON.parse(read("package.json")) as Record<string, object>
-    const packages = Object.keys({ ...dependencies, ...devDependencies })
-    const importedName = /(?:from |import\()"([^"]+)"/g
-    const onlyInGeneratedCode = /\$|^#\d\d-|^\.\/contract\.ts$/
-
-    function canImport(name: string, from: string): boolean {
-      if (name.startsWith(".")) return existsSync(join(kitFolder, dirname(from), name))
-      if (isBuiltin(name) || name === "#suite") return true
-      return packages.some((installed) => name === installed || name.startsWith(`${installed}/`))
-    }
-
-    for (const path of sourcesIn("workshop", kitFolder)) {
-      for (const [, name = ""] of read(path).matchAll(importedName)) {
-        if (onlyInGeneratedCode.test(name)) continue
-        expect(canImport(name, path), `${path} imports ${name}`).toBe(true)
-      }
-    }
+    expectImportsToExist(kitFolder)
   })
 
   test("every program that its documents run through npx exists", () => {

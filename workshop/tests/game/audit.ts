@@ -1,4 +1,7 @@
-/** Checks all that the game says in a move against what the servers did. */
+/**
+ * Checks all that the game says about a move against what the servers did. The game tells a move as a `Story`, which
+ * consists of "beats": one for each step of a server, one for each reply to the client, and a last one that sums up.
+ */
 import { playGame, type Rafts } from "../../game/game.ts"
 import type { Level } from "../../game/level.ts"
 import { formatMoves, parseMoves, type Move } from "../../game/moves.ts"
@@ -26,6 +29,8 @@ const falseReasons: Readonly<Record<string, RegExp>> = {
   "two-majorities": /the old/,
 }
 
+const takenBackSentence = "The move is taken back, with all that it did, so you need not undo it."
+
 export class Audit {
   /** For each kind of fault, the shortest report. */
   readonly faults = new Map<string, string>()
@@ -34,7 +39,7 @@ export class Audit {
 
   /** The kinds of sentence that have not occurred. */
   get unused(): readonly string[] {
-    return [...this.#unused].map(([pattern]) => pattern.source)
+    return [...this.#unused].map(({ pattern }) => pattern.source)
   }
 
   /**
@@ -43,16 +48,21 @@ export class Audit {
    */
   game(level: Level, rafts: Rafts, moves: readonly Move[], skip = 0): void {
     const { stories, refused, harm } = playGame(level, rafts, moves)
-    for (const [i, story] of [...stories, ...(refused ? [refused] : [])].entries()) {
+    const allStories = refused ? [...stories, refused] : stories
+    const hasFlaw = rafts.flawed !== rafts.real
+
+    for (const [i, story] of allStories.entries()) {
       if (i < skip) continue
+
       this.#where = `${level.id}: ${formatMoves(moves.slice(0, i + 1))}`
-      const whole = this.#story(story, rafts.flawed, rafts.real)
-      const isTakenBack = sentencesIn(story).some(({ text }) => /taken back|does not count\.$/.test(text))
-      if (isTakenBack !== (story === refused)) this.#fault("says wrongly whether the move counts")
-      for (const { text, kind } of rafts.flawed === rafts.real ? [] : sentencesIn(story)) {
-        if (kind !== "flaw" && falseReasons[level.id]?.test(text)) this.#fault(`is not this Raft's reason: ${text}`)
-      }
-      if (harm && story === stories.at(-1)) this.#check(harmRows, harm.sentence, whole)
+      const whole = this.#checkStory(story, rafts.flawed, rafts.real)
+
+      const saysTakenBack = sentencesIn(story).some(({ text }) => /taken back|does not count\.$/.test(text))
+      const isTakenBack = story === refused
+      if (saysTakenBack !== isTakenBack) this.#report("says wrongly whether the move counts")
+
+      if (hasFlaw) this.#checkReasons(level, story)
+      if (harm && story === stories.at(-1)) this.#checkSentence(harmRows, harm.sentence, whole)
     }
   }
 
@@ -60,83 +70,110 @@ export class Audit {
   trial(level: Level, rafts: Rafts, moves: readonly Move[]): void {
     for (const [i, story] of tryOn(rafts.real, level, rafts, moves).stories.entries()) {
       this.#where = `${level.id}, on real Raft: ${formatMoves(moves.slice(0, i + 1))}`
-      this.#story(story, rafts.real, rafts.real)
+      this.#checkStory(story, rafts.real, rafts.real)
+    }
+  }
+
+  #checkReasons(level: Level, story: Story): void {
+    for (const { text, kind } of sentencesIn(story)) {
+      if (kind !== "flaw" && falseReasons[level.id]?.test(text)) this.#report(`is not this Raft's reason: ${text}`)
     }
   }
 
   /** @returns the whole move as a moment */
-  #story(story: Story, raft: GameRaft, real: GameRaft): Moment {
+  #checkStory(story: Story, raft: GameRaft, real: GameRaft): Moment {
     const [move = { kind: "deliver" }] = parseMoves(story.move)
     const steps = story.beats.length === 1 ? [] : play(raft, story.before, move).steps
     const beats = [...story.beats]
     let isFlawTold = false
+
     for (const [i, step] of steps.entries()) {
+      // Several timeouts in a check share one beat.
       if (step.input.type === "electionTimeout" && steps[i + 1]?.input.type === "electionTimeout") continue
+
       const was = steps[i - 1]?.after ?? story.before
       const { input, after: now, result } = step
       const moment = { move, was, now, input, effects: result.effects, steps: steps.slice(0, i + 1) }
-      const right = raft === real ? result : respond(real, step.before, input)
-      for (const beat of beats.splice(0, beats[1]?.flight?.to === "client" ? 2 : 1)) {
-        this.#beat(beat, moment, stepRows)
+      const realResult = raft === real ? result : respond(real, step.before, input)
+
+      const repliesToClient = beats[1]?.flight?.to === "client"
+      const beatsOfStep = beats.splice(0, repliesToClient ? 2 : 1)
+
+      for (const beat of beatsOfStep) {
+        this.#checkBeat(beat, moment, stepRows)
+
         const flaw = beat.sentences.find(({ kind }) => kind === "flaw")
-        if (flaw && raft === real) this.#fault("finds a flaw in real Raft")
-        if (flaw) this.#flaw(flaw.text, moment, step, right)
-        isFlawTold ||= flaw !== undefined
+        if (!flaw) continue
+
+        if (raft === real) this.#report("finds a flaw in real Raft")
+        this.#checkFlaw(flaw.text, moment, step, realResult)
+        isFlawTold = true
       }
-      if (!isFlawTold && !isSame(visible(result), visible(right))) this.#fault("does not say that the flaw shows")
+
+      if (!isFlawTold && !isSame(visiblePart(result), visiblePart(realResult))) {
+        this.#report("does not say that the flaw shows")
+      }
     }
+
     const whole = { move, was: story.before, now: story.after, input: story.after.held, effects: [], steps }
-    if (beats.length !== 1) this.#fault("has other beats than steps")
-    for (const beat of beats) this.#beat(beat, whole, [...stepRows, ...moveRows])
+    if (beats.length !== 1) this.#report("has other beats than steps")
+    for (const beat of beats) this.#checkBeat(beat, whole, [...stepRows, ...moveRows])
     return whole
   }
 
-  #beat({ flight, sentences, after }: Beat, moment: Moment, rows: readonly Row[]): void {
-    if (!isSame(after.nodes, moment.now.nodes)) this.#fault("shows other states")
-    if (flight) this.#check(flightRows, flight.words, moment)
+  #checkBeat({ flight, sentences, after }: Beat, moment: Moment, checks: readonly Row[]): void {
+    if (!isSame(after.nodes, moment.now.nodes)) this.#report("shows other states")
+    if (flight) this.#checkSentence(flightRows, flight.words, moment)
     const message = messageOf(moment)
+
     if (flight && message && flight.to !== "client") {
-      const ends = [
-        [flight.from, message.from],
-        [flight.to, message.to],
-      ]
-      if (flight.term !== message.term || ends.some(([shown, end]) => shown !== end && shown !== "network")) {
-        this.#fault("shows another message")
+      const fromMatches = flight.from === message.from || flight.from === "network"
+      const toMatches = flight.to === message.to || flight.to === "network"
+      if (flight.term !== message.term || !fromMatches || !toMatches) {
+        this.#report("shows another message")
       }
     }
+
     for (const { text, kind } of sentences) {
-      if (kind === "flaw" || text === "The move is taken back, with all that it did, so you need not undo it.") continue
+      if (kind === "flaw" || text === takenBackSentence) continue
+
       const [, harm] = /^(.+) That is harm too, but it is not the goal here\.$/.exec(text) ?? []
-      this.#check(harm === undefined ? rows : harmRows, harm ?? text, moment)
+      if (harm === undefined) this.#checkSentence(checks, text, moment)
+      else this.#checkSentence(harmRows, harm, moment)
     }
   }
 
   /** What follows "In real Raft," must be true of real Raft's step. */
-  #flaw(text: string, moment: Moment, { result }: Step, right: Result): void {
-    const nodes = moment.was.nodes.map((node) => (node.id === right.state.id ? right.state : node))
+  #checkFlaw(text: string, moment: Moment, { result }: Step, realResult: Result): void {
+    const nodes = moment.was.nodes.map((node) => (node.id === realResult.state.id ? realResult.state : node))
     const clause = text.replace("The flaw shows here. In real Raft, ", "")
-    this.#check(stepRows, clause, { ...moment, now: { ...moment.was, nodes }, effects: right.effects })
+    this.#checkSentence(stepRows, clause, { ...moment, now: { ...moment.was, nodes }, effects: realResult.effects })
+
     // Only a read can be answered too early because of an earlier step.
-    if (isSame(visible(result), visible(right)) && !hasEffect(result, "readable")) {
-      this.#fault(`finds a flaw where real Raft does the same: ${text}`)
+    if (isSame(visiblePart(result), visiblePart(realResult)) && !hasEffect(result, "readable")) {
+      this.#report(`finds a flaw where real Raft does the same: ${text}`)
     }
   }
 
-  #check(rows: readonly Row[], text: string, moment: Moment): void {
-    for (const row of rows) {
-      const [pattern, isTrue] = row
+  #checkSentence(checks: readonly Row[], text: string, moment: Moment): void {
+    for (const check of checks) {
+      const { pattern, isTrue } = check
       const found = pattern.exec(text.replace(/\.$/, ""))
       if (!found) continue
-      this.#unused.delete(row)
+
+      this.#unused.delete(check)
+
       // A group that took no part in the match is undefined.
       const groups = found.slice(1).map((group: string | undefined) => group ?? "")
-      if (!isTrue(moment, ...groups)) this.#fault(`is false: ${text}`)
+      if (!isTrue(moment, ...groups)) this.#report(`is false: ${text}`)
       return
     }
-    this.#fault(`has no row: ${text}`)
+
+    this.#report(`has no check: ${text}`)
   }
 
-  #fault(what: string): void {
+  #report(what: string): void {
+    // Faults that differ only in numbers or in the names of writes are of one kind.
     const kind = what.replace(/\d+|\b[A-Z]\b/g, "_")
     const report = `${this.#where} → ${what}`
     if (report.length < (this.faults.get(kind)?.length ?? Infinity)) this.faults.set(kind, report)
@@ -144,8 +181,8 @@ export class Audit {
 }
 
 /** What a player can see of a step, or is told about it. */
-function visible(result: Result): unknown {
+function visiblePart(result: Result): unknown {
   const { role, currentTerm, votedFor, votesGranted, log, commitIndex, matchIndex, voters, oldVoters } = result.state
-  const state = [role, currentTerm, votedFor, votesGranted, log, commitIndex, matchIndex, voters, oldVoters]
-  return [state, agrees(replyIn(result)) ?? null, hasEffect(result, "readable")]
+  const state = { role, currentTerm, votedFor, votesGranted, log, commitIndex, matchIndex, voters, oldVoters }
+  return { state, accepts: agrees(replyIn(result)), answersRead: hasEffect(result, "readable") }
 }

@@ -32,18 +32,24 @@ export interface RandomGame {
 }
 
 /** Few random moves would ever meet a flaw. So the moves of the solution are mixed in, in their order. */
-export function randomGame(level: Level, { flawed }: Rafts, seed: number, length: number): RandomGame {
+export function randomGame(
+  level: Level,
+  { flawed }: Rafts,
+  { seed, length }: { seed: number; length: number },
+): RandomGame {
   const next = random(seed)
   const plan = [...solutionOf(level)]
-  const eagerness = pick([0, 0.5, 0.8], next)
+  const chanceOfPlannedMove = pick([0, 0.5, 0.8], next)
   const moves: Move[] = []
   const refused: Move[][] = []
   let position = startOf(level, flawed)
+
   for (let i = 0; i < length && !harmIn(position, level.goal); i++) {
     const offered = offeredMoves(position, level.tools)
-    const planned = next() < eagerness ? plan.shift() : undefined
-    const move = offered.find((each) => isSame(each, planned)) ?? pick(offered, next)
+    const planned = next() < chanceOfPlannedMove ? plan.shift() : undefined
+    const move = offered.find((candidate) => isSame(candidate, planned)) ?? pick(offered, next)
     const { after, failure } = play(flawed, position, move)
+
     if (failure || isSame(after, position)) {
       refused.push([...moves, move])
     } else {
@@ -51,6 +57,7 @@ export function randomGame(level: Level, { flawed }: Rafts, seed: number, length
       position = after
     }
   }
+
   return { moves, refused }
 }
 
@@ -61,10 +68,12 @@ export const gameOf = async (level: Playable, moves: string) =>
 
 /** Replays a scene in the lab's own replayer. */
 export async function inLab({ servers, actions }: Scene, raft: string) {
-  const { initial, frames } = (await loadInLab(raft)).replay({ servers, actions, seed: 0 })
+  const { replay } = await loadInLab(raft)
+  const { initial, frames } = replay({ servers, actions, seed: 0 })
+
   return {
     impossible: actions.filter((_, at) => frames[at]?.possible !== true),
-    broken: frames.flatMap(({ broken }) => (broken ? [broken.property] : [])),
+    broken: frames.map(({ broken }) => broken?.property).filter((property) => property !== undefined),
     nodes: applyFrames(initial, frames, actions).at(-1)?.nodes,
   }
 }

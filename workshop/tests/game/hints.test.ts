@@ -10,20 +10,33 @@ const breakable = levels.filter(({ solution }) => solution !== null)
 
 test.each(breakable)("$id: the hints lead to a win, and from the start they do so in par", async (level) => {
   const rafts = await raftsFor(level)
-  const follow = (start: readonly Move[]): readonly Move[] => {
+
+  /** Makes the moves in `start`, and then follows the hints until the game is won. Returns all moves. */
+  function followHints(start: readonly Move[]): readonly Move[] {
     let moves = start
     let left = Infinity
-    for (let game = playGame(level, rafts, moves); !game.harm; game = playGame(level, rafts, moves)) {
+
+    for (;;) {
+      const game = playGame(level, rafts, moves)
+      if (game.harm) return moves
       expect(game.refused, formatMoves(moves)).toBeNull()
-      const advice = nextMove(level, rafts.flawed, moves)
+
       // Each hint gets closer, so this loop ends. Only the first may go back.
-      if (advice.kind === "undo") expect([moves === start, advice.keep < moves.length]).toEqual([true, true])
-      else expect(advice.left, formatMoves(moves)).toBeLessThan(left)
-      if (advice.kind === "undo") moves = moves.slice(0, advice.keep)
-      else [moves, left] = [[...moves, ...parseMoves(advice.move)], advice.left]
+      const advice = nextMove(level, rafts.flawed, moves)
+      if (advice.kind === "undo") {
+        expect(moves).toBe(start)
+        expect(advice.keep).toBeLessThan(moves.length)
+        moves = moves.slice(0, advice.keep)
+      } else {
+        expect(advice.left, formatMoves(moves)).toBeLessThan(left)
+        moves = [...moves, ...parseMoves(advice.move)]
+        left = advice.left
+      }
     }
-    return moves
   }
-  expect(follow([])).toHaveLength(solutionOf(level).length)
-  follow(randomGame(level, rafts, levels.indexOf(level), 4).moves)
+
+  expect(followHints([])).toHaveLength(solutionOf(level).length)
+
+  const opening = randomGame(level, rafts, { seed: levels.indexOf(level), length: 4 })
+  followHints(opening.moves)
 })

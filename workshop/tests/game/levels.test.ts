@@ -1,4 +1,4 @@
-/** Each level can be won in its par and no sooner, and only because of its flaw. */
+/** Each level can be won in its par (the advertised number of moves) and no sooner, and only because of its flaw. */
 import { describe, expect, test } from "vitest"
 import { playGame, sceneOf } from "../../game/game.ts"
 import { guide, lessons, movesBefore } from "../../game/guide.ts"
@@ -9,6 +9,7 @@ import { formatMove, formatMoves, parseMoves, toolOf } from "../../game/moves.ts
 import { puzzleOf } from "../../game/next-move.ts"
 import { offeredMoves } from "../../game/offers.ts"
 import { play, playAll } from "../../game/play.ts"
+import type { Position } from "../../game/position.ts"
 import { solve } from "../../game/solve.ts"
 import { sentencesIn } from "../../game/story.ts"
 import { tryOn } from "../../game/trial.ts"
@@ -36,7 +37,9 @@ test("the ids, which are in people's addresses, and the pars stay as they are", 
 })
 
 test("each level has its own goal and its own sentence of victory, which names the project with its rule", () => {
-  expect(new Set(levels.flatMap(({ task, victory }) => [task, victory])).size).toBe(2 * levels.length)
+  const texts = levels.flatMap(({ task, victory }) => [task, victory])
+  expect(new Set(texts).size).toBe(texts.length)
+
   for (const { victory, decidedIn } of levels) {
     expect(victory).toMatch(new RegExp(`^[^.]*project ${decidedIn?.project ?? 7}\\b[^.]*\\.$`))
   }
@@ -54,36 +57,52 @@ describe.each(levels.filter(({ solution }) => solution !== null))("$id", (level)
 
   test("the solution consists of offered moves, shows the flaw, and wins with its last move", async () => {
     const { stories, refused, harm } = playGame(level, await raftsFor(level), moves)
-    expect([stories.length, refused, harm === null]).toEqual([moves.length, null, false])
+
+    expect(stories).toHaveLength(moves.length)
+    expect(refused).toBeNull()
+    expect(harm).not.toBeNull()
+
     for (const { move, before } of stories) expect(offeredMoves(before, level.tools).map(formatMove)).toContain(move)
-    expect(stories.flatMap(sentencesIn).filter(({ text }) => text.startsWith("The flaw shows here."))).not.toEqual([])
+
+    const sentences = stories.flatMap(sentencesIn).map(({ text }) => text)
+    expect(sentences).toContainEqual(expect.stringMatching(/^The flaw shows here\./))
   })
 
   test("there is no shorter win", async () => {
     const { flawed } = await raftsFor(level)
     const start = startOf(level, flawed)
+
     // In a new cluster, all first moves are the same but for the servers' names. Trying only one saves many seconds.
     const opening = level.start === "" ? moves.slice(0, 1) : []
     const useful = offeredMoves(start, level.tools).filter((move) => !isSame(play(flawed, start, move).after, start))
+
     for (const first of opening) expect(new Set(useful.map(toolOf))).toEqual(new Set([toolOf(first)]))
+
     const from = playAll(flawed, start, opening).at(-1)?.after ?? start
-    expect(solve(puzzleOf(level, flawed), from, { depth: moves.length - opening.length - 1 })).toEqual({ kind: "none" })
+    const depth = moves.length - opening.length - 1
+    expect(solve(puzzleOf(level, flawed), from, { depth })).toEqual({ kind: "none" })
   })
 
   test("the solution does real Raft no harm, and there is a step that saves it", async () => {
     const rafts = await raftsFor(level)
     const { broken, turningPoint } = tryOn(rafts.real, level, rafts, moves)
-    expect([broken, turningPoint === null]).toEqual([null, false])
+
+    expect(broken).toBe(null)
+    expect(turningPoint).not.toBeNull()
   })
 
   test("the solution wins in the lab too, and only on the flawed Raft", async () => {
     const rafts = await raftsFor(level)
     const scene = sceneOf(level, rafts, moves)
     expect(parseScene(formatScene(scene))).toEqual(scene)
+
     const { impossible, nodes, broken } = await inLab(scene, level.raft)
-    expect({ impossible, nodes }).toEqual({ impossible: [], nodes: playGame(level, rafts, moves).position.nodes })
+    expect(impossible).toEqual([])
+    expect(nodes).toEqual(playGame(level, rafts, moves).position.nodes)
     expect(broken).toContain(properties[level.goal])
-    expect((await inLab(scene, level.real)).broken).toEqual([])
+
+    const onRealRaft = await inLab(scene, level.real)
+    expect(onRealRaft.broken).toEqual([])
   })
 })
 
@@ -92,6 +111,7 @@ test("the search does find a win, and says when it has given up", async () => {
   const { flawed } = await raftsFor(level)
   const puzzle = puzzleOf(level, flawed)
   const start = startOf(level, flawed)
+
   expect(solve(puzzle, start, { depth: 9 })).toMatchObject({ kind: "win", moves: { length: 3 } })
   expect(solve(puzzle, start, { depth: 9, tries: 5 })).toEqual({ kind: "unknown" })
 })
@@ -99,15 +119,16 @@ test("the search does find a win, and says when it has given up", async () => {
 test("the level without a solution has no harm of any kind within six moves", async () => {
   const level = levelOf("no-reply")
   const { flawed: raft } = await raftsFor(level)
-  const found = solve({ ...puzzleOf(level, raft), isWon: (at) => anyHarmIn(at) !== null }, startOf(level, raft), {
-    depth: 6,
-  })
+  const puzzle = { ...puzzleOf(level, raft), isWon: (position: Position) => anyHarmIn(position) !== null }
+
+  const found = solve(puzzle, startOf(level, raft), { depth: 6 })
+
   expect(found).toEqual({ kind: "none" })
 })
 
 test("only a level without a solution has a right claim, and just one", () => {
   for (const { id, solution, claims = [] } of levels) {
-    expect([id, claims.filter(({ isRight }) => isRight).length]).toEqual([id, solution === null ? 1 : 0])
+    expect(claims.filter(({ isRight }) => isRight).length, id).toEqual(solution === null ? 1 : 0)
   }
 })
 
@@ -115,8 +136,14 @@ test("the guided round's moves are offered, and accepted or refused as its lesso
   for (const [i, { move, isRefused }] of lessons.entries()) {
     const { position } = await gameOf(guide, movesBefore(i))
     expect(offeredMoves(position, guide.tools).map(formatMove)).toContain(move)
+
     const { stories, refused } = await gameOf(guide, movesBefore(i + 1))
-    expect([refused?.move, refused ? move : stories.at(-1)?.move]).toEqual([isRefused && move, move])
+    if (isRefused) {
+      expect(refused?.move).toBe(move)
+    } else {
+      expect(refused).toBeNull()
+      expect(stories.at(-1)?.move).toBe(move)
+    }
   }
 })
 
@@ -125,10 +152,12 @@ test("an address cannot use a move that the level does not offer, but may name v
     const { refused } = await gameOf(levelOf(id), moves)
     return refused && sentencesIn(refused)[0]?.text
   }
+
   const refusal = "This level does not have that move."
   expect(await outcome("hasty-promise", "restart n1")).toBe(refusal)
   expect(await outcome("hasty-promise", "elect n2 with n1 n3")).toBe(refusal)
   expect(await outcome("old-news", "read from n1 with n2 n3")).toBe(refusal)
+
   const grown = "n1 adds servers; n1 copies to n4; n1 copies to n5; n1 copies to n4"
   expect(await outcome("two-majorities", `${grown}; elect n4 with n5 n1`)).toBeNull()
 })
@@ -137,12 +166,15 @@ describe("the written form", () => {
   test("every offered move can be written and read back", async () => {
     const kinds = new Set<string>()
     for (const level of levels) {
-      for (const { after } of (await gameOf(level, level.solution ?? "")).stories) {
+      const { stories } = await gameOf(level, level.solution ?? "")
+      for (const { after } of stories) {
         const moves = offeredMoves(after, level.tools)
         expect(parseMoves(formatMoves(moves))).toEqual(moves)
+
         for (const { kind } of moves) kinds.add(kind)
       }
     }
+
     expect([...kinds].toSorted().join(" ")).toBe("ask copy deliver elect grow read restart timeout write")
   })
 

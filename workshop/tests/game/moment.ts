@@ -17,8 +17,12 @@ export interface Moment {
   readonly steps: readonly Step[]
 }
 
-/** A kind of sentence, and whether it is true. The check gets the expression's groups. */
-export type Row = readonly [RegExp, (moment: Moment, ...groups: string[]) => boolean]
+/** A kind of sentence, and how to tell whether it is true. */
+export interface Row {
+  readonly pattern: RegExp
+  /** Gets the pattern's groups in order. A group that took no part in the match is an empty string. */
+  readonly isTrue: (moment: Moment, ...groups: string[]) => boolean
+}
 
 const find = ({ nodes }: Position, id: string): RaftNode =>
   nodes.find((node) => node.id === id) ?? expect.fail(`there is no server ${id}`)
@@ -26,14 +30,17 @@ const find = ({ nodes }: Position, id: string): RaftNode =>
 export const was = (moment: Moment, id: string): RaftNode => find(moment.was, id)
 export const now = (moment: Moment, id: string): RaftNode => find(moment.now, id)
 
-export const nameOf = ({ command }: Entry): string =>
-  typeof command === "string" ? command : command === null ? "a blank entry" : "a list of members"
+/** What the game calls an entry. A client's write has a capital letter. */
+export function nameOf({ command }: Entry): string {
+  if (typeof command === "string") return command
+  return command === null ? "a blank entry" : "a list of members"
+}
 
 export const namesIn = ({ log }: RaftNode): readonly string[] => log.entries.map(nameOf)
 
 export const isWrite = (name: string): boolean => /^[A-Z]$/.test(name)
 
-/** The entries that a server treats as saved. */
+/** The names of the entries that a server has committed. The game calls them "saved". */
 export const filled = (node: RaftNode): readonly string[] => namesIn(node).slice(0, node.commitIndex)
 
 /** The names in `A, B and C`. */
@@ -44,38 +51,49 @@ export const wasSaved = ({ saved }: Position, name: string): boolean =>
 
 export const lastTerm = ({ log }: RaftNode): number => log.entries.at(-1)?.term ?? 0
 
-export const leads = (node: RaftNode, term: string): boolean => node.role === "leader" && node.currentTerm === +term
+export const leads = (node: RaftNode, term: string): boolean =>
+  node.role === "leader" && node.currentTerm === Number(term)
 
 /** The message that arrives, if it is of this type. */
 export function got<Type extends AnyMessage["type"]>({ input }: Moment, type: Type) {
-  const isOfType = (each: Moment["input"]): each is Extract<AnyMessage, { type: Type }> => each?.type === type
+  const isOfType = (value: Moment["input"]): value is Extract<AnyMessage, { type: Type }> => value?.type === type
   return isOfType(input) ? input : undefined
 }
 
 export const messageOf = ({ input }: Pick<Moment, "input">): AnyMessage | undefined =>
   input && "from" in input ? input : undefined
 
-export const replyIn = ({ effects }: Pick<Moment, "effects">): AnyMessage | undefined =>
-  effects
-    .flatMap((effect) => (effect.type === "send" ? [effect.message] : []))
-    .find(({ type }) => /Response/.test(type))
+export const messagesIn = ({ effects }: Pick<Moment, "effects">): readonly AnyMessage[] =>
+  effects.filter((effect) => effect.type === "send").map(({ message }) => message)
 
-/** @param request  the message that is answered; a reply with another term is a no, whatever else it says */
+export const replyIn = (step: Pick<Moment, "effects">): AnyMessage | undefined =>
+  messagesIn(step).find(({ type }) => type.includes("Response"))
+
+/** Whether a reply says yes. A reply that has no field for that says yes if it has the term of its request. */
 export function agrees(reply: AnyMessage | undefined, request?: AnyMessage): boolean | undefined {
   if (!reply) return undefined
   if ("voteGranted" in reply) return reply.voteGranted
-  return "success" in reply ? reply.success : reply.term === (request ?? reply).term
+  if ("success" in reply) return reply.success
+  return request === undefined || reply.term === request.term
 }
 
-/** Whether `id` gets a request, and answers it like this. */
-export const answers = (moment: Moment, id: string, yes: boolean | undefined): boolean =>
-  messageOf(moment)?.to === id && agrees(replyIn(moment), messageOf(moment)) === yes
+/** Whether the server `id` gets a request, and gives this answer. */
+export function answers(moment: Moment, id: string, answer: "yes" | "no" | "nothing"): boolean {
+  const request = messageOf(moment)
+  if (request?.to !== id) return false
+
+  const isYes = agrees(replyIn(moment), request)
+  if (isYes === undefined) return answer === "nothing"
+  return answer === (isYes ? "yes" : "no")
+}
 
 export const hasEffect = ({ effects }: Pick<Moment, "effects">, type: string): boolean =>
   effects.some((effect) => effect.type === type)
 
-/** Which of `servers` a leader believes to have an entry. */
+/** How many of `servers` a leader believes to have an entry. If it lacks the entry: NaN, which fails any comparison. */
 export function believedHolders(leader: RaftNode, name: string, servers = leader.voters): number {
   const index = namesIn(leader).lastIndexOf(name) + 1
-  return index === 0 ? NaN : servers.filter((id) => id === leader.id || (leader.matchIndex[id] ?? 0) >= index).length
+  if (index === 0) return NaN
+
+  return servers.filter((id) => id === leader.id || (leader.matchIndex[id] ?? 0) >= index).length
 }

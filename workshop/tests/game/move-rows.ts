@@ -1,4 +1,7 @@
-/** The sentences on a whole move or a position, without their last full stop, and the words on messages. */
+/**
+ * Checks for the game's sentences about a whole move or a position, without their last full stop, and for the labels
+ * on messages in flight. `audit.ts` applies them.
+ */
 import { isSame } from "./games.ts"
 import {
   agrees,
@@ -9,6 +12,7 @@ import {
   leads,
   listed,
   messageOf,
+  messagesIn,
   nameOf,
   namesIn,
   now,
@@ -23,161 +27,223 @@ const saidSaved = ({ now: { saved } }: Moment, id: string, name: string) =>
   saved.find(({ by, entry }) => by === id && entry.command === name)
 
 export const harmRows: readonly Row[] = [
-  [
-    /^(n\d) and (n\d) both lead term (\d+)$/,
-    (m, a, b, term) => a !== b && leads(now(m, a), term) && leads(now(m, b), term),
-  ],
-  [
-    /^(n\d) said that (\w) was saved. Now (n\d) leads a later term without it$/,
-    (m, by, name, id) =>
-      now(m, id).role === "leader" &&
-      now(m, id).currentTerm > (saidSaved(m, by, name)?.term ?? Infinity) &&
-      !namesIn(now(m, id)).includes(name),
-  ],
-  [
-    /^(n\d) saved (\w) as entry (\d+), and (n\d|later) saved (\w) as entry \3$/,
-    (m, a, first, index, b, second) =>
+  {
+    pattern: /^(n\d) and (n\d) both lead term (\d+)$/,
+    isTrue: (moment, a, b, term) => a !== b && leads(now(moment, a), term) && leads(now(moment, b), term),
+  },
+  {
+    pattern: /^(n\d) said that (\w) was saved. Now (n\d) leads a later term without it$/,
+    isTrue: (moment, by, name, id) => {
+      const leader = now(moment, id)
+      const saved = saidSaved(moment, by, name)
+      if (!saved) return false
+
+      return leader.role === "leader" && leader.currentTerm > saved.term && !namesIn(leader).includes(name)
+    },
+  },
+  {
+    pattern: /^(n\d) saved (\w) as entry (\d+), and (n\d|later) saved (\w) as entry \3$/,
+    isTrue: (moment, a, first, index, b, second) =>
       first !== second &&
-      saidSaved(m, a, first)?.index === +index &&
-      saidSaved(m, b === "later" ? a : b, second)?.index === +index,
-  ],
-  [
-    /^(n\d) said that (\w) was saved. After that, a client read from (n\d), and did not get it$/,
-    (m, by, name, id) =>
-      saidSaved(m, by, name) !== undefined &&
-      wasSaved(m.was, name) &&
-      m.steps.some(
-        ({ result }) => result.state.id === id && hasEffect(result, "readable") && !filled(result.state).includes(name),
-      ),
-  ],
+      saidSaved(moment, a, first)?.index === Number(index) &&
+      saidSaved(moment, b === "later" ? a : b, second)?.index === Number(index),
+  },
+  {
+    pattern: /^(n\d) said that (\w) was saved. After that, a client read from (n\d), and did not get it$/,
+    isTrue: (moment, by, name, id) => {
+      const results = moment.steps.map(({ result }) => result)
+      const reads = results.filter((result) => result.state.id === id && hasEffect(result, "readable"))
+      const missedWrite = reads.some(({ state }) => !filled(state).includes(name))
+
+      return saidSaved(moment, by, name) !== undefined && wasSaved(moment.was, name) && missedWrite
+    },
+  },
 ]
 
-const holdersOf = (m: Moment, name: string): readonly string[] =>
-  m.now.nodes.filter((node) => namesIn(node).includes(name)).map(({ id }) => id)
+const holdersOf = (moment: Moment, name: string): readonly string[] =>
+  moment.now.nodes.filter((node) => namesIn(node).includes(name)).map(({ id }) => id)
 
 const nearMisses: readonly Row[] = [
-  [
-    /^(n\d) leads term (\d+), and (n\d) still thinks that it leads term (\d+). That is normal, and no harm by itself: the terms differ$/,
-    (m, id, term, other, old) => leads(now(m, id), term) && leads(now(m, other), old) && +old < +term,
-  ],
-  [
-    /^(\w) was called saved, and only (.+) (?:has|have) it. It is lost once a server is elected without it$/,
-    (m, name, ids) =>
-      wasSaved(m.now, name) && isSame(holdersOf(m, name), listed(ids)) && listed(ids).length < m.now.nodes.length / 2,
-  ],
-  [
-    /^(n\d) leads without (\w). That is no loss: nobody said that \2 was saved$/,
-    (m, id, name) => now(m, id).role === "leader" && !holdersOf(m, name).includes(id) && !wasSaved(m.now, name),
-  ],
-  [
-    /^(n\d) has (\w) as entry (\d+), and (n\d) has (\w). That is no harm yet: no server treats \2 as saved there$/,
-    (m, a, first, index, b, second) =>
-      first !== second &&
-      isSame(
-        [a, b].map((id) => namesIn(now(m, id))[+index - 1]),
-        [first, second],
-      ) &&
-      m.now.nodes.every((node) => filled(node)[+index - 1] !== first),
-  ],
+  {
+    pattern:
+      /^(n\d) leads term (\d+), and (n\d) still thinks that it leads term (\d+). That is normal, and no harm by itself: the terms differ$/,
+    isTrue: (moment, id, term, other, old) =>
+      leads(now(moment, id), term) && leads(now(moment, other), old) && Number(old) < Number(term),
+  },
+  {
+    pattern: /^(\w) was called saved, and only (.+) (?:has|have) it. It is lost once a server is elected without it$/,
+    isTrue: (moment, name, ids) => {
+      const holders = holdersOf(moment, name)
+      const isMinority = holders.length < moment.now.nodes.length / 2
+      return wasSaved(moment.now, name) && isSame(holders, listed(ids)) && isMinority
+    },
+  },
+  {
+    pattern: /^(n\d) leads without (\w). That is no loss: nobody said that \2 was saved$/,
+    isTrue: (moment, id, name) =>
+      now(moment, id).role === "leader" && !holdersOf(moment, name).includes(id) && !wasSaved(moment.now, name),
+  },
+  {
+    pattern:
+      /^(n\d) has (\w) as entry (\d+), and (n\d) has (\w). That is no harm yet: no server treats \2 as saved there$/,
+    isTrue: (moment, a, first, index, b, second) => {
+      const offset = Number(index) - 1
+      const entryOf = (id: string) => namesIn(now(moment, id))[offset]
+      const isCommitted = moment.now.nodes.some((node) => filled(node)[offset] === first)
+
+      return first !== second && entryOf(a) === first && entryOf(b) === second && !isCommitted
+    },
+  },
 ]
 
-const sentBy = (m: Moment, id: string) =>
-  m.steps
-    .flatMap(({ result }) => result.effects)
-    .flatMap((effect) => (effect.type === "send" && effect.message.from === id ? [effect.message] : []))
+const sentBy = (moment: Moment, id: string) =>
+  moment.steps.flatMap(({ result }) => messagesIn(result)).filter(({ from }) => from === id)
 
-const named = ({ move }: Moment): readonly string[] => JSON.stringify(move).match(/n\d/g) ?? []
+const serversInMove = ({ move }: Moment): readonly string[] => JSON.stringify(move).match(/n\d/g) ?? []
 
 const failures: readonly Row[] = [
-  [
-    /^There are only the servers (.+)$/,
-    (m, ids) =>
-      isSame(
-        listed(ids),
-        m.now.nodes.map(({ id }) => id),
-      ) && named(m).some((id) => !ids.includes(id)),
-  ],
-  [/^The move names a server twice$/, (m) => new Set(named(m)).size < named(m).length],
-  [/^This level does not have that move$/, (m) => m.steps.length === 0 && isSame(m.was, m.now)],
-  [/^No message is held back$/, (m) => m.move.kind === "deliver" && m.was.held === null],
-  [/^You can hold back only one message at a time$/, (m) => "hold" in m.move && m.was.held !== null],
-  [/^No message came that this move could hold back$/, (m) => "hold" in m.move && m.now.held === null],
-  [/^(n\d) thinks that it leads, so it starts no election$/, (m, id) => was(m, id).role === "leader"],
-  [/^(n\d) is not a leader$/, (m, id) => now(m, id).role !== "leader"],
-  [/^(n\d) is not a candidate$/, (m, id) => now(m, id).role !== "candidate"],
-  [/^(n\d) starts no election$/, (m, id) => now(m, id).currentTerm === was(m, id).currentTerm],
-  [/^(n\d) sends nothing to (n\d)$/, (m, id, other) => sentBy(m, id).every(({ to }) => to !== other)],
-  [/^(n\d) is not elected$/, (m, id) => now(m, id).role !== "leader"],
-  [/^(n\d) has too few votes$/, (m, id) => now(m, id).role === "candidate"],
-  [/^(n\d) cannot add servers now$/, (m, id) => m.move.kind === "grow" && isSame(was(m, id), now(m, id))],
-  [/^(n\d) stops with an error: oops$/, (m, id) => named(m).includes(id)],
-  [/^Nothing changes, so the move does not count$/, (m) => isSame(m.was, m.now)],
+  {
+    pattern: /^There are only the servers (.+)$/,
+    isTrue: (moment, ids) => {
+      const servers = moment.now.nodes.map(({ id }) => id)
+      return isSame(listed(ids), servers) && serversInMove(moment).some((id) => !ids.includes(id))
+    },
+  },
+  {
+    pattern: /^The move names a server twice$/,
+    isTrue: (moment) => new Set(serversInMove(moment)).size < serversInMove(moment).length,
+  },
+  {
+    pattern: /^This level does not have that move$/,
+    isTrue: (moment) => moment.steps.length === 0 && isSame(moment.was, moment.now),
+  },
+  {
+    pattern: /^No message is held back$/,
+    isTrue: (moment) => moment.move.kind === "deliver" && moment.was.held === null,
+  },
+  {
+    pattern: /^You can hold back only one message at a time$/,
+    isTrue: (moment) => "hold" in moment.move && moment.was.held !== null,
+  },
+  {
+    pattern: /^No message came that this move could hold back$/,
+    isTrue: (moment) => "hold" in moment.move && moment.now.held === null,
+  },
+  {
+    pattern: /^(n\d) thinks that it leads, so it starts no election$/,
+    isTrue: (moment, id) => was(moment, id).role === "leader",
+  },
+  { pattern: /^(n\d) is not a leader$/, isTrue: (moment, id) => now(moment, id).role !== "leader" },
+  { pattern: /^(n\d) is not a candidate$/, isTrue: (moment, id) => now(moment, id).role !== "candidate" },
+  {
+    pattern: /^(n\d) starts no election$/,
+    isTrue: (moment, id) => now(moment, id).currentTerm === was(moment, id).currentTerm,
+  },
+  {
+    pattern: /^(n\d) sends nothing to (n\d)$/,
+    isTrue: (moment, id, other) => sentBy(moment, id).every(({ to }) => to !== other),
+  },
+  { pattern: /^(n\d) is not elected$/, isTrue: (moment, id) => now(moment, id).role !== "leader" },
+  { pattern: /^(n\d) has too few votes$/, isTrue: (moment, id) => now(moment, id).role === "candidate" },
+  {
+    pattern: /^(n\d) cannot add servers now$/,
+    isTrue: (moment, id) => moment.move.kind === "grow" && isSame(was(moment, id), now(moment, id)),
+  },
+  { pattern: /^(n\d) stops with an error: oops$/, isTrue: (moment, id) => serversInMove(moment).includes(id) },
+  { pattern: /^Nothing changes, so the move does not count$/, isTrue: (moment) => isSame(moment.was, moment.now) },
 ]
 
-export const moveRows: readonly Row[] = [
-  ...nearMisses,
-  ...failures,
-  [
-    /^You hold back (n\d)'s (reply|request) to (n\d)$/,
-    ({ was, now: { held } }, from, what, to) =>
-      was.held === null &&
-      isSame([held?.from, held?.type.endsWith("Response"), held?.to], [from, what === "reply", to]),
-  ],
-  [/^No log changes$/, (m) => m.now.nodes.every(({ id, log }) => isSame(log, was(m, id).log))],
+const summaries: readonly Row[] = [
+  {
+    pattern: /^You hold back (n\d)'s (reply|request) to (n\d)$/,
+    isTrue: (moment, from, what, to) => {
+      const { held } = moment.now
+      if (moment.was.held !== null || held === null) return false
+
+      const kind = held.type.endsWith("Response") ? "reply" : "request"
+      return held.from === from && held.to === to && kind === what
+    },
+  },
+  {
+    pattern: /^No log changes$/,
+    isTrue: (moment) => moment.now.nodes.every(({ id, log }) => isSame(log, was(moment, id).log)),
+  },
 ]
+
+export const moveRows: readonly Row[] = [...nearMisses, ...failures, ...summaries]
 
 /** The name of the entry after which a request's entries would go, in the log of its sender. */
-function previousIn(m: Moment): string | undefined {
-  const request = got(m, "AppendEntries")
-  const entry = request && was(m, request.from).log.entries[request.prevLogIndex - 1]
+function previousIn(moment: Moment): string | undefined {
+  const request = got(moment, "AppendEntries")
+  const entry = request && was(moment, request.from).log.entries[request.prevLogIndex - 1]
   if (!entry || entry.term !== request.prevLogTerm) return undefined
   return typeof entry.command === "string" ? entry.command : `entry ${request.prevLogIndex}`
 }
 
 /** The request that the arriving reply answers, if that was in this move. */
-const requestIn = (m: Moment) =>
-  messageOf(m.steps.find(({ result }) => isSame(replyIn(result), m.input)) ?? { input: null })
+function requestIn(moment: Moment) {
+  const replyingStep = moment.steps.find(({ result }) => isSame(replyIn(result), moment.input))
+  return replyingStep && messageOf(replyingStep)
+}
 
-const actor = ({ steps }: Moment) => steps.at(-1)?.result.state
+/** The server that took the last step. */
+const actor = (moment: Moment) => now(moment, moment.steps.at(-1)?.result.state.id ?? "")
 
 export const flightRows: readonly Row[] = [
-  [/^Vote for me\?$/, (m) => m.input?.type === "RequestVote"],
-  [/^Do I still lead\?$/, (m) => m.input?.type === "Confirm"],
-  [
-    /^Yes$/,
-    (m) => /^(RequestVote|Confirm)Response$/.test(m.input?.type ?? "") && agrees(messageOf(m), requestIn(m)) === true,
-  ],
-  [/^No$/, (m) => m.input?.type.endsWith("Response") === true && agrees(messageOf(m), requestIn(m)) === false],
-  [
-    /^No, it is term (\d+)$/,
-    (m, term) => got(m, "AppendEntriesResponse")?.success === false && messageOf(m)?.term === +term,
-  ],
-  [/^Got it$/, (m) => got(m, "AppendEntriesResponse")?.success === true],
-  [/^I am the leader$/, (m) => got(m, "AppendEntries")?.entries.length === 0],
-  [/^Do you have (.+)\?$/, (m, name) => previousIn(m) === name],
-  [
-    /^(.+) is saved$/,
-    (m, name) =>
-      previousIn(m)?.toLowerCase() === name.toLowerCase() &&
-      (got(m, "AppendEntries")?.leaderCommit ?? 0) >= (got(m, "AppendEntries")?.prevLogIndex ?? 1),
-  ],
-  [/^Add servers$/, (m) => m.move.kind === "grow" && m.input?.type === "propose"],
-  [/^Add (\d+) entries$/, (m, count) => got(m, "AppendEntries")?.entries.length === +count],
-  [/^Add (.+)$/, (m, names) => isSame(got(m, "AppendEntries")?.entries.map(nameOf), listed(names))],
-  [/^Write (\w)$/, (m, name) => m.move.kind === "write" && namesIn(now(m, m.move.server)).at(-1) === name],
-  [/^Read$/, (m) => m.move.kind === "read" && m.input?.type === "propose"],
-  [
-    /^Saved: (.+)$/,
-    (m, names) =>
-      m.now.nodes.some(
-        (node) =>
-          node.id === actor(m)?.id &&
-          node.role === "leader" &&
-          listed(names).every((name) => filled(node).includes(name)),
-      ),
-  ],
-  [
-    /^Answer: (.+)$/,
-    (m, names) => hasEffect(m, "readable") && isSame(filled(now(m, actor(m)?.id ?? "")).filter(isWrite), listed(names)),
-  ],
+  { pattern: /^Vote for me\?$/, isTrue: (moment) => moment.input?.type === "RequestVote" },
+  { pattern: /^Do I still lead\?$/, isTrue: (moment) => moment.input?.type === "Confirm" },
+  {
+    pattern: /^Yes$/,
+    isTrue: (moment) =>
+      /^(RequestVote|Confirm)Response$/.test(moment.input?.type ?? "") &&
+      agrees(messageOf(moment), requestIn(moment)) === true,
+  },
+  {
+    pattern: /^No$/,
+    isTrue: (moment) =>
+      moment.input?.type.endsWith("Response") === true && agrees(messageOf(moment), requestIn(moment)) === false,
+  },
+  {
+    pattern: /^No, it is term (\d+)$/,
+    isTrue: (moment, term) =>
+      got(moment, "AppendEntriesResponse")?.success === false && messageOf(moment)?.term === Number(term),
+  },
+  { pattern: /^Got it$/, isTrue: (moment) => got(moment, "AppendEntriesResponse")?.success === true },
+  { pattern: /^I am the leader$/, isTrue: (moment) => got(moment, "AppendEntries")?.entries.length === 0 },
+  { pattern: /^Do you have (.+)\?$/, isTrue: (moment, name) => previousIn(moment) === name },
+  {
+    pattern: /^(.+) is saved$/,
+    isTrue: (moment, name) => {
+      const request = got(moment, "AppendEntries")
+      if (!request) return false
+
+      return previousIn(moment)?.toLowerCase() === name.toLowerCase() && request.leaderCommit >= request.prevLogIndex
+    },
+  },
+  { pattern: /^Add servers$/, isTrue: (moment) => moment.move.kind === "grow" && moment.input?.type === "propose" },
+  {
+    pattern: /^Add (\d+) entries$/,
+    isTrue: (moment, count) => got(moment, "AppendEntries")?.entries.length === Number(count),
+  },
+  {
+    pattern: /^Add (.+)$/,
+    isTrue: (moment, names) => isSame(got(moment, "AppendEntries")?.entries.map(nameOf), listed(names)),
+  },
+  {
+    pattern: /^Write (\w)$/,
+    isTrue: (moment, name) => moment.move.kind === "write" && namesIn(now(moment, moment.move.server)).at(-1) === name,
+  },
+  { pattern: /^Read$/, isTrue: (moment) => moment.move.kind === "read" && moment.input?.type === "propose" },
+  {
+    pattern: /^Saved: (.+)$/,
+    isTrue: (moment, names) => {
+      const node = actor(moment)
+      return node.role === "leader" && listed(names).every((name) => filled(node).includes(name))
+    },
+  },
+  {
+    pattern: /^Answer: (.+)$/,
+    isTrue: (moment, names) =>
+      hasEffect(moment, "readable") && isSame(filled(actor(moment)).filter(isWrite), listed(names)),
+  },
 ]

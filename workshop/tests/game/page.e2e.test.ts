@@ -23,10 +23,14 @@ let browser: Browser
 let files: Files
 
 beforeAll(async () => {
-  const game = [...(await gameFiles({ isSite: true }))].map(([name, file]) => [`lab/${name}`, file] as const)
-  files = new Map([...(await staticLabFiles()), ...game])
+  const game = await gameFiles({ isSite: true })
+  const site = new Map(await staticLabFiles())
+  for (const [name, file] of game) site.set(`lab/${name}`, file)
+  files = site
+
   if (hasBrowser) browser = await launchBrowser()
 })
+
 afterAll(async () => {
   if (hasBrowser) await browser.close()
 })
@@ -34,7 +38,7 @@ afterAll(async () => {
 const open = (hash: string, options: BrowserContextOptions = {}): Promise<Page> =>
   openFile(browser, files, `lab/play.html${hash}`, { viewport: phone, hasTouch: true, ...options })
 
-const says = (page: Page, text: string | RegExp): Promise<void> =>
+const waitForText = (page: Page, text: string | RegExp): Promise<void> =>
   page.getByText(text).filter({ visible: true }).first().waitFor()
 
 /** Taps the server of each move, and then the move. */
@@ -54,46 +58,62 @@ browserTest("a newcomer can tap through the guided round and all levels to the e
   const page = await open("")
   await tapMoves(page, lessons.map(({ move }) => move).join(";"))
   await page.getByRole("link", { name: "Break it" }).tap()
+
   for (const [i, { title, solution, claims, rule, victory }] of levels.entries()) {
     await page.getByRole("heading", { name: `Level ${i + 1} of ${levels.length} ${title}` }).waitFor()
     if (solution === null) {
+      const rightClaim = claims?.find(({ isRight }) => isRight)
       await page.locator("#claim").tap()
-      await page.getByRole("button", { name: claims?.find(({ isRight }) => isRight)?.reason ?? "" }).tap()
-      await says(page, victory)
+      await page.getByRole("button", { name: rightClaim?.reason ?? "" }).tap()
+      await waitForText(page, victory)
     } else {
       await tapMoves(page, solution)
-      await says(page, victory)
+      await waitForText(page, victory)
       expect(await page.locator("#board .harmed").count()).toBeGreaterThan(0)
       expect(await page.evaluate(outOfSightScript("#board .row, #story p"))).toEqual([])
+
       await page.locator("#real").tap()
-      await says(page, "Real Raft holds.")
-      await says(page, `The rule: ${rule.name}`)
+      await waitForText(page, "Real Raft holds.")
+      await waitForText(page, `The rule: ${rule.name}`)
+
       expect(await page.locator("#board .harmed").count()).toBe(0)
     }
+
     expect(await isTooWide(page)).toBe(false)
+
     await page.locator("#onward").tap()
   }
-  await says(page, `You have won all ${levels.length} levels, with ${levels.length} stars`)
+
+  await waitForText(page, `You have won all ${levels.length} levels, with ${levels.length} stars`)
+
   expect(await page.getByRole("link", { name: "Now build it" }).getAttribute("href")).toBe("../#build")
 })
 
 browserTest("a level can be won by keyboard, and its messages travel", async () => {
   const page = await open("#1", { reducedMotion: "no-preference", hasTouch: false })
+
+  // Records the label of each message that appears on the board.
   await page.evaluate(`window.flights = []
-    new MutationObserver((changes) => changes.forEach(({ addedNodes }) => addedNodes.forEach((each) => flights.push(each.textContent))))
-      .observe(document.getElementById("table"), { childList: true })`)
-  const focusIs = (id: string): Promise<void> => page.locator(`#${id}:focus`).waitFor()
+    new MutationObserver((changes) => {
+      for (const { addedNodes } of changes) {
+        for (const node of addedNodes) flights.push(node.textContent)
+      }
+    }).observe(document.getElementById("table"), { childList: true })`)
+
+  const waitForFocus = (id: string): Promise<void> => page.locator(`#${id}:focus`).waitFor()
   await page.locator("#server-n1").waitFor()
   await page.keyboard.press("1")
-  await focusIs("move-write-to-n1")
+  await waitForFocus("move-write-to-n1")
   await page.keyboard.press("Enter")
-  await says(page, "was told “saved” for A")
+  await waitForText(page, "was told “saved” for A")
+
   expect(await page.evaluate("flights")).toEqual(["↓ Write A", "↑ Saved: A"])
+
   await page.keyboard.press("2")
-  await focusIs("move-elect-n2-with-n1")
+  await waitForFocus("move-elect-n2-with-n1")
   await page.keyboard.press("Tab")
   await page.keyboard.press("Enter")
-  await focusIs("onward")
+  await waitForFocus("onward")
 })
 
 browserTest(
@@ -104,20 +124,25 @@ browserTest(
     await page.reload()
     await tapMoves(page, "elect n3 with n2")
     await page.reload()
-    await says(page, "You broke it.")
+    await waitForText(page, "You broke it.")
+
     expect(page.url()).not.toContain("elect")
+
     const friend = await open(new URL(page.url()).hash)
-    await says(friend, "somebody has won this level in 3 moves")
+    await waitForText(friend, "somebody has won this level in 3 moves")
     await friend.reload()
     await friend.locator("#reveal").waitFor()
+
     expect(await friend.locator("main").textContent()).not.toMatch(/broke|copies to|leads without|term 2/)
+
     await friend.locator("#reveal").tap()
     await friend.locator("[data-place=n3] .missing").waitFor()
     expect(await friend.evaluate("localStorage.length")).toBe(0)
+
     await friend.getByRole("link", { name: "Open in the lab" }).tap()
-    await says(friend, /does not check the candidate's log/)
+    await waitForText(friend, /does not check the candidate's log/)
     await friend.keyboard.press("End")
-    await says(friend, "✘ Leader Completeness")
+    await waitForText(friend, "✘ Leader Completeness")
   },
 )
 
@@ -125,20 +150,23 @@ browserTest(
   "a wrong claim costs the star, hints end in the next move, and a damaged link still opens its level",
   async () => {
     const page = await open("#yes-to-what/nonsense")
-    await says(page, "“nonsense” is not a move")
+    await waitForText(page, "“nonsense” is not a move")
     await page.locator("#claim").tap()
     await page.locator("#claim-0").tap()
-    await says(page, "costs this level's star")
+    await waitForText(page, "costs this level's star")
+
     for (const n of [1, 2, 3]) {
       await page.locator("#hint").tap()
-      await says(page, `Hint ${n}:`)
+      await waitForText(page, `Hint ${n}:`)
     }
+
     for (const left of [4, 3, 2, 1]) {
       await page.locator("#hint").tap()
-      await says(page, left === 1 ? "It wins." : `in ${left} moves`)
+      await waitForText(page, left === 1 ? "It wins." : `in ${left} moves`)
       await page.locator("#dock .next").tap()
     }
-    await says(page, "No star")
+
+    await waitForText(page, "No star")
   },
 )
 
@@ -150,13 +178,16 @@ browserTest.for(["light", "dark"] as const)("the screens are accessible in %s", 
     ["late-post/write-to-n1+n1-copies-to-n2-hold-request", "You hold back"],
     ["1/write-to-n1+elect-n2-with-n3", "A challenge"],
   ] as const
+
   for (const [hash, text] of screens) {
     await page.goto(`http://site.example/lab/play.html#${hash}`)
-    await says(page, text)
+    await waitForText(page, text)
     expect(await accessibilityProblems(page)).toEqual([])
   }
+
   await page.locator("#reveal").tap()
-  await says(page, "Their solution")
+  await waitForText(page, "Their solution")
+
   expect(await accessibilityProblems(page)).toEqual([])
 })
 
@@ -166,17 +197,20 @@ browserTest.for([phone, laptop])(
     const page = await open("#late-post", { viewport })
     const placeOfUndo = async () => {
       const { x = 0, y = 0 } = (await page.locator("#undo").boundingBox()) ?? {}
-      return [x, y].map(Math.round).join()
+      return { x: Math.round(x), y: Math.round(y) }
     }
+
     await page.locator("#undo").waitFor()
     await page.evaluate("document.fonts.ready")
-    const places = new Set([await placeOfUndo()])
+    const firstPlace = await placeOfUndo()
+
     for (const move of findLevel("late-post")?.solution?.split(";") ?? []) {
       await tapMoves(page, move)
-      places.add(await placeOfUndo())
+      expect(await placeOfUndo()).toEqual(firstPlace)
     }
-    await says(page, "You broke it.")
-    expect([...places.add(await placeOfUndo())]).toHaveLength(1)
+
+    await waitForText(page, "You broke it.")
+    expect(await placeOfUndo()).toEqual(firstPlace)
   },
 )
 
@@ -189,6 +223,7 @@ browserTest("a link to the level that was merged still shows its win", async () 
 test("each level loads at most 300 kB, compressed", () => {
   const sizeOf = (name: string): number => gzipSync(files.get(`lab/${name}`) ?? "").length
   const page = ["play.html", "game.js", "game.css", "inter.woff2"].map(sizeOf).reduce((a, b) => a + b)
+
   for (const { raft, real } of levels) {
     expect(page + sizeOf(`raft-${raft}.js`) + sizeOf(`raft-${real}.js`)).toBeLessThan(300_000)
   }

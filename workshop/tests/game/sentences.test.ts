@@ -1,4 +1,4 @@
-/** Every sentence of the game is true. The tables of sentences are in `game/`. */
+/** Every sentence of the game is true. The checks for each kind of sentence are in the files `*-checks.ts`. */
 import { expect, test } from "vitest"
 import { playGame, sceneOf, type Rafts } from "../../game/game.ts"
 import { levels } from "../../game/levels/index.ts"
@@ -14,48 +14,61 @@ const overwrite =
   "elect n3 with n2; write to n3; elect n2 with n1; n2 copies to n3; elect n3 with n1; n2 copies to n1; n3 copies to n1; elect n1 with n3; write to n2; n2 copies to n3; n1 copies to n2; elect n3 with n1"
 
 /** Games for the sentences that random games seldom or never lead to. */
-const directed: readonly (readonly [string, string])[] = [
-  ["hasty-promise", "write to n4"],
-  ["hasty-promise", "n1 copies to n1"],
-  ["hasty-promise", "restart n1"],
-  ["hasty-promise", "deliver"],
-  ["hasty-promise", "elect n1 with n2"],
-  ["hasty-promise", "write to n2"],
-  ["vote-often", "n1 asks n2"],
-  ["late-post", "n1 copies to n2, hold request; n1 copies to n3, hold request"],
-  ["two-majorities", "elect n4 with n5"],
-  ["two-majorities", "n1 copies to n4"],
-  ["two-majorities", "write to n1; n1 adds servers; n1 copies to n4; n1 copies to n5; n1 copies to n4"],
-  ["two-majorities", "write to n1; n1 adds servers; n1 copies to n4; n1 copies to n5; elect n5 with n1 n4"],
-  ["two-majorities", "elect n2 with n1; n2 adds servers"],
-  ["yesterdays-vote", "n1 times out; n1 asks n2, hold reply; n1 times out; n1 asks n2; deliver"],
-  ["late-post", "elect n2 with n3; n1 copies to n3, hold request"],
-  ["old-king", "elect n2 with n3; n1 copies to n2"],
-  ["old-king", overwrite],
-  ["first-day", "read from n1; elect n2 with n1"],
-  ["first-day", "elect n2 with n3; read from n1 with n3"],
-  ["old-king", "elect n2 with n3; write to n2; n2 copies to n3; write to n1; n1 copies to n2"],
+const handwrittenGames = [
+  { levelId: "hasty-promise", moves: "write to n4" },
+  { levelId: "hasty-promise", moves: "n1 copies to n1" },
+  { levelId: "hasty-promise", moves: "restart n1" },
+  { levelId: "hasty-promise", moves: "deliver" },
+  { levelId: "hasty-promise", moves: "elect n1 with n2" },
+  { levelId: "hasty-promise", moves: "write to n2" },
+  { levelId: "vote-often", moves: "n1 asks n2" },
+  { levelId: "late-post", moves: "n1 copies to n2, hold request; n1 copies to n3, hold request" },
+  { levelId: "two-majorities", moves: "elect n4 with n5" },
+  { levelId: "two-majorities", moves: "n1 copies to n4" },
+  {
+    levelId: "two-majorities",
+    moves: "write to n1; n1 adds servers; n1 copies to n4; n1 copies to n5; n1 copies to n4",
+  },
+  {
+    levelId: "two-majorities",
+    moves: "write to n1; n1 adds servers; n1 copies to n4; n1 copies to n5; elect n5 with n1 n4",
+  },
+  { levelId: "two-majorities", moves: "elect n2 with n1; n2 adds servers" },
+  { levelId: "yesterdays-vote", moves: "n1 times out; n1 asks n2, hold reply; n1 times out; n1 asks n2; deliver" },
+  { levelId: "late-post", moves: "elect n2 with n3; n1 copies to n3, hold request" },
+  { levelId: "old-king", moves: "elect n2 with n3; n1 copies to n2" },
+  { levelId: "old-king", moves: overwrite },
+  { levelId: "first-day", moves: "read from n1; elect n2 with n1" },
+  { levelId: "first-day", moves: "elect n2 with n3; read from n1 with n3" },
+  { levelId: "old-king", moves: "elect n2 with n3; write to n2; n2 copies to n3; write to n1; n1 copies to n2" },
 ]
 
 test("all that the game says is true, and every kind of sentence occurs", async () => {
   const audit = new Audit()
+
   for (const level of levels) {
     const rafts = await raftsFor(level)
-    const games = seeds.map((seed) => randomGame(level, rafts, seed, 14))
-    const chosen = directed.filter(([id]) => id === level.id).map(([, moves]) => parseMoves(moves))
+    const games = seeds.map((seed) => randomGame(level, rafts, { seed, length: 14 }))
+    const chosen = handwrittenGames.filter(({ levelId }) => levelId === level.id).map(({ moves }) => parseMoves(moves))
+
     for (const moves of [solutionOf(level), ...chosen, ...games.map(({ moves }) => moves)]) {
       audit.game(level, rafts, moves)
       audit.trial(level, rafts, moves)
     }
+
     for (const moves of games.flatMap(({ refused }) => refused)) audit.game(level, rafts, moves, moves.length - 1)
     audit.game(level, { ...rafts, flawed: rafts.real }, solutionOf(level))
   }
+
   const level = levelOf("vote-often")
   audit.game(level, throwing(await raftsFor(level)), parseMoves("n1 times out"))
+
   // Only the exam has this flaw.
   const forgetful = { ...level, id: "exam", raft: "vote-not-saved", tools: [...level.tools, "restart"] } as const
   audit.game(forgetful, await raftsFor(forgetful), parseMoves("n1 times out; n1 asks n2; restart n2"))
-  expect({ faults: [...audit.faults.values()], unused: audit.unused }).toEqual({ faults: [], unused: [] })
+
+  expect([...audit.faults.values()]).toEqual([])
+  expect(audit.unused).toEqual([])
 })
 
 function throwing({ real }: Rafts): Rafts {
@@ -69,17 +82,18 @@ test.each(levels)(
   "$id: random games are the same in the lab, and a rule saves real Raft from each win",
   async (level) => {
     const rafts = await raftsFor(level)
+
     for (const seed of seeds.slice(0, 4)) {
-      const { moves } = randomGame(level, rafts, seed, 14)
+      const { moves } = randomGame(level, rafts, { seed, length: 14 })
       const { position, harm } = playGame(level, rafts, moves)
       const { impossible, nodes } = await inLab(sceneOf(level, rafts, moves), level.raft)
       const { broken, turningPoint } = tryOn(rafts.real, level, rafts, moves)
-      expect({ impossible, nodes, broken }, formatMoves(moves)).toEqual({
-        impossible: [],
-        nodes: position.nodes,
-        broken: null,
-      })
-      if (harm) expect(turningPoint, formatMoves(moves)).not.toBeNull()
+
+      const message = formatMoves(moves)
+      expect(impossible, message).toEqual([])
+      expect(nodes, message).toEqual(position.nodes)
+      expect(broken, message).toBeNull()
+      if (harm) expect(turningPoint, message).not.toBeNull()
     }
   },
 )

@@ -1,3 +1,4 @@
+/** Tests the lab in a browser. Actions such as `t1` and `V12` are explained in `workshop/raft/scenes/scene.ts`. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"
@@ -26,6 +27,7 @@ let browser: Browser
 beforeAll(async () => {
   if (hasBrowser) browser = await launchBrowser()
 })
+
 afterAll(async () => {
   if (hasBrowser) await browser.close()
 })
@@ -49,15 +51,15 @@ function startLab(...options: readonly string[]): Promise<string> {
   return terminal.waitFor(/(http:\S+)\s/)
 }
 
-const says = (text: string | RegExp, on: Page): Promise<void> =>
-  on.getByText(text).filter({ visible: true }).first().waitFor()
+const waitForText = (page: Page, text: string | RegExp): Promise<void> =>
+  page.getByText(text).filter({ visible: true }).first().waitFor()
 
 /** Presses the highlighted button using the keyboard. */
 async function pressNext(on: Page): Promise<void> {
   await on.locator(".next").first().press("Enter")
 }
 
-async function choose(on: Page, raft: string): Promise<void> {
+async function chooseRaft(on: Page, raft: string): Promise<void> {
   await on.getByRole("button", { name: "More", exact: true }).press("Enter")
   await on.selectOption("#raft", raft)
 }
@@ -65,12 +67,12 @@ async function choose(on: Page, raft: string): Promise<void> {
 /** Opens the lab, and follows its six suggestions, which elect a leader and commit a command. */
 async function openAndCommit(): Promise<Page> {
   const page = await open(await startLab())
-  await says("your Raft, completed by ours", page)
+  await waitForText(page, "your Raft, completed by ours")
 
   const election = ["asks the others", "n2 has replied", "it is the leader"]
   for (const text of [...election, "One copy is not safe", "n2 has replied", "it is committed"]) {
     await pressNext(page)
-    await says(text, page)
+    await waitForText(page, text)
   }
 
   return page
@@ -80,38 +82,52 @@ browserTest("a command can be committed in six steps using only the keyboard; a 
   const page = await openAndCommit()
 
   await page.keyboard.press("ArrowLeft")
-  await says("step 5 of 6", page)
-  await choose(page, "solutions")
+  await waitForText(page, "step 5 of 6")
+
+  await chooseRaft(page, "solutions")
   await page.locator("#raft").press("ArrowLeft") // steps back without changing the dropdown
-  await says("step 4 of 6", page)
+  await waitForText(page, "step 4 of 6")
   expect(await page.locator("#raft").inputValue()).toBe("solutions")
+
   await page.reload()
-  await says("step 4 of 6", page)
+  await waitForText(page, "step 4 of 6")
+
   await page.keyboard.press("End")
-  await says("step 6 of 6", page)
+  await waitForText(page, "step 6 of 6")
 })
 
 browserTest("if the button with the focus goes away, the highlighted action gets it, and no other", async () => {
   const address = await startLab()
   const page = await open(`${address}#servers=3`)
   let step = 0
-  const press = async (action: string): Promise<string | null> => {
-    await page.locator("#server-n1").press(/(\d)-?$/.exec(action)?.[1] ?? "")
+
+  /** Takes an action by keyboard, and returns the id of the element that then has the focus. */
+  async function focusAfter(action: string): Promise<string | null> {
+    const serverKey = /(\d)-?$/.exec(action)?.[1] ?? "" // a digit selects that server
+    await page.locator("#server-n1").press(serverKey)
     await page.locator(`[data-act="${action}"]`).press("Enter")
-    await says(`step ${++step} of ${step}`, page)
+
+    step++
+    await waitForText(page, `step ${step} of ${step}`)
     return await page.locator(":focus").getAttribute("id")
   }
-  const focused = []
-  for (const action of ["t1", "t1", "V13-", "V12", "v21", "c3"]) focused.push(await press(action))
-  expect(focused).toEqual(["do-V12", "do-t1", "server-n2", "do-v21", "do-p1", "do-c3"])
+
+  expect(await focusAfter("t1")).toBe("do-V12")
+  expect(await focusAfter("t1")).toBe("do-t1")
+  expect(await focusAfter("V13-")).toBe("server-n2")
+  expect(await focusAfter("V12")).toBe("do-v21")
+  expect(await focusAfter("v21")).toBe("do-p1")
+  expect(await focusAfter("c3")).toBe("do-c3")
+
   expect(await page.locator("header a:visible").allInnerTexts()).toEqual([]) // only the site has a home
 })
 
 browserTest("a picture's link opens its scene at its step; the menu is in the order of the course", async () => {
   const address = await startLab()
   const page = await open(`${address}#scene=tour&step=24`)
-  await says(/^n3 never received x=2/, page)
+  await waitForText(page, /^n3 never received x=2/)
   const headings = await page.locator("#scenes h2").allTextContents()
+
   expect(headings.slice(0, 3)).toEqual(["Introduction", "1 · Key-value server", "4 · The log"])
 })
 
@@ -120,7 +136,8 @@ browserTest(
   async () => {
     const address = await startLab()
     const page = await open(`${address}#scene=figure-8`, { reducedMotion: "reduce" })
-    for (const text of [
+
+    const notes = [
       /^n1 leads term 1/,
       /^\(a\)/,
       /^\(b\)/,
@@ -129,18 +146,22 @@ browserTest(
       /^It can.*Look at/,
       /You were right/,
       /^\(d\)/,
-    ]) {
+    ]
+    for (const text of notes) {
       await pressNext(page)
-      await says(text, page)
+      await waitForText(page, text)
     }
-    await says("✘ Leader Completeness", page)
+
+    await waitForText(page, "✘ Leader Completeness")
     await pressNext(page)
-    await says(/The mistake was made when n1 committed x=2/, page)
+    await waitForText(page, /The mistake was made when n1 committed x=2/)
+
     await page.getByRole("button", { name: /^Try it on your Raft/ }).click()
-    await says("The result differs at step 39", page)
-    await says(/n1 does not commit it: the entry is from term 2/, page)
+    await waitForText(page, "The result differs at step 39")
+    await waitForText(page, /n1 does not commit it: the entry is from term 2/)
+
     await page.getByRole("button", { name: "Try it on the scene's Raft" }).click()
-    await says(/n1 considers it committed/, page)
+    await waitForText(page, /n1 considers it committed/)
   },
 )
 
@@ -149,16 +170,20 @@ browserTest("if a correct Raft takes another course than the story, the lab says
   const variant = "tests/05-log-replication/others/on-heartbeats-only"
   const code = readFileSync(join(root, variant, "index.ts"), "utf8")
   clone.write(file, code.replaceAll("../../../../projects/", "../"))
+
   const address = await startLab()
   const page = await open(`${address}#scene=lost-entry`, { reducedMotion: "reduce" })
-  await says("The result differs at step 9", page)
-  await says("At step 9, this Raft takes another course", page)
+  await waitForText(page, "The result differs at step 9")
+  await waitForText(page, "At step 9, this Raft takes another course")
+
   expect(await page.locator("body").innerText()).not.toContain("to both followers")
+
   await pressNext(page)
-  await says("The scene ends here", page)
+  await waitForText(page, "The scene ends here")
   expect(await page.locator("body").innerText()).not.toContain("overwritten")
+
   await page.getByRole("button", { name: "Try it on the scene's Raft" }).click()
-  await says(/^n2 refused, and the leader resent/, page)
+  await waitForText(page, /^n2 refused, and the leader resent/)
 })
 
 browserTest("in a new scene, readers can predict each reply", async () => {
@@ -166,10 +191,13 @@ browserTest("in a new scene, readers can predict each reply", async () => {
   const page = await open(`${address}#servers=5`)
   await page.getByRole("button", { name: "More", exact: true }).click()
   await page.getByRole("button", { name: /^Ask me first/ }).click()
+
   await page.getByRole("button", { name: "time out n1" }).click()
   await page.locator("#server-n5").click()
+
   // Delivers one message, not two.
   await page.getByRole("button", { name: /^Deliver .* RequestVote from n1.* to n5$/ }).dblclick()
+
   await page.getByText("Does n5 vote for n1?").waitFor()
   await page.getByRole("button", { name: "No", exact: true }).click()
   await page.getByText("You were wrong.").waitFor()
@@ -183,61 +211,80 @@ browserTest(
     const correct = clone.read(path)
 
     clone.write(path, withVoteCondition(correct, "false"))
-    await says("The result differs at step 2.", page)
+    await waitForText(page, "The result differs at step 2.")
+
     clone.write(path, onVoteRequest(correct, "for (;;)"))
-    await says("✘ step never returns", page)
+    await waitForText(page, "✘ step never returns")
+
     clone.write(path, onVoteRequest(correct, "const const"))
-    await says(/07-leader-election\/index.ts:\d+: .*syntax error/, page)
+    await waitForText(page, /07-leader-election\/index.ts:\d+: .*syntax error/)
+
     clone.write(path, correct)
-    await says("step 6 of 6", page)
+    await waitForText(page, "step 6 of 6")
     await page.getByText("The result differs").waitFor({ state: "detached" })
   },
 )
 
+/** Serves the built lab at http://site.example, to a visitor who has chosen the dark theme on a light system. */
+async function visitBuiltSite() {
+  const site = join(clone.path, "site")
+  writeFiles(site, await staticLabFiles())
+
+  const context = await browser.newContext({ colorScheme: "light" })
+  await context.addInitScript('localStorage.setItem("vitepress-theme-appearance", "dark")')
+  await context.route("http://site.example/**", (route) =>
+    route.fulfill({ path: join(site, new URL(route.request().url()).pathname) }),
+  )
+
+  return context
+}
+
 browserTest(
   "on the built site, the lab opens shared links, runs planted bugs, follows the dark mode setting, and includes the traffic light",
   async () => {
-    const site = join(clone.path, "site")
-    writeFiles(site, await staticLabFiles())
-
     const page = await openAndCommit()
     await page.getByRole("button", { name: "More", exact: true }).click()
     await page.locator("#share").click()
     await page.waitForURL(/#s=/)
-    await says("step 6 of 6", page) // the page keeps its position
-    const context = await browser.newContext({ colorScheme: "light" })
-    await context.addInitScript('localStorage.setItem("vitepress-theme-appearance", "dark")')
-    await context.route("http://site.example/**", (route) =>
-      route.fulfill({ path: join(site, new URL(route.request().url()).pathname) }),
-    )
+    await waitForText(page, "step 6 of 6") // the page keeps its position
+
+    const context = await visitBuiltSite()
     const other = await context.newPage()
     other.setDefaultTimeout(hangTimeoutMs)
     await other.goto(`http://site.example/lab/index.html${new URL(page.url()).hash}`)
     await other.getByRole("img", { name: "n1, leader, term 1" }).waitFor()
     expect(await other.locator("html").evaluate("document.documentElement.style.colorScheme")).toBe("dark")
-    await choose(other, "candidate-no-own-vote")
+
+    await chooseRaft(other, "candidate-no-own-vote")
     await other.getByText(/The result differs at step \d/).waitFor()
+
     const linkTo = (name: string) => other.getByRole("link", { name, includeHidden: true }).getAttribute("href")
-    expect([await linkTo("Home"), await linkTo("Play the game")]).toEqual(["../", "play.html"])
+    expect(await linkTo("Home")).toBe("../")
+    expect(await linkTo("Play the game")).toBe("play.html")
+
     await other.goto("http://site.example/lab/index.html#scene=stale-read&step=24")
-    await says(/a leader serves reads/, other)
-    await says("✘ Fresh Reads", other)
-    await says("answered without x=2", other)
+    await waitForText(other, /a leader serves reads/)
+    await waitForText(other, "✘ Fresh Reads")
+    await waitForText(other, "answered without x=2")
+
     await other.getByRole("button", { name: "Try it on a correct Raft" }).click()
-    await says("read 1 waits", other)
+    await waitForText(other, "read 1 waits")
     await other.getByText("What must hold").click()
-    await says("✔ Fresh Reads", other)
+    await waitForText(other, "✔ Fresh Reads")
+
     await other.getByRole("button", { name: "Scenes", exact: true }).click()
     await other.getByRole("link", { name: "From three servers to five" }).click()
     await other.getByRole("heading", { name: "From three servers to five" }).waitFor()
     await other.getByRole("button", { name: "Next", exact: true }).click()
     await other.getByText("Nothing changes yet").waitFor()
+
     await other.goto("http://site.example/lab/traffic-light.html")
     await other.getByText("All 160 states were visited").waitFor()
     await other.selectOption("#whose", { index: 1 })
     await other.getByRole("button", { name: "go there" }).click()
     await other.getByText("now neither is red").waitFor()
     expect(await accessibilityProblems(other)).toEqual([])
+
     await context.close()
   },
 )
@@ -246,16 +293,20 @@ browserTest("the live cluster: clients detect the data loss when buggy servers a
   const page = await open(await startLab("--cluster", "--bug", "journal-not-used"))
   await page.getByText(/\d\d answers/).waitFor()
   await page.getByRole("img", { name: /, leader, .*entry \d+, #\d+, term [1-9]/ }).waitFor()
+
   await page.getByLabel("A command").fill("INCR x")
   await page.getByRole("button", { name: "Send", exact: true }).click()
   await page.getByText(/^INCR x 1 after/).waitFor()
+
   for (const id of ["n1", "n2", "n3"]) {
     await page.locator(`#server-${id}`).click()
     await page.getByRole("button", { name: `Kill ${id}` }).click()
     await page.getByRole("img", { name: `${id}, killed` }).waitFor()
   }
+
   expect(await page.locator("#history").innerText()).toMatch(/\d+ s ago\s+now\s+leader/)
   expect(await accessibilityProblems(page)).toEqual([])
+
   await page.getByRole("button", { name: "heal all" }).click()
   await page.getByRole("button", { name: "stop the clients" }).click()
   await page.getByText("This must never happen").waitFor()
@@ -266,16 +317,20 @@ browserTest(
   "a Raft of another design is shown with its own messages, and only what its network can do",
   async ({ skip }) => {
     skip(!isInstalled("python3", "--version"), "needs Python")
+
     const address = await startLab("--program", "python3 docs/adapters/python/adapter.py", "--no-duplicates")
     const page = await open(address)
+
     for (const action of ["t1", "V12", "v21", "p1"]) {
       await page.locator(`#server-n${action.slice(-1)}`).click()
       await page.locator(`#do-${action}`).click()
     }
+
     await page.locator("#server-n2").click()
-    await says("Deliver “Sync”", page)
-    await says(/the program python3/, page)
+    await waitForText(page, "Deliver “Sync”")
+    await waitForText(page, /the program python3/)
     await page.getByRole("img", { name: /^n1.*x=1/ }).waitFor()
+
     expect(await page.locator("body").innerText()).not.toMatch(/undefined|NaN|Twice/)
   },
 )
@@ -286,13 +341,19 @@ browserTest.for([phone, laptop])(
     const address = await startLab()
     const page = await open(address, { viewport, reducedMotion: "reduce" })
     await page.locator("#do-t1.next").waitFor()
-    expect((await page.locator("#story, #rest").allInnerTexts()).join("").trim()).toMatch(/^[^.]+\.$/)
+
+    const texts = await page.locator("#story, #rest").allInnerTexts()
+    const oneSentence = /^[^.]+\.$/
+    expect(texts.join("").trim()).toMatch(oneSentence)
+
     await page.goto(`${address}#scene=figure-8&step=46`)
     await page.getByRole("img", { name: /^n5.*leads without x=2/ }).waitFor()
     await page.getByRole("button", { name: "Continue by hand" }).press("Enter")
     await page.locator("#server-n1").click()
     await page.locator("#do-c1").waitFor()
+
     expect(await page.evaluate(outOfSightScript(".server, #dock button"))).toEqual([])
+
     for (const id of ["open-more", "fields", "more-messages", "open-scenes"]) {
       await page.locator(`#${id}`).click()
       expect(await page.evaluate(smallControlsScript)).toEqual([])
@@ -303,6 +364,7 @@ browserTest.for([phone, laptop])(
 browserTest("the page is accessible, and requests from other sites are rejected", async () => {
   const page = await openAndCommit()
   expect(await accessibilityProblems(page)).toEqual([])
+
   const response = await fetch(page.url(), { headers: { origin: "http://elsewhere.example" } })
   expect(response.status).toBe(403)
 })

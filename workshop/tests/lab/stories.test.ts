@@ -15,8 +15,12 @@ const testing = await linkTesting(reference)
 
 /** The scenes that a learner's projects 4 to 7 can play, each with its replay on the Raft that its notes describe. */
 const stories: { readonly name: string; readonly scene: Scene; readonly story: Replay }[] = []
+
 for (const [name, scene] of Object.entries(courseScenes())) {
-  if (scene.raft === "solutions-11" || changedRafts().some(({ id, isFull }) => id === scene.raft && isFull)) continue
+  const needsProject11 =
+    scene.raft === "solutions-11" || changedRafts().some(({ id, isFull }) => id === scene.raft && isFull)
+  if (needsProject11) continue
+
   const { servers, actions } = scene
   const { initial, frames } = (await loadRaft(scene.raft)).replay({ servers, actions, seed: 0 })
   stories.push({ name, scene, story: { actions, states: applyFrames(initial, frames, actions) } })
@@ -30,37 +34,53 @@ function play(raft: Raft, { servers, actions }: Scene): Replay {
 
 const leadersIn = ({ nodes }: ClusterState) => nodes.filter(({ role }) => role === "leader")
 
+interface Claim {
+  readonly phrase: RegExp
+  readonly isTrue: (state: ClusterState, groups: readonly string[]) => boolean
+}
+
 /** Phrases in the notes that a test can read. They check `firstDifference` by other means than its own. */
-const claims: readonly (readonly [RegExp, (state: ClusterState, found: readonly string[]) => boolean])[] = [
-  [
-    /(n\d) leads term (\d)/,
-    (state, [id, term]) => leadersIn(state).some((each) => each.id === id && each.currentTerm === Number(term)),
-  ],
-  [
-    /nextIndex (?:is|goes back to) (\d)/,
-    (state, [index]) => leadersIn(state).some(({ nextIndex }) => Object.values(nextIndex).includes(Number(index))),
-  ],
-  [
-    /matchIndex (?:is|for n2 is|jumps from 0 to) (\d)/,
-    (state, [index]) => leadersIn(state).some(({ matchIndex }) => Object.values(matchIndex).includes(Number(index))),
-  ],
-  [/commitIndex is still 0/, (state) => leadersIn(state).every(({ commitIndex }) => commitIndex === 0)],
-  [
-    /sends a client's command to both followers/,
-    ({ frame }) => (frame?.sent.filter((each) => "entries" in each && each.entries.length > 0).length ?? 0) >= 2,
-  ],
-  [
-    /replies with matchIndex (\d)/,
-    ({ action }, [index]) =>
+const claims: readonly Claim[] = [
+  {
+    phrase: /(n\d) leads term (\d)/,
+    isTrue: (state, [id, term]) =>
+      leadersIn(state).some((leader) => leader.id === id && leader.currentTerm === Number(term)),
+  },
+  {
+    phrase: /nextIndex (?:is|goes back to) (\d)/,
+    isTrue: (state, [index]) =>
+      leadersIn(state).some(({ nextIndex }) => Object.values(nextIndex).includes(Number(index))),
+  },
+  {
+    phrase: /matchIndex (?:is|for n2 is|jumps from 0 to) (\d)/,
+    isTrue: (state, [index]) =>
+      leadersIn(state).some(({ matchIndex }) => Object.values(matchIndex).includes(Number(index))),
+  },
+  {
+    phrase: /commitIndex is still 0/,
+    isTrue: (state) => leadersIn(state).every(({ commitIndex }) => commitIndex === 0),
+  },
+  {
+    phrase: /sends a client's command to both followers/,
+    isTrue: ({ frame }) => {
+      const sent = frame?.sent ?? []
+      const withEntries = sent.filter((message) => "entries" in message && message.entries.length > 0)
+      return withEntries.length >= 2
+    },
+  },
+  {
+    phrase: /replies with matchIndex (\d)/,
+    isTrue: ({ action }, [index]) =>
       action?.type === "deliver" && "matchIndex" in action.message && action.message.matchIndex === Number(index),
-  ],
+  },
 ]
 
-const falseClaims = (text: string, state: ClusterState): readonly RegExp[] =>
-  claims.flatMap(([phrase, isTrue]) => {
-    const found = phrase.exec(text)
-    return found && !isTrue(state, found.slice(1)) ? [phrase] : []
+function falseClaims(text: string, state: ClusterState): readonly Claim[] {
+  return claims.filter(({ phrase, isTrue }) => {
+    const match = phrase.exec(text)
+    return match !== null && !isTrue(state, match.slice(1))
   })
+}
 
 const variants = raftMutants().flatMap(({ stage, variants }) => variants.map((variant) => ({ stage, variant })))
 
@@ -69,10 +89,13 @@ test.each(variants)("$stage.n $variant.id: no scene tells what did not happen", 
   for (const { name, scene, story } of stories) {
     const replay = play(raft, scene)
     const { states } = replay
-    expect([name, firstViolation(states)]).toEqual([name, -1])
-    for (const { at, text } of notesBefore(scene.notes, firstDifference(story, replay, scene.notes))) {
+    expect(firstViolation(states), name).toBe(-1)
+
+    const difference = firstDifference(story, replay, scene.notes)
+    for (const { at, text } of notesBefore(scene.notes, difference)) {
       const skipped = states.slice(0, at + 1).filter(({ frame }) => frame?.possible === false)
-      expect([name, text, skipped, falseClaims(text, states[at] ?? expect.fail())]).toEqual([name, text, [], []])
+      expect(skipped, `${name}, ${text}`).toEqual([])
+      expect(falseClaims(text, states[at] ?? expect.fail()), `${name}, ${text}`).toEqual([])
     }
   }
 })
@@ -80,24 +103,23 @@ test.each(variants)("$stage.n $variant.id: no scene tells what did not happen", 
 test("our Raft keeps every note of the scenes that were written for it, and each phrase that is tested occurs", async () => {
   const raft = await linkRaft(reference)
   for (const { name, scene, story } of stories.filter(({ scene }) => scene.raft === "solutions")) {
-    expect([name, firstDifference(story, play(raft, scene), scene.notes)]).toEqual([name, null])
+    expect(firstDifference(story, play(raft, scene), scene.notes), name).toBe(null)
   }
+
   const texts = stories.flatMap(({ scene }) => scene.notes.map(({ text }) => text)).join("\n")
-  for (const [phrase] of claims) expect(texts).toMatch(phrase)
+  for (const { phrase } of claims) expect(texts).toMatch(phrase)
 })
 
 test("the ending speaks of an overwritten entry only if there is one", async () => {
   const { stage, variant } = variants.find(({ variant }) => variant.id === "on-heartbeats-only") ?? expect.fail()
   const endingOf = (name: string, raft: Raft) =>
     describeEnding(play(raft, courseScenes()[name] ?? expect.fail()).states)
+
   const ours = await linkRaft(reference)
   const slow = await linkMutant(stage, variant)
+
   expect(endingOf("figure-8", ours)).toContain("overwritten")
-  for (const ending of [
-    endingOf("lost-entry", slow),
-    endingOf("late-answer", slow),
-    endingOf("forgotten-vote", ours),
-  ]) {
-    expect(ending).not.toContain("overwritten")
-  }
+  expect(endingOf("lost-entry", slow)).not.toContain("overwritten")
+  expect(endingOf("late-answer", slow)).not.toContain("overwritten")
+  expect(endingOf("forgotten-vote", ours)).not.toContain("overwritten")
 })

@@ -1,3 +1,4 @@
+/** Tests the board, which draws a row with each server's log in the lab and the game. */
 import { expect, test } from "vitest"
 import { replayOnReference } from "../../maintenance/pictures/pictures.ts"
 import { firstViolation, violationOf } from "../../raft/scenes/replay.ts"
@@ -10,32 +11,46 @@ import type { Row } from "../../web/board/row.ts"
 
 const scene = (raft: string, actions: string): Scene => ({ ...newScene(3), raft, actions: actions.split(" ") })
 
+// Each mark is written as its server, then the entry's index and the label, if it has them.
 test.each([
-  ["Election Safety", findScene("forgotten-vote"), ["n1 won term 1", "n3 also won term 1", "n2 both counted its vote"]],
-  [
-    "Election Safety",
-    scene("vote-twice", "t1 V12 v21 c1 t3 V32 v23"),
-    ["n1 won term 1", "n3 also won term 1", "n2 both counted its vote"],
-  ],
-  ["Leader Completeness", findScene("figure-8"), ["n5 2 leads without x=2", "n1 2 x=2 was committed", "n2 2", "n3 2"]],
-  [
-    "Log Matching",
-    scene("log-prev-term-ignored", "t1 V12 v21 p1 t2 V23 v32 p2 c2 t2 V23 v32 p2 h2 A21"),
-    ["n1 1 entry 1 differs", "n2 1 entry 1 differs"],
-  ],
-  [
-    "State Machine Safety",
-    scene("apply-uncommitted", "t1 V12 v21 p1 t2 V23 v32 p2"),
-    ["n2 1 applied this, and not x=1", "n1 1"],
-  ],
-  ["Fresh Reads", findScene("stale-read"), ["n1 4 answered without x=2", "n2 4 x=2 was committed", "n3 4"]],
-])("the board marks where %s breaks, and nothing before", async (property, played, marked) => {
+  {
+    property: "Election Safety",
+    played: findScene("forgotten-vote"),
+    marked: ["n1 won term 1", "n3 also won term 1", "n2 both counted its vote"],
+  },
+  {
+    property: "Election Safety",
+    played: scene("vote-twice", "t1 V12 v21 c1 t3 V32 v23"),
+    marked: ["n1 won term 1", "n3 also won term 1", "n2 both counted its vote"],
+  },
+  {
+    property: "Leader Completeness",
+    played: findScene("figure-8"),
+    marked: ["n5 2 leads without x=2", "n1 2 x=2 was committed", "n2 2", "n3 2"],
+  },
+  {
+    property: "Log Matching",
+    played: scene("log-prev-term-ignored", "t1 V12 v21 p1 t2 V23 v32 p2 c2 t2 V23 v32 p2 h2 A21"),
+    marked: ["n1 1 entry 1 differs", "n2 1 entry 1 differs"],
+  },
+  {
+    property: "State Machine Safety",
+    played: scene("apply-uncommitted", "t1 V12 v21 p1 t2 V23 v32 p2"),
+    marked: ["n2 1 applied this, and not x=1", "n1 1"],
+  },
+  {
+    property: "Fresh Reads",
+    played: findScene("stale-read"),
+    marked: ["n1 4 answered without x=2", "n2 4 x=2 was committed", "n3 4"],
+  },
+])("the board marks where $property breaks, and nothing before", async ({ property, played, marked }) => {
   const { states } = await replayOnReference(played)
   const at = firstViolation(states)
+
   expect(violationOf(states[at])?.property).toBe(property)
-  expect(damageAt(states, at).map(({ on, index, words }) => [on, index, words].filter(Boolean).join(" "))).toEqual(
-    marked,
-  )
+
+  const marks = damageAt(states, at).map(({ on, index, words }) => [on, index, words].filter(Boolean).join(" "))
+  expect(marks).toEqual(marked)
   expect(damageAt(states, at - 1)).toEqual([])
 })
 
@@ -47,8 +62,13 @@ const withLog = (length: number, label = "A"): Row => ({
 test.each([1, 4, 5, 12, 13, 500])("a log of %i entries fits its row, and shows its end or its damage", (length) => {
   const columns = columnsFor([withLog(length)])
   const { x, width } = placeOf(columns, length)
-  expect([columns.last, width >= 14, x + width < columns.width]).toEqual([length, true, true])
-  expect(columnsFor([{ ...withLog(length), mark: { on: "n1", index: 1 } }]).first).toBe(1)
+
+  expect(columns.last).toEqual(length)
+  expect(width).toBeGreaterThanOrEqual(14)
+  expect(x + width).toBeLessThan(columns.width)
+
+  const markedAtStart = { ...withLog(length), mark: { on: "n1", index: 1 } }
+  expect(columnsFor([markedAtStart]).first).toBe(1)
 })
 
 test("words from a shared scene cannot become markup", () => {

@@ -4,19 +4,22 @@ import { describe, expect, onTestFinished, test } from "vitest"
 import { serve, type Place } from "../../web/http-server.ts"
 
 describe("a page behind a forwarded port", () => {
-  async function ask(place: Place, headers: Readonly<Record<string, string>>): Promise<string> {
-    const after = (undo: () => unknown): void => {
-      onTestFinished(() => void undo())
+  async function fetchPage(place: Place, headers: Readonly<Record<string, string>>): Promise<string> {
+    const after = (cleanUp: () => unknown): void => {
+      onTestFinished(() => {
+        cleanUp()
+      })
     }
     const { address } = await serve(after, { files: new Map([["index.html", "the page"]]), place, preferredPort: 0 })
+
     return await new Promise((resolve, reject) => {
-      get(address, { headers }, (response) => {
-        resolve(text(response))
-      }).on("error", reject)
+      const request = get(address, { headers }, (response) => resolve(text(response)))
+      request.on("error", reject)
     })
   }
 
   const allowed = { allowHost: ["lab.example"] }
+
   test.each([
     [{}, { host: "localhost:9000", origin: "http://localhost:9000" }, "the page"],
     [{}, { host: "lab.example" }, "--allow-host lab.example"],
@@ -28,6 +31,6 @@ describe("a page behind a forwarded port", () => {
     [allowed, { host: "lab.example", origin: "https://elsewhere.example" }, "own page"],
     [allowed, { host: "lab.example.elsewhere.example" }, "not served as"],
   ])("with %j, %j gets %j", async (place, headers, reply) => {
-    expect(await ask(place, headers)).toContain(reply)
+    expect(await fetchPage(place, headers)).toContain(reply)
   })
 })
