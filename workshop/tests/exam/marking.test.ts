@@ -134,7 +134,10 @@ describe("who can win, and what is safe", () => {
     expect(mark("N3, 2 and n1", "h4 CF (K loses)")).toMatchObject({ points: 6, slips: [] })
     expect(mark("n1 n2", "C F H K")).toMatchObject({
       points: 2,
-      remarks: [{ text: /n3 can win/ }, { text: /K can be lost: n1 does not have it/ }],
+      remarks: [
+        { text: expect.stringMatching(/n3 can win/) },
+        { text: expect.stringMatching(/K can be lost: n1 does not have it/) },
+      ],
     })
     expect(mark("n1", "")).toMatchObject({ points: 0, slips: [] })
     expect(mark("n1 n2 n3", "all")).toMatchObject({

@@ -10,9 +10,9 @@ import { respond, type GameRaft, type Result } from "../../game/position.ts"
 import { sentencesIn, type Beat, type Story } from "../../game/story.ts"
 import { tryOn } from "../../game/trial.ts"
 import { isSame } from "./games.ts"
-import { agrees, hasEffect, messageOf, replyIn, type Moment, type Row } from "./moment.ts"
-import { flightRows, harmRows, moveRows } from "./move-rows.ts"
-import { stepRows } from "./step-rows.ts"
+import { agrees, hasEffect, messageOf, replyIn, type Moment, type SentenceCheck } from "./moment.ts"
+import { labelChecks, harmChecks, moveChecks } from "./move-checks.ts"
+import { stepChecks } from "./step-checks.ts"
 
 /** Reasons that may be true of a server's state, but that the level's flawed Raft does not act on. */
 const falseReasons: Readonly<Record<string, RegExp>> = {
@@ -34,7 +34,7 @@ const takenBackSentence = "The move is taken back, with all that it did, so you 
 export class Audit {
   /** For each kind of fault, the shortest report. */
   readonly faults = new Map<string, string>()
-  readonly #unused = new Set([...stepRows, ...moveRows, ...harmRows, ...flightRows])
+  readonly #unused = new Set([...stepChecks, ...moveChecks, ...harmChecks, ...labelChecks])
   #where = ""
 
   /** The kinds of sentence that have not occurred. */
@@ -46,7 +46,7 @@ export class Audit {
    * Checks a game on the level's Raft.
    * @param skip  how many of its moves have been checked already
    */
-  game(level: Level, rafts: Rafts, moves: readonly Move[], skip = 0): void {
+  checkGame(level: Level, rafts: Rafts, moves: readonly Move[], skip = 0): void {
     const { stories, refused, harm } = playGame(level, rafts, moves)
     const allStories = refused ? [...stories, refused] : stories
     const hasFlaw = rafts.flawed !== rafts.real
@@ -62,12 +62,12 @@ export class Audit {
       if (saysTakenBack !== isTakenBack) this.#report("says wrongly whether the move counts")
 
       if (hasFlaw) this.#checkReasons(level, story)
-      if (harm && story === stories.at(-1)) this.#checkSentence(harmRows, harm.sentence, whole)
+      if (harm && story === stories.at(-1)) this.#checkSentence(harmChecks, harm.sentence, whole)
     }
   }
 
   /** Checks the replay on real Raft. */
-  trial(level: Level, rafts: Rafts, moves: readonly Move[]): void {
+  checkTrial(level: Level, rafts: Rafts, moves: readonly Move[]): void {
     for (const [i, story] of tryOn(rafts.real, level, rafts, moves).stories.entries()) {
       this.#where = `${level.id}, on real Raft: ${formatMoves(moves.slice(0, i + 1))}`
       this.#checkStory(story, rafts.real, rafts.real)
@@ -91,16 +91,16 @@ export class Audit {
       // Several timeouts in a check share one beat.
       if (step.input.type === "electionTimeout" && steps[i + 1]?.input.type === "electionTimeout") continue
 
-      const was = steps[i - 1]?.after ?? story.before
-      const { input, after: now, result } = step
-      const moment = { move, was, now, input, effects: result.effects, steps: steps.slice(0, i + 1) }
+      const before = steps[i - 1]?.after ?? story.before
+      const { input, after, result } = step
+      const moment = { move, before, after, input, effects: result.effects, steps: steps.slice(0, i + 1) }
       const realResult = raft === real ? result : respond(real, step.before, input)
 
       const repliesToClient = beats[1]?.flight?.to === "client"
       const beatsOfStep = beats.splice(0, repliesToClient ? 2 : 1)
 
       for (const beat of beatsOfStep) {
-        this.#checkBeat(beat, moment, stepRows)
+        this.#checkBeat(beat, moment, stepChecks)
 
         const flaw = beat.sentences.find(({ kind }) => kind === "flaw")
         if (!flaw) continue
@@ -115,15 +115,15 @@ export class Audit {
       }
     }
 
-    const whole = { move, was: story.before, now: story.after, input: story.after.held, effects: [], steps }
+    const whole = { move, before: story.before, after: story.after, input: story.after.held, effects: [], steps }
     if (beats.length !== 1) this.#report("has other beats than steps")
-    for (const beat of beats) this.#checkBeat(beat, whole, [...stepRows, ...moveRows])
+    for (const beat of beats) this.#checkBeat(beat, whole, [...stepChecks, ...moveChecks])
     return whole
   }
 
-  #checkBeat({ flight, sentences, after }: Beat, moment: Moment, checks: readonly Row[]): void {
-    if (!isSame(after.nodes, moment.now.nodes)) this.#report("shows other states")
-    if (flight) this.#checkSentence(flightRows, flight.words, moment)
+  #checkBeat({ flight, sentences, after }: Beat, moment: Moment, checks: readonly SentenceCheck[]): void {
+    if (!isSame(after.nodes, moment.after.nodes)) this.#report("shows other states")
+    if (flight) this.#checkSentence(labelChecks, flight.words, moment)
     const message = messageOf(moment)
 
     if (flight && message && flight.to !== "client") {
@@ -139,15 +139,19 @@ export class Audit {
 
       const [, harm] = /^(.+) That is harm too, but it is not the goal here\.$/.exec(text) ?? []
       if (harm === undefined) this.#checkSentence(checks, text, moment)
-      else this.#checkSentence(harmRows, harm, moment)
+      else this.#checkSentence(harmChecks, harm, moment)
     }
   }
 
   /** What follows "In real Raft," must be true of real Raft's step. */
   #checkFlaw(text: string, moment: Moment, { result }: Step, realResult: Result): void {
-    const nodes = moment.was.nodes.map((node) => (node.id === realResult.state.id ? realResult.state : node))
+    const nodes = moment.before.nodes.map((node) => (node.id === realResult.state.id ? realResult.state : node))
     const clause = text.replace("The flaw shows here. In real Raft, ", "")
-    this.#checkSentence(stepRows, clause, { ...moment, now: { ...moment.was, nodes }, effects: realResult.effects })
+    this.#checkSentence(stepChecks, clause, {
+      ...moment,
+      after: { ...moment.before, nodes },
+      effects: realResult.effects,
+    })
 
     // Only a read can be answered too early because of an earlier step.
     if (isSame(visiblePart(result), visiblePart(realResult)) && !hasEffect(result, "readable")) {
@@ -155,7 +159,7 @@ export class Audit {
     }
   }
 
-  #checkSentence(checks: readonly Row[], text: string, moment: Moment): void {
+  #checkSentence(checks: readonly SentenceCheck[], text: string, moment: Moment): void {
     for (const check of checks) {
       const { pattern, isTrue } = check
       const found = pattern.exec(text.replace(/\.$/, ""))

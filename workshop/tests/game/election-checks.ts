@@ -3,69 +3,73 @@ import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import { isSame } from "./games.ts"
 import {
   answers,
-  got,
+  received,
   lastTerm,
   leads,
-  listed,
+  parseList,
   messageOf,
   namesIn,
-  now,
+  nodeAfter,
   replyIn,
-  was,
+  nodeBefore,
   type Moment,
-  type Row,
+  type SentenceCheck,
 } from "./moment.ts"
 
 const voted = (node: RaftNode, whom: string): boolean => node.votedFor === (whom === "itself" ? node.id : whom)
 
 const refusesVote = (moment: Moment, id: string, from: string): boolean =>
   answers(moment, id, "no") &&
-  got(moment, "RequestVote")?.from === from &&
-  now(moment, id).currentTerm === messageOf(moment)?.term
+  received(moment, "RequestVote")?.from === from &&
+  nodeAfter(moment, id).currentTerm === messageOf(moment)?.term
 
 const ignoresVote = (moment: Moment, id: string): boolean =>
-  got(moment, "RequestVoteResponse")?.voteGranted === true &&
+  received(moment, "RequestVoteResponse")?.voteGranted === true &&
   messageOf(moment)?.to === id &&
-  now(moment, id).votesGranted.length <= was(moment, id).votesGranted.length
+  nodeAfter(moment, id).votesGranted.length <= nodeBefore(moment, id).votesGranted.length
 
-const elections: readonly Row[] = [
+const elections: readonly SentenceCheck[] = [
   {
     pattern: /^(n\d) is already in term (\d+), so (n\d) needs a later one$/,
     isTrue: (moment, voter, term, id) =>
       moment.move.kind === "elect" &&
       moment.move.voters.includes(voter) &&
-      now(moment, voter).currentTerm === Number(term) &&
-      now(moment, id).currentTerm === Number(term) + 1,
+      nodeAfter(moment, voter).currentTerm === Number(term) &&
+      nodeAfter(moment, id).currentTerm === Number(term) + 1,
   },
   {
     pattern: /^(n\d) starts an election for term (\d+), and votes for itself$/,
     isTrue: (moment, id, term) =>
       moment.input?.type === "electionTimeout" &&
-      now(moment, id).currentTerm === Number(term) &&
-      voted(now(moment, id), id),
+      nodeAfter(moment, id).currentTerm === Number(term) &&
+      voted(nodeAfter(moment, id), id),
   },
   {
     pattern: /^(n\d) votes for (n\d)$/,
     isTrue: (moment, id, from) =>
-      answers(moment, id, "yes") && got(moment, "RequestVote")?.from === from && voted(now(moment, id), from),
+      answers(moment, id, "yes") &&
+      received(moment, "RequestVote")?.from === from &&
+      voted(nodeAfter(moment, id), from),
   },
   {
     pattern: /^(n\d) refuses to vote: it has already voted for (itself|n\d) in term (\d+)$/,
     isTrue: (moment, id, whom, term) =>
-      answers(moment, id, "no") && voted(was(moment, id), whom) && was(moment, id).currentTerm === Number(term),
+      answers(moment, id, "no") &&
+      voted(nodeBefore(moment, id), whom) &&
+      nodeBefore(moment, id).currentTerm === Number(term),
   },
   {
     pattern: /^(n\d) refuses to vote: it has (.+), and (n\d)'s log is empty$/,
     isTrue: (moment, id, names, from) =>
       refusesVote(moment, id, from) &&
-      isSame(namesIn(now(moment, id)), listed(names)) &&
-      namesIn(now(moment, from)).length === 0,
+      isSame(namesIn(nodeAfter(moment, id)), parseList(names)) &&
+      namesIn(nodeAfter(moment, from)).length === 0,
   },
   {
     pattern: /^(n\d) refuses to vote: its log is longer than (n\d)'s(, and ends in a later term|)$/,
     isTrue: (moment, id, from, laterClause) => {
-      const voter = now(moment, id)
-      const candidate = now(moment, from)
+      const voter = nodeAfter(moment, id)
+      const candidate = nodeAfter(moment, from)
       const isLonger = voter.log.entries.length > candidate.log.entries.length
       const endsLater = lastTerm(voter) > lastTerm(candidate)
 
@@ -76,14 +80,14 @@ const elections: readonly Row[] = [
     pattern: /^(n\d) refuses to vote: its last entry is from term (\d+), and (n\d)'s is from term (\d+)$/,
     isTrue: (moment, id, own, from, theirs) =>
       refusesVote(moment, id, from) &&
-      lastTerm(now(moment, id)) === Number(own) &&
-      lastTerm(now(moment, from)) === Number(theirs) &&
+      lastTerm(nodeAfter(moment, id)) === Number(own) &&
+      lastTerm(nodeAfter(moment, from)) === Number(theirs) &&
       Number(own) > Number(theirs),
   },
   {
     pattern: /^(n\d) counts (\d) votes, and needs (\d) of (\d)(?:, including a majority of the old (\d))?$/,
     isTrue: (moment, id, votes, needed, all, old) => {
-      const { votesGranted, voters, oldVoters } = now(moment, id)
+      const { votesGranted, voters, oldVoters } = nodeAfter(moment, id)
       const majority = (voters.length + 1) / 2
       const sizesMatch = voters.length === Number(all) && oldVoters.length === Number(old)
       const needsMore = votesGranted.length < majority || old !== ""
@@ -96,34 +100,34 @@ const elections: readonly Row[] = [
     isTrue: (moment, id, old, term) =>
       ignoresVote(moment, id) &&
       messageOf(moment)?.term === Number(old) &&
-      now(moment, id).currentTerm === Number(term) &&
+      nodeAfter(moment, id).currentTerm === Number(term) &&
       Number(old) < Number(term),
   },
   {
     pattern: /^(n\d) does not count this vote: it has counted (n\d) already$/,
     isTrue: (moment, id, from) =>
-      ignoresVote(moment, id) && messageOf(moment)?.from === from && was(moment, id).votesGranted.includes(from),
+      ignoresVote(moment, id) && messageOf(moment)?.from === from && nodeBefore(moment, id).votesGranted.includes(from),
   },
   {
     pattern: /^(n\d) does not count this vote: \1 is no longer a candidate$/,
-    isTrue: (moment, id) => ignoresVote(moment, id) && was(moment, id).role !== "candidate",
+    isTrue: (moment, id) => ignoresVote(moment, id) && nodeBefore(moment, id).role !== "candidate",
   },
   {
     pattern: /^(n\d) has won the election, and leads term (\d+)$/,
-    isTrue: (moment, id, term) => was(moment, id).role === "candidate" && leads(now(moment, id), term),
+    isTrue: (moment, id, term) => nodeBefore(moment, id).role === "candidate" && leads(nodeAfter(moment, id), term),
   },
   {
     pattern: /^(n\d) gives up its election$/,
-    isTrue: (moment, id) => was(moment, id).role === "candidate" && now(moment, id).role === "follower",
+    isTrue: (moment, id) => nodeBefore(moment, id).role === "candidate" && nodeAfter(moment, id).role === "follower",
   },
 ]
 
-const terms: readonly Row[] = [
+const terms: readonly SentenceCheck[] = [
   {
     pattern: /^(n\d) refuses: it is in term (\d+), and the message is from term (\d+)$/,
     isTrue: (moment, id, term, old) =>
       answers(moment, id, "no") &&
-      now(moment, id).currentTerm === Number(term) &&
+      nodeAfter(moment, id).currentTerm === Number(term) &&
       messageOf(moment)?.term === Number(old) &&
       Number(old) < Number(term),
   },
@@ -132,7 +136,7 @@ const terms: readonly Row[] = [
     isTrue: (moment, id, term) => {
       const request = messageOf(moment)
       const isStale = request !== undefined && request.term < Number(term)
-      return answers(moment, id, "nothing") && now(moment, id).currentTerm === Number(term) && isStale
+      return answers(moment, id, "nothing") && nodeAfter(moment, id).currentTerm === Number(term) && isStale
     },
   },
   { pattern: /^(n\d) does not reply$/, isTrue: (moment, id) => answers(moment, id, "nothing") },
@@ -144,15 +148,15 @@ const terms: readonly Row[] = [
   {
     pattern: /^(n\d) hears of term (\d+), and stops leading$/,
     isTrue: (moment, id, term) =>
-      was(moment, id).role === "leader" &&
-      now(moment, id).role === "follower" &&
+      nodeBefore(moment, id).role === "leader" &&
+      nodeAfter(moment, id).role === "follower" &&
       messageOf(moment)?.term === Number(term),
   },
   {
     pattern: /^(n\d) goes back to term (\d+)(, and stops leading|)$/,
     isTrue: (moment, id, term, stopsClause) => {
-      const before = was(moment, id)
-      const after = now(moment, id)
+      const before = nodeBefore(moment, id)
+      const after = nodeAfter(moment, id)
       const goesBack = before.currentTerm > after.currentTerm && after.currentTerm === Number(term)
       const stopsLeading = before.role === "leader" && after.role !== "leader"
 
@@ -163,8 +167,8 @@ const terms: readonly Row[] = [
     pattern:
       /^(n\d) restarts as a follower in term (\d+), with its log and (?:no vote|its vote for (itself|n\d))(, but no longer knows what is saved|)$/,
     isTrue: (moment, id, term, whom, forgetsClause) => {
-      const before = was(moment, id)
-      const after = now(moment, id)
+      const before = nodeBefore(moment, id)
+      const after = nodeAfter(moment, id)
       const restarts =
         moment.input?.type === "restart" && after.role === "follower" && after.currentTerm === Number(term)
       const voteMatches = whom === "" ? after.votedFor === null : voted(after, whom)
@@ -176,8 +180,10 @@ const terms: readonly Row[] = [
   {
     pattern: /^(n\d) still knows that it voted for (itself|n\d) in term (\d+)$/,
     isTrue: (moment, id, whom, term) =>
-      voted(was(moment, id), whom) && voted(now(moment, id), whom) && now(moment, id).currentTerm === Number(term),
+      voted(nodeBefore(moment, id), whom) &&
+      voted(nodeAfter(moment, id), whom) &&
+      nodeAfter(moment, id).currentTerm === Number(term),
   },
 ]
 
-export const electionChecks: readonly Row[] = [...elections, ...terms]
+export const electionChecks: readonly SentenceCheck[] = [...elections, ...terms]

@@ -67,7 +67,7 @@ export const gameOf = async (level: Playable, moves: string) =>
   playGame(level, await raftsFor(level), parseMoves(moves))
 
 /** Replays a scene in the lab's own replayer. */
-export async function inLab({ servers, actions }: Scene, raft: string) {
+export async function replayInLab({ servers, actions }: Scene, raft: string) {
   const { replay } = await loadInLab(raft)
   const { initial, frames } = replay({ servers, actions, seed: 0 })
 

@@ -14,7 +14,7 @@ import { solve } from "../../game/solve.ts"
 import { sentencesIn } from "../../game/story.ts"
 import { tryOn } from "../../game/trial.ts"
 import { formatScene, parseScene } from "../../raft/scenes/scene.ts"
-import { gameOf, inLab, isSame, levelOf, raftsFor, solutionOf } from "./games.ts"
+import { gameOf, replayInLab, isSame, levelOf, raftsFor, solutionOf } from "./games.ts"
 
 test("the ids, which are in people's addresses, and the pars stay as they are", () => {
   expect(Object.fromEntries(levels.map((level) => [level.id, parOf(level)]))).toEqual({
@@ -96,12 +96,12 @@ describe.each(levels.filter(({ solution }) => solution !== null))("$id", (level)
     const scene = sceneOf(level, rafts, moves)
     expect(parseScene(formatScene(scene))).toEqual(scene)
 
-    const { impossible, nodes, broken } = await inLab(scene, level.raft)
+    const { impossible, nodes, broken } = await replayInLab(scene, level.raft)
     expect(impossible).toEqual([])
     expect(nodes).toEqual(playGame(level, rafts, moves).position.nodes)
     expect(broken).toContain(properties[level.goal])
 
-    const onRealRaft = await inLab(scene, level.real)
+    const onRealRaft = await replayInLab(scene, level.real)
     expect(onRealRaft.broken).toEqual([])
   })
 })

@@ -9,8 +9,8 @@ import type { AnyMessage } from "../../raft/scenes/scene.ts"
 /** One step or, for the sentences at the end of a move, the whole move. */
 export interface Moment {
   readonly move: Move
-  readonly was: Position
-  readonly now: Position
+  readonly before: Position
+  readonly after: Position
   readonly input: Input | AnyMessage | null
   readonly effects: Result["effects"]
   /** The steps of the move so far. */
@@ -18,17 +18,17 @@ export interface Moment {
 }
 
 /** A kind of sentence, and how to tell whether it is true. */
-export interface Row {
+export interface SentenceCheck {
   readonly pattern: RegExp
   /** Gets the pattern's groups in order. A group that took no part in the match is an empty string. */
   readonly isTrue: (moment: Moment, ...groups: string[]) => boolean
 }
 
-const find = ({ nodes }: Position, id: string): RaftNode =>
+const findNode = ({ nodes }: Position, id: string): RaftNode =>
   nodes.find((node) => node.id === id) ?? expect.fail(`there is no server ${id}`)
 
-export const was = (moment: Moment, id: string): RaftNode => find(moment.was, id)
-export const now = (moment: Moment, id: string): RaftNode => find(moment.now, id)
+export const nodeBefore = (moment: Moment, id: string): RaftNode => findNode(moment.before, id)
+export const nodeAfter = (moment: Moment, id: string): RaftNode => findNode(moment.after, id)
 
 /** What the game calls an entry. A client's write has a capital letter. */
 export function nameOf({ command }: Entry): string {
@@ -41,10 +41,10 @@ export const namesIn = ({ log }: RaftNode): readonly string[] => log.entries.map
 export const isWrite = (name: string): boolean => /^[A-Z]$/.test(name)
 
 /** The names of the entries that a server has committed. The game calls them "saved". */
-export const filled = (node: RaftNode): readonly string[] => namesIn(node).slice(0, node.commitIndex)
+export const committedNames = (node: RaftNode): readonly string[] => namesIn(node).slice(0, node.commitIndex)
 
 /** The names in `A, B and C`. */
-export const listed = (text: string): readonly string[] => (text === "an empty list" ? [] : text.split(/, | and /))
+export const parseList = (text: string): readonly string[] => (text === "an empty list" ? [] : text.split(/, | and /))
 
 export const wasSaved = ({ saved }: Position, name: string): boolean =>
   saved.some(({ entry }) => entry.command === name)
@@ -55,7 +55,7 @@ export const leads = (node: RaftNode, term: string): boolean =>
   node.role === "leader" && node.currentTerm === Number(term)
 
 /** The message that arrives, if it is of this type. */
-export function got<Type extends AnyMessage["type"]>({ input }: Moment, type: Type) {
+export function received<Type extends AnyMessage["type"]>({ input }: Moment, type: Type) {
   const isOfType = (value: Moment["input"]): value is Extract<AnyMessage, { type: Type }> => value?.type === type
   return isOfType(input) ? input : undefined
 }

@@ -5,7 +5,7 @@ import { levels } from "../../game/levels/index.ts"
 import { formatMoves, parseMoves } from "../../game/moves.ts"
 import { tryOn } from "../../game/trial.ts"
 import { Audit } from "./audit.ts"
-import { inLab, levelOf, raftsFor, randomGame, solutionOf } from "./games.ts"
+import { replayInLab, levelOf, raftsFor, randomGame, solutionOf } from "./games.ts"
 
 const seeds = Array.from({ length: 6 }, (_, seed) => seed)
 
@@ -52,20 +52,20 @@ test("all that the game says is true, and every kind of sentence occurs", async 
     const chosen = handwrittenGames.filter(({ levelId }) => levelId === level.id).map(({ moves }) => parseMoves(moves))
 
     for (const moves of [solutionOf(level), ...chosen, ...games.map(({ moves }) => moves)]) {
-      audit.game(level, rafts, moves)
-      audit.trial(level, rafts, moves)
+      audit.checkGame(level, rafts, moves)
+      audit.checkTrial(level, rafts, moves)
     }
 
-    for (const moves of games.flatMap(({ refused }) => refused)) audit.game(level, rafts, moves, moves.length - 1)
-    audit.game(level, { ...rafts, flawed: rafts.real }, solutionOf(level))
+    for (const moves of games.flatMap(({ refused }) => refused)) audit.checkGame(level, rafts, moves, moves.length - 1)
+    audit.checkGame(level, { ...rafts, flawed: rafts.real }, solutionOf(level))
   }
 
   const level = levelOf("vote-often")
-  audit.game(level, throwing(await raftsFor(level)), parseMoves("n1 times out"))
+  audit.checkGame(level, throwing(await raftsFor(level)), parseMoves("n1 times out"))
 
   // Only the exam has this flaw.
   const forgetful = { ...level, id: "exam", raft: "vote-not-saved", tools: [...level.tools, "restart"] } as const
-  audit.game(forgetful, await raftsFor(forgetful), parseMoves("n1 times out; n1 asks n2; restart n2"))
+  audit.checkGame(forgetful, await raftsFor(forgetful), parseMoves("n1 times out; n1 asks n2; restart n2"))
 
   expect([...audit.faults.values()]).toEqual([])
   expect(audit.unused).toEqual([])
@@ -86,7 +86,7 @@ test.each(levels)(
     for (const seed of seeds.slice(0, 4)) {
       const { moves } = randomGame(level, rafts, { seed, length: 14 })
       const { position, harm } = playGame(level, rafts, moves)
-      const { impossible, nodes } = await inLab(sceneOf(level, rafts, moves), level.raft)
+      const { impossible, nodes } = await replayInLab(sceneOf(level, rafts, moves), level.raft)
       const { broken, turningPoint } = tryOn(rafts.real, level, rafts, moves)
 
       const message = formatMoves(moves)

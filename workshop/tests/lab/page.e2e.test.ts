@@ -21,7 +21,7 @@ import { isInstalled } from "../helpers/fixtures.ts"
 import { onVoteRequest, withVoteCondition } from "../helpers/election-edits.ts"
 
 const clone = new Clone()
-const path = "projects/07-leader-election/index.ts"
+const election = "projects/07-leader-election/index.ts"
 let browser: Browser
 
 beforeAll(async () => {
@@ -55,13 +55,13 @@ const waitForText = (page: Page, text: string | RegExp): Promise<void> =>
   page.getByText(text).filter({ visible: true }).first().waitFor()
 
 /** Presses the highlighted button using the keyboard. */
-async function pressNext(on: Page): Promise<void> {
-  await on.locator(".next").first().press("Enter")
+async function pressNext(page: Page): Promise<void> {
+  await page.locator(".next").first().press("Enter")
 }
 
-async function chooseRaft(on: Page, raft: string): Promise<void> {
-  await on.getByRole("button", { name: "More", exact: true }).press("Enter")
-  await on.selectOption("#raft", raft)
+async function chooseRaft(page: Page, raft: string): Promise<void> {
+  await page.getByRole("button", { name: "More", exact: true }).press("Enter")
+  await page.selectOption("#raft", raft)
 }
 
 /** Opens the lab, and follows its six suggestions, which elect a leader and commit a command. */
@@ -69,8 +69,8 @@ async function openAndCommit(): Promise<Page> {
   const page = await open(await startLab())
   await waitForText(page, "your Raft, completed by ours")
 
-  const election = ["asks the others", "n2 has replied", "it is the leader"]
-  for (const text of [...election, "One copy is not safe", "n2 has replied", "it is committed"]) {
+  const electionTexts = ["asks the others", "n2 has replied", "it is the leader"]
+  for (const text of [...electionTexts, "One copy is not safe", "n2 has replied", "it is committed"]) {
     await pressNext(page)
     await waitForText(page, text)
   }
@@ -208,18 +208,18 @@ browserTest(
   "after a save, the scene is replayed and differences are marked; the session survives an infinite loop or a syntax error",
   async () => {
     const page = await openAndCommit()
-    const correct = clone.read(path)
+    const correct = clone.read(election)
 
-    clone.write(path, withVoteCondition(correct, "false"))
+    clone.write(election, withVoteCondition(correct, "false"))
     await waitForText(page, "The result differs at step 2.")
 
-    clone.write(path, onVoteRequest(correct, "for (;;)"))
+    clone.write(election, onVoteRequest(correct, "for (;;)"))
     await waitForText(page, "✘ step never returns")
 
-    clone.write(path, onVoteRequest(correct, "const const"))
+    clone.write(election, onVoteRequest(correct, "const const"))
     await waitForText(page, /07-leader-election\/index.ts:\d+: .*syntax error/)
 
-    clone.write(path, correct)
+    clone.write(election, correct)
     await waitForText(page, "step 6 of 6")
     await page.getByText("The result differs").waitFor({ state: "detached" })
   },
@@ -249,41 +249,41 @@ browserTest(
     await waitForText(page, "step 6 of 6") // the page keeps its position
 
     const context = await visitBuiltSite()
-    const other = await context.newPage()
-    other.setDefaultTimeout(hangTimeoutMs)
-    await other.goto(`http://site.example/lab/index.html${new URL(page.url()).hash}`)
-    await other.getByRole("img", { name: "n1, leader, term 1" }).waitFor()
-    expect(await other.locator("html").evaluate("document.documentElement.style.colorScheme")).toBe("dark")
+    const sitePage = await context.newPage()
+    sitePage.setDefaultTimeout(hangTimeoutMs)
+    await sitePage.goto(`http://site.example/lab/index.html${new URL(page.url()).hash}`)
+    await sitePage.getByRole("img", { name: "n1, leader, term 1" }).waitFor()
+    expect(await sitePage.locator("html").evaluate("document.documentElement.style.colorScheme")).toBe("dark")
 
-    await chooseRaft(other, "candidate-no-own-vote")
-    await other.getByText(/The result differs at step \d/).waitFor()
+    await chooseRaft(sitePage, "candidate-no-own-vote")
+    await sitePage.getByText(/The result differs at step \d/).waitFor()
 
-    const linkTo = (name: string) => other.getByRole("link", { name, includeHidden: true }).getAttribute("href")
+    const linkTo = (name: string) => sitePage.getByRole("link", { name, includeHidden: true }).getAttribute("href")
     expect(await linkTo("Home")).toBe("../")
     expect(await linkTo("Play the game")).toBe("play.html")
 
-    await other.goto("http://site.example/lab/index.html#scene=stale-read&step=24")
-    await waitForText(other, /a leader serves reads/)
-    await waitForText(other, "✘ Fresh Reads")
-    await waitForText(other, "answered without x=2")
+    await sitePage.goto("http://site.example/lab/index.html#scene=stale-read&step=24")
+    await waitForText(sitePage, /a leader serves reads/)
+    await waitForText(sitePage, "✘ Fresh Reads")
+    await waitForText(sitePage, "answered without x=2")
 
-    await other.getByRole("button", { name: "Try it on a correct Raft" }).click()
-    await waitForText(other, "read 1 waits")
-    await other.getByText("What must hold").click()
-    await waitForText(other, "✔ Fresh Reads")
+    await sitePage.getByRole("button", { name: "Try it on a correct Raft" }).click()
+    await waitForText(sitePage, "read 1 waits")
+    await sitePage.getByText("What must hold").click()
+    await waitForText(sitePage, "✔ Fresh Reads")
 
-    await other.getByRole("button", { name: "Scenes", exact: true }).click()
-    await other.getByRole("link", { name: "From three servers to five" }).click()
-    await other.getByRole("heading", { name: "From three servers to five" }).waitFor()
-    await other.getByRole("button", { name: "Next", exact: true }).click()
-    await other.getByText("Nothing changes yet").waitFor()
+    await sitePage.getByRole("button", { name: "Scenes", exact: true }).click()
+    await sitePage.getByRole("link", { name: "From three servers to five" }).click()
+    await sitePage.getByRole("heading", { name: "From three servers to five" }).waitFor()
+    await sitePage.getByRole("button", { name: "Next", exact: true }).click()
+    await sitePage.getByText("Nothing changes yet").waitFor()
 
-    await other.goto("http://site.example/lab/traffic-light.html")
-    await other.getByText("All 160 states were visited").waitFor()
-    await other.selectOption("#whose", { index: 1 })
-    await other.getByRole("button", { name: "go there" }).click()
-    await other.getByText("now neither is red").waitFor()
-    expect(await accessibilityProblems(other)).toEqual([])
+    await sitePage.goto("http://site.example/lab/traffic-light.html")
+    await sitePage.getByText("All 160 states were visited").waitFor()
+    await sitePage.selectOption("#whose", { index: 1 })
+    await sitePage.getByRole("button", { name: "go there" }).click()
+    await sitePage.getByText("now neither is red").waitFor()
+    expect(await accessibilityProblems(sitePage)).toEqual([])
 
     await context.close()
   },

@@ -9,24 +9,24 @@ import { isSame } from "./games.ts"
 import {
   answers,
   believedHolders,
-  filled,
-  got,
+  committedNames,
+  received,
   hasEffect,
   isWrite,
   leads,
-  listed,
+  parseList,
   namesIn,
-  now,
-  was,
+  nodeAfter,
+  nodeBefore,
   wasSaved,
   type Moment,
-  type Row,
+  type SentenceCheck,
 } from "./moment.ts"
 
 /** Whether the only change in a log is that `removed` at its end has given way to `added`. */
 function changesLog(moment: Moment, id: string, removed: readonly string[], added: readonly string[]): boolean {
-  const before = namesIn(was(moment, id))
-  const after = namesIn(now(moment, id))
+  const before = namesIn(nodeBefore(moment, id))
+  const after = namesIn(nodeAfter(moment, id))
   const kept = before.slice(0, before.length - removed.length)
 
   return isSame(before, [...kept, ...removed]) && isSame(after, [...kept, ...added])
@@ -34,15 +34,18 @@ function changesLog(moment: Moment, id: string, removed: readonly string[], adde
 
 /** Whether a server commits these writes in this step, and `verb` fits their number. */
 function commits(moment: Moment, id: string, names: string, verb: string): boolean {
-  const committedBefore = filled(was(moment, id))
-  const newWrites = filled(now(moment, id)).filter((name) => isWrite(name) && !committedBefore.includes(name))
+  const committedBefore = committedNames(nodeBefore(moment, id))
+  const newWrites = committedNames(nodeAfter(moment, id)).filter(
+    (name) => isWrite(name) && !committedBefore.includes(name),
+  )
   const mentioned = newWrites.filter((name) => names.includes(name))
   const rightVerb = mentioned.length > 1 ? "are" : "is"
 
-  return isSame(mentioned, listed(names)) && verb === rightVerb
+  return isSame(mentioned, parseList(names)) && verb === rightVerb
 }
 
-const isNew = (moment: Moment, names: string): boolean => listed(names).every((name) => !wasSaved(moment.was, name))
+const isNew = (moment: Moment, names: string): boolean =>
+  parseList(names).every((name) => !wasSaved(moment.before, name))
 
 const hasUncommitted = (leader: RaftNode, name: string): boolean =>
   leader.role === "leader" && namesIn(leader).lastIndexOf(name) >= leader.commitIndex
@@ -50,19 +53,22 @@ const hasUncommitted = (leader: RaftNode, name: string): boolean =>
 const hasMajority = (leader: RaftNode, name: string, servers = leader.voters): boolean =>
   believedHolders(leader, name, servers) > servers.length / 2
 
-const logs: readonly Row[] = [
-  { pattern: /^(n\d) adds (.+) to its log$/, isTrue: (moment, id, added) => changesLog(moment, id, [], listed(added)) },
-  { pattern: /^(n\d) deletes (.+)$/, isTrue: (moment, id, removed) => changesLog(moment, id, listed(removed), []) },
+const logs: readonly SentenceCheck[] = [
+  {
+    pattern: /^(n\d) adds (.+) to its log$/,
+    isTrue: (moment, id, added) => changesLog(moment, id, [], parseList(added)),
+  },
+  { pattern: /^(n\d) deletes (.+)$/, isTrue: (moment, id, removed) => changesLog(moment, id, parseList(removed), []) },
   {
     pattern: /^(n\d) replaces (.+) with (.+)$/,
-    isTrue: (moment, id, removed, added) => changesLog(moment, id, listed(removed), listed(added)),
+    isTrue: (moment, id, removed, added) => changesLog(moment, id, parseList(removed), parseList(added)),
   },
   {
     pattern: /^(n\d) keeps (.+)$/,
     isTrue: (moment, id, names) => {
-      const before = namesIn(was(moment, id))
-      const after = namesIn(now(moment, id))
-      return listed(names).every((name) => before.includes(name) && after.includes(name))
+      const before = namesIn(nodeBefore(moment, id))
+      const after = namesIn(nodeAfter(moment, id))
+      return parseList(names).every((name) => before.includes(name) && after.includes(name))
     },
   },
   {
@@ -73,38 +79,38 @@ const logs: readonly Row[] = [
       if (!answers(moment, id, refuses ? "no" : "yes")) return false
       if (refuses !== Boolean(resendClause)) return false
 
-      const request = got(moment, "AppendEntries")
+      const request = received(moment, "AppendEntries")
       if (request?.from !== from || request.prevLogIndex !== Number(index)) return false
 
-      const ownEntry = now(moment, id).log.entries[request.prevLogIndex - 1]
+      const ownEntry = nodeAfter(moment, id).log.entries[request.prevLogIndex - 1]
       return ownEntry?.term === Number(ownTerm) && request.prevLogTerm === Number(theirTerm) && ownTerm !== theirTerm
     },
   },
   {
     pattern: /^(n\d) does not take this reply to mean that (n\d) has (.+)$/,
     isTrue: (moment, id, from, names) =>
-      listed(names).every((name) => believedHolders(now(moment, id), name, [from]) === 0),
+      parseList(names).every((name) => believedHolders(nodeAfter(moment, id), name, [from]) === 0),
   },
   {
     pattern: /^(n\d) says that (.+) (is|are) saved$/,
     isTrue: (moment, id, names, verb) =>
-      commits(moment, id, names, verb) && isNew(moment, names) && now(moment, id).role === "leader",
+      commits(moment, id, names, verb) && isNew(moment, names) && nodeAfter(moment, id).role === "leader",
   },
   {
     pattern: /^(n\d) believes that (.+) (is|are) saved$/,
     isTrue: (moment, id, names, verb) =>
-      commits(moment, id, names, verb) && isNew(moment, names) && now(moment, id).role === "follower",
+      commits(moment, id, names, verb) && isNew(moment, names) && nodeAfter(moment, id).role === "follower",
   },
   {
     pattern: /^(n\d) learns that (.+) (is|are) saved$/,
     isTrue: (moment, id, names, verb) =>
-      commits(moment, id, names, verb) && listed(names).every((name) => wasSaved(moment.was, name)),
+      commits(moment, id, names, verb) && parseList(names).every((name) => wasSaved(moment.before, name)),
   },
   {
     pattern:
       /^(n\d) does not call (.+) saved yet: as far as it knows, only (\d) of (\d) (?:servers|members) (?:has|have) it$/,
     isTrue: (moment, id, name, copies, all) => {
-      const leader = now(moment, id)
+      const leader = nodeAfter(moment, id)
       const holders = believedHolders(leader, name)
       const numbersMatch = holders === Number(copies) && leader.voters.length === Number(all)
 
@@ -115,7 +121,7 @@ const logs: readonly Row[] = [
     pattern:
       /^(n\d) does not call (.+) saved yet: a majority has it, but it is from an earlier term. It waits for an entry from term (\d+) to reach a majority$/,
     isTrue: (moment, id, name, term) => {
-      const leader = now(moment, id)
+      const leader = nodeAfter(moment, id)
       const isOld = leader.log.entries.some((entry) => entry.command === name && entry.term < Number(term))
       return hasUncommitted(leader, name) && hasMajority(leader, name) && leads(leader, term) && isOld
     },
@@ -123,7 +129,7 @@ const logs: readonly Row[] = [
   {
     pattern: /^(n\d) does not call (.+) saved yet: it also needs a majority of the old members$/,
     isTrue: (moment, id, name) => {
-      const leader = now(moment, id)
+      const leader = nodeAfter(moment, id)
       return hasUncommitted(leader, name) && hasMajority(leader, name) && !hasMajority(leader, name, leader.oldVoters)
     },
   },
@@ -135,44 +141,44 @@ const hasOwnCommit = ({ log, commitIndex, currentTerm }: RaftNode): boolean =>
 const isUnconfirmed = (node: RaftNode): boolean =>
   hasProject11(node) && node.reading.waiting.some(({ round }) => round > node.reading.confirmed)
 
-const readsAndMembers: readonly Row[] = [
+const readsAndMembers: readonly SentenceCheck[] = [
   {
     pattern: /^(n\d) answers the read with (.+)$/,
     isTrue: (moment, id, names) =>
-      hasEffect(moment, "readable") && isSame(filled(now(moment, id)).filter(isWrite), listed(names)),
+      hasEffect(moment, "readable") && isSame(committedNames(nodeAfter(moment, id)).filter(isWrite), parseList(names)),
   },
   {
     pattern: /^(n\d) turns the read away$/,
-    isTrue: (moment, id) => hasEffect(moment, "notReadable") && now(moment, id).role !== "leader",
+    isTrue: (moment, id) => hasEffect(moment, "notReadable") && nodeAfter(moment, id).role !== "leader",
   },
   {
     pattern: /^(n\d) does not answer the read yet: no majority has confirmed that it still leads$/,
-    isTrue: (moment, id) => isUnconfirmed(now(moment, id)),
+    isTrue: (moment, id) => isUnconfirmed(nodeAfter(moment, id)),
   },
   {
     pattern:
       /^(n\d) does not answer the read yet: it has not saved an entry from its own term, so it cannot know what is saved$/,
-    isTrue: (moment, id) => now(moment, id).role === "leader" && !hasOwnCommit(now(moment, id)),
+    isTrue: (moment, id) => nodeAfter(moment, id).role === "leader" && !hasOwnCommit(nodeAfter(moment, id)),
   },
   {
     pattern: /^(n\d) will make (.+) members once they have its log$/,
     isTrue: (moment, id, names) => {
-      const { nextIndex, voters } = now(moment, id)
-      return listed(names).every((server) => server in nextIndex && !voters.includes(server))
+      const { nextIndex, voters } = nodeAfter(moment, id)
+      return parseList(names).every((server) => server in nextIndex && !voters.includes(server))
     },
   },
   {
     pattern: /^(n\d) now needs (\d) of (\d) servers(?:, and also a majority of the old (\d))?$/,
     isTrue: (moment, id, needed, all, old) => {
-      const { voters, oldVoters } = now(moment, id)
+      const { voters, oldVoters } = nodeAfter(moment, id)
       const majority = (voters.length + 1) / 2
       return voters.length === Number(all) && oldVoters.length === Number(old) && majority === Number(needed)
     },
   },
   {
     pattern: /^(n\d) needs a majority of the old members as well as of the new ones, until the change is saved$/,
-    isTrue: (moment, id) => now(moment, id).oldVoters.length > 0,
+    isTrue: (moment, id) => nodeAfter(moment, id).oldVoters.length > 0,
   },
 ]
 
-export const stepRows: readonly Row[] = [...electionChecks, ...logs, ...readsAndMembers]
+export const stepChecks: readonly SentenceCheck[] = [...electionChecks, ...logs, ...readsAndMembers]
