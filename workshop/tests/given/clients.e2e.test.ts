@@ -156,7 +156,7 @@ test.skipIf(!isInstalled("redis-cli", "--version"))(
 )
 
 /**
- * Opens more connections than a server accepts. Returns the first reply on anyPort of them, or "closed to make room".
+ * Opens more connections than a server accepts. Returns the first reply on any of them, or "closed to make room".
  */
 async function overcrowd(port: number): Promise<string> {
   const crowd = Array.from({ length: 1_100 }, () => createConnection({ port, host: "127.0.0.1" }))

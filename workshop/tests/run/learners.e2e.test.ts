@@ -64,7 +64,7 @@ test.concurrent.each([
 })
 
 test("a process in which a project left a timer is not reused for the next project", async () => {
-  // Has only one process, so the next project would get the same one.
+  // This runner has only one process, so the next project would get the same one.
   const freshRunner = new SuiteRunner({ reuse: true })
   onTestFinished(() => freshRunner.close())
 
