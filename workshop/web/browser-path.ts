@@ -2,9 +2,8 @@ import { existsSync } from "node:fs"
 
 const { CHROMIUM = "" } = process.env
 
-/**
- * The path to a browser for the lab's tests and benchmarks; `""` if none is installed. The headless shell is twice as
- * fast.
- */
-export const browserPath =
-  [CHROMIUM, "/usr/bin/chromium-headless-shell", "/usr/bin/chromium"].find((path) => existsSync(path)) ?? ""
+/** In order of preference. The headless shell is twice as fast as the full browser. */
+const candidates = [CHROMIUM, "/usr/bin/chromium-headless-shell", "/usr/bin/chromium"]
+
+/** The path to a browser for the lab's tests and benchmarks; `""` if none is installed. */
+export const browserPath = candidates.find((path) => existsSync(path)) ?? ""

@@ -21,7 +21,7 @@ export interface Place {
 
 export interface ServeOptions {
   readonly files: Files
-  /** Makes the first page from its address's query, for a page that has no script. */
+  /** Renders `index.html` from the URL's query, for a page that has no script. */
   readonly render?: (query: URLSearchParams) => string
   /** Handles POST requests from the page. If it throws, the page shows the error message. */
   readonly handle?: (request: unknown) => Promise<unknown>
@@ -38,58 +38,88 @@ const contentTypes: Readonly<Record<string, string>> = {
   ".woff2": "font/woff2",
 }
 
-/** Serves files on localhost. `broadcast` sends an event to all open pages. */
-export async function serve(
-  after: After,
-  { files, render, handle, place, preferredPort = 8020 }: ServeOptions,
-): Promise<{ readonly address: string; readonly broadcast: (line: string) => void }> {
-  const pages = new Set<ServerResponse>()
-  const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const { pathname, searchParams } = new URL(request.url ?? "", "http://localhost")
-    const path = pathname.slice(1) || "index.html"
-    const refusal = refusalOf(request, [...(place.allowHost ?? []), ...codespaceHosts(request.socket.localPort)])
-    if (refusal !== undefined) {
-      writeHead(response, 403).end(refusal)
-    } else if (handle && request.method === "POST" && path === "api") {
-      const result = await handle(await json(request))
-      writeHead(response, 200, "application/json").end(JSON.stringify(result))
-    } else if (path === "events") {
-      writeHead(response, 200, "text/event-stream").write(":\n\n")
-      pages.add(response.on("close", () => pages.delete(response)))
-    } else {
-      const file = render && path === "index.html" ? render(searchParams) : files.get(path)
-      writeHead(response, file === undefined ? 404 : 200, contentTypes[extname(path)]).end(file ?? "not found")
-    }
-  }
+interface PageServer {
+  readonly address: string
+  /** Sends an event to all open pages. */
+  readonly broadcast: (line: string) => void
+}
+
+/** Serves a page's files, its requests at `/api`, and a stream of server-sent events at `/events`. */
+export async function serve(after: After, options: ServeOptions): Promise<PageServer> {
+  const { place, preferredPort = 8020 } = options
+  const eventStreams = new Set<ServerResponse>()
+
   const server = createServer((request, response) => {
-    respond(request, response).catch((error: unknown) => {
+    respond(request, response, options, eventStreams).catch((error: unknown) => {
       writeHead(response, 400).end(messageOf(error))
     })
   })
   after(() => {
     server.close().closeAllConnections()
   })
+
   return {
     address: await listenAt(server, place, preferredPort),
     broadcast: (line) => {
-      for (const page of pages) page.write(`data: ${line}\n\n`)
+      for (const stream of eventStreams) stream.write(`data: ${line}\n\n`)
     },
   }
 }
+
+async function respond(
+  request: IncomingMessage,
+  response: ServerResponse,
+  { files, render, handle, place }: ServeOptions,
+  eventStreams: Set<ServerResponse>,
+): Promise<void> {
+  const { pathname, searchParams } = new URL(request.url ?? "", "http://localhost")
+  const path = pathname.slice(1) || "index.html"
+
+  const { allowHost = [] } = place
+  const allowedHosts = [...allowHost, ...codespaceHosts(request.socket.localPort)]
+  const refusal = refusalOf(request, allowedHosts)
+
+  if (refusal !== undefined) {
+    writeHead(response, 403).end(refusal)
+  } else if (handle && request.method === "POST" && path === "api") {
+    const result = await handle(await json(request))
+    writeHead(response, 200, "application/json").end(JSON.stringify(result))
+  } else if (path === "events") {
+    writeHead(response, 200, "text/event-stream").write(":\n\n") // an empty comment, which flushes the headers
+    eventStreams.add(response)
+    response.on("close", () => eventStreams.delete(response))
+  } else {
+    const file = render && path === "index.html" ? render(searchParams) : files.get(path)
+    const status = file === undefined ? 404 : 200
+    writeHead(response, status, contentTypes[extname(path)]).end(file ?? "not found")
+  }
+}
+
+const anyFreePort = 0
 
 /** @returns the address for a browser */
 async function listenAt(server: Server, { port, listen = "127.0.0.1" }: Place, preferredPort: number): Promise<string> {
   if (port !== undefined && !(await isFree(port))) {
     throw new UsageError(`--port ${port}: port not available; choose another or omit --port`)
   }
-  server.listen(port ?? ((await isFree(preferredPort)) ? preferredPort : 0), listen)
+  port ??= (await isFree(preferredPort)) ? preferredPort : anyFreePort
+
+  server.listen(port, listen)
   await once(server, "listening").catch((error: unknown) => {
     throw new UsageError(
       `--listen ${listen}: expected an address of this machine, such as 0.0.0.0 (${messageOf(error)})`,
     )
   })
-  const host = ["0.0.0.0", "::"].includes(listen) ? "127.0.0.1" : isIPv6(listen) ? `[${listen}]` : listen
-  return `http://${host}:${(server.address() as AddressInfo).port}/`
+
+  const bound = server.address() as AddressInfo
+  return `http://${formatHost(listen)}:${bound.port}/`
+}
+
+/** The host part of a URL that reaches a server listening on this address. */
+function formatHost(address: string): string {
+  const isAllInterfaces = address === "0.0.0.0" || address === "::"
+  if (isAllInterfaces) return "127.0.0.1"
+  return isIPv6(address) ? `[${address}]` : address
 }
 
 const writeHead = (response: ServerResponse, status: number, type = "text/plain"): ServerResponse =>
@@ -106,19 +136,26 @@ const writeHead = (response: ServerResponse, status: number, type = "text/plain"
  */
 function refusalOf({ headers }: IncomingMessage, allowed: readonly string[]): string | undefined {
   const { host = "", origin = `http://${host}` } = headers
-  const isAllowed = (address: string): boolean => allowed.some((each) => nameIn(each) === nameIn(address))
-  const name = nameIn(host)
+  const allowedNames = allowed.map(hostnameOf)
+
   // Another site can make its own name point to this machine. It cannot do that with a numeric address.
-  if (name !== "localhost" && isIP(name.replace(/^\[|\]$/g, "")) === 0 && !isAllowed(host)) {
+  const name = hostnameOf(host)
+  const withoutBrackets = name.replace(/^\[|\]$/g, "")
+  const isNumeric = isIP(withoutBrackets) !== 0
+  if (name !== "localhost" && !isNumeric && !allowedNames.includes(name)) {
     return `This page is not served as ${name}. If you forward its port there, run the command again with --allow-host ${name}`
   }
-  const isForeign = headers["sec-fetch-site"] === "cross-site" && headers["sec-fetch-mode"] !== "navigate"
-  if (!isForeign && (origin.replace(/^https?:\/\//, "") === host || isAllowed(origin))) return undefined
-  return `Only this server's own page may send requests. If ${origin} is that page, run the command again with --allow-host ${nameIn(origin)}`
+
+  const isCrossSite = headers["sec-fetch-site"] === "cross-site" && headers["sec-fetch-mode"] !== "navigate"
+  const originHost = origin.replace(/^https?:\/\//, "")
+  const isOriginAllowed = originHost === host || allowedNames.includes(hostnameOf(origin))
+  if (isOriginAllowed && !isCrossSite) return undefined
+
+  return `Only this server's own page may send requests. If ${origin} is that page, run the command again with --allow-host ${hostnameOf(origin)}`
 }
 
 /** The host name in `example.org`, `example.org:8020` or `https://example.org/`. */
-function nameIn(address: string): string {
+function hostnameOf(address: string): string {
   const url = address.includes("://") ? address : `http://${address}`
   return URL.canParse(url) ? new URL(url).hostname : address
 }

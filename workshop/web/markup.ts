@@ -1,6 +1,7 @@
 /** HTML that is safe to insert. All other values are escaped, because scenes may come from untrusted sources. */
 export class Markup {
   readonly text: string
+
   constructor(text: string) {
     this.text = text
   }
@@ -8,8 +9,10 @@ export class Markup {
 
 type Part = Markup | string | number | false | null | undefined | readonly Part[]
 
+/** A template tag. It escapes text, joins arrays, and leaves out `false`, `null` and `undefined`. */
 export function html(strings: TemplateStringsArray, ...parts: readonly Part[]): Markup {
-  return new Markup(strings.reduce((all, string, i) => all + render(parts[i - 1]) + string))
+  const pieces = strings.map((literal, i) => literal + render(parts[i]))
+  return new Markup(pieces.join(""))
 }
 
 function render(part: Part): string {
@@ -20,7 +23,7 @@ function render(part: Part): string {
 }
 
 /** For SVG and Markdown, which are built as text. For HTML, use `html`. */
-export const escape = (text: string): string => text.replace(/[&<>"']/g, (each) => `&#${each.charCodeAt(0)};`)
+export const escape = (text: string): string => text.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`)
 
 /**
  * Formats a whole page.
@@ -49,11 +52,14 @@ export const titleView = (title: string, above: string): Markup =>
   html`<b class="course">Raft, in eleven projects</b>
     <h1 tabindex="-1"><small>${above}</small> ${title}</h1>`
 
+const styleOrTitleElement = /<(style|title)>[^]*?<\/\1>/g
+
 /**
  * Turns a picture's file into part of a page with `drawing.css`. As an image, it could not use the page's font or
  * theme.
  */
-export const inlinePicture = (file: string, description: string): string =>
-  file
-    .replace(/<(style|title)>[^]*?<\/\1>|\n/g, "")
+export const inlinePicture = (svg: string, description: string): string =>
+  svg
+    .replace(styleOrTitleElement, "")
+    .replaceAll("\n", "")
     .replace("<svg ", () => `<svg class="drawing" aria-label="${escape(description)}" `)

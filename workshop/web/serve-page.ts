@@ -19,17 +19,28 @@ export async function servePage(
 ): Promise<void> {
   await withCleanUp(async (after) => {
     const { address, heading, help } = await start(after)
-    print([heading, cyan(address), help, dim("Press Ctrl-C to stop.")].filter(Boolean).join("\n"))
+    const lines = [heading, cyan(address), help, dim("Press Ctrl-C to stop.")]
+    print(lines.filter(Boolean).join("\n"))
     if (open) openBrowser(address)
-    await new Promise(() => undefined)
+
+    await new Promise(() => undefined) // never resolves
   })
 }
 
-function openBrowser(address: string): void {
+/** The command that opens a URL; `undefined` on a machine without a desktop. */
+function findOpener(): string | undefined {
   const { platform, env } = process
-  const isDesktop = platform === "darwin" || platform === "win32" || (env.DISPLAY ?? env.WAYLAND_DISPLAY) !== undefined
-  if (!isDesktop) return
-  const opener = platform === "darwin" ? "open" : platform === "win32" ? "explorer" : "xdg-open"
+  if (platform === "darwin") return "open"
+  if (platform === "win32") return "explorer"
+
+  const hasDesktop = env.DISPLAY !== undefined || env.WAYLAND_DISPLAY !== undefined
+  return hasDesktop ? "xdg-open" : undefined
+}
+
+function openBrowser(address: string): void {
+  const opener = findOpener()
+  if (opener === undefined) return
+
   spawn(opener, [address], { stdio: "ignore", detached: true })
     .on("error", () => undefined)
     .unref()

@@ -109,8 +109,11 @@ export function drawMessage(layout: Layout, message: AnyMessage, sign: number): 
   const plain = isReply ? `${from} replies` : `${from} to ${to}`
 
   const label = drawLabels(labelX - 8, [
-    [shows(layout, "names") && !isReply ? type : plain, "xs grey"],
-    [shows(layout, "terms") && shows(layout, "roles") ? `term ${term}` : undefined, `xs ${termColour(term)}`],
+    { words: shows(layout, "names") && !isReply ? type : plain, style: "xs grey" },
+    {
+      words: shows(layout, "terms") && shows(layout, "roles") ? `term ${term}` : undefined,
+      style: `xs ${termColour(term)}`,
+    },
   ])
   if (type === "AppendEntries") return label + moved(0, -2 * sign, entriesRow(layout, message, sign))
 

@@ -13,7 +13,7 @@ export interface Choice {
 interface BoardOptions {
   readonly columns?: Columns
   readonly choice?: Choice | undefined
-  /** Lines of text, from `sideView`. Without one above, the board shows the indexes. */
+  /** Lines of text, from `sideView`. Without `above`, the log indexes are shown there. */
   readonly above?: Markup
   readonly below?: Markup | false
 }
@@ -35,14 +35,14 @@ const indexesView = (columns: Columns): Markup =>
 
 export function rowView(row: Row, columns: Columns, choice?: Choice): Markup {
   const { id } = row
-  // it escapes all words
-  const area = `0 ${-rowHeight / 2} ${columns.width} ${rowHeight}`
-  const drawn = new Markup(drawRow(row, columns))
+  const viewBox = `0 ${-rowHeight / 2} ${columns.width} ${rowHeight}`
+  const drawn = new Markup(drawRow(row, columns)) // safe, because `drawRow` escapes all text
   const label = describeRow(row, columns.first)
-  const drawing = html`<svg class="drawing" viewBox="${area}" data-place="${id}" role="img" aria-label="${label}">
+  const drawing = html`<svg class="drawing" viewBox="${viewBox}" data-place="${id}" role="img" aria-label="${label}">
     ${drawn}
   </svg>`
   if (!choice) return drawing
+
   const isChosen = choice.chosen === id
   const style = choice.suggested === id && !isChosen ? "server suggested" : "server"
   return html`<button id="server-${id}" class="${style}" data-server="${id}" aria-pressed="${String(isChosen)}">
@@ -52,7 +52,7 @@ export function rowView(row: Row, columns: Columns, choice?: Choice): Markup {
 
 /**
  * A line on the board for something other than a server.
- * @param place  its name for messages that travel there
+ * @param place  the name by which an animated message finds this line, such as `client`
  */
 export const sideView = (place: string, name: string, words: Markup, isHarmed = false): Markup =>
   html`<div class="side ${isHarmed && "bad"}"><b data-place="${place}">${name}</b> <span>${words}</span></div>`

@@ -1,5 +1,5 @@
 /**
- * What a broken property looks like on the board. The game and the lab find it in their own ways, and mark it alike.
+ * Turns a violated safety property into marks on the board, which point at the servers and entries involved.
  */
 import type { Entry, Index, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import { freshReads } from "../../raft/scenes/reads.ts"
@@ -7,12 +7,12 @@ import { entryAt, firstViolation, lastIndexOf, violationOf, type ClusterState } 
 import { isSame } from "../../raft/scenes/scene.ts"
 import { labelOf, shownEntry, type Mark } from "./row.ts"
 
-interface Placed {
+interface IndexedEntry {
   readonly index: Index
   readonly entry: Entry
 }
 
-function holds({ log }: RaftNode, { index, entry }: Placed): boolean {
+function hasEntry({ log }: RaftNode, { index, entry }: IndexedEntry): boolean {
   const found = entryAt(log, index)
   return found?.term === entry.term && isSame(found.command, entry.command)
 }
@@ -20,38 +20,43 @@ function holds({ log }: RaftNode, { index, entry }: Placed): boolean {
 /** A term's winner, with the votes that it counted if they are known. */
 type Winner = Pick<RaftNode, "id"> & Partial<Pick<RaftNode, "votesGranted">>
 
-export const markRivals = (one: Winner, other: Winner, term: Term): readonly Mark[] => [
-  { on: one.id, words: `won term ${term}` },
-  { on: other.id, words: `also won term ${term}` },
-  ...(one.votesGranted ?? [])
-    .filter((id) => id !== one.id && id !== other.id && other.votesGranted?.includes(id) === true)
-    .map((on) => ({ on, words: "both counted its vote", isWitness: true })),
-]
+/** Marks two winners of the same term, and any other server whose vote both of them counted. */
+export function markRivals(first: Winner, second: Winner, term: Term): readonly Mark[] {
+  const marks: Mark[] = [
+    { on: first.id, words: `won term ${term}` },
+    { on: second.id, words: `also won term ${term}` },
+  ]
+
+  for (const voter of first.votesGranted ?? []) {
+    if (voter === first.id || voter === second.id) continue
+    if (second.votesGranted?.includes(voter)) marks.push({ on: voter, words: "both counted its vote", isWitness: true })
+  }
+  return marks
+}
 
 /**
  * Marks a server that lacks an entry, and the copies that the others have.
- * @param does  the words before the entry's name, such as "leads without"
- * @param was  what was promised of the entry, such as "saved"
+ * @param verb  the words before the entry's name, such as "leads without"
+ * @param status  what was promised of the entry, such as "saved"
  */
 export function markMissing(
   nodes: readonly RaftNode[],
-  on: string,
-  lost: Placed,
-  does: string,
-  was = "committed",
+  server: string,
+  lost: IndexedEntry,
+  verb: string,
+  status = "committed",
 ): readonly Mark[] {
   const { index, entry } = lost
-  const holders = nodes.filter((node) => node.id !== on && holds(node, lost))
-  const witness = holders.find(({ commitIndex }) => commitIndex >= index)
-  return [
-    { on, words: `${does} ${labelOf(entry)}`, index, missing: shownEntry(entry) },
-    ...holders.map((node) => ({
-      on: node.id,
-      index,
-      isWitness: true,
-      ...(node === witness && { words: `${labelOf(entry)} was ${was}` }),
-    })),
-  ]
+  const label = labelOf(entry)
+
+  const holders = nodes.filter((node) => node.id !== server && hasEntry(node, lost))
+  const committer = holders.find(({ commitIndex }) => commitIndex >= index)
+  const copies = holders.map((node): Mark => {
+    const mark = { on: node.id, index, isWitness: true }
+    return node === committer ? { ...mark, words: `${label} was ${status}` } : mark
+  })
+
+  return [{ on: server, words: `${verb} ${label}`, index, missing: shownEntry(entry) }, ...copies]
 }
 
 /**
@@ -59,109 +64,141 @@ export function markMissing(
  * place.
  */
 export function damageAt(states: readonly ClusterState[], at: number): readonly Mark[] {
-  const first = firstViolation(states)
-  const past = states.slice(0, at + 1)
+  const firstBrokenAt = firstViolation(states)
   const state = states[at]
-  if (first === -1 || at < first || !state) return []
+  if (firstBrokenAt === -1 || at < firstBrokenAt || !state) return []
+
+  const history = states.slice(0, at + 1)
   const { action, frame } = state
-  const violation = at === first ? violationOf(state) : frame?.broken
-  if (!violation || !action) return states[first]?.frame?.broken ? (twoLeaders(past) ?? lostEntry(past) ?? []) : []
-  const on = "message" in action ? action.message.to : action.server
-  return (
-    finders[violation.property]?.(past) ?? [{ on, words: frame?.after ? "breaks a rule here" : violation.property }]
-  )
+  const violation = at === firstBrokenAt ? violationOf(state) : frame?.broken
+  if (violation && action) {
+    const marks = finders[violation.property]?.(history)
+    if (marks) return marks
+
+    const server = "message" in action ? action.message.to : action.server
+    return [{ on: server, words: frame?.after ? "breaks a rule here" : violation.property }]
+  }
+
+  // This step violates nothing, but the damage of an earlier violation may still be visible.
+  if (!states[firstBrokenAt]?.frame?.broken) return []
+  return findTwoLeaders(history) ?? findLostEntry(history) ?? []
 }
 
-/** Each takes the states up to the one that is shown. */
-type Finder = (states: readonly ClusterState[]) => readonly Mark[] | undefined
+/** Looks for one kind of damage in the last of `states`. Returns `undefined` if there is none. */
+type DamageFinder = (states: readonly ClusterState[]) => readonly Mark[] | undefined
 
-const nodesIn = (states: readonly ClusterState[]): readonly RaftNode[] => states.at(-1)?.nodes ?? []
+const currentNodes = (states: readonly ClusterState[]): readonly RaftNode[] => states.at(-1)?.nodes ?? []
 
-const placedIn = ({ log }: RaftNode): readonly Placed[] =>
+const indexedEntries = ({ log }: RaftNode): readonly IndexedEntry[] =>
   log.entries.map((entry, i) => ({ index: log.base.index + i + 1, entry }))
 
-/** The first entry that was committed, or applied, at each index, and the term in which that happened. */
+interface CommittedEntry extends IndexedEntry {
+  /** The term of the first server that committed or applied the entry, at that time. */
+  readonly term: Term
+}
+
+/** The first entry that was committed, or applied, at each index. */
 function committedIn(
   states: readonly ClusterState[],
   upTo: "commitIndex" | "lastApplied" = "commitIndex",
-): readonly (Placed & { readonly term: Term })[] {
-  const committed: (Placed & { readonly term: Term })[] = []
-  for (const node of states.flatMap(({ frame }) => frame?.after ?? [])) {
-    const known = committed.at(-1)?.index ?? 0
-    const news = placedIn(node).filter(({ index }) => index > known && index <= node[upTo])
-    committed.push(...news.map((each) => ({ ...each, term: node.currentTerm })))
+): readonly CommittedEntry[] {
+  const committed: CommittedEntry[] = []
+  for (const { frame } of states) {
+    const node = frame?.after
+    if (!node) continue
+
+    const lastCommitted = committed.at(-1)?.index ?? 0
+    for (const { index, entry } of indexedEntries(node)) {
+      if (index > lastCommitted && index <= node[upTo]) committed.push({ index, entry, term: node.currentTerm })
+    }
   }
   return committed
 }
 
-/** The first of the two may have stepped down since. */
-const twoLeaders: Finder = (states) => {
-  const winners = states.flatMap(({ frame }) => (frame?.after?.role === "leader" ? [frame.after] : []))
-  for (const node of nodesIn(states)) {
-    const { id, role, currentTerm } = node
-    const first = winners.find((each) => each.currentTerm === currentTerm)
-    if (role === "leader" && first && first.id !== id) return markRivals(first, node, currentTerm)
+/** A leader whose term was won by another server first. That server may have stepped down since. */
+const findTwoLeaders: DamageFinder = (states) => {
+  const pastNodes = states.map(({ frame }) => frame?.after)
+  const leaders = currentNodes(states).filter(({ role }) => role === "leader")
+
+  for (const leader of leaders) {
+    const term = leader.currentTerm
+    const firstWinner = pastNodes.find((node) => node?.role === "leader" && node.currentTerm === term)
+    if (firstWinner && firstWinner.id !== leader.id) return markRivals(firstWinner, leader, term)
   }
   return undefined
 }
 
-const lostEntry: Finder = (states) => {
-  const nodes = nodesIn(states)
+/** A server that lacks a committed entry, although it leads a later term or has committed that index. */
+const findLostEntry: DamageFinder = (states) => {
+  const nodes = currentNodes(states)
   for (const committed of committedIn(states)) {
-    const without = nodes.filter((node) => node.log.base.index < committed.index && !holds(node, committed))
+    const without = nodes.filter((node) => node.log.base.index < committed.index && !hasEntry(node, committed))
+
     const leader = without.find(({ role, currentTerm }) => role === "leader" && currentTerm > committed.term)
     if (leader) return markMissing(nodes, leader.id, committed, "leads without")
+
     const other = without.find(({ commitIndex }) => commitIndex >= committed.index)
     if (other) return markMissing(nodes, other.id, committed, "commits without")
   }
   return undefined
 }
 
-const otherApplied: Finder = (states) => {
+/** The server that acted last has applied another entry than the one that was first applied at that index. */
+const findWrongAppliedEntry: DamageFinder = (states) => {
   const after = states.at(-1)?.frame?.after
   if (!after) return undefined
-  const shared = committedIn(states, "lastApplied").filter(
-    ({ index }) => index > after.log.base.index && index <= after.lastApplied,
-  )
-  const first = shared.find((each) => !holds(after, each))
-  return first && markMissing(nodesIn(states), after.id, first, "applied this, and not")
+
+  const applied = committedIn(states, "lastApplied")
+  const expected = applied.filter(({ index }) => index > after.log.base.index && index <= after.lastApplied)
+  const missing = expected.find((entry) => !hasEntry(after, entry))
+  return missing && markMissing(currentNodes(states), after.id, missing, "applied this, and not")
 }
 
-const deletedEntry: Finder = (states) => {
+/** An entry that the last step removed from a log, other than by compaction. */
+const findDeletedEntry: DamageFinder = (states) => {
   const after = states.at(-1)?.frame?.after
   const before = states.at(-2)?.nodes.find(({ id }) => id === after?.id)
-  const deleted =
-    after && before && placedIn(before).find((each) => each.index > after.log.base.index && !holds(after, each))
-  return after && deleted ? markMissing([], after.id, deleted, "has deleted") : undefined
+  if (!after || !before) return undefined
+
+  const deleted = indexedEntries(before).find((entry) => entry.index > after.log.base.index && !hasEntry(after, entry))
+  return deleted && markMissing([], after.id, deleted, "has deleted")
 }
 
 /** Two logs that differ at or before an index where their terms agree. */
-const differentLogs: Finder = (states) => {
+const findDifferentLogs: DamageFinder = (states) => {
   const after = states.at(-1)?.frame?.after
   if (!after) return undefined
-  for (const other of nodesIn(states)) {
-    const shared = placedIn(after).filter(
+
+  for (const other of currentNodes(states)) {
+    const shared = indexedEntries(after).filter(
       ({ index }) => index > other.log.base.index && index <= lastIndexOf(other.log),
     )
-    const agreed = shared.findLastIndex(({ index, entry }) => entryAt(other.log, index)?.term === entry.term)
-    const { index } = shared.slice(0, agreed + 1).find((each) => !holds(other, each)) ?? {}
-    if (index !== undefined) return [after, other].map(({ id }) => ({ on: id, index, words: `entry ${index} differs` }))
+    const lastSameTerm = shared.findLastIndex(({ index, entry }) => entryAt(other.log, index)?.term === entry.term)
+    const mustMatch = shared.slice(0, lastSameTerm + 1)
+    const mismatch = mustMatch.find((entry) => !hasEntry(other, entry))
+    if (!mismatch) continue
+
+    const { index } = mismatch
+    return [after, other].map(({ id }) => ({ on: id, index, words: `entry ${index} differs` }))
   }
   return undefined
 }
 
-const staleAnswer: Finder = (states) => {
+/** A committed entry that the answering server has not applied; a client's command, if there is one. */
+const findStaleAnswer: DamageFinder = (states) => {
   const after = states.at(-1)?.frame?.after
-  const unseen = committedIn(states).filter(({ index }) => index > (after?.lastApplied ?? 0))
-  const missed = unseen.find(({ entry }) => typeof entry.command === "string") ?? unseen[0]
-  return after && missed ? markMissing(nodesIn(states), after.id, missed, "answered without") : undefined
+  if (!after) return undefined
+
+  const unapplied = committedIn(states).filter(({ index }) => index > after.lastApplied)
+  const missed = unapplied.find(({ entry }) => typeof entry.command === "string") ?? unapplied[0]
+  return missed && markMissing(currentNodes(states), after.id, missed, "answered without")
 }
 
-const finders: Readonly<Record<string, Finder>> = {
-  "Election Safety": twoLeaders,
-  "Leader Append-Only": deletedEntry,
-  "Log Matching": differentLogs,
-  "Leader Completeness": lostEntry,
-  "State Machine Safety": (states) => otherApplied(states) ?? lostEntry(states),
-  [freshReads.name]: staleAnswer,
+const finders: Readonly<Record<string, DamageFinder>> = {
+  "Election Safety": findTwoLeaders,
+  "Leader Append-Only": findDeletedEntry,
+  "Log Matching": findDifferentLogs,
+  "Leader Completeness": findLostEntry,
+  "State Machine Safety": (states) => findWrongAppliedEntry(states) ?? findLostEntry(states),
+  [freshReads.name]: findStaleAnswer,
 }

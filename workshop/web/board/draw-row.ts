@@ -1,7 +1,8 @@
 /**
- * The one drawing of a server: a badge, its role and term, then its log. A colour stands for a term, but never alone:
- * the term is also written, and damage has words and a shape. Everything is SVG text, with the middle of the row at y =
- * 0.
+ * Draws a server for all pages and pictures: a badge, its role and term, then its log. A colour stands for a term, but
+ * never alone: the term is also written, and damage has words and a shape.
+ *
+ * The functions return SVG text. Lengths are in pixels, and the middle of the row is at y = 0.
  */
 import type { Index } from "../../../projects/03-planning/contract.ts"
 import { endOf, type Mark, type Row, type ShownEntry, type ShownLog } from "./row.ts"
@@ -12,22 +13,27 @@ export const badgeX = 24
 export const labelX = 48
 export const logX = 140
 
-/** The distance between two entries, when there is room and at the least, and the gap between them. */
+/** The pitch is the distance from one entry's left edge to the next one's. It shrinks for long logs. */
 const widePitch = 54
-const leastPitch = 18
+const minPitch = 18
 const gap = 4
+const wideEntryWidth = widePitch - gap
+
+/** Estimated widths of a character, since text cannot be measured without a browser. */
+const characterWidth = { index: 8, entry: 7.5, tag: 6.5 }
 
 /** All rows of a board have the same columns, so that entries with the same index are above each other. */
 export interface Columns {
-  /** The width of a row, and where its log begins. */
   readonly width: number
+  /** Where the log begins. */
   readonly left: number
+  /** The first and last index that are shown. */
   readonly first: Index
   readonly last: Index
   readonly pitch: number
 }
 
-interface Room {
+interface ColumnOptions {
   /** How many entries of full width a row has room for. Default: four, as on a phone. */
   readonly room?: number
   readonly left?: number
@@ -38,19 +44,23 @@ interface Room {
 /** Longer logs get narrower entries. If that is not enough, only their ends are shown, or the place of the damage. */
 export function columnsFor(
   rows: readonly Row[],
-  { room = 4, left = logX, most = (room * widePitch) / leastPitch }: Room = {},
+  { room = 4, left = logX, most = (room * widePitch) / minPitch }: ColumnOptions = {},
 ): Columns {
-  const marked = rows.flatMap(({ mark }) => mark?.index ?? [])
-  const end = Math.max(0, ...marked, ...rows.map(({ log }) => endOf(log)))
-  const last = Math.min(end, Math.min(...marked) + most - 1)
+  const markedIndexes = rows.map(({ mark }) => mark?.index).filter((index) => index !== undefined)
+  const logEnds = rows.map(({ log }) => endOf(log))
+  const highestIndex = Math.max(0, ...markedIndexes, ...logEnds)
+  const firstMarked = Math.min(...markedIndexes) // Infinity if nothing is marked
+  const last = Math.min(highestIndex, firstMarked + most - 1)
   const count = Math.min(last, most)
-  const pitch = Math.min(widePitch, Math.floor((room * widePitch) / count))
-  return { width: left + room * widePitch + gap, left, first: last - count + 1, last, pitch }
+
+  const logWidth = room * widePitch
+  const pitch = Math.min(widePitch, Math.floor(logWidth / count))
+  return { width: left + logWidth + gap, left, first: last - count + 1, last, pitch }
 }
 
 export const isNarrow = ({ pitch }: Columns): boolean => pitch < widePitch
 
-/** The place of the entries from `index` to `upTo`. */
+/** The left edge and the width of the entries from `index` to `upTo`. */
 export const placeOf = ({ left, first, pitch }: Columns, index: Index, upTo = index): Place => ({
   x: left + (index - first) * pitch,
   width: (upTo - index + 1) * pitch - gap,
@@ -62,101 +72,186 @@ export const middleOf = (columns: Columns, index: Index): number =>
 const indexesIn = ({ first, last }: Columns): readonly Index[] =>
   Array.from({ length: last - first + 1 }, (_, i) => first + i)
 
-/** The line above the rows, with its base at y = 0. */
+/** The indexes above the rows, with their baseline at y = 0. Some are left out if they would overlap. */
 export function drawIndexes(columns: Columns): string {
-  const every = Math.ceil((String(columns.last).length * 8) / columns.pitch)
-  const shown = indexesIn(columns).filter((_, i) => i % every === 0)
+  const numberWidth = String(columns.last).length * characterWidth.index
+  const columnsPerNumber = Math.ceil(numberWidth / columns.pitch)
+  const shown = indexesIn(columns).filter((_, i) => i % columnsPerNumber === 0)
+  if (shown.length === 0) return ""
+
+  const heading = text(columns.left - 8, 0, "end", "index")
   const numbers = shown.map((index) => text(middleOf(columns, index), 0, "mid", index))
-  return shown.length === 0 ? "" : group("xs grey", text(columns.left - 8, 0, "end", "index"), ...numbers)
+  return group("xs grey", heading, ...numbers)
 }
 
 export function drawRow(row: Row, columns: Columns): string {
-  const { role, term, detail, log, isAway, tag, mark } = row
-  const isHarmed = mark?.words !== undefined && mark.isWitness !== true
-  const labels = [
-    [role, role === "leader" ? "s b" : "s"],
-    [term === undefined ? undefined : `term ${term}`, `s b ${termColour(term ?? 0)}`],
-    [detail, "xs grey"],
-  ] as const
-  const end = Math.max(endOf(log), mark?.index ?? 0)
-  const used = end < columns.first ? columns.left + (end === 0 ? 60 : 110) : placeOf(columns, end + 1).x
-  const tagStyle = isHarmed ? "bad full" : mark?.words === undefined ? "grey" : "bad"
+  const { role, term, detail, log, mark } = row
+  const labels: readonly LabelLine[] = [
+    { words: role, style: role === "leader" ? "s b" : "s" },
+    { words: term === undefined ? undefined : `term ${term}`, style: `s b ${termColour(term ?? 0)}` },
+    { words: detail, style: "xs grey" },
+  ]
+
   return [
-    rect(0, -rowHeight / 2, columns.width, rowHeight, isHarmed ? "row harmed" : isAway ? "row away" : "row", 11),
+    drawBackground(row, columns),
     moved(badgeX, 0, drawBadge(row)),
     drawLabels(labelX, labels),
     log ? drawLog(log, columns, mark) : "",
-    drawTag(mark?.words ?? tag, tagStyle, used, columns.width),
+    drawTag(row, columns),
   ].join("")
 }
 
-/** A server's name in a circle around (0, 0). A leader's is filled and has a crown, and a candidate's is dashed. */
-export function drawBadge({ id, role, term = 0 }: Row): string {
-  const circle = `<circle r="15" class="${role === "candidate" ? "dashed" : "box"}"/>${text(0, 5, "mid b", id)}`
-  if (role?.endsWith("leader") !== true) return group(termColour(term), circle)
-  const crown = path("M-8-17l-2-9 6 4 4-6 4 6 6-4-2 9z", role === "leader" ? "crown" : "crown old")
-  return moved(0, 6, group(`${termColour(term)} full`, circle), crown)
+const isHarmed = ({ mark }: Row): boolean => mark?.words !== undefined && mark.isWitness !== true
+
+function drawBackground(row: Row, { width }: Columns): string {
+  let style = "row"
+  if (isHarmed(row)) style = "row harmed"
+  else if (row.isAway) style = "row away"
+
+  const cornerRadius = 11
+  return rect(0, -rowHeight / 2, width, rowHeight, style, cornerRadius)
 }
 
-/** Up to three short lines, one above the other. */
-export function drawLabels(x: number, all: readonly (readonly [words: string | undefined, style: string])[]): string {
-  const shown = all.filter(([words]) => words !== undefined)
-  return shown.map(([words = "", style], i) => text(x, 4.5 + (i - (shown.length - 1) / 2) * 15, style, words)).join("")
+const crownOutline = "M-8-17l-2-9 6 4 4-6 4 6 6-4-2 9z"
+
+/** A server's name in a circle around (0, 0). A leader's is filled and has a crown, and a candidate's is dashed. */
+export function drawBadge({ id, role, term = 0 }: Row): string {
+  const outline = role === "candidate" ? "dashed" : "box"
+  const circle = `<circle r="15" class="${outline}"/>` + text(0, 5, "mid b", id)
+  const hasCrown = role?.endsWith("leader") // "old leader" too
+  if (!hasCrown) return group(termColour(term), circle)
+
+  const filledCircle = group(`${termColour(term)} full`, circle)
+  const crown = path(crownOutline, role === "leader" ? "crown" : "crown old")
+  const roomForCrown = 6
+  return moved(0, roomForCrown, filledCircle, crown)
+}
+
+interface LabelLine {
+  /** A line without words is left out. */
+  readonly words: string | undefined
+  readonly style: string
+}
+
+/** Up to three short lines, one above the other, and centred vertically. */
+export function drawLabels(x: number, labels: readonly LabelLine[]): string {
+  const lineHeight = 15
+  const middleBaseline = 4.5
+
+  const shown = labels.filter(({ words }) => words !== undefined)
+  const firstBaseline = middleBaseline - (lineHeight * (shown.length - 1)) / 2
+  return shown.map(({ words = "", style }, i) => text(x, firstBaseline + i * lineHeight, style, words)).join("")
 }
 
 function drawLog(log: ShownLog, columns: Columns, mark: Mark | undefined): string {
-  const { base, entries, commitIndex } = log
-  if (endOf(log) < columns.first && !mark?.missing) {
-    return text(columns.left, 4, "xs grey", endOf(log) === 0 ? "empty log" : `ends at entry ${endOf(log)}`)
+  const last = endOf(log)
+  if (last < columns.first && !mark?.missing) {
+    return text(columns.left, 4, "xs grey", last === 0 ? "empty log" : `ends at entry ${last}`)
   }
-  const drawn = indexesIn(columns).map((index) => {
-    const entry = entries[index - base - 1]
-    const place = placeOf(columns, index)
-    const found = entry ? drawEntry(entry, place, index <= commitIndex) : ""
-    if (index !== mark?.index) return found
-    if (index > endOf(log) && mark.missing) return drawMissing(mark.missing, place)
-    return found + rect(place.x - 3, -boxHeight / 2 - 3, place.width + 6, boxHeight + 6, "stroke bad ring", 9)
-  })
-  return (base >= columns.first ? drawSnapshot(base, columns) : "") + drawn.join("")
+
+  const snapshot = log.base >= columns.first ? drawSnapshot(log.base, columns) : ""
+  const cells = indexesIn(columns).map((index) => drawCell(log, index, placeOf(columns, index), mark))
+  return snapshot + cells.join("")
+}
+
+/** Draws what a log has at one index, and the mark if it points there. */
+function drawCell(log: ShownLog, index: Index, span: Place, mark: Mark | undefined): string {
+  const entry = log.entries[index - log.base - 1]
+  const drawing = entry ? drawEntry(entry, span, index <= log.commitIndex) : ""
+  if (index !== mark?.index) return drawing
+
+  if (index > endOf(log) && mark.missing) return drawMissing(mark.missing, span)
+  return drawing + drawRing(span)
+}
+
+function drawRing({ x, width }: Place): string {
+  const margin = 3
+  const cornerRadius = 9
+  const height = boxHeight + 2 * margin
+  return rect(x - margin, -height / 2, width + 2 * margin, height, "stroke bad ring", cornerRadius)
 }
 
 /** A box in its term's colour, which is filled if the entry is committed. */
-export const drawEntry = (entry: ShownEntry, place: Place, isCommitted: boolean): string =>
-  group(`${termColour(entry.term ?? 0)}${isCommitted ? " full" : ""}`, box(place, wordsOf(entry, place)))
-
-/** An empty place. It says so if there is room, and is struck out otherwise. */
-function drawMissing(entry: ShownEntry, place: Place): string {
-  const [name = ""] = wordsOf(entry, place)
-  if (place.width >= widePitch - gap) return group("bad missing", box(place, [name, "missing"], "dashed"))
-  const stroke = path(`M${place.x + 2} ${boxHeight / 2 - 2}l${place.width - 4} ${4 - boxHeight}`, "stroke")
-  return group("bad missing", box(place, wordsOf(entry, place), "dashed"), stroke)
+export function drawEntry(entry: ShownEntry, span: Place, isCommitted: boolean): string {
+  const colour = termColour(entry.term ?? 0)
+  const style = isCommitted ? `${colour} full` : colour
+  return group(style, box(span, entryLines(entry, span)))
 }
 
-/** The command above the term, as far as they fit. */
-function wordsOf({ label, term }: ShownEntry, { width }: Place): readonly string[] {
-  const letters = Math.floor(width / 7.5)
-  const isWide = width >= widePitch - gap
-  const command =
-    label === undefined || label.length <= letters ? label : isWide ? `${label.slice(0, letters - 1)}…` : undefined
-  const number = term === undefined ? undefined : isWide && term < 100 ? `term ${term}` : String(term)
-  return [command, number].filter((each) => each !== undefined)
+/** A dashed box for an entry that a log lacks. It says "missing" if there is room, and is struck out otherwise. */
+function drawMissing(entry: ShownEntry, span: Place): string {
+  const lines = entryLines(entry, span)
+  if (span.width >= wideEntryWidth) {
+    const [name = ""] = lines
+    return group("bad missing", box(span, [name, "missing"], "dashed"))
+  }
+
+  const inset = 2
+  const fromBottomLeft = `M${span.x + inset} ${boxHeight / 2 - inset}`
+  const toTopRight = `l${span.width - 2 * inset} ${2 * inset - boxHeight}`
+  return group("bad missing", box(span, lines, "dashed"), path(fromBottomLeft + toTopRight, "stroke"))
+}
+
+const truncate = (words: string, maxLength: number): string =>
+  words.length > maxLength ? `${words.slice(0, maxLength - 1)}…` : words
+
+/** The text in an entry's box: the command above the term, as far as they fit. */
+function entryLines({ label, term }: ShownEntry, { width }: Place): readonly string[] {
+  const maxLength = Math.floor(width / characterWidth.entry)
+  const isWide = width >= wideEntryWidth
+
+  const lines: string[] = []
+  if (label !== undefined && (isWide || label.length <= maxLength)) lines.push(truncate(label, maxLength))
+  if (term !== undefined) lines.push(isWide && term < 100 ? `term ${term}` : String(term))
+  return lines
 }
 
 function drawSnapshot(upTo: Index, columns: Columns): string {
-  const place = placeOf(columns, columns.first, Math.min(upTo, columns.last))
-  const words = place.width > 90 ? ["snapshot", `up to entry ${upTo}`] : place.width > 40 ? ["snap-", "shot"] : ["S"]
-  return group("grey full", box(place, words))
+  const span = placeOf(columns, columns.first, Math.min(upTo, columns.last))
+  return group("grey full", box(span, snapshotLines(upTo, span.width)))
 }
 
+/** The longest text that fits into a snapshot's box. */
+function snapshotLines(upTo: Index, width: number): readonly string[] {
+  if (width > 90) return ["snapshot", `up to entry ${upTo}`]
+  if (width > 40) return ["snap-", "shot"]
+  return ["S"]
+}
+
+const maxTagLength = 42
+
+/** The box around a tag. `overhang` is how far it reaches above the row when it lies on the upper edge. */
+const pill = { height: 16, padding: 7, baseline: 12, marginRight: 6, overhang: 10 }
+
 /**
- * At the end of the row or, if the log reaches that far, on its upper edge. So it covers no entry, and nothing moves
- * for it.
+ * Draws a row's tag, or its mark's words, at the end of the row. If the log reaches that far, the tag lies on the row's
+ * upper edge, so that it covers no entry.
  */
-function drawTag(words: string | undefined, style: string, used: number, width: number): string {
+function drawTag(row: Row, columns: Columns): string {
+  const words = row.mark?.words ?? row.tag
   if (words === undefined) return ""
-  const shown = words.length > 42 ? `${words.slice(0, 41)}…` : words
-  const length = Math.round(shown.length * 6.5) + 14
-  const x = width - 6 - length
-  const top = x > used ? -8 : -rowHeight / 2 - 10
-  return group(style, rect(x, top, length, 16, "pill", 8), text(x + length / 2, top + 12, "mid b xs", shown))
+
+  const shown = truncate(words, maxTagLength)
+  const width = Math.round(shown.length * characterWidth.tag) + 2 * pill.padding
+  const x = columns.width - pill.marginRight - width
+  const fitsBesideLog = x > rightEdgeOfLog(row, columns)
+  const top = fitsBesideLog ? -pill.height / 2 : -rowHeight / 2 - pill.overhang
+
+  const background = rect(x, top, width, pill.height, "pill", pill.height / 2)
+  const label = text(x + width / 2, top + pill.baseline, "mid b xs", shown)
+  return group(tagStyle(row), background, label)
+}
+
+function tagStyle(row: Row): string {
+  if (isHarmed(row)) return "bad full"
+  return row.mark?.words === undefined ? "grey" : "bad"
+}
+
+/** The widths of the texts that `drawLog` writes when it has no entry to show. */
+const placeholderWidth = { emptyLog: 60, endsAtEntry: 110 }
+
+function rightEdgeOfLog({ log, mark }: Row, columns: Columns): number {
+  const last = Math.max(endOf(log), mark?.index ?? 0)
+  if (last >= columns.first) return placeOf(columns, last + 1).x
+  return columns.left + (last === 0 ? placeholderWidth.emptyLog : placeholderWidth.endsAtEntry)
 }

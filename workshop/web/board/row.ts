@@ -1,12 +1,12 @@
 /**
- * What the board shows of one server. Every page and picture fills in this description, and `draw-row.ts` draws it (ADR
- * 51).
+ * What the board shows of one server. Every page and picture fills in this description, and `draw-row.ts` draws it
+ * (ADR 51).
  */
 import type { Entry, Index, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import { isProgramNode } from "../../raft/program/program-node.ts"
 import { commandName } from "../../raft/scenes/scene.ts"
 
-/** What is left out is not drawn, because the reader has not met it yet, or because it is not known. */
+/** A missing field is not drawn. Pages leave out what the reader has not met yet, and what is not known. */
 export interface Row {
   readonly id: string
   readonly role?: string | undefined
@@ -14,7 +14,7 @@ export interface Row {
   /** A third line, under the role and the term. */
   readonly detail?: string | undefined
   readonly log?: ShownLog | undefined
-  /** Whether it is cut off, or not running. */
+  /** Whether the server is cut off, or not running. */
   readonly isAway?: boolean
   /** A few words at the row's end. A mark's words take their place. */
   readonly tag?: string | undefined
@@ -25,7 +25,7 @@ export interface ShownLog {
   /** `entries` begin after this index. Those up to it are in a snapshot. */
   readonly base: Index
   readonly entries: readonly ShownEntry[]
-  /** The entries up to here are filled. */
+  /** The boxes of the entries up to here are drawn filled. */
   readonly commitIndex: Index
 }
 
@@ -34,7 +34,7 @@ export interface ShownEntry {
   readonly term?: Term | undefined
 }
 
-/** Points at damage. */
+/** Points at a server, and perhaps at one of its entries, that is involved in a violation. */
 export interface Mark {
   /** A server, or `client`. */
   readonly on: string
@@ -46,7 +46,7 @@ export interface Mark {
   readonly isWitness?: boolean
 }
 
-/** @param nodes  all servers, itself included */
+/** @param nodes  all servers, including `node` */
 export function rowOf(
   node: RaftNode,
   nodes: readonly RaftNode[],
@@ -54,11 +54,13 @@ export function rowOf(
 ): Row & { log: ShownLog } {
   const { id, currentTerm, log, commitIndex } = node
   const base = Math.max(log.base.index, isProgramNode(node) ? node.snapshotIndex : 0)
+  const entries = log.entries.slice(base - log.base.index).map(shownEntry)
+
   return {
     id,
     role: roleOf(node, nodes),
     term: currentTerm,
-    log: { base, entries: log.entries.slice(base - log.base.index).map(shownEntry), commitIndex },
+    log: { base, entries, commitIndex },
     mark: marks.find(({ on }) => on === id),
   }
 }
@@ -67,45 +69,65 @@ export const shownEntry = (entry: Entry): ShownEntry => ({ label: labelOf(entry)
 
 /** An entry's command in a few letters. A configuration has `both` lists of servers, or only the `new` one. */
 export function labelOf({ command }: Entry): string {
-  if (typeof command !== "object" || command === null || !("oldVoters" in command)) return commandName(command)
+  const isConfiguration = typeof command === "object" && command !== null && "oldVoters" in command
+  if (!isConfiguration) return commandName(command)
   return Array.isArray(command.oldVoters) && command.oldVoters.length > 0 ? "both" : "new"
 }
 
 function roleOf({ id, role, currentTerm, voters, oldVoters }: RaftNode, nodes: readonly RaftNode[]): string {
-  const leaders = nodes.filter((each) => each.role === "leader")
-  if (role === "leader") return leaders.some((each) => each.currentTerm > currentTerm) ? "old leader" : role
-  if (role === "candidate" || [...voters, ...oldVoters].includes(id)) return role
-  return leaders.some(({ nextIndex }) => id in nextIndex) ? "joining" : "not a member"
+  const leaders = nodes.filter((node) => node.role === "leader")
+  if (role === "leader") {
+    const isReplaced = leaders.some((leader) => leader.currentTerm > currentTerm)
+    return isReplaced ? "old leader" : role
+  }
+
+  const isMember = voters.includes(id) || oldVoters.includes(id)
+  if (role === "candidate" || isMember) return role
+
+  const receivesEntries = leaders.some(({ nextIndex }) => id in nextIndex)
+  return receivesEntries ? "joining" : "not a member"
 }
 
-/** A candidate's votes. A program does not report them. */
-export const tallyOf = (node: RaftNode): string | undefined =>
-  node.role === "candidate" && !isProgramNode(node)
-    ? `votes: ${node.votesGranted.length} of ${node.voters.length}`
-    : undefined
+/** How many votes a candidate has. A Raft behind `--program` does not report them. */
+export function tallyOf(node: RaftNode): string | undefined {
+  if (node.role !== "candidate" || isProgramNode(node)) return undefined
+  return `votes: ${node.votesGranted.length} of ${node.voters.length}`
+}
 
-export const voteOf = ({ id, votedFor }: RaftNode): string =>
-  votedFor === null ? "no vote given" : `voted for ${votedFor === id ? "itself" : votedFor}`
+export function voteOf({ id, votedFor }: RaftNode): string {
+  if (votedFor === null) return "no vote given"
+  return votedFor === id ? "voted for itself" : `voted for ${votedFor}`
+}
 
 export const endOf = (log: ShownLog | undefined): Index => (log ? log.base + log.entries.length : 0)
 
 /**
- * The same row in words, for a screen reader.
+ * A row in words, for a screen reader.
  * @param first  the first index that is drawn
  */
 export function describeRow({ id, role, term, detail, log, tag, mark }: Row, first = 1): string {
-  const state = [id, role, term !== undefined && `term ${term}`, detail, tag, mark?.words].filter(Boolean).join(", ")
-  if (!log) return `${state}.`
-  const entries = log.entries.flatMap(({ label, term }, i) => {
-    const index = log.base + i + 1
-    const words = [
-      `entry ${index}`,
-      label,
-      term !== undefined && `term ${term}`,
-      index <= log.commitIndex && "committed",
-    ]
-    return index < first ? [] : [words.filter(Boolean).join(", ")]
-  })
-  const all = [...(log.base >= first ? [`a snapshot up to entry ${log.base}`] : []), ...entries]
-  return `${state}. Log: ${all.join("; ") || (endOf(log) === 0 ? "empty" : `ends at entry ${endOf(log)}`)}.`
+  const state = joinParts([id, role, describeTerm(term), detail, tag, mark?.words])
+  return log ? `${state}. Log: ${describeLog(log, first)}.` : `${state}.`
 }
+
+function describeLog(log: ShownLog, first: Index): string {
+  const items: string[] = []
+  if (log.base >= first) items.push(`a snapshot up to entry ${log.base}`)
+
+  for (const [i, { label, term }] of log.entries.entries()) {
+    const index = log.base + i + 1
+    if (index < first) continue
+
+    const status = index <= log.commitIndex ? "committed" : undefined
+    items.push(joinParts([`entry ${index}`, label, describeTerm(term), status]))
+  }
+  if (items.length > 0) return items.join("; ")
+
+  const last = endOf(log)
+  return last === 0 ? "empty" : `ends at entry ${last}`
+}
+
+const describeTerm = (term: Term | undefined): string => (term === undefined ? "" : `term ${term}`)
+
+/** Joins with commas, and leaves out what is missing or empty. */
+const joinParts = (parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join(", ")

@@ -1,14 +1,22 @@
 /**
- * The shapes that the board is made of, as SVG text. Their classes are in `page/drawing.css`. All lengths are in
- * pixels.
+ * The shapes that the board is made of, as SVG text. All lengths are in pixels. A `style` is a list of classes from
+ * `page/drawing.css`, such as `mid` (centred), `b` (bold), `s` and `xs` (smaller), or `full` (filled).
  */
 import { escape } from "../markup.ts"
+
+const cornerRadius = 7
 
 export const text = (x: number, y: number, style: string, words: string | number): string =>
   `<text x="${x}" y="${y}" class="${style}">${escape(String(words))}</text>`
 
-export const rect = (x: number, y: number, width: number, height: number, style: string, radius = 7): string =>
-  `<rect x="${x}" y="${y}" width="${width}" height="${height}" rx="${radius}" class="${style}"/>`
+export const rect = (
+  x: number,
+  y: number,
+  width: number,
+  height: number,
+  style: string,
+  radius = cornerRadius,
+): string => `<rect x="${x}" y="${y}" width="${width}" height="${height}" rx="${radius}" class="${style}"/>`
 
 export const path = (outline: string, style: string): string => `<path d="${outline}" class="${style}"/>`
 
@@ -17,10 +25,15 @@ export const group = (style: string, ...parts: readonly string[]): string => `<g
 export const moved = (x: number, y: number, ...parts: readonly string[]): string =>
   `<g transform="translate(${x} ${y})">${parts.join("")}</g>`
 
-/** The name of a term's colour in `colours.css`, which is also a class. The colours repeat after eight terms. */
-export const termColour = (term: number): string => `t${term > 0 ? ((Math.ceil(term) - 1) % 8) + 1 : 0}`
+const termColourCount = 8
 
-/** The same colour as an element's `style`. */
+/** The name of a term's colour in `colours.css`, which is also a class: `t0` for term 0, then `t1` to `t8` in turn. */
+export function termColour(term: number): string {
+  const cyclePosition = (Math.ceil(term) - 1) % termColourCount
+  return term > 0 ? `t${cyclePosition + 1}` : "t0"
+}
+
+/** A `style` attribute that gives an element a term's colour. */
 export const termStyle = (term: number): string => `--c:var(--${termColour(term)})`
 
 export const boxHeight = 38
@@ -31,14 +44,25 @@ export interface Place {
   readonly width: number
 }
 
-/** One or two lines of text, in the middle of a place. */
+/** An estimate, since text cannot be measured without a browser. */
+const boldCharacterWidth = 9.5
+
+/** In a box that is narrower than this, a first line that does not fit gets a smaller font. */
+const narrowBoxWidth = 100
+
+const baselines = { onlyLine: 5, firstLine: -2, secondLine: 13 }
+
+/** One or two lines of text, centred in a span. */
 export function lines({ x, width }: Place, [first = "", second]: readonly string[]): string {
   const middle = x + width / 2
-  const style = width < 100 && first.length * 9.5 > width ? "mid b xs" : "mid b"
-  if (second === undefined) return text(middle, 5, style, first)
-  return text(middle, -2, style, first) + text(middle, 13, "mid xs", second)
+  const needsSmallFont = width < narrowBoxWidth && first.length * boldCharacterWidth > width
+  const style = needsSmallFont ? "mid b xs" : "mid b"
+
+  if (second === undefined) return text(middle, baselines.onlyLine, style, first)
+  return text(middle, baselines.firstLine, style, first) + text(middle, baselines.secondLine, "mid xs", second)
 }
 
-export const box = (place: Place, words: readonly string[], outline = "box"): string =>
-  rect(place.x, -boxHeight / 2, place.width, boxHeight, outline, Math.min(7, Math.floor(place.width / 4))) +
-  lines(place, words)
+export function box(span: Place, words: readonly string[], outline = "box"): string {
+  const radius = Math.min(cornerRadius, Math.floor(span.width / 4))
+  return rect(span.x, -boxHeight / 2, span.width, boxHeight, outline, radius) + lines(span, words)
+}

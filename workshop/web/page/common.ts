@@ -1,11 +1,14 @@
-/* Code shared by the game, the lab, the traffic light and the live cluster: data, theme, errors, clicks, and requests to the server. */
+/**
+ * Code shared by the game, the lab, the traffic light and the live cluster: data, theme, errors, clicks, and requests
+ * to the server.
+ */
 import { html } from "../markup.ts"
 import { show } from "./show.ts"
 
 /** The data that `pageFiles` has embedded in the page. */
 export const pageData: unknown = JSON.parse(document.getElementById("data")?.textContent ?? "{}")
 
-/** Whether a page of the site, or a slide, shows this one in a frame. */
+/** Whether this page is shown in a frame, on the site or on a slide. */
 export const isFramed = self !== top
 
 document.body.classList.toggle("framed", isFramed)
@@ -23,7 +26,7 @@ export const messageOf = (error: unknown): string => (error instanceof Error ? e
 
 /** Shows a message at the top of the page. `null` removes the current message. */
 export function showMessage(text: string | null): void {
-  show("message", html`${text !== null && html`<p class="bad">${text}</p>`}`)
+  show("message", text === null ? html`` : html`<p class="bad">${text}</p>`)
 }
 
 /** Clears the last message, runs `work`, and shows any error it throws. */
@@ -40,7 +43,9 @@ export async function attempt(work: () => unknown): Promise<void> {
 export function onClick(name: string, handle: (value: string, event: MouseEvent) => void): void {
   document.addEventListener("click", (event) => {
     const element = event.target instanceof Element ? event.target.closest(`[data-${name}]`) : null
-    if (element && element.ariaDisabled !== "true") handle(element.getAttribute(`data-${name}`) ?? "", event)
+    if (!element || element.ariaDisabled === "true") return
+
+    handle(element.getAttribute(`data-${name}`) ?? "", event)
   })
 }
 
@@ -55,6 +60,7 @@ export async function post(request: unknown): Promise<unknown> {
       "The server has stopped. Run npx workshop lab or npx workshop play again. If it uses the same port, this page will reconnect.",
     )
   }
+
   if (!response.ok) throw new Error(await response.text())
   return await response.json()
 }
@@ -63,5 +69,7 @@ export async function post(request: unknown): Promise<unknown> {
 export function onSave(listener: () => void): void {
   const events = new EventSource("events")
   events.onmessage = listener
-  events.onerror = () => (events.onopen = listener)
+  events.onerror = () => {
+    events.onopen = listener
+  }
 }

@@ -20,14 +20,24 @@ export function focusOn(...selectors: readonly string[]): void {
   found.find((element) => element !== null)?.focus({ preventScroll: true })
 }
 
+/** The position and size of the first element that matches a selector. */
+export const boundsOf = (selector: string): DOMRect | undefined =>
+  document.querySelector(selector)?.getBoundingClientRect()
+
 /**
- * On a small screen, the dock may cover what was just said. Scrolls as far as needed, while the board stays in view.
+ * On a small screen, the buttons (`#dock`) may cover the latest text (`#story`). Scrolls as far as needed, while the
+ * board (`#table`) stays in view.
  */
 export function uncoverStory(): void {
-  const [table, story, dock] = ["#table", "#story", "#dock"].map((selector) =>
-    document.querySelector(selector)?.getBoundingClientRect(),
-  )
-  if (!table || !story || !dock || story.left >= dock.right) return
-  const covered = Math.min(story.bottom - dock.top, table.top)
-  if (covered > 1) scrollBy(0, covered)
+  const table = boundsOf("#table")
+  const story = boundsOf("#story")
+  const dock = boundsOf("#dock")
+  if (!table || !story || !dock) return
+
+  const isSideBySide = story.left >= dock.right
+  if (isSideBySide) return
+
+  const coveredHeight = story.bottom - dock.top
+  const distance = Math.min(coveredHeight, table.top)
+  if (distance > 1) scrollBy(0, distance)
 }
