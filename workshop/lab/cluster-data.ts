@@ -1,3 +1,4 @@
+/** The data and the commands that the live cluster's page exchanges with its server. */
 import * as z from "zod/mini"
 import type { Health } from "../raft/cluster/local-cluster.ts"
 
@@ -25,6 +26,7 @@ export interface ServerData {
 
 /** The data for the live cluster page. All of it is sent several times a second. */
 export interface ClusterData {
+  /** The label that says whose servers are running. */
   readonly what: string
   /** The current time. All times are in milliseconds since the start. */
   readonly now: number

@@ -1,3 +1,4 @@
+/** Explores all states of project 2's crossing, so that the traffic light page can show it without running its code. */
 import { existsSync } from "node:fs"
 import type { CrossingEvent, Project, SetLight } from "../../projects/02-traffic-light/contract.ts"
 import { parseStage } from "../course/stages.ts"
@@ -12,6 +13,7 @@ import { findBug } from "../raft/link/changed-rafts.ts"
 type Lamps = ReturnType<Project["lights"]>
 
 export interface CrossingGraph {
+  /** The label that says whose crossing this is. */
   readonly what: string
   readonly states: readonly CrossingState[]
   /** Whether `states` contains all of the crossing's states. */
@@ -47,14 +49,22 @@ const timeLimit = 2_000
 
 /** @param name  `mine`, `ours`, a folder, or a planted bug in project 2 */
 export async function loadCrossing(name: string): Promise<CrossingGraph> {
-  const bug = isWhose(name) || /[./\\]/.test(name) || existsSync(name) ? undefined : findBug(name, [stage]).bug
-  if (bug) return graphOf(await linkCrossing(codeSourceOf(stage, bug)), `our crossing with a planted bug: ${bug.what}`)
-  return await loadForPage(name, "crossing", stage, "ours", async ({ fillIn, ...source }, what) => {
-    // Fill in only optional functions, since each crossing's state has its own format.
-    return graphOf(await linkCrossing(fillIn ? { ...source, fillIn: stage.n } : source), what)
-  }).catch((error: unknown) => {
+  const isPath = /[./\\]/.test(name) || existsSync(name)
+  if (!isWhose(name) && !isPath) {
+    const { bug } = findBug(name, [stage])
+    const crossing = await linkCrossing(codeSourceOf(stage, bug))
+    return graphOf(crossing, `our crossing with a planted bug: ${bug.what}`)
+  }
+
+  try {
+    return await loadForPage(name, "crossing", stage, "ours", async ({ fillIn, ...source }, what) => {
+      // Fill in only optional functions, since each crossing's state has its own format.
+      const crossing = await linkCrossing(fillIn ? { ...source, fillIn: stage.n } : source)
+      return graphOf(crossing, what)
+    })
+  } catch (error) {
     throw error instanceof Error ? new UsageError(error.message) : error // reported without a stack trace
-  })
+  }
 }
 
 /** Includes the lights, because an accident may happen between two effects of the same step. */
@@ -63,43 +73,61 @@ interface Snapshot {
   readonly lamps: Lamps
 }
 
-function graphOf({ initial, lights, step }: Omit<Project, "startController">, what: string): CrossingGraph {
-  const apply = ({ state, lamps }: Snapshot, event: CrossingEvent) => {
-    const { state: next, effects } = step(state, event)
-    let isAccident = false
-    for (const { direction, colour } of effects) {
-      lamps = { ...lamps, [direction]: colour }
-      isAccident ||= lamps.NS !== "red" && lamps.EW !== "red"
-    }
-    return { snapshot: { state: next, lamps }, isAccident, sent: effects }
-  }
-  const found = runWithin(() => {
-    const first: Snapshot = { state: initial, lamps: lights(initial) }
-    const seen = new Map([[key(first), { number: 0, snapshot: first, path: "" }]])
-    const states: CrossingState[] = []
-    let accident: string | null = null
-    // States are visited in insertion order, so the path to the first accident is as short as possible.
-    for (const { snapshot, path } of seen.values()) {
-      const all = events.map((event, i) => {
-        const { snapshot: after, isAccident, sent } = apply(snapshot, event)
-        if (isAccident) accident ??= `${path}${i}`
-        const known = seen.get(key(after)) ?? { number: seen.size, snapshot: after, path: `${path}${i}` }
-        if (known.number < maxStates) seen.set(key(after), known)
-        return { to: known.number < maxStates ? known.number : 0, sent }
-      })
-      states.push({ lamps: snapshot.lamps, json: JSON.stringify(snapshot.state), next: all })
-    }
-    return { what, states, complete: states.length < maxStates, accident }
-  }, timeLimit)
+type Crossing = Omit<Project, "startController">
+
+function graphOf(crossing: Crossing, what: string): CrossingGraph {
+  const found = runWithin(() => explore(crossing), timeLimit)
   if (!found) throw new UsageError("`step` ran for two seconds: is there an infinite loop?")
-  return found.value
+  return { what, ...found.value }
+}
+
+/** A breadth-first search, so the path to the first accident is as short as possible. */
+function explore(crossing: Crossing): Omit<CrossingGraph, "what"> {
+  const { initial, lights } = crossing
+  const first: Snapshot = { state: initial, lamps: lights(initial) }
+  const seen = new Map([[keyOf(first), { index: 0, snapshot: first, path: "" }]])
+  const states: CrossingState[] = []
+  let accident: string | null = null
+
+  // The loop also visits the states that it adds to `seen`.
+  for (const { snapshot, path } of seen.values()) {
+    const next = []
+    for (const [digit, event] of events.entries()) {
+      const { after, isAccident, sent } = applyEvent(crossing, snapshot, event)
+      const nextPath = `${path}${digit}`
+      if (isAccident) accident ??= nextPath
+
+      const key = keyOf(after)
+      if (!seen.has(key) && seen.size < maxStates) seen.set(key, { index: seen.size, snapshot: after, path: nextPath })
+      next.push({ to: seen.get(key)?.index ?? 0, sent }) // beyond the limit, an event leads back to the start
+    }
+    states.push({ lamps: snapshot.lamps, json: JSON.stringify(snapshot.state), next })
+  }
+
+  return { states, complete: states.length < maxStates, accident }
+}
+
+function applyEvent({ step }: Crossing, before: Snapshot, event: CrossingEvent) {
+  const { state, effects } = step(before.state, event)
+
+  let { lamps } = before
+  let isAccident = false
+  for (const { direction, colour } of effects) {
+    lamps = { ...lamps, [direction]: colour }
+    isAccident ||= lamps.NS !== "red" && lamps.EW !== "red"
+  }
+
+  return { after: { state, lamps }, isAccident, sent: effects }
 }
 
 /** Serializes a state. The order of properties does not matter. */
-function key(snapshot: Snapshot): string {
-  return JSON.stringify(snapshot, (_, value: unknown) =>
-    typeof value === "object" && value !== null && !Array.isArray(value)
-      ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)))
-      : value,
-  )
+function keyOf(snapshot: Snapshot): string {
+  return JSON.stringify(snapshot, (_, value: unknown) => sortProperties(value))
+}
+
+function sortProperties(value: unknown): unknown {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return value
+
+  const sorted = Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1))
+  return Object.fromEntries(sorted)
 }

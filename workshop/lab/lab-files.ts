@@ -1,3 +1,4 @@
+/** Builds the files of the lab's pages, for the local server and for the built site. */
 import { join } from "node:path"
 import { transform } from "esbuild"
 import type { Files } from "../lib/files.ts"
@@ -22,7 +23,7 @@ export interface LabData {
   readonly isSite: boolean
 }
 
-/** The lab, the traffic light and the live cluster share these. */
+/** The page options that the lab, the traffic light and the live cluster share. */
 export const labPage = {
   title: "The Raft lab",
   description: "Run Raft by hand, one message at a time.",
@@ -31,28 +32,39 @@ export const labPage = {
 }
 
 export async function labFiles(data: Omit<LabData, "changed" | "scenes">): Promise<Files> {
-  return await pageFiles({ ...labPage, name: "lab" }, {
-    ...data,
-    changed: changedRafts(),
-    scenes: courseScenes(),
-  } satisfies LabData)
+  const pageData: LabData = { ...data, changed: changedRafts(), scenes: courseScenes() }
+  return await pageFiles({ ...labPage, name: "lab" }, pageData)
 }
 
 /** Returns the built site's `lab/` folder. The site has no server, so our Raft implementations run in the browser. */
 export async function staticLabFiles(): Promise<Files> {
   const graphs = await Promise.all(["ours", "green-before-red"].map(loadCrossing))
-  const files = new Map([
-    ...(await labFiles({ scene: newScene(3), raft: "projects", isSite: true })),
-    ...(await pageFiles({ ...labPage, name: "crossing", htmlFile: "traffic-light.html" }, { graphs, isSite: true })),
-  ])
-  const toExpression = (commonJs: string): string => `((module) => {\n${commonJs}\nreturn module.exports\n})({})`
-  const testing = toExpression(await linkedText(reference, "testing"))
-  for (const id of ["solutions", "solutions-11", ...changedRafts().map(({ id }) => id)]) {
-    const code = `${requireStub}\nexport const [tools, raft] = [${testing}, ${toExpression(await raftText(id))}]`
-    files.set(`raft-${id}.js`, (await transform(code, { minify: true })).code)
-  }
-  return new Map([...files].map(([name, content]) => [`lab/${name}`, content]))
+  const lab = await labFiles({ scene: newScene(3), raft: "projects", isSite: true })
+  const crossingPage = { ...labPage, name: "crossing", htmlFile: "traffic-light.html" }
+  const crossing = await pageFiles(crossingPage, { graphs, isSite: true })
+  const rafts = await raftModules()
+
+  const files = [...lab, ...crossing, ...rafts]
+  return new Map(files.map(([name, content]) => [`lab/${name}`, content]))
 }
+
+/** Returns an ES module for each of our Rafts. It exports the `raft`, and project 8's `tools`. */
+async function raftModules(): Promise<Files> {
+  const testing = toExpression(await linkedText(reference, "testing"))
+  const changedIds = changedRafts().map(({ id }) => id)
+
+  const files = new Map<string, string>()
+  for (const id of ["solutions", "solutions-11", ...changedIds]) {
+    const raft = toExpression(await raftText(id))
+    const source = `${requireStub}\nexport const [tools, raft] = [${testing}, ${raft}]`
+    const { code } = await transform(source, { minify: true })
+    files.set(`raft-${id}.js`, code)
+  }
+  return files
+}
+
+/** Wraps a CommonJS module in an expression whose value is its exports. */
+const toExpression = (commonJs: string): string => `((module) => {\n${commonJs}\nreturn module.exports\n})({})`
 
 /**
  * Stubs for packages and Node.js modules, which are not available in a browser. The lab needs only `isDeepStrictEqual`.

@@ -1,3 +1,4 @@
+/** The server behind `lab --cluster`, which runs a cluster of real processes and reports on it to a page. */
 import { setTimeout as wait } from "node:timers/promises"
 import { isDeepStrictEqual } from "node:util"
 import { isInterrupted, type After } from "../lib/clean-up.ts"
@@ -20,11 +21,14 @@ import {
 import { serve, type Place } from "../web/http-server.ts"
 import { labPage } from "./lab-files.ts"
 
-/** In milliseconds. */
+/** How often the page gets new data, in milliseconds. */
 const updateInterval = 250
 
 /** The average pause between a client's requests, in milliseconds. */
 const pause = 200
+
+/** How many lines of a stopped server's output the page shows. */
+const outputLines = 4
 
 export interface System {
   /** The command that starts a server. */
@@ -46,21 +50,23 @@ export async function serveCluster(
   const folder = makeTree("live")
   const cluster = await LocalCluster.open(after, server, folder, { ids: serverNames(count), canBeCut: true })
   cluster.heal()
+
   const { connectCluster } = await linkClient(reference)
   const live = new LiveCluster(after, cluster, connectCluster)
+
   const handle = (body: unknown): Promise<string> => live.execute(clusterCommand.parse(body))
-  const { address, broadcast } = await serve(after, {
-    place,
-    files: await pageFiles({ ...labPage, name: "cluster" }, {}),
-    handle,
-  })
+  const files = await pageFiles({ ...labPage, name: "cluster" }, {})
+  const { address, broadcast } = await serve(after, { place, files, handle })
+
   const sendUpdates = async (): Promise<void> => {
     while (!isInterrupted()) {
-      broadcast(JSON.stringify({ what, ...(await live.inspect()) } satisfies ClusterData))
+      const snapshot = await live.inspect()
+      broadcast(JSON.stringify({ what, ...snapshot } satisfies ClusterData))
       await wait(updateInterval)
     }
   }
   sendUpdates().catch((error: unknown) => broadcast(JSON.stringify({ problem: String(error) })))
+
   return address
 }
 
@@ -81,38 +87,56 @@ class LiveCluster {
     this.#cluster = cluster
     this.#client = connect({ addresses, patience: Infinity }) // the cluster may be healed much later
     after(() => this.#client.close())
+
     this.#load = new Load(after, { connect, addresses, pause, patience: Infinity })
     const stopped = new Promise<void>((resolve) => (this.#stop = resolve))
     this.#load.checkDuring(stopped).then(
-      () => (this.#end = "passed"),
-      (error: unknown) =>
-        (this.#end = { violation: error instanceof ClusterViolation ? error.message : String(error) }),
+      () => {
+        this.#end = "passed"
+      },
+      (error: unknown) => {
+        this.#end = { violation: error instanceof ClusterViolation ? error.message : String(error) }
+      },
     )
   }
 
   readonly #now = (): number => performance.now() - this.#startTime
 
   async inspect(): Promise<Omit<ClusterData, "what">> {
-    const seen = await this.#cluster.inspect()
+    const states = await this.#cluster.inspect()
     const now = this.#now()
-    const servers = seen.map((each) => this.#dataOf(each, now))
+    const servers = states.map((state) => this.#dataOf(state, now))
+
     const { answered, checked, waiting } = this.#load
     const times = answered === 0 ? waiting.map(() => 0) : waiting // ignore server startup time
-    this.#waits = [...this.#waits.filter(({ at }) => at > now - historyLength), { at: now, times }]
+    const recentWaits = this.#waits.filter(({ at }) => at > now - historyLength)
+    this.#waits = [...recentWaits, { at: now, times }]
+
     return { now, servers, waits: this.#waits, answered, checked, end: this.#end }
   }
 
   #dataOf({ id, port, health, status }: ServerState, now: number): ServerData {
-    const known = this.#periods.get(id) ?? []
     const { role = null, currentTerm: term = 0, lastIndex = 0, lastTerms = [], commitIndex = 0 } = status ?? {}
-    const last = known.at(-1)
-    const current = { health, isCut: this.#isolated.has(id), role, term }
-    const isSame = last && isDeepStrictEqual(last, { ...last, ...current })
-    const all = isSame ? known : [...known, { since: now, ...current }]
-    const periods = all.filter((_, i) => (all[i + 1]?.since ?? now) > now - historyLength)
-    this.#periods.set(id, periods)
-    const lastLines = health === "stopped" ? this.#cluster.linesOf(id).slice(-4).map(withoutOperatorAdvice) : []
+    const periods = this.#updatePeriods(id, { health, isCut: this.#isolated.has(id), role, term }, now)
+
+    const output = health === "stopped" ? this.#cluster.linesOf(id) : []
+    const lastLines = output.slice(-outputLines).map(withoutOperatorAdvice)
     return { id, port, lastIndex, lastTerms, commitIndex, periods, lastLines }
+  }
+
+  /** Begins a new period if the server's state has changed, and drops the periods that ended too long ago. */
+  #updatePeriods(id: string, current: Omit<Period, "since">, now: number): readonly Period[] {
+    const known = this.#periods.get(id) ?? []
+    const last = known.at(-1)
+    const isUnchanged = last && isDeepStrictEqual(last, { since: last.since, ...current })
+    const periods = isUnchanged ? known : [...known, { since: now, ...current }]
+
+    const recent = periods.filter((_, i) => {
+      const end = periods[i + 1]?.since ?? now
+      return end > now - historyLength
+    })
+    this.#periods.set(id, recent)
+    return recent
   }
 
   /** @returns the text to show on the page */
@@ -140,16 +164,23 @@ class LiveCluster {
       case "send":
         return await this.#sendCommand(what)
     }
+
     this.#cluster.isolate([...this.#isolated])
     return ""
   }
 
   async #sendCommand(line: string): Promise<string> {
+    // The client takes and returns strings with one character for state byte.
     const words = line.match(/\S+/g)?.map((word) => Buffer.from(word).toString("latin1"))
     if (!words) return "Type a command, such as SET x 1."
+
     const start = this.#now()
     const answer = await this.#client.command(...words).catch((error: unknown) => ({ value: String(error) }))
-    const text = "value" in answer ? answer.value : "items" in answer ? JSON.stringify(answer.items) : "(nil)"
-    return `${Buffer.from(text, "latin1").toString()} after ${Math.round(this.#now() - start)} ms`
+    const duration = Math.round(this.#now() - start)
+
+    let bytes = "(nil)"
+    if ("value" in answer) bytes = answer.value
+    else if ("items" in answer) bytes = JSON.stringify(answer.items)
+    return `${Buffer.from(bytes, "latin1").toString()} after ${duration} ms`
   }
 }

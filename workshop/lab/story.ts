@@ -1,4 +1,7 @@
-/** A scene's notes describe one Raft. This file finds out how far they are also true of another. */
+/**
+ * A scene's notes tell the story of one Raft. This file compares two replays, to find out how far the notes are also
+ * true of another Raft.
+ */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { commonPrefixLength } from "../raft/scenes/action-tree.ts"
 import { entryAt, firstViolation, lastIndexOf, type ClusterState, type Replay } from "../raft/scenes/replay.ts"
@@ -9,7 +12,9 @@ export interface Difference {
   readonly at: number
   /** What differs, if it is a detail that only a note depends on. */
   readonly detail: string | null
+  /** The state before the step, in the earlier replay. */
   readonly before: ClusterState
+  /** The state after the step, in the earlier replay and in the new one. */
   readonly old: ClusterState
   readonly now: ClusterState
 }
@@ -25,12 +30,17 @@ export function firstDifference(story: Replay, replay: Replay, notes: readonly N
     const old = story.states[at]
     if (!before || !old) continue
     if (visibleResult(old) !== visibleResult(now)) return { at, detail: null, before, old, now }
-    const note = notes.find((each) => each.at === at)
+
+    const note = notes.find((candidate) => candidate.at === at)
     if (!note) continue
-    const asksAboutNext = note.ask === true && at < shared
-    const isNextSame = !asksAboutNext || deliveredIn(story.states[at + 1]) === deliveredIn(replay.states[at + 1])
-    const detail = differingDetail(note, old, now) ?? (isNextSame ? null : "the next message")
+
+    const detail = differingDetail(note, old, now)
     if (detail !== null) return { at, detail, before, old, now }
+
+    const asksAboutNext = note.ask === true && at < shared
+    if (asksAboutNext && stepMessageKey(story.states[at + 1]) !== stepMessageKey(replay.states[at + 1])) {
+      return { at, detail: "the next message", before, old, now }
+    }
   }
   return null
 }
@@ -45,74 +55,85 @@ export const notesBefore = (notes: readonly Note[], difference: Difference | nul
  * `nextIndex`, or the use of blank entries.
  */
 function visibleResult({ frame, nodes }: ClusterState): string {
-  const { role, currentTerm, votedFor, log, commitIndex = 0 } = nodes.find(({ id }) => id === frame?.after?.id) ?? {}
-  const commands = log?.entries.flatMap(({ term, command }, i) =>
-    typeof command === "string" ? [command, term, log.base.index + i < commitIndex] : [],
-  )
-  const answers = frame?.sent.map((each) =>
-    "success" in each ? each.success : "voteGranted" in each && each.voteGranted,
-  )
-  const { possible, broken } = frame ?? {}
-  const ownVote = role === "candidate" && votedFor // for a follower, only its reply matters
-  const reads = frame?.reads.map(({ type }) => type)
-  return JSON.stringify([
-    possible,
-    broken?.property,
-    role,
-    currentTerm,
-    ownVote,
-    commands,
-    answers?.includes(true),
-    reads,
-  ])
+  const node = nodes.find(({ id }) => id === frame?.after?.id)
+  return JSON.stringify({
+    possible: frame?.possible,
+    violated: frame?.broken?.property,
+    role: node?.role,
+    term: node?.currentTerm,
+    ownVote: node?.role === "candidate" && node.votedFor, // for a follower, only its reply matters
+    commands: node && clientCommandsOf(node),
+    accepts: frame?.sent.some(acceptsRequest),
+    reads: frame?.reads.map(({ type }) => type),
+  })
 }
 
+function clientCommandsOf({ log, commitIndex }: RaftNode) {
+  return log.entries
+    .map(({ term, command }, i) => ({ command, term, isCommitted: log.base.index + i + 1 <= commitIndex }))
+    .filter(({ command }) => typeof command === "string")
+}
+
+function acceptsRequest(message: AnyMessage): boolean {
+  if ("success" in message) return message.success === true
+  return "voteGranted" in message && message.voteGranted === true
+}
+
+/** Names something that a note may describe, and in which two states differ; `null` if there is nothing. */
 function differingDetail(note: Note, old: ClusterState, now: ClusterState): string | null {
   for (const [i, node] of old.nodes.entries()) {
-    const told = factsOf(node, note)
-    const found = factsOf(now.nodes[i] ?? node, note)
-    const name = Object.keys(told).find((each) => JSON.stringify(told[each]) !== JSON.stringify(found[each]))
+    const expected = factsOf(node, note)
+    const actual = factsOf(now.nodes[i] ?? node, note)
+    const name = Object.keys(expected).find((key) => JSON.stringify(expected[key]) !== JSON.stringify(actual[key]))
     if (name !== undefined) return `${node.id}'s ${name}`
   }
-  if (deliveredIn(old) !== deliveredIn(now)) return "the message that arrives"
-  const sent = now.frame?.sent.map(gistOf) ?? [] // further messages make no note false
-  const lacking = old.frame?.sent.find((message) => !sent.includes(gistOf(message)))
+
+  if (stepMessageKey(old) !== stepMessageKey(now)) return "the message that arrives"
+
+  const sent = now.frame?.sent.map(messageKey) ?? [] // further messages make no note false
+  const lacking = old.frame?.sent.find((message) => !sent.includes(messageKey(message)))
   return lacking ? `what ${lacking.from} sends to ${lacking.to}` : null
 }
 
-/** Correct leaders hardly ever agree on `nextIndex`, so it counts only for a note that speaks of it. */
+/** The parts of a server's state that a note may describe. */
 function factsOf(node: RaftNode, { text }: Note): Readonly<Record<string, unknown>> {
   const { id, role, log, commitIndex, voters, oldVoters, nextIndex, matchIndex } = node
-  const followers = role === "leader" ? [...voters, ...oldVoters].filter((each) => each !== id).toSorted() : []
+  const peers = [...voters, ...oldVoters].filter((voter) => voter !== id)
+  const followers = role === "leader" ? peers.toSorted() : []
+  // Correct leaders hardly ever agree on `nextIndex`, so it counts only for a note that speaks of it.
+  const mentionsNextIndex = /nextIndex|guess/.test(text)
+
   return {
-    log: [log.base.index, log.entries.map(({ term }) => term)],
+    log: { base: log.base.index, terms: log.entries.map(({ term }) => term) },
     commitIndex,
-    matchIndex: followers.map((each) => matchIndex[each]),
-    nextIndex: /nextIndex|guess/.test(text) && followers.map((each) => nextIndex[each]),
+    matchIndex: followers.map((follower) => matchIndex[follower]),
+    nextIndex: mentionsNextIndex && followers.map((follower) => nextIndex[follower]),
   }
 }
 
-const deliveredIn = (state: ClusterState | undefined): string =>
-  state?.action && "message" in state.action ? gistOf(state.action.message) : ""
+/** The key of the message that a step delivers or loses; `""` for any other step. */
+const stepMessageKey = (state: ClusterState | undefined): string =>
+  state?.action && "message" in state.action ? messageKey(state.action.message) : ""
 
-/** A message without the fields that a Raft may add. */
-function gistOf(message: AnyMessage): string {
+/** A text by which messages are compared. It leaves out the fields that a Raft may add. */
+function messageKey(message: AnyMessage): string {
   const { type, from, to, term } = message
-  const entries = type === "AppendEntries" && [message.prevLogIndex, message.entries.length]
-  return JSON.stringify([type, from, to, term, entries, isYes(message), "matchIndex" in message && message.matchIndex])
+  const entries = type === "AppendEntries" && { after: message.prevLogIndex, count: message.entries.length }
+  const matchIndex = "matchIndex" in message && message.matchIndex
+  return JSON.stringify([type, from, to, term, entries, isYes(message), matchIndex])
 }
 
-/** Says how a replay ended that left the story. Returns `null` if it violates a property, which is reported instead. */
+/** The last note for a replay that differs from the story; `null` if it violates a property, which is shown instead. */
 export function describeEnding(states: readonly ClusterState[]): string | null {
   if (firstViolation(states) !== -1) return null
+
+  const hasOverwritten = states.some((state, at) => overwrites(states[at - 1], state))
   const skipped = states.filter(({ frame }) => frame?.possible === false).length
-  return [
-    "The scene ends here. With this Raft, no property is violated.",
-    states.some((state, at) => overwrites(states[at - 1], state)) && "The overwritten entry was never committed.",
-    skipped > 0 && `${skipped} of the steps did nothing, because this Raft had not sent their messages.`,
-  ]
-    .filter((sentence) => sentence !== false)
-    .join(" ")
+
+  const sentences = ["The scene ends here. With this Raft, no property is violated."]
+  if (hasOverwritten) sentences.push("The overwritten entry was never committed.")
+  if (skipped > 0) sentences.push(`${skipped} of the steps did nothing, because this Raft had not sent their messages.`)
+  return sentences.join(" ")
 }
 
 /** Whether a step replaces an entry. If that entry had been committed, the replay would violate a property. */
@@ -120,6 +141,7 @@ function overwrites(before: ClusterState | undefined, { frame }: ClusterState): 
   const after = frame?.after
   const log = before?.nodes.find(({ id }) => id === after?.id)?.log
   if (!after || !log) return false
+
   const index = Math.min(lastIndexOf(log), lastIndexOf(after.log))
   const was = entryAt(log, index)
   const now = entryAt(after.log, index)

@@ -15,6 +15,8 @@ export function html(strings: TemplateStringsArray, ...parts: readonly Part[]): 
   return new Markup(pieces.join(""))
 }
 
+export const joinWithSpaces = (parts: readonly Part[]): Markup => new Markup(parts.map(render).join(" "))
+
 function render(part: Part): string {
   if (part instanceof Markup) return part.text
   if (part === false || part === null || part === undefined) return ""

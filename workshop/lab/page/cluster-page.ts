@@ -10,7 +10,9 @@ import { show } from "../../web/page/show.ts"
 import { attempt, onClick, post, showMessage } from "../../web/page/common.ts"
 import { timelineView } from "./cluster-timeline.ts"
 
-/** The last five commands typed by the reader, with their replies. */
+const maxAnswers = 5
+
+/** The last commands typed by the reader, with their replies, newest first. */
 let answers: readonly Markup[] = []
 let latest: ClusterData | null = null
 let chosen: string | null = null
@@ -29,20 +31,26 @@ show(
 )
 
 function draw(cluster: ClusterData): void {
-  const { servers, what, end } = (latest = cluster)
-  const server = servers.find(({ id }) => id === chosen)
-  makeRoomFor(servers.length)
-  show("head", titleView("The live cluster", what))
+  latest = cluster
+
+  makeRoomFor(cluster.servers.length)
+  show("head", titleView("The live cluster", cluster.what))
   show("board", serversView(cluster))
   show("story", summaryView(cluster))
   show("history", timelineView(cluster))
-  show(
-    "dock",
-    html`${server ? controlsView(server) : html`<p class="prompt">Tap a server to kill it, pause it or cut it off.</p>`}
-      <div class="tools">
-        ${button("heal", "", "Heal all")}${end === "working" && button("check", "", "Stop the clients and check")}
-      </div>`,
-  )
+  show("dock", dockView(cluster))
+}
+
+function dockView({ servers, end }: ClusterData): Markup {
+  const server = servers.find(({ id }) => id === chosen)
+  const controls = server
+    ? controlsView(server)
+    : html`<p class="prompt">Tap a server to kill it, pause it or cut it off.</p>`
+  const heal = button("heal", "", "Heal all")
+  const check = end === "working" && button("check", "", "Stop the clients and check")
+
+  return html`${controls}
+    <div class="tools">${heal}${check}</div>`
 }
 
 function summaryView({ end, servers }: ClusterData): Markup {
@@ -50,28 +58,33 @@ function summaryView({ end, servers }: ClusterData): Markup {
     return html`<b class="bad">This must never happen:</b>
       <pre>${end.violation}</pre>`
   }
+
   const notes = {
     working: "These servers are processes on this machine: kill some, and watch what four clients notice.",
     checking: "The clients have stopped. Their last operations are being checked, which needs a working cluster.",
     passed: "All operations are linearizable: nothing was lost or applied twice.",
   }
+
   const stopped = servers.filter(({ lastLines }) => lastLines.length > 0)
+  const outputs = stopped.map(({ id, lastLines }) => html`<pre>${id}: ${lastLines.join("\n")}</pre>`)
   return html`<p class="note">${notes[end]}</p>
-    ${stopped.map(({ id, lastLines }) => html`<pre>${id}: ${lastLines.join("\n")}</pre>`)}`
+    ${outputs}`
 }
 
 /** How many entries a row shows. Each has its index in it, since a server does not report its commands. */
-const most = 4
+const shownEntries = 4
 
 function serversView({ servers, end, answered, checked }: ClusterData): Markup {
   const marks = twoLeadersIn(servers)
   const rows = servers.map((server) => ({ ...rowOf(server), mark: marks.find(({ on }) => on === server.id) }))
+
   const isHarmed = typeof end === "object"
   const words = isHarmed
     ? html`<b>✘ got answers that failed the check</b>`
     : html`got ${answered.toLocaleString("en")} answers; ${checked.toLocaleString("en")} are checked so far`
+
   return boardView(rows, {
-    columns: columnsFor(rows, { most }),
+    columns: columnsFor(rows, { most: shownEntries }),
     choice: { chosen, suggested: null },
     above: sideView("client", "Clients", words, isHarmed),
   })
@@ -81,21 +94,27 @@ function twoLeadersIn(servers: readonly ServerData[]): readonly Mark[] {
   const winners = servers.flatMap(({ id, periods }) =>
     periods.filter(({ role }) => role === "leader").map(({ term }) => ({ id, term })),
   )
-  return winners.flatMap(({ id, term }) =>
-    winners.filter((each) => each.term === term && each.id > id).flatMap((rival) => markRivals({ id }, rival, term)),
-  )
+
+  const marks: Mark[] = []
+  for (const { id, term } of winners) {
+    // Comparing the ids finds each pair only once.
+    const rivals = winners.filter((winner) => winner.term === term && winner.id > id)
+    for (const rival of rivals) marks.push(...markRivals({ id }, rival, term))
+  }
+  return marks
 }
 
 function rowOf({ id, port, lastIndex, lastTerms, commitIndex, periods }: ServerData): Row {
   const { health = "stopped", isCut = false, role = null, term } = periods.at(-1) ?? {}
   const row = { id, detail: `port ${port}`, tag: isCut ? `${id} is cut off` : undefined }
-  if (health !== "running" || role === null) {
-    return { ...row, role: health === "running" ? "no reply" : health, isAway: true }
-  }
-  const base = Math.max(0, lastIndex - most)
-  const entries = Array.from({ length: lastIndex - base }, (_, i) => ({
+  if (health !== "running") return { ...row, role: health, isAway: true }
+  if (role === null) return { ...row, role: "no reply", isAway: true }
+
+  const count = Math.min(lastIndex, shownEntries)
+  const base = lastIndex - count
+  const entries = Array.from({ length: count }, (_, i) => ({
     label: `#${base + i + 1}`,
-    term: lastTerms.at(base + i - lastIndex),
+    term: lastTerms.at(i - count), // counted from the end
   }))
   return { ...row, role, term, isAway: isCut, log: { base, entries, commitIndex } }
 }
@@ -105,11 +124,13 @@ const button = (command: ClusterCommand["command"], what: string, label: string)
 
 function controlsView({ id, periods }: ServerData): Markup {
   const { health, isCut } = periods.at(-1) ?? {}
-  return html`<div class="moves">
-    ${(health === "running" || health === "paused") && button("kill", id, "Kill")}
-    ${health === "running" ? button("pause", id, "Pause") : button("start", id, health === "paused" ? "Resume" : "Start")}
-    ${isCut ? button("connect", id, "Connect") : button("cut off", id, "Cut off")}
-  </div>`
+  const isAlive = health === "running" || health === "paused"
+  const startLabel = health === "paused" ? "Resume" : "Start"
+
+  const kill = isAlive && button("kill", id, "Kill")
+  const pauseOrStart = health === "running" ? button("pause", id, "Pause") : button("start", id, startLabel)
+  const network = isCut ? button("connect", id, "Connect") : button("cut off", id, "Cut off")
+  return html`<div class="moves">${kill} ${pauseOrStart} ${network}</div>`
 }
 
 onClick("server", (id) => {
@@ -121,13 +142,17 @@ onClick("command", (command) => void attempt(() => post(JSON.parse(command))))
 
 document.addEventListener("submit", (event) => {
   event.preventDefault()
+
   const input = document.getElementById("command")
   if (!(input instanceof HTMLInputElement)) return
+
   const what = input.value
   input.select()
+
   void attempt(async () => {
     const answer = String(await post({ command: "send", what } satisfies ClusterCommand))
-    answers = [html`<li><code>${what}</code> ${answer}</li>`, ...answers.slice(0, 4)]
+    const item = html`<li><code>${what}</code> ${answer}</li>`
+    answers = [item, ...answers].slice(0, maxAnswers)
     show("answers", html`${answers}`)
   })
 })

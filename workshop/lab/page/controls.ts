@@ -6,51 +6,61 @@ import type { ClusterState } from "../../raft/scenes/replay.ts"
 import { formatAction } from "../../raft/scenes/scene.ts"
 import { termStyle } from "../../web/board/shapes.ts"
 import { html, type Markup } from "../../web/markup.ts"
+import { formatServerAction, type ServerActionKind } from "../server-actions.ts"
 import { paraphrase } from "./descriptions.ts"
 
 /**
  * Makes the button for an action in scene notation.
- * @param rest  completes its label for a screen reader
+ * @param hiddenLabel  completes its label for a screen reader
  */
-type Button = (action: string, label: string | Markup, rest: string) => Markup
+type Button = (action: string, label: string | Markup, hiddenLabel: string) => Markup
 
 /** @param next  the action to highlight */
 export function controlsView(node: RaftNode, state: ClusterState, next: string | null): Markup {
-  const button: Button = (action, label, rest) =>
+  const button: Button = (action, label, hiddenLabel) =>
     html`<button id="do-${action}" data-act="${action}" class="${action === next && "next"}">
-      ${label}<span class="visually-hidden"> ${rest}</span>
+      ${label}<span class="visually-hidden"> ${hiddenLabel}</span>
     </button>`
+
   return html`<div class="inbox">${choicesView(node, button)}${inboxView(node, state, next, button)}</div>
     <div class="moves">${actionsView(node, button)}</div>`
 }
 
-function actionsView(node: RaftNode, button: Button): readonly (Markup | false)[] {
+function actionsView(node: RaftNode, button: Button): readonly Markup[] {
   const { id, role } = node
-  const n = id.slice(1)
-  const isLeader = role === "leader"
-  return [
-    isLeader ? button(`p${n}`, "Send a command", `to ${id}`) : button(`t${n}`, "Time out", id),
-    isLeader && button(`h${n}`, "Heartbeat", `from ${id}`),
-    isPossible({ type: "crash", server: id }, [node]) && button(`c${n}`, "Crash", id),
-    hasProject11(node) && button(`g${n}`, "Read", `from ${id}`),
-    hasProject11(node) && isLeader && button(`m${n}`, "Members", `of ${id}`),
-    (isProgramNode(node) ? node.canSnapshot : hasProject11(node)) && button(`k${n}`, "Compact", `${id}'s log`),
-  ]
+  const buttons: Markup[] = []
+  const add = (kind: ServerActionKind, label: string, hiddenLabel: string): void => {
+    buttons.push(button(formatServerAction(kind, id), label, hiddenLabel))
+  }
+
+  if (role === "leader") {
+    add("propose", "Send a command", `to ${id}`)
+    add("heartbeat", "Heartbeat", `from ${id}`)
+  } else {
+    add("timeout", "Time out", id)
+  }
+
+  const canCompact = isProgramNode(node) ? node.canSnapshot : hasProject11(node)
+  if (isPossible({ type: "crash", server: id }, [node])) add("crash", "Crash", id)
+  if (hasProject11(node)) add("read", "Read", `from ${id}`)
+  if (hasProject11(node) && role === "leader") add("members", "Members", `of ${id}`)
+  if (canCompact) add("compact", "Compact", `${id}'s log`)
+  return buttons
 }
 
-/** A program's server says itself which choices it has. */
+/** The additional actions that a server of a Raft behind `--program` offers. */
 function choicesView(node: RaftNode, button: Button): Markup | false {
-  const choices = [...new Set(isProgramNode(node) ? node.choices : [])].map((choice) => {
+  if (!isProgramNode(node) || node.choices.length === 0) return false
+
+  const choices = [...new Set(node.choices)].map((choice) => {
     const action = formatAction({ type: "propose", server: node.id, command: choiceCommand(choice) }, { inFlight: [] })
     return button(action, choice, `on ${node.id}`)
   })
-  return (
-    choices.length > 0 &&
-    html`<details>
-      <summary>Choices</summary>
-      <div class="moves">${choices}</div>
-    </details>`
-  )
+
+  return html`<details>
+    <summary>Choices</summary>
+    <div class="moves">${choices}</div>
+  </details>`
 }
 
 /** The messages that can still reach a server. */
@@ -59,27 +69,35 @@ export const messagesFor = (id: string, { inFlight, nodes }: ClusterState): read
 
 /** Only the most likely message is visible at first, since there may be hundreds. */
 function inboxView({ id }: RaftNode, state: ClusterState, next: string | null, button: Button): Markup {
-  const [first, ...rest] = messagesFor(id, state)
-    .toReversed()
-    .map((message) => [formatAction({ type: "deliver", message }, state), message] as const)
-    .toSorted(([a, { term: old }], [b, { term }]) => Number(b === next) - Number(a === next) || term - old)
-    .map(([action, message]) => messageView(action, message, state, button))
+  const newestFirst = messagesFor(id, state).toReversed()
+  const deliveries = newestFirst.map((message) => {
+    const action = formatAction({ type: "deliver", message }, state)
+    return { message, action, isSuggested: action === next }
+  })
+
+  // The suggested message is the most likely one, followed by those of the latest term.
+  deliveries.sort((a, b) => Number(b.isSuggested) - Number(a.isSuggested) || b.message.term - a.message.term)
+  const [likeliest, ...others] = deliveries.map(({ action, message }) => messageView(action, message, state, button))
+  if (others.length === 0) return html`${likeliest}`
+
   // The likely message comes last, so that it has the same place above the actions whether or not there are others.
-  return html`${
-    rest.length > 0 &&
-    html`<details>
-      <summary id="more-messages">${rest.length} more for ${id}</summary>
-      ${rest}
-    </details>`
-  }${first}`
+  return html`<details>
+      <summary id="more-messages">${others.length} more for ${id}</summary>
+      ${others}
+    </details>
+    ${likeliest}`
 }
 
 function messageView(action: string, message: Message, { nodes }: ClusterState, button: Button): Markup {
   const name = `${message.type} from ${message.from} to ${message.to}`
-  const [summary, fields] = paraphrase(message)
-  const label = html`<b>Deliver “${summary}”</b><small>${message.type} from ${message.from}, ${fields}</small>`
+  const { text, fields } = paraphrase(message)
+  const label = html`<b>Deliver “${text}”</b><small>${message.type} from ${message.from}, ${fields}</small>`
+  const canDuplicate = isPossible({ type: "duplicate", message }, nodes)
+
+  const deliver = button(action, label, `to ${message.to}`)
+  const lose = button(`${action}-`, "Lose", name)
+  const duplicate = canDuplicate && button(`${action}+`, "Twice", `deliver ${name} and keep a copy`)
+
   // Once a message is gone, its notation stands for an older one, so these buttons must not keep the focus.
-  return html`<div class="message" data-once style="${termStyle(message.term)}">
-    ${button(action, label, `to ${message.to}`)}${button(`${action}-`, "Lose", name)}${isPossible({ type: "duplicate", message }, nodes) && button(`${action}+`, "Twice", `deliver ${name} and keep a copy`)}
-  </div>`
+  return html`<div class="message" data-once style="${termStyle(message.term)}">${deliver}${lose}${duplicate}</div>`
 }

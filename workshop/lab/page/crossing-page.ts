@@ -15,100 +15,159 @@ let graph = graphs[0] ?? { what: "", states: [], complete: true, accident: null 
 /** The events so far, one digit each. */
 let path = ""
 
+/** The digit of each event in a path. It is also the event's index in `CrossingState.next` and `eventNames`. */
+const digits = { tick: 0, northSouth: 1, eastWest: 2 }
 const eventNames = ["a second passes", "the north-south button is pressed", "the east-west button is pressed"]
 
 function draw(): void {
-  const { states } = graph
-  const events = Array.from(path, Number)
-  const visited = [0] // all states on the path
-  for (const event of events) visited.push(states[visited.at(-1) ?? 0]?.next[event]?.to ?? 0)
-  const before = states[visited.at(-2) ?? 0]
-  const state = states[visited.at(-1) ?? 0]
   show("head", titleView("The traffic light", graph.what))
   show("brief", html`${graphs.length > 1 && selectView()}`)
   show("story", searchView(graph))
+
+  const visited = visitedStates()
+  const state = graph.states[visited.at(-1) ?? 0]
   if (!state) return
-  const last = events.at(-1)
-  const lamps = { ...before?.lamps }
-  const sent = (last === undefined ? [] : (before?.next[last]?.sent ?? [])).map(({ direction, colour }) => {
-    lamps[direction] = colour
-    const isAccident = lamps.NS !== "red" && lamps.EW !== "red"
-    return html`<li>${direction} turns ${colour}${isAccident && html`<b class="bad">: now neither is red</b>`}</li>`
-  })
-  show(
-    "board",
-    html`<div class="board lights">
-      ${lampView("north-south", state.lamps.NS)}${lampView("east-west", state.lamps.EW)}
-    </div>`,
-  )
-  show(
-    "dock",
-    html`<div class="moves">${button("One second", `${path}0`)}${button("Ten seconds", path + "0".repeat(10))}</div>
-      <div class="moves">${button("Press north-south", `${path}1`)}${button("Press east-west", `${path}2`)}</div>
-      <div class="tools">${button("‹ Back", path.slice(0, -1))}${button("Start over", "")}</div>`,
-  )
-  show(
-    "rest",
-    html` <p>
-        After ${events.length} events: ${last === undefined ? "east-west has just turned green" : eventNames[last]}.
-      </p>
-      <ul>
-        ${sent}
-      </ul>
-      <details>
-        <summary>The crossing's state</summary>
-        <code>${state.json}</code>
-      </details>
-      ${statesView(states, visited)}`,
-  )
+
+  show("board", lightsView(state))
+  show("dock", dockView())
+  show("rest", detailsView(state, visited))
 }
 
-const selectView = (): Markup =>
-  html`<select id="whose" aria-label="Crossing">
-    ${graphs.map((each, i) => html`<option value="${i}" ${each === graph && "selected"}>${each.what}</option>`)}
+/** The index of the state that an event leads to. */
+const successorOf = (index: number, event: number): number => graph.states[index]?.next[event]?.to ?? 0
+
+/** The indexes of all states on the path, from the initial state to the current one. */
+function visitedStates(): readonly number[] {
+  let index = 0
+  const visited = [index]
+  for (const digit of path) {
+    index = successorOf(index, Number(digit))
+    visited.push(index)
+  }
+  return visited
+}
+
+function selectView(): Markup {
+  const options = graphs.map(
+    (option, i) => html`<option value="${i}" ${option === graph && "selected"}>${option.what}</option>`,
+  )
+  return html`<select id="whose" aria-label="Crossing">
+    ${options}
   </select>`
+}
 
 const button = (label: string, to: string): Markup =>
   html`<button data-path="${to}" aria-disabled="${String(to === path)}">${label}</button>`
+
+function dockView(): Markup {
+  const oneSecond = button("One second", `${path}${digits.tick}`)
+  const tenSeconds = button("Ten seconds", path + String(digits.tick).repeat(10))
+  const northSouth = button("Press north-south", `${path}${digits.northSouth}`)
+  const eastWest = button("Press east-west", `${path}${digits.eastWest}`)
+
+  return html`<div class="moves">${oneSecond}${tenSeconds}</div>
+    <div class="moves">${northSouth}${eastWest}</div>
+    <div class="tools">${button("‹ Back", path.slice(0, -1))}${button("Start over", "")}</div>`
+}
 
 function searchView({ states, complete, accident }: CrossingGraph): Markup {
   const search = complete
     ? `All ${states.length} states were visited`
     : `${states.length} states were visited, and there are more: does the state contain a number that keeps growing?`
+
+  if (accident) {
+    return html`<p class="note">
+      ${search}. <b>An accident can happen</b>: at some point, neither direction is red. The shortest path to it has
+      ${accident.length} events. ${button("Go there", accident)}
+    </p>`
+  }
   return html`<p class="note">
-    ${search}.
-    ${accident ? html`<b>An accident can happen</b>: at some point, neither direction is red. The shortest path to it has ${accident.length} events. ${button("Go there", accident)}` : complete && "At least one direction is always red, even between states."}
+    ${search}. ${complete && "At least one direction is always red, even between states."}
   </p>`
 }
 
-const lampView = (name: string, shown: string): Markup =>
-  html`<div>
-    <div class="lamps">
-      ${["red", "yellow", "green"].map((colour) => html`<i class="${colour === shown && colour}"></i>`)}
-    </div>
+const lightsView = ({ lamps }: CrossingState): Markup =>
+  html`<div class="board lights">${lampView("north-south", lamps.NS)}${lampView("east-west", lamps.EW)}</div>`
+
+function lampView(name: string, shown: string): Markup {
+  const lamps = ["red", "yellow", "green"].map((colour) => html`<i class="${colour === shown && colour}"></i>`)
+  return html`<div>
+    <div class="lamps">${lamps}</div>
     ${name}<br /><b>${shown}</b>
   </div>`
+}
+
+function detailsView(state: CrossingState, visited: readonly number[]): Markup {
+  const isStart = path === ""
+  const lastEvent = Number(path.at(-1))
+  const before = graph.states[visited.at(-2) ?? 0]
+
+  const happened = isStart ? "east-west has just turned green" : eventNames[lastEvent]
+  const commands = !isStart && before && commandsView(before, lastEvent)
+  return html`<p>After ${path.length} events: ${happened}.</p>
+    <ul>
+      ${commands}
+    </ul>
+    <details>
+      <summary>The crossing's state</summary>
+      <code>${state.json}</code>
+    </details>
+    ${statesView(visited)}`
+}
+
+/** Lists the commands that an event sends to the lights, and points out any that causes an accident. */
+function commandsView(before: CrossingState, event: number): readonly Markup[] {
+  const lamps = { ...before.lamps }
+  const items: Markup[] = []
+
+  for (const { direction, colour } of before.next[event]?.sent ?? []) {
+    lamps[direction] = colour
+    const isAccident = lamps.NS !== "red" && lamps.EW !== "red"
+    const warning = isAccident && html`<b class="bad">: now neither is red</b>`
+    items.push(html`<li>${direction} turns ${colour}${warning}</li>`)
+  }
+  return items
+}
+
+const describeLamps = ({ lamps }: CrossingState): string => `NS ${lamps.NS}, EW ${lamps.EW}`
 
 /**
  * Shows a dot for each state, grouped by the colours of the lights. A tick leads to the next dot or to another group.
  */
-function statesView(states: readonly CrossingState[], visited: readonly number[]): readonly Markup[] {
+function statesView(visited: readonly number[]): readonly Markup[] {
+  const groups = new Map<string, Markup[]>(graph.states.map((state) => [describeLamps(state), []]))
+  for (const index of indexesInTickOrder()) {
+    const state = graph.states[index]
+    if (state) groups.get(describeLamps(state))?.push(dotView(state, index, visited))
+  }
+
+  return [...groups].map(
+    ([name, dots]) =>
+      html`<div>
+        ${name}: ${dots.length} states
+        <div class="states">${dots}</div>
+      </div>`,
+  )
+}
+
+/** The indexes of all states. Each is followed by the one that a tick leads to, unless that one came earlier. */
+function indexesInTickOrder(): ReadonlySet<number> {
   const order = new Set<number>()
-  for (const start of states.keys()) for (let i = start; !order.has(i); i = states[i]?.next[0]?.to ?? 0) order.add(i)
-  const lampsOf = ({ lamps }: CrossingState): string => `NS ${lamps.NS}, EW ${lamps.EW}`
-  return [...new Set(states.map(lampsOf))].map((name) => {
-    const dots = [...order].flatMap((i) => {
-      const state = states[i]
-      if (!state || lampsOf(state) !== name) return []
-      const { NS, EW } = state.lamps
-      const mark = i === visited.at(-1) ? "current visited" : visited.includes(i) && "visited"
-      return html`<i class="${NS === "red" ? EW : NS} ${mark}" title="${state.json}"></i>`
-    })
-    return html`<div>
-      ${name}: ${dots.length} states
-      <div class="states">${dots}</div>
-    </div>`
-  })
+  for (const start of graph.states.keys()) {
+    let index = start
+    while (!order.has(index)) {
+      order.add(index)
+      index = successorOf(index, digits.tick)
+    }
+  }
+  return order
+}
+
+function dotView({ lamps, json }: CrossingState, index: number, visited: readonly number[]): Markup {
+  const classes: string[] = [lamps.NS === "red" ? lamps.EW : lamps.NS]
+  if (index === visited.at(-1)) classes.push("current")
+  if (visited.includes(index)) classes.push("visited")
+  return html`<i class="${classes.join(" ")}" title="${json}"></i>`
 }
 
 onClick("path", (value) => {
@@ -118,6 +177,7 @@ onClick("path", (value) => {
 
 document.addEventListener("change", ({ target }) => {
   if (!(target instanceof HTMLSelectElement)) return
+
   graph = graphs[Number(target.value)] ?? graph
   path = ""
   draw()
@@ -128,5 +188,6 @@ async function refresh(): Promise<void> {
   graph = (await post({})) as CrossingGraph
   draw()
 }
+
 if (!isSite) onSave(() => void attempt(refresh))
 draw()

@@ -1,3 +1,4 @@
+/** Puts messages, actions and the fields of servers into words for the lab. */
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import type { FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
@@ -10,58 +11,70 @@ import { html, type Markup } from "../../web/markup.ts"
 export const isOpaque = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>
   "body" in message
 
-/** Returns a plain-language version of a message and its key fields. A refusal does not say why: see `replies.ts`. */
-export function paraphrase(message: AnyMessage): readonly [text: string, fields: string] {
-  if (isOpaque(message)) return [message.name, message.text]
+interface Paraphrase {
+  /** What the sender would say, such as "Vote for me?". */
+  readonly text: string
+  /** The key fields, in words. */
+  readonly fields: string
+}
+
+const refusal: Paraphrase = { text: "No", fields: "refused" }
+
+/** Returns a plain-language version of a message. A refusal does not say why: see `raft/scenes/replies.ts`. */
+export function paraphrase(message: AnyMessage): Paraphrase {
+  if (isOpaque(message)) return { text: message.name, fields: message.text }
+
   switch (message.type) {
     case "RequestVote": {
       const { lastLogIndex, lastLogTerm } = message
       const last =
         lastLogIndex === 0 ? "my log is empty" : `my last entry is number ${entryName(lastLogIndex, lastLogTerm)}`
-      return ["Vote for me?", last]
+      return { text: "Vote for me?", fields: last }
     }
     case "RequestVoteResponse":
-      return message.voteGranted ? ["Yes, you have my vote", "granted"] : ["No", "refused"]
+      return message.voteGranted ? { text: "Yes, you have my vote", fields: "granted" } : refusal
     case "AppendEntries": {
       const { entries, prevLogIndex, prevLogTerm, leaderCommit } = message
       const after = prevLogIndex === 0 ? "starting at entry 1" : `after entry ${entryName(prevLogIndex, prevLogTerm)}`
       const fields = leaderCommit === 0 ? after : `${after}, ${leaderCommit} committed`
-      return [entries.length === 0 ? "I am the leader" : `Write ${commandsIn(entries, 3)}`, fields]
+      const text = entries.length === 0 ? "I am the leader" : `Write ${formatCommands(entries, 3)}`
+      return { text, fields }
     }
     case "AppendEntriesResponse":
-      return message.success ? ["I have it", `up to entry ${message.matchIndex}`] : ["No", "refused"]
+      return message.success ? { text: "I have it", fields: `up to entry ${message.matchIndex}` } : refusal
     case "InstallSnapshot":
-      return ["Take my snapshot", `of entries 1 to ${message.lastIncludedIndex}`]
+      return { text: "Take my snapshot", fields: `of entries 1 to ${message.lastIncludedIndex}` }
     case "InstallSnapshotResponse":
-      return message.installed ? ["I have it", `up to entry ${message.lastIncludedIndex}`] : ["No", "not installed"]
+      if (!message.installed) return { text: "No", fields: "not installed" }
+      return { text: "I have it", fields: `up to entry ${message.lastIncludedIndex}` }
     case "Confirm":
-      return ["Am I still the leader?", `round ${message.round}`]
+      return { text: "Am I still the leader?", fields: `round ${message.round}` }
     case "ConfirmResponse":
-      return ["Yes, you are", `round ${message.round}`]
+      return { text: "Yes, you are", fields: `round ${message.round}` }
   }
 }
 
 const entryName = (index: number, term: number): string => `${index} from term ${term}`
 
-const requestLabels: Partial<Record<AnyMessage["type"], string>> = { RequestVote: "vote?", InstallSnapshot: "snapshot" }
-
 /** Returns a short label for a message's arrow. */
 export function label(message: AnyMessage): string {
-  if (isOpaque(message)) return message.type.endsWith("Response") ? "reply" : (requestLabels[message.type] ?? "append")
   if (message.type === "RequestVote") return "vote?"
   if (message.type === "InstallSnapshot") return "snapshot"
+  if (isOpaque(message)) return message.type.endsWith("Response") ? "reply" : "append"
+
   if (message.type === "Confirm") return "leader?"
   if (message.type === "AppendEntries") {
-    return message.entries.length === 0 ? "heartbeat" : commandsIn(message.entries, 1)
+    return message.entries.length === 0 ? "heartbeat" : formatCommands(message.entries, 1)
   }
   return isYes(message) ? "yes" : "no"
 }
 
-const commandsIn = (entries: readonly { readonly command: unknown }[], limit: number): string =>
+/** Names the entries' commands, or only counts them if there are more than `limit`. */
+const formatCommands = (entries: readonly { readonly command: unknown }[], limit: number): string =>
   entries.length > limit ? `${entries.length} entries` : entries.map(({ command }) => commandName(command)).join(", ")
 
 export function describeMessage(message: AnyMessage): Markup {
-  const [text, fields] = paraphrase(message)
+  const { text, fields } = paraphrase(message)
   return html`<b>${message.from} → ${message.to}</b> “${text}”
     <i>(${message.type}, term ${message.term}, ${fields})</i>`
 }
@@ -69,6 +82,7 @@ export function describeMessage(message: AnyMessage): Markup {
 export function describeAction(action: Action): Markup {
   const ends = { deliver: "arrives", duplicate: "arrives, and a copy stays in flight", drop: "is lost" } as const
   if ("message" in action) return html`${describeMessage(action.message)} ${ends[action.type]}`
+
   const command = action.type === "propose" ? commandName(action.command) : ""
   const text = {
     timeout: "has not heard from a leader, so its election timer fires",
@@ -80,37 +94,38 @@ export function describeAction(action: Action): Markup {
     read: `receives ${command} from a client`,
     choose: `is given a choice: ${choiceIn(command) ?? ""}`,
   } as const
+
   return html`<b>${action.server}</b> ${text[requestOf(action) ?? action.type]}`
 }
+
+/** `reading` is shown in parts. The others are our own bookkeeping for a Raft behind `--program`. */
+const hiddenFields = new Set([
+  "reading",
+  "report",
+  "choices",
+  "hasSnapshots",
+  "canSnapshot",
+  "mayAppendLate",
+  "canCrash",
+  "lastHeard",
+])
 
 /** Formats a server's fields. For the log, only the terms are included. */
 export function fieldsOf(node: RaftNode | undefined): Readonly<Record<string, string>> {
   if (!node) return {}
+
   const { log, ...others } = node
-  const all = {
-    ...others,
-    ...(hasProject11(node) && readingOf(node)),
-    "terms in the log": log.entries.map(({ term }) => term),
-  }
-  const fields = Object.entries(all).filter(
-    ([name]) =>
-      ![
-        "reading",
-        "report",
-        "choices",
-        "hasSnapshots",
-        "canSnapshot",
-        "mayAppendLate",
-        "canCrash",
-        "lastHeard",
-      ].includes(name),
-  )
-  const textOf = (value: unknown): string =>
-    JSON.stringify(value)
-      .replace(/["{}[\]]/g, "")
-      .replaceAll(",", ", ")
-  return Object.fromEntries(fields.map(([name, value]) => [name, textOf(value)]))
+  const reading = hasProject11(node) ? readingOf(node) : {}
+  const all = { ...others, ...reading, "terms in the log": log.entries.map(({ term }) => term) }
+
+  const shown = Object.entries(all).filter(([name]) => !hiddenFields.has(name))
+  return Object.fromEntries(shown.map(([name, value]) => [name, formatValue(value)]))
 }
+
+const quotesAndBrackets = /["{}[\]]/g
+
+const formatValue = (value: unknown): string =>
+  JSON.stringify(value).replace(quotesAndBrackets, "").replaceAll(",", ", ")
 
 /** The parts of `reading` that matter without leases. As one field, it is too long to compare. */
 const readingOf = ({ reading: { waiting, round, confirmed, acks } }: FullNode) => ({
@@ -124,32 +139,40 @@ const replication = "05-log-replication"
 const election = "07-leader-election"
 const rest = "11-the-rest-of-raft"
 
-/** For each event, the section of the paper, the project, and the rule numbers. */
-const references: Readonly<Record<string, readonly [paper: string, project: string, rules: string]>> = {
-  timeout: ["5.2", election, "10 to 13"],
-  heartbeat: ["5.2", replication, "5 to 9"],
-  propose: ["5.3", replication, "3 and 4"],
-  crash: ["5, Figure 2, State", "08-testing", "13"],
-  RequestVote: ["5.2 and 5.4.1", election, "1 to 9"],
-  RequestVoteResponse: ["5.2", election, "14 and 15"],
-  AppendEntries: ["5.3", replication, "10 to 13"],
-  AppendEntriesResponse: ["5.3 and 5.4.2", replication, "14 to 18"],
-  InstallSnapshot: ["7", rest, "13 to 16"],
-  InstallSnapshotResponse: ["7", rest, "12 and 17"],
-  members: ["6", rest, "18 to 28"],
-  compact: ["7", rest, "10 and 11"],
-  read: ["8", rest, "29 to 32"],
-  Confirm: ["8", rest, "31"],
-  ConfirmResponse: ["8", rest, "30 to 32"],
+/** Where to read about an event: a section of the paper, and rules in a project's spec. */
+interface Reference {
+  readonly section: string
+  readonly project: string
+  readonly rules: string
+}
+
+const references: Readonly<Record<string, Reference>> = {
+  timeout: { section: "5.2", project: election, rules: "10 to 13" },
+  heartbeat: { section: "5.2", project: replication, rules: "5 to 9" },
+  propose: { section: "5.3", project: replication, rules: "3 and 4" },
+  crash: { section: "5, Figure 2, State", project: "08-testing", rules: "13" },
+  RequestVote: { section: "5.2 and 5.4.1", project: election, rules: "1 to 9" },
+  RequestVoteResponse: { section: "5.2", project: election, rules: "14 and 15" },
+  AppendEntries: { section: "5.3", project: replication, rules: "10 to 13" },
+  AppendEntriesResponse: { section: "5.3 and 5.4.2", project: replication, rules: "14 to 18" },
+  InstallSnapshot: { section: "7", project: rest, rules: "13 to 16" },
+  InstallSnapshotResponse: { section: "7", project: rest, rules: "12 and 17" },
+  members: { section: "6", project: rest, rules: "18 to 28" },
+  compact: { section: "7", project: rest, rules: "10 and 11" },
+  read: { section: "8", project: rest, rules: "29 to 32" },
+  Confirm: { section: "8", project: rest, rules: "31" },
+  ConfirmResponse: { section: "8", project: rest, rules: "30 to 32" },
 }
 
 /** Links to further reading about an action. */
 export function referencesView(action: Action): Markup | false {
+  if (action.type === "drop") return false
+
   const kind = requestOf(action) ?? ("message" in action ? action.message.type : action.type)
-  const [section = "", project = "", rules = ""] = references[kind] ?? []
+  const { section = "", project = "", rules = "" } = references[kind] ?? {}
+  const projectNumber = Number(project.slice(0, 2))
+
   const paper = html`<a href="https://raft.github.io/raft.pdf" target="_blank" rel="noreferrer">the paper</a>`
-  const spec = html`<a href="../projects/${project}/" target="_blank">project ${Number(project.slice(0, 2))}</a>`
-  return (
-    action.type !== "drop" && html`<p class="soft">See ${paper}, section ${section}, and ${spec}, rules ${rules}.</p>`
-  )
+  const spec = html`<a href="../projects/${project}/" target="_blank">project ${projectNumber}</a>`
+  return html`<p class="soft">See ${paper}, section ${section}, and ${spec}, rules ${rules}.</p>`
 }

@@ -1,16 +1,23 @@
+/**
+ * Decides what the lab tells the reader at the current step (a note, a question or advice), and what it offers next.
+ */
 import { firstViolation, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
 import { counterparts, parseAction, programInScenes, type Note } from "../../raft/scenes/scene.ts"
 import { currentBranch, commonPrefixLength } from "../../raft/scenes/action-tree.ts"
-import { advise } from "../advice.ts"
+import { advise, type Advice } from "../advice.ts"
 import { describeEnding, notesBefore } from "../story.ts"
-import { html, type Markup } from "../../web/markup.ts"
-import { questionView, reasonView, requestsIn } from "./reasons.ts"
+import { html, joinWithSpaces, type Markup } from "../../web/markup.ts"
+import { deliveredMessage, questionView, reasonView, requestsIn } from "./reasons.ts"
 import type { Session } from "./lab-session.ts"
 import { differenceView } from "./step-details.ts"
 
+/** The branch of the action tree that began as the scene's own actions. */
+const sceneBranch = 0
+
 export interface Guide {
+  /** The text about the current step. */
   readonly story: Markup
-  /** What to do next, for the dock. */
+  /** What to do next, with its buttons. */
   readonly moves: Markup
   /** The action to highlight, in scene notation. */
   readonly action: string | null
@@ -22,77 +29,176 @@ export interface Guide {
   readonly isolated: readonly string[]
 }
 
+/** Where the current step lies among the scene's notes and the other steps that have something to tell. */
+interface Narration {
+  /** Whether any notes apply to the current branch and the selected Raft. */
+  readonly hasNotes: boolean
+  /** The latest note up to the current step. */
+  readonly note: Note | undefined
+  readonly isAtNote: boolean
+  /** Whether a note at this step asks the reader a question. */
+  readonly noteAsks: boolean
+  /** The step of the first violation, or -1. */
+  readonly brokenAt: number
+  /** The step from which the notes no longer describe the selected Raft, or `Infinity`. */
+  readonly departsAt: number
+  /** The last step, if the scene runs on another Raft than its own and with a different result; otherwise -1. */
+  readonly endsAt: number
+  /** The step that the "Next" button leads to. */
+  readonly nextStop: number | undefined
+}
+
+interface GuideContent extends Narration {
+  /** Asks the reader to predict a reply. */
+  readonly question: Markup | null
+  /** Given only when there is nothing else to tell. */
+  readonly advice: Advice | null
+  readonly isWatching: boolean
+}
+
 export function guide(session: Session): Guide {
-  const { replay, difference, isPredicting, pendingAction, problem, raft, scene, at } = session
-  const { states, actions } = replay
-  const state = states[at]
-  const notes = notesOf(session)
-  const departure = difference && scene.notes.length > 0 ? difference.at : Infinity
-  const note = at < departure ? notes.findLast((each) => each.at <= at) : undefined
-  const isAtNote = note?.at === at
-  const broken = firstViolation(states)
-  const end = difference && raft !== scene.raft && session.tree.current === 0 ? actions.length : -1
-  const stops = [
-    ...notes.map((each) => each.at),
-    broken,
-    Math.min(departure, end),
-    end,
-    ...(isPredicting ? requestsIn(states) : []),
-  ]
-  const next = stops.filter((stop) => stop > at).toSorted((a, b) => a - b)[0]
-  const isAsking = pendingAction !== null || isPredicting || (isAtNote && note.ask === true)
-  const upcoming = pendingAction ?? actions[at] ?? ""
-  const question =
-    isAsking && state ? questionView(parseAction([...actions.slice(0, at), upcoming], at, state), state) : null
-  const hasNarration =
-    isAtNote || next !== undefined || question !== null || at === broken || at === difference?.at || at === end
-  const advice = state && !hasNarration && raft !== programInScenes ? advise(state) : null
-  const isWatching = session.isWatching && notes.length > 0 && hasNarration
-  const violation = at === broken || (notes.length === 0 && at > broken) ? violationOf(states[broken]) : null
-  const story = html`${problem !== null && html`<p class="bad">${problem}</p>`}
-  ${violation && html`<p class="bad"><b>✘ ${violation.property}</b> at step ${broken}: ${violation.what}</p>`}
-  ${raft === programInScenes && !violation && html`<p>You are the clock, the network and the clients. Make a timer fire, and deliver the messages.</p>`}
-  ${advice ? html`<p class="note">${advice.situation}</p>` : note && at !== end && html`<p class="note ${!isAtNote && "soft"}">${note.text}</p>`}
-  ${departure <= at && !advice && courseView(states, departure, at === end)} ${question && html`<p>${question}</p>`}
-  ${(session.guess?.at === at - 1 || difference?.at === at) && reasonView(states, at, session.guess)}
-  ${difference && differenceView(difference, at, raft === scene.raft ? ["Before", "Now"] : ["In the scene", "With this Raft"])}`
-  const moves = html`${advice && html`<p class="prompt">${advice.instruction}</p>`}
-    <div class="moves ${(at === broken || (isAtNote && note.ask)) && "delayed"}">
-      ${isWatching && html`<button data-do="watch">Continue by hand</button>`}
-      ${question ? yesOrNo("guess") : isAtNote && note.ask ? yesOrNo("walk", next) : next !== undefined && html`<button id="next" class="next" data-walk="${next}">Next</button>`}
-      ${advice?.action === null && html`<a class="button next" href="${location.pathname}#scene=figure-8">See it happen</a>`}
-      ${isWatching && next === undefined && html`<button popovertarget="scenes">Another scene</button>`}
-      ${(next === undefined || next === end) && otherRaftView(session)}
-    </div>`
+  const content = chooseContent(session)
   return {
-    story,
-    moves,
-    action: advice?.action ?? null,
-    isWatching,
-    isAsking: question !== null || (isAtNote && note.ask === true),
+    story: storyView(session, content),
+    moves: movesView(session, content),
+    action: content.advice?.action ?? null,
+    isWatching: content.isWatching,
+    isAsking: content.question !== null || content.noteAsks,
     isolated: isolatedIn(session),
   }
 }
 
-/** The servers that the next note calls cut off, from their last message on. */
-function isolatedIn({ scene, tree, replay, at }: Session): readonly string[] {
-  const note = tree.current === 0 ? scene.notes.find((each) => each.at >= at) : undefined
-  const talking = replay.states
-    .slice(at + 1, (note?.at ?? 0) + 1)
-    .flatMap(({ action }) =>
-      action && "message" in action && action.type !== "drop" ? [action.message.from, action.message.to] : [],
-    )
-  return note?.away?.filter((id) => !talking.includes(id)) ?? []
+function chooseContent(session: Session): GuideContent {
+  const { replay, difference, isPredicting, pendingAction, raft, at } = session
+  const narration = narrationOf(session)
+  const { hasNotes, isAtNote, noteAsks, brokenAt, endsAt, nextStop } = narration
+
+  const wantsPrediction = pendingAction !== null || isPredicting || noteAsks
+  const question = wantsPrediction ? nextQuestionView(session) : null
+
+  const isAtStop = isAtNote || at === brokenAt || at === difference?.at || at === endsAt
+  const hasNarration = isAtStop || nextStop !== undefined || question !== null
+  const needsAdvice = !hasNarration && raft !== programInScenes
+  const state = replay.states[at]
+  const advice = state && needsAdvice ? advise(state) : null
+
+  return { ...narration, question, advice, isWatching: session.isWatching && hasNotes && hasNarration }
 }
 
-/** Takes the place of the notes from the step at which the Raft leaves the story. */
-function courseView(states: readonly ClusterState[], departure: number, isEnd: boolean): Markup {
+function narrationOf(session: Session): Narration {
+  const { replay, difference, isPredicting, raft, scene, tree, at } = session
+  const brokenAt = firstViolation(replay.states)
+  const departsAt = difference && scene.notes.length > 0 ? difference.at : Infinity
+  const isSceneOnOtherRaft = raft !== scene.raft && tree.current === sceneBranch
+  const endsAt = difference && isSceneOnOtherRaft ? replay.actions.length : -1
+
+  const notes = notesOf(session)
+  const note = at < departsAt ? notes.findLast((earlier) => earlier.at <= at) : undefined
+  const isAtNote = note?.at === at
+  const noteAsks = isAtNote && note.ask === true
+
+  const stops = notes.map((stop) => stop.at)
+  stops.push(brokenAt)
+  if (endsAt !== -1) stops.push(Math.min(departsAt, endsAt), endsAt)
+  if (isPredicting) stops.push(...requestsIn(replay.states))
+  const nextStop = stops.toSorted((a, b) => a - b).find((stop) => stop > at)
+
+  return { hasNotes: notes.length > 0, note, isAtNote, noteAsks, brokenAt, departsAt, endsAt, nextStop }
+}
+
+function nextQuestionView({ replay: { states, actions }, pendingAction, at }: Session): Markup | null {
+  const state = states[at]
+  if (!state) return null
+
+  const upcoming = pendingAction ?? actions[at] ?? ""
+  const action = parseAction([...actions.slice(0, at), upcoming], at, state)
+  return questionView(action, state)
+}
+
+function storyView(session: Session, content: GuideContent): Markup {
+  const { replay, difference, guess, problem, raft, scene, at } = session
+  const { hasNotes, note, isAtNote, brokenAt, departsAt, endsAt, question, advice } = content
+  const { states } = replay
+
+  const parts: Markup[] = []
+  if (problem !== null) parts.push(html`<p class="bad">${problem}</p>`)
+
+  const showsViolation = hasNotes ? at === brokenAt : at >= brokenAt
+  const violation = showsViolation ? violationOf(states[brokenAt]) : null
+  if (violation) {
+    parts.push(html`<p class="bad"><b>✘ ${violation.property}</b> at step ${brokenAt}: ${violation.what}</p>`)
+  } else if (raft === programInScenes) {
+    parts.push(
+      html`<p>You are the clock, the network and the clients. Make a timer fire, and deliver the messages.</p>`,
+    )
+  }
+
+  if (advice) parts.push(html`<p class="note">${advice.situation}</p>`)
+  else if (at >= departsAt) parts.push(departureView(states, departsAt, at === endsAt))
+  else if (note && at !== endsAt) parts.push(html`<p class="note ${!isAtNote && "soft"}">${note.text}</p>`)
+
+  const hasJustGuessed = guess?.at === at - 1
+  if (question) parts.push(html`<p>${question}</p>`)
+  if (hasJustGuessed || difference?.at === at) parts.push(reasonView(states, at, guess))
+
+  if (difference) {
+    const labels = raft === scene.raft ? { old: "Before", now: "Now" } : { old: "In the scene", now: "With this Raft" }
+    parts.push(differenceView(difference, at, labels))
+  }
+  return joinWithSpaces(parts)
+}
+
+function movesView(session: Session, content: GuideContent): Markup {
+  const { noteAsks, brokenAt, endsAt, nextStop, advice, isWatching } = content
+  const isLastStop = nextStop === undefined
+  const isAdviceDone = advice?.action === null
+  const isDelayed = session.at === brokenAt || noteAsks
+
+  const prompt = advice && html`<p class="prompt">${advice.instruction}</p>`
+  const byHand = isWatching && html`<button data-do="watch">Continue by hand</button>`
+  const figure8 =
+    isAdviceDone && html`<a class="button next" href="${location.pathname}#scene=figure-8">See it happen</a>`
+  const otherScene = isWatching && isLastStop && html`<button popovertarget="scenes">Another scene</button>`
+  const otherRaft = (isLastStop || nextStop === endsAt) && otherRaftView(session)
+
+  return html`${prompt}
+    <div class="moves ${isDelayed && "delayed"}">
+      ${byHand} ${continueView(content)} ${figure8} ${otherScene} ${otherRaft}
+    </div>`
+}
+
+function continueView({ question, noteAsks, nextStop }: GuideContent): readonly Markup[] {
+  if (question) return yesOrNo("guess")
+  if (noteAsks) return yesOrNo("walk", nextStop)
+  if (nextStop === undefined) return []
+  return [html`<button id="next" class="next" data-walk="${nextStop}">Next</button>`]
+}
+
+/** The servers that the next note calls cut off, except for those that still exchange a message before that note. */
+function isolatedIn({ scene, tree, replay, at }: Session): readonly string[] {
+  if (tree.current !== sceneBranch) return []
+
+  const nextNote = scene.notes.find((note) => note.at >= at)
+  if (!nextNote?.away) return []
+
+  const connected: string[] = []
+  for (const { action } of replay.states.slice(at + 1, nextNote.at + 1)) {
+    const message = deliveredMessage(action)
+    if (message) connected.push(message.from, message.to)
+  }
+  return nextNote.away.filter((id) => !connected.includes(id))
+}
+
+/** Takes the place of the notes from the step at which they no longer describe the selected Raft. */
+function departureView(states: readonly ClusterState[], departure: number, isEnd: boolean): Markup {
   const ending = isEnd && describeEnding(states)
+  const endingNote = ending && html`<p class="note">${ending}</p>`
   const mayBeRight = firstViolation(states) === -1 && "That need not be a mistake."
+
   return html`<p class="note">
       At step ${departure}, this Raft takes another course than the one in the scene, so the notes stop. ${mayBeRight}
     </p>
-    ${ending && html`<p class="note">${ending}</p>`}`
+    ${endingNote}`
 }
 
 /** Returns the notes that apply to the current branch and the selected Raft. */
@@ -109,16 +215,20 @@ const yesOrNo = (what: "guess" | "walk", to?: number): readonly Markup[] =>
 function otherRaftView({ scene, raft, difference, replay, data: { changed, isSite } }: Session): Markup | false {
   const button = (other: string, name: string): Markup =>
     html`<button class="next" data-raft="${other}">Try it on ${name}</button>`
-  const isStory = scene.notes.length > 0
+  const hasNotes = scene.notes.length > 0
   const bug = changed.find(({ id, isSafe }) => id === scene.raft && !isSafe)
+
+  // After a comparison, lead back to the scene's own Raft.
   if (raft !== scene.raft) {
-    return (
-      difference !== null &&
-      (isStory || bug !== undefined) &&
-      button(scene.raft, `the ${isStory ? "scene's" : "faulty"} Raft`)
-    )
+    if (difference === null) return false
+    if (hasNotes) return button(scene.raft, "the scene's Raft")
+    return bug !== undefined && button(scene.raft, "the faulty Raft")
   }
-  if (!bug || (!isStory && firstViolation(replay.states) === -1)) return false
-  const [ours, yours] = counterparts[bug.isFull ? 1 : 0]
+
+  const showsBug = hasNotes || firstViolation(replay.states) !== -1
+  if (!bug || !showsBug) return false
+
+  const [basicRafts, fullRafts] = counterparts
+  const [ours, yours] = bug.isFull ? fullRafts : basicRafts
   return isSite ? button(ours, "a correct Raft") : button(yours, "your Raft (or ours, until you write it)")
 }

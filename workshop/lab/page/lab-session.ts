@@ -17,6 +17,9 @@ import { fetchReplay, type FetchedReplay } from "./fetch-replay.ts"
 /** The time between automatic steps, in milliseconds. */
 const pause = 250
 
+/** In scene notation: delivers a RequestVote (`V`) or an AppendEntries (`A`), and with `+` keeps a copy. */
+const requestDelivery = /^[VA][\d.]+\+?$/
+
 const emptyReplay: FetchedReplay = { what: "", actions: [], states: [], next: "" }
 
 /** The part of a session that survives a reload. */
@@ -77,8 +80,17 @@ export class Session {
   }
 
   async restore({ scene, raft, tree }: SavedSession): Promise<void> {
-    Object.assign(this, { scene, raft, tree, running: null, chosen: null, replay: emptyReplay, isWatching: true })
+    this.scene = scene
+    this.raft = raft
+    this.tree = tree
+
+    this.running = null
+    this.chosen = null
+    this.isWatching = true
+    // Notes that mention nextIndex, matchIndex or commitIndex need those fields on the screen.
     this.showsFields = scene.notes.some(({ text }) => text.includes("Index"))
+
+    this.replay = emptyReplay
     this.#baseline = emptyReplay
     await this.refresh()
   }
@@ -86,44 +98,49 @@ export class Session {
   /** Returns the current branch as a scene, without notes that describe another branch or another Raft. */
   current(): Scene {
     const { scene, tree, raft } = this
+    const savedRaft = raft === "projects" ? scene.raft : raft
+    const notes = savedRaft === scene.raft ? scene.notes : notesBefore(scene.notes, this.difference)
+
     const actions = currentBranch(tree)
-    const described = raft === "projects" ? scene.raft : raft
-    const notes = notesBefore(scene.notes, described === scene.raft ? null : this.difference)
     const shared = commonPrefixLength(actions, scene.actions)
-    return { ...scene, raft: described, actions, notes: notes.filter(({ at }) => at <= shared) }
+    return { ...scene, raft: savedRaft, actions, notes: notes.filter(({ at }) => at <= shared) }
   }
 
   /** Adds or removes a note at the current position. From then on, all notes describe the current Raft. */
   annotate(text: string): void {
     const { at } = this
     const { notes, ...rest } = this.current()
-    const others = notesBefore(notes, this.difference).filter((each) => each.at !== at)
+    const others = notesBefore(notes, this.difference).filter((note) => note.at !== at)
     this.scene = { ...rest, raft: this.raft, notes: text === "" ? others : [...others, { at, text }] }
+
     this.#baseline = this.replay
     this.difference = null
   }
 
   /** Performs an action. If predictions are on, a request is not delivered until the reader has predicted the reply. */
   async act(action: string): Promise<void> {
-    if (!this.isPredicting || !/^[VA][\d.]+\+?$/.test(action)) {
-      await this.change(addAction(this.tree, action))
-    } else {
+    if (this.isPredicting && requestDelivery.test(action)) {
       this.pendingAction = action
       this.draw()
+    } else {
+      await this.change(addAction(this.tree, action))
     }
   }
 
   /** Records a prediction and performs the action that was waiting for it. */
   async predict(yes: boolean): Promise<void> {
     this.guess = { at: this.at, yes }
-    await this.change(addAction(this.tree, this.pendingAction ?? currentBranch(this.tree)[this.tree.at] ?? ""))
+    const action = this.pendingAction ?? currentBranch(this.tree)[this.tree.at] ?? ""
+    await this.change(addAction(this.tree, action))
   }
 
   /** Changes the position or branch and shows the result. */
   async change(to: Partial<ActionTree>): Promise<void> {
     this.tree = { ...this.tree, ...to }
     this.pendingAction = null
-    if (currentBranch(this.tree) === this.replay.actions) this.draw()
+
+    const isReplayed = currentBranch(this.tree) === this.replay.actions
+    if (isReplayed) this.draw()
     else await this.refresh()
   }
 
@@ -135,7 +152,9 @@ export class Session {
   async refresh(): Promise<void> {
     this.#pendingReplays++
     document.body.ariaBusy = "true"
+
     await this.#enqueue(() => this.#update())
+
     this.#pendingReplays--
     document.body.ariaBusy = String(this.#pendingReplays > 0)
     this.draw()
@@ -145,13 +164,16 @@ export class Session {
     const { scene, raft, replay: before } = this
     const replayOn = (raft: string, actions: readonly string[]): Promise<FetchedReplay> =>
       fetchReplay(raft, { servers: scene.servers, actions, seed: this.#seed }, this.data)
+
     try {
       this.replay = await replayOn(raft, currentBranch(this.tree))
       this.problem = null
     } catch (error) {
       this.problem = messageOf(error)
     }
-    if (scene.notes.length === 0 && this.replay.actions !== before.actions) {
+
+    const hasNewActions = this.replay.actions !== before.actions
+    if (scene.notes.length === 0 && hasNewActions) {
       this.#baseline = this.replay
     } else if (this.#baseline === emptyReplay) {
       this.#baseline = await replayOn(scene.raft, scene.actions).catch(() => emptyReplay)
@@ -170,10 +192,11 @@ export class Session {
   async walk(to: number): Promise<void> {
     const skipsAnimation = this.running !== null || matchMedia("(prefers-reduced-motion: reduce)").matches
     this.running = null
+
     if (skipsAnimation) {
       await this.change({ at: to })
     } else {
-      await this.#run(false, async () => {
+      await this.#run({ isRandom: false }, async () => {
         await this.change({ at: this.tree.at + 1 })
         return this.tree.at < to
       })
@@ -184,16 +207,25 @@ export class Session {
   async play(): Promise<void> {
     this.#seed++
     await this.change({ at: currentBranch(this.tree).length })
-    await this.#run(true, async () => {
+
+    await this.#run({ isRandom: true }, async () => {
       await this.change(addAction(this.tree, this.replay.next))
       return this.problem === null && !isNotable(this.replay.states)
     })
   }
 
-  /** @param step  performs one step and resolves to `true` if there are more */
-  async #run(isRandom: boolean, step: () => Promise<boolean>): Promise<void> {
-    const run = (this.running = { isRandom })
-    while (this.running === run && (await step())) await new Promise((resolve) => setTimeout(resolve, pause))
+  /**
+   * Takes steps until there are no more, or until `running` is set to something other than `run`.
+   * @param step  performs one step and resolves to `true` if there are more
+   */
+  async #run(run: { readonly isRandom: boolean }, step: () => Promise<boolean>): Promise<void> {
+    this.running = run
+    while (this.running === run) {
+      const hasMore = await step()
+      if (!hasMore) break
+      await new Promise((resolve) => setTimeout(resolve, pause))
+    }
+
     if (this.running === run) this.running = null
     this.draw()
   }

@@ -1,4 +1,5 @@
-import type { RaftNode } from "../../../projects/03-planning/contract.ts"
+/** Asks the reader to predict a server's reply, and explains replies and commits afterwards. */
+import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { lastIndexOf, entryAt, type ClusterState } from "../../raft/scenes/replay.ts"
 import { cite, expectedAnswer, type RaftRequest } from "../../raft/scenes/replies.ts"
@@ -12,25 +13,44 @@ export interface Guess {
   readonly yes: boolean
 }
 
-/** Returns the request that an action delivers, and its receiver's state before delivery. */
-function requestIn(action: Action | null, { nodes }: ClusterState): readonly [RaftRequest, RaftNode] | null {
-  const message = action && "message" in action && action.type !== "drop" ? action.message : null
-  const node = nodes.find(({ id }) => id === message?.to)
-  if (message && isOpaque(message)) return null
-  return node && (message?.type === "RequestVote" || message?.type === "AppendEntries") ? [message, node] : null
+/** The message that an action delivers, if any. */
+export const deliveredMessage = (action: Action | null | undefined): Message | null =>
+  action?.type === "deliver" || action?.type === "duplicate" ? action.message : null
+
+interface Delivery {
+  readonly request: RaftRequest
+  /** As it is before the request arrives. */
+  readonly receiver: RaftNode
+}
+
+/** Returns the RequestVote or AppendEntries that an action delivers in a state. */
+function deliveryIn(action: Action | null | undefined, { nodes }: ClusterState): Delivery | null {
+  const request = deliveredMessage(action)
+  if (!request || isOpaque(request)) return null
+  if (request.type !== "RequestVote" && request.type !== "AppendEntries") return null
+
+  const receiver = nodes.find(({ id }) => id === request.to)
+  return receiver ? { request, receiver } : null
 }
 
 /** Returns every position at which the next action delivers a request. */
-export const requestsIn = (states: readonly ClusterState[]): readonly number[] =>
-  states.flatMap((state, at) => (requestIn(states[at + 1]?.action ?? null, state) ? [at] : []))
+export function requestsIn(states: readonly ClusterState[]): readonly number[] {
+  const positions: number[] = []
+  for (const [at, state] of states.entries()) {
+    if (deliveryIn(states[at + 1]?.action, state)) positions.push(at)
+  }
+  return positions
+}
 
 const verbs = { RequestVote: "vote for", AppendEntries: "accept this from" } as const
 
 /** Asks for a prediction if the action delivers a request. */
 export function questionView(action: Action | null, state: ClusterState): Markup | null {
-  const [message, node] = requestIn(action, state) ?? []
-  if (!action || !message || !node) return null
-  return html`${describeAction(action)}. <b>Does ${node.id} ${verbs[message.type]} ${message.from}?</b>`
+  const delivery = deliveryIn(action, state)
+  if (!action || !delivery) return null
+
+  const { request, receiver } = delivery
+  return html`${describeAction(action)}. <b>Does ${receiver.id} ${verbs[request.type]} ${request.from}?</b>`
 }
 
 /**
@@ -40,41 +60,61 @@ export function questionView(action: Action | null, state: ClusterState): Markup
 export function reasonView(states: readonly ClusterState[], at: number, guess: Guess | null): Markup {
   const before = states[at - 1]
   const state = states[at]
-  const [message, node] = (before && requestIn(state?.action ?? null, before)) ?? []
-  const reply = state?.frame?.sent.find(({ to, type }) => to === message?.from && type.endsWith("Response"))
-  if (!before || !state || !message || !node || !reply) return before && state ? commitView(before, state) : html``
-  const said = isYes(reply)
-  const [yes, why] = expectedAnswer(message, node)
-  const isWrong = said !== yes && html` By the rules, it should say ${yes ? "yes" : "no"}:`
-  return html`<p class="${isWrong && "bad"}">
-    ${guess?.at === at - 1 && html`<b>${guess.yes === said ? "You were right." : "You were wrong."}</b>`} ${node.id}
-    says ${said ? "yes" : "no"}${isWrong ? "." : ":"}${isWrong} ${why}.
+  if (!before || !state) return html``
+
+  const delivery = deliveryIn(state.action, before)
+  const reply = state.frame?.sent.find(({ to, type }) => to === delivery?.request.from && type.endsWith("Response"))
+  if (!delivery || !reply) return commitView(before, state)
+
+  const hasJustGuessed = guess?.at === at - 1
+  return replyView(delivery, isYes(reply), hasJustGuessed ? guess : null)
+}
+
+const formatAnswer = (accepts: boolean): string => (accepts ? "yes" : "no")
+
+function replyView({ request, receiver }: Delivery, accepts: boolean, guess: Guess | null): Markup {
+  const feedback = guess && html`<b>${guess.yes === accepts ? "You were right." : "You were wrong."}</b>`
+  const answer = `${receiver.id} says ${formatAnswer(accepts)}`
+
+  const expected = expectedAnswer(request, receiver)
+  if (accepts === expected.accepts) return html`<p>${feedback} ${answer}: ${expected.why}.</p>`
+
+  return html`<p class="bad">
+    ${feedback} ${answer}. By the rules, it should say ${formatAnswer(expected.accepts)}: ${expected.why}.
   </p>`
 }
 
 /** Explains why a leader does or does not commit an entry stored on a majority of servers. */
-function commitView({ nodes }: ClusterState, { action, nodes: after }: ClusterState): Markup {
-  const { type, to } = action && "message" in action && action.type !== "drop" ? action.message : {}
-  const [previous, leader] = [nodes, after].map((list) => list.find(({ id }) => id === to))
-  if (type !== "AppendEntriesResponse" || !previous || leader?.role !== "leader" || leader.oldVoters.length > 0) {
-    return html``
-  }
-  const matchIndexes = leader.voters
-    .map((id) => (id === to ? lastIndexOf(leader.log) : (leader.matchIndex[id] ?? 0)))
-    .toSorted((a, b) => b - a)
-  const index = matchIndexes[Math.floor(matchIndexes.length / 2)] ?? 0
+function commitView(before: ClusterState, after: ClusterState): Markup {
+  const message = deliveredMessage(after.action)
+  if (message?.type !== "AppendEntriesResponse") return html``
+
+  const previous = before.nodes.find(({ id }) => id === message.to)
+  const leader = after.nodes.find(({ id }) => id === message.to)
+  if (!previous || leader?.role !== "leader" || leader.oldVoters.length > 0) return html``
+
+  const index = highestIndexOnMajority(leader)
   const term = entryAt(leader.log, index)?.term
   if (index <= previous.commitIndex || term === undefined) return html``
+
   const commits = leader.commitIndex >= index
   const mustCommit = term === leader.currentTerm
+  const isWrong = commits !== mustCommit
+  const decision = commits ? "commits it" : "does not commit it"
+  const correction = mustCommit ? ", but it should" : ", but it should not"
   const rule = mustCommit
     ? "it is from the leader's own term"
     : `the entry is from term ${term}, but ${leader.id} is in term ${leader.currentTerm}. A leader only counts copies of entries from its own term`
-  const isWrong = commits !== mustCommit && `, but it should${mustCommit ? "" : " not"}`
+
   return html`<p class="${isWrong && "bad"}">
-    A majority has entry ${index}. ${leader.id} ${commits ? "commits it" : "does not commit it"}${isWrong}: ${rule}
-    ${cite("5.4.2")}.
+    A majority has entry ${index}. ${leader.id} ${decision}${isWrong && correction}: ${rule} ${cite("5.4.2")}.
   </p>`
+}
+
+function highestIndexOnMajority({ id, log, voters, matchIndex }: RaftNode): number {
+  const indexes = voters.map((voter) => (voter === id ? lastIndexOf(log) : (matchIndex[voter] ?? 0)))
+  const descending = indexes.toSorted((a, b) => b - a)
+  return descending[Math.floor(voters.length / 2)] ?? 0
 }
 
 /**
@@ -83,9 +123,12 @@ function commitView({ nodes }: ClusterState, { action, nodes: after }: ClusterSt
 export function lastChangeOf(states: readonly ClusterState[], at: number, field: string): number {
   const [id, name = "", index] = field.split(/[ .]/)
   const valueAt = (step: number): string | undefined => {
-    const node = states[step]?.nodes.find((each) => each.id === id)
-    return index === undefined ? fieldsOf(node)[name] : JSON.stringify(node && entryAt(node.log, Number(index)))
+    const node = states[step]?.nodes.find((server) => server.id === id)
+    if (index === undefined) return fieldsOf(node)[name]
+    return node && JSON.stringify(entryAt(node.log, Number(index)))
   }
-  while (at > 0 && valueAt(at) === valueAt(at - 1)) at--
-  return at
+
+  let step = at
+  while (step > 0 && valueAt(step) === valueAt(step - 1)) step--
+  return step
 }

@@ -10,6 +10,7 @@ import { messagesFor } from "./controls.ts"
 import { isProgramNode } from "../../raft/program/program-node.ts"
 import { fieldsOf, paraphrase } from "./descriptions.ts"
 import type { Session } from "./lab-session.ts"
+import { deliveredMessage } from "./reasons.ts"
 
 /** @param choice  missing while the reader is only watching */
 export function serversView(
@@ -21,33 +22,37 @@ export function serversView(
   const marks = damageAt(replay.states, at)
   const rows = state.nodes.map((node) => {
     const isAway = isolated.includes(node.id)
-    const news = readsOf(node, state) ?? (choice ? inboxOf(node, state) : arrivalAt(node, state))
-    const tag = [isAway && `${node.id} is cut off`, news].filter(Boolean).join(" · ") || undefined
+    const traffic = choice ? describeInbox(node, state) : describeArrival(node, state)
+    const activity = describeReads(node, state) ?? traffic
+    const tags = [isAway && `${node.id} is cut off`, activity].filter(Boolean)
+
     return {
       ...rowOf(node, state.nodes, marks),
       detail: isProgramNode(node) && node.isStale ? "when last seen" : tallyOf(node),
       isAway,
-      tag,
+      tag: tags.length > 0 ? tags.join(" · ") : undefined,
     }
   })
+
   return boardView(rows, { choice })
 }
 
-function inboxOf({ id }: RaftNode, state: ClusterState): string | false {
+function describeInbox({ id }: RaftNode, state: ClusterState): string | false {
   const { length } = messagesFor(id, state)
   return length > 0 && `${id}'s inbox: ${length}`
 }
 
-function arrivalAt({ id }: RaftNode, { action }: ClusterState): string | false {
-  if (action?.type !== "deliver" && action?.type !== "duplicate") return false
-  return action.message.to === id && `${action.message.from} to ${id}: ${paraphrase(action.message)[0]}`
+function describeArrival({ id }: RaftNode, { action }: ClusterState): string | false {
+  const message = deliveredMessage(action)
+  return message?.to === id && `${message.from} to ${id}: ${paraphrase(message).text}`
 }
 
 /** The read that the server has just answered or refused, or those that wait. */
-function readsOf(node: RaftNode, { frame }: ClusterState): string | undefined {
+function describeReads(node: RaftNode, { frame }: ClusterState): string | undefined {
   const result = frame?.reads.at(-1)
-  const waiting = waitingReads(node)
   if (result && frame?.after?.id === node.id) return describeRead(result)
+
+  const waiting = waitingReads(node)
   if (waiting.length === 0) return undefined
   return waiting.length === 1 ? `read ${waiting.join()} waits` : `${waiting.length} reads wait`
 }
@@ -60,26 +65,34 @@ const fields = {
   full: ["voters", "oldVoters"],
 } as const
 
+const maxListedEntries = 12
+
 /**
  * A line for each server. Each field leads to the step that last changed it.
- * @param chosen  its last entries are listed too
+ * @param chosen  the server whose role, term and last entries are listed too
  */
 export function fieldsView({ nodes }: ClusterState, chosen: string | null): Markup {
-  const lines = nodes.map((node) => {
-    const { id, log } = rowOf(node, nodes)
-    const values = fieldsOf(node)
-    const field = (name: string, label = `${name} ${values[name] ?? ""}`): Markup =>
-      html`<button id="field-${id}-${name}" data-field="${id} ${name}">${label}</button>`
-    const names = [...fields[node.role], ...(hasProject11(node) ? fields.full : [])].filter(
-      (name) => values[name] !== "",
-    )
-    const entries = log.entries.map(({ label = "" }, i) =>
-      field(`log.${log.base + i + 1}`, `entry ${log.base + i + 1}: ${label}`),
-    )
-    const more = id === chosen && [field("role"), field("currentTerm"), entries.slice(-12)]
-    return html`<li><b>${id}</b>${names.map((name) => field(name))}${more}</li>`
-  })
+  const lines = nodes.map((node) => html`<li><b>${node.id}</b>${fieldButtons(node, nodes, node.id === chosen)}</li>`)
   return html`<ul class="fields">
     ${lines}
   </ul>`
+}
+
+function fieldButtons(node: RaftNode, nodes: readonly RaftNode[], isChosen: boolean): readonly Markup[] {
+  const { id, log } = rowOf(node, nodes)
+  const values = fieldsOf(node)
+  const button = (name: string, label: string): Markup =>
+    html`<button id="field-${id}-${name}" data-field="${id} ${name}">${label}</button>`
+  const valueButton = (name: string): Markup => button(name, `${name} ${values[name] ?? ""}`)
+
+  const names: string[] = [...fields[node.role]]
+  if (hasProject11(node)) names.push(...fields.full)
+  const buttons = names.filter((name) => values[name] !== "").map(valueButton)
+  if (!isChosen) return buttons
+
+  const entries = log.entries.map(({ label = "" }, i) => {
+    const index = log.base + i + 1
+    return button(`log.${index}`, `entry ${index}: ${label}`)
+  })
+  return [...buttons, valueButton("role"), valueButton("currentTerm"), ...entries.slice(-maxListedEntries)]
 }

@@ -1,3 +1,4 @@
+/** The lab's details: what a step changed, which properties hold, the branches tried so far, and a glossary. */
 import { figure3Meanings } from "../../raft/link/meanings.ts"
 import { isProgramNode } from "../../raft/program/program-node.ts"
 import { firstViolation, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
@@ -22,37 +23,48 @@ export function stepView({ replay: { states, actions }, at, raft }: Session): Ma
   const before = states[at - 1]
   const state = states[at]
   if (!before || !state) return html``
+
   const { action, frame } = state
   const impossible = html`This step is not possible: no such message is in flight, or this network does not allow it
   (<code>${actions[at - 1] ?? ""}</code>)`
   const parts = (frame?.because ?? []).map((part) => html`<code>${part}</code> `)
+  const decidedBy = parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`
+  const references = action && raft !== programInScenes && referencesView(action)
+
   return html`<p>${action ? describeAction(action) : impossible}.</p>
-    ${reasonView(states, at, null)} ${changesView(before, state)}
-    ${parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`}
-    ${action && raft !== programInScenes && referencesView(action)}`
+    ${reasonView(states, at, null)} ${changesView(before, state)} ${decidedBy} ${references}`
 }
+
+const row = (name: string, value: Markup | string): Markup =>
+  html`<tr>
+    <th scope="row">${name}</th>
+    <td>${value}</td>
+  </tr>`
 
 /** For the server that acted, shows which fields changed and which messages it sent. */
 function changesView(before: ClusterState, { nodes, frame }: ClusterState): Markup {
-  const [old = {}, now = {}] = [before.nodes, nodes].map((some) =>
-    fieldsOf(some.find(({ id }) => id === frame?.after?.id)),
-  )
-  const changed = Object.keys(now).filter((name) => old[name] !== now[name])
-  const row = (name: string, value: Markup | string): Markup =>
-    html`<tr>
-      <th scope="row">${name}</th>
-      <td>${value}</td>
-    </tr>`
-  const sent = (frame?.sent ?? []).map((message) => `“${paraphrase(message)[0]}” to ${message.to}`).join(", ")
   const after = frame?.after
-  // A server may ignore a step, and keep its last report.
-  const isNew = !before.nodes.some((node) => isSame(node, after))
-  const { did = [], note = null } = after && isNew && isProgramNode(after) ? after.report : {}
+  const old = fieldsOf(before.nodes.find(({ id }) => id === after?.id))
+  const now = fieldsOf(nodes.find(({ id }) => id === after?.id))
+  const changed = Object.keys(now).filter((name) => old[name] !== now[name])
+  const rows = changed.map((name) => row(name, html`<s>${old[name]}</s> → ${now[name]}`))
+
+  const sent = (frame?.sent ?? []).map((message) => `“${paraphrase(message).text}” to ${message.to}`)
+  if (sent.length > 0) rows.push(row("sends", sent.join(", ")))
+
+  // A server behind `--program` reports what else it did. If it ignores a step, it keeps its last report.
+  const hasChanged = !before.nodes.some((node) => isSame(node, after))
+  if (after && isProgramNode(after) && hasChanged) {
+    const { did = [], note = null } = after.report
+    if (did.length > 0) rows.push(row("also", did.join("; ")))
+    if (note !== null) rows.push(row("note", note))
+  }
+
+  for (const result of frame?.reads ?? []) rows.push(row("to the client", describeRead(result)))
+
   return html`<table>
     <tbody>
-      ${changed.map((name) => row(name, html`<s>${old[name]}</s> → ${now[name]}`))} ${sent !== "" && row("sends", sent)}
-      ${did.length > 0 && row("also", did.join("; "))} ${note !== null && row("note", note)}
-      ${frame?.reads.map((result) => row("to the client", describeRead(result)))}
+      ${rows}
     </tbody>
   </table>`
 }
@@ -64,15 +76,17 @@ function changesView(before: ClusterState, { nodes, frame }: ClusterState): Mark
 export function differenceView(
   { at, detail, before, old, now }: Difference,
   position: number,
-  names: readonly [old: string, now: string],
+  labels: { readonly old: string; readonly now: string },
 ): Markup {
-  const title = html`<b>The result differs at step ${at}${detail !== null && `, in ${detail}`}.</b>`
+  const where = detail === null ? `step ${at}` : `step ${at}, in ${detail}`
+  const title = html`<b>The result differs at ${where}.</b>`
   if (position !== at) return html`<p>${title} <button data-at="${at}">Go there</button></p>`
+
   return html`<div class="banner">
     ${title}
-    <p>${names[0]}:</p>
+    <p>${labels.old}:</p>
     ${changesView(before, old)}
-    <p>${names[1]}:</p>
+    <p>${labels.now}:</p>
     ${changesView(before, now)}
   </div>`
 }
@@ -80,47 +94,46 @@ export function differenceView(
 export function propertiesView(states: readonly ClusterState[], at: number): Markup {
   const step = firstViolation(states.slice(0, at + 1))
   const broken = violationOf(states[step])
+
   const watched = new Map(figure3Meanings)
   if (states[0]?.nodes.some(hasProject11)) watched.set(freshReads.name, freshReads.meaning)
   const kept = [...watched].filter(([name]) => name !== broken?.property)
+
+  const brokenItem = broken && html`<li class="bad"><b>✘ ${broken.property}</b> at step ${step}: ${broken.what}</li>`
+  const keptItems = kept.map(([name, meaning]) => html`<li>✔ ${name} <span class="soft">· ${meaning}</span></li>`)
   return html`<ul class="good">
-    ${broken && html`<li class="bad"><b>✘ ${broken.property}</b> at step ${step}: ${broken.what}</li>`}
-    ${kept.map(([name, meaning]) => html`<li>✔ ${name} <span class="soft">· ${meaning}</span></li>`)}
+    ${brokenItem} ${keptItems}
   </ul>`
 }
 
 export function branchesView({ branches, current }: ActionTree): Markup {
   if (branches.length < 2) return html``
+
   const buttons = branches.map((branch, i) => {
-    const from = i === current ? "this one" : `from step ${commonPrefixLength(branch, branches[current] ?? []) + 1} on`
+    const sharedSteps = commonPrefixLength(branch, branches[current] ?? [])
+    const from = i === current ? "this one" : `from step ${sharedSteps + 1} on`
     return html`<button id="branch-${i}" data-branch="${i}">${i + 1}<small> ${from}</small></button> `
   })
   return html`<p>${buttons}</p>`
 }
 
-const words = [
-  [
-    "inbox",
+const glossary = {
+  inbox:
     "The messages on their way to a server. Each waits until you deliver it or lose it. “Twice” delivers it and keeps a copy.",
-  ],
-  ["RequestVote", "A candidate's message, which asks for a vote."],
-  [
-    "AppendEntries",
+  RequestVote: "A candidate's message, which asks for a vote.",
+  AppendEntries:
     "A leader's message with entries for a log. Without entries, it is a heartbeat, which only says that the leader is there.",
-  ],
-  ["committed", "What the game calls “saved”. A server fills the box of an entry that it knows to be committed."],
-  ["term", "A numbered period with at most one leader. Each has a colour, and a narrow box shows only its number."],
-  [
-    "nextIndex, matchIndex",
+  committed: "What the game calls “saved”. A server fills the box of an entry that it knows to be committed.",
+  term: "A numbered period with at most one leader. Each has a colour, and a narrow box shows only its number.",
+  "nextIndex, matchIndex":
     "For each follower: the entry that the leader will send next, and the last that it knows to have arrived.",
-  ],
-  ["the paper", "“In Search of an Understandable Consensus Algorithm”, which describes Raft."],
-] as const
+  "the paper": "“In Search of an Understandable Consensus Algorithm”, which describes Raft.",
+}
 
-export const wordsView = html`<dl>
-  ${words.map(
-    ([word, meaning]) =>
-      html`<dt>${word}</dt>
-        <dd>${meaning}</dd>`,
-  )}
-</dl>`
+const definitions = Object.entries(glossary).map(
+  ([word, meaning]) =>
+    html`<dt>${word}</dt>
+      <dd>${meaning}</dd>`,
+)
+
+export const wordsView = html`<dl>${definitions}</dl>`

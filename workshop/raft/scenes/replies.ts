@@ -76,27 +76,34 @@ function objectionToVote(node: RaftNode, request: RequestVote): Objection | null
 const describeLastTerms = ({ log }: RaftNode, { from, lastLogTerm }: RequestVote): string =>
   `its last entry is from term ${lastTermOf(log)}, and ${from}'s is from term ${lastLogTerm}`
 
+interface ExpectedAnswer {
+  readonly accepts: boolean
+  /** A clause in which "it" is the server. */
+  readonly why: string
+}
+
+const accept = (why: string): ExpectedAnswer => ({ accepts: true, why })
+const refuse = (why: string): ExpectedAnswer => ({ accepts: false, why })
+
 /** Returns the reply that Figure 2 requires for a request, and the reason. */
-export function expectedAnswer(request: RaftRequest, node: RaftNode): readonly [yes: boolean, why: string] {
+export function expectedAnswer(request: RaftRequest, node: RaftNode): ExpectedAnswer {
   const objection = objectionOf(node, request)
-  if (objection && objection.to !== "log") return [false, `${objection.why} ${cite(sections[objection.to])}`]
+  if (objection && objection.to !== "log") return refuse(`${objection.why} ${cite(sections[objection.to])}`)
 
   const { log } = node
   if (request.type === "AppendEntries") {
     const { prevLogIndex, prevLogTerm } = request
-    if (prevLogIndex < log.base.index) return [true, `it has a snapshot up to entry ${log.base.index} ${cite("7")}`]
-    if (prevLogIndex === 0) return [true, `the message starts at the first entry ${cite("5.3")}`]
-    return [true, `it also has entry ${prevLogIndex} from term ${prevLogTerm} ${cite("5.3")}`]
+    if (prevLogIndex < log.base.index) return accept(`it has a snapshot up to entry ${log.base.index} ${cite("7")}`)
+    if (prevLogIndex === 0) return accept(`the message starts at the first entry ${cite("5.3")}`)
+    return accept(`it also has entry ${prevLogIndex} from term ${prevLogTerm} ${cite("5.3")}`)
   }
 
   const compareLogs = (how: string): string => `${request.from}'s log is ${how} up to date ${cite(sections.log)}`
   // Length counts only between logs that end in the same term.
   if (lastIndexOf(log) > 0 && request.lastLogTerm > lastTermOf(log)) {
-    return [true, `${describeLastTerms(node, request)}, so ${compareLogs("more")}`]
+    return accept(`${describeLastTerms(node, request)}, so ${compareLogs("more")}`)
   }
-  if (objection) return [false, `${objection.why}, so ${compareLogs("less")}`]
-  return [
-    true,
-    request.lastLogIndex > lastIndexOf(log) ? `its log is shorter, so ${compareLogs("more")}` : compareLogs("just as"),
-  ]
+  if (objection) return refuse(`${objection.why}, so ${compareLogs("less")}`)
+  if (request.lastLogIndex > lastIndexOf(log)) return accept(`its log is shorter, so ${compareLogs("more")}`)
+  return accept(compareLogs("just as"))
 }

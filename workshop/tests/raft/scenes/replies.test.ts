@@ -22,8 +22,8 @@ function exchangesIn({ servers, actions }: Pick<Scene, "servers" | "actions">) {
 
 test("the lab and the game give the same reason for a refusal, and the reply itself gives none", () => {
   const told = exchangesIn({ servers: 3, actions: "t1 V12 v21 t2 A12".split(" ") }).map(({ request, node, reply }) => [
-    paraphrase(reply)[0],
-    expectedAnswer(request, node)[1],
+    paraphrase(reply).text,
+    expectedAnswer(request, node).why,
     describeRefusal(node, request),
   ])
   const why = "it is in term 2, and the message is from term 1"
@@ -35,5 +35,5 @@ test("in the course's scenes, our Raft always gives the expected answer", () => 
     .filter(({ raft }) => raft === "solutions")
     .flatMap(exchangesIn)
   expect(all.filter(({ reply }) => !isYes(reply)).length).toBeGreaterThan(10)
-  expect(all.filter(({ request, node, reply }) => expectedAnswer(request, node)[0] !== isYes(reply))).toEqual([])
+  expect(all.filter(({ request, node, reply }) => expectedAnswer(request, node).accepts !== isYes(reply))).toEqual([])
 })
