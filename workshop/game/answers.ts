@@ -1,4 +1,7 @@
-/** All that the page asks of Raft. On the site, the page answers for itself. In a clone or a kit, the server does. */
+/**
+ * Answers the requests of the game's page that need a running Raft. On the site, this code runs in the browser. In a
+ * clone or a kit, it runs on the server.
+ */
 import type { Scene } from "../raft/scenes/scene.ts"
 import { playGame, sceneOf, type Game, type Playable, type Rafts } from "./game.ts"
 import { guide } from "./guide.ts"
@@ -39,8 +42,10 @@ export async function answer<Kind extends keyof Answers>(
   const level = findLevel(question.level)
   const playable = question.level === guide.id ? guide : level
   if (!playable) throw new Error(`There is no level “${question.level}”.`)
+
   const rafts = await raftsOf(playable, load)
   const moves = parseMoves(question.moves)
+
   const answers: { readonly [K in keyof Answers]: () => Answers[K] } = {
     game: () => playGame(playable, rafts, moves),
     hint: () => (level ? nextMove(level, rafts.flawed, moves) : { kind: "undo", keep: 0 }),

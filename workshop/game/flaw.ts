@@ -14,8 +14,9 @@ export interface Difference {
   /** What the correct Raft does, as a clause. */
   readonly instead: string
   /**
-   * `does`: its code takes another decision. `waits`: none of its code does what the flawed Raft does. `keeps`: the
-   * disk decides.
+   * - `does`: the correct Raft's code takes another decision.
+   * - `waits`: it does not yet commit or answer, where the flawed Raft does.
+   * - `keeps`: it remembers something over a restart.
    */
   readonly how: "does" | "waits" | "keeps"
 }
@@ -32,66 +33,86 @@ export function resultOn(raft: GameRaft, { before, input }: Step): Result | null
 /** What real Raft does in place of a step of the flawed Raft. */
 export function flawIn(step: Step, real: GameRaft): Difference | null {
   const { state } = step.result
-  // The decision to answer was taken unseen, in an earlier step. From that state on, real Raft would answer too.
-  const isHasty = answersIn(step.result) > 0 && entryAt(state.log, state.commitIndex)?.term !== state.currentTerm
-  if (isHasty) return { instead: describeUnsure(state), how: "waits" }
+
+  // A read may be answered only once an entry of the leader's term is committed. Comparing this step would not show
+  // that flaw: the wrong decision was taken in an earlier step, and from that state on, real Raft would answer too.
+  const hasCommittedInTerm = entryAt(state.log, state.commitIndex)?.term === state.currentTerm
+  if (countReadAnswers(step.result) > 0 && !hasCommittedInTerm) return { instead: describeUnsure(state), how: "waits" }
+
   return differenceIn(step, step.result, resultOn(real, step))
 }
 
-const answersIn = ({ effects }: Result): number => effects.filter(({ type }) => type === "readable").length
+const countReadAnswers = ({ effects }: Result): number => effects.filter(({ type }) => type === "readable").length
 
+/** Compares two results of the same step. Returns `null` if they agree in all that a player can see. */
 export function differenceIn(
   { before, input }: Step,
   flawed: Result | null,
   correct: Result | null,
 ): Difference | null {
   if (!flawed || !correct) return null
-  const { id, votedFor, currentTerm } = before
+
   if (input.type === "restart") {
-    const instead = `${id} still knows that it voted for ${votedFor === id ? "itself" : (votedFor ?? "")} in term ${currentTerm}`
-    return flawed.state.votedFor === correct.state.votedFor ? null : { instead, how: "keeps" }
+    if (flawed.state.votedFor === correct.state.votedFor) return null
+
+    const { id, votedFor, currentTerm } = before
+    const candidate = votedFor === id ? "itself" : (votedFor ?? "")
+    return { instead: `${id} still knows that it voted for ${candidate} in term ${currentTerm}`, how: "keeps" }
   }
-  const does = otherReply(before, input, flawed, correct) ?? otherState(before, input, flawed.state, correct.state)
-  if (does !== null) return { instead: does, how: "does" }
-  const waits = otherPromise(flawed, correct)
-  return waits === null ? null : { instead: waits, how: "waits" }
+
+  const decision =
+    describeReplyDifference(before, input, flawed, correct) ??
+    describeStateDifference(before, input, flawed.state, correct.state)
+  if (decision !== null) return { instead: decision, how: "does" }
+
+  const reasonToWait = describeEarlyPromise(flawed, correct)
+  return reasonToWait === null ? null : { instead: reasonToWait, how: "waits" }
 }
 
-function otherReply(before: RaftNode, input: Input, flawed: Result, correct: Result): string | null {
+function describeReplyDifference(before: RaftNode, input: Input, flawed: Result, correct: Result): string | null {
   if (!("from" in input) || isReply(input)) return null
-  const theirs = replyTo(input, flawed)
-  const right = replyTo(input, correct)
-  if (!right || (theirs && isYes(theirs) === isYes(right) && theirs.term === right.term)) return null
-  if (!theirs) return `${before.id} tells ${input.from} that it is in term ${right.term}`
-  if (!isYes(right)) return describeRefusal(before, input)
+
+  const flawedReply = replyTo(input, flawed)
+  const correctReply = replyTo(input, correct)
+  if (!correctReply) return null
+  if (!flawedReply) return `${before.id} tells ${input.from} that it is in term ${correctReply.term}`
+
+  const isSameReply = isYes(flawedReply) === isYes(correctReply) && flawedReply.term === correctReply.term
+  if (isSameReply) return null
+  if (!isYes(correctReply)) return describeRefusal(before, input)
   return input.type === "RequestVote" ? `${before.id} votes for ${input.from}` : null
 }
 
-function otherState(before: RaftNode, input: Input, flawed: RaftNode, correct: RaftNode): string | null {
+function describeStateDifference(before: RaftNode, input: Input, flawed: RaftNode, correct: RaftNode): string | null {
   const { id } = before
   if (input.type === "RequestVoteResponse" && flawed.votesGranted.length > correct.votesGranted.length) {
     return describeUncounted(before, input)
   }
+
   if (flawed.oldVoters.length < correct.oldVoters.length) {
     return `${id} needs a majority of the old members as well as of the new ones, until the change is saved`
   }
+
   if (input.type === "AppendEntries" && lastIndexOf(flawed.log) < lastIndexOf(correct.log)) {
-    return `${id} keeps ${entryNames(correct.log.entries.slice(lastIndexOf(flawed.log)))}`
+    const deleted = correct.log.entries.slice(lastIndexOf(flawed.log))
+    return `${id} keeps ${entryNames(deleted)}`
   }
+
   if (input.type !== "AppendEntriesResponse") return null
-  const [believed = 0, confirmed = 0] = [flawed.matchIndex[input.from], correct.matchIndex[input.from]]
+  const believed = flawed.matchIndex[input.from] ?? 0
+  const confirmed = correct.matchIndex[input.from] ?? 0
   const guessed = correct.log.entries.slice(confirmed, believed)
-  return guessed.length > 0
-    ? `${id} does not take this reply to mean that ${input.from} has ${entryNames(guessed)}`
-    : null
+  if (guessed.length === 0) return null
+  return `${id} does not take this reply to mean that ${input.from} has ${entryNames(guessed)}`
 }
 
-/** What the flawed Raft tells a client too early. */
-function otherPromise(flawed: Result, correct: Result): string | null {
+/** If the flawed Raft commits an entry or answers a read too early, says why the correct one waits. */
+function describeEarlyPromise(flawed: Result, correct: Result): string | null {
   const index = flawed.state.commitIndex
   const entry = entryAt(correct.state.log, index)
   if (entry && index > correct.state.commitIndex && correct.state.role === "leader") {
     return describeUnsaved(correct.state, index, entry)
   }
-  return answersIn(flawed) > answersIn(correct) ? describeWaiting(correct.state) : null
+
+  return countReadAnswers(flawed) > countReadAnswers(correct) ? describeWaiting(correct.state) : null
 }

@@ -50,10 +50,10 @@ export const lessons: readonly Lesson[] = [
 export const lastLesson =
   "Every message carries its sender's term, and n3 refused the older one. That told n1 that its time is over. A is safe with the new leader. Raft held because of its rules. *What happens if one is missing?*"
 
-/** The moves that have been made when lesson `n` begins, and the refused one that led to it. */
-export const movesBefore = (n: number): string =>
-  lessons
-    .slice(0, n)
-    .filter(({ isRefused }, i) => isRefused !== true || i === n - 1)
-    .map(({ move }) => move)
-    .join("; ")
+/** The moves that have been made when lesson `n` begins. A refused move is included only if it is the latest. */
+export function movesBefore(n: number): string {
+  const done = lessons.slice(0, n)
+  const latest = lessons[n - 1]
+  const kept = done.filter((lesson) => !lesson.isRefused || lesson === latest)
+  return kept.map(({ move }) => move).join("; ")
+}

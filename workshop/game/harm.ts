@@ -28,8 +28,13 @@ export function harmIn(position: Position, goal: Goal): Harm | null {
   }
 }
 
-export const anyHarmIn = (position: Position): Harm | null =>
-  goals.reduce<Harm | null>((found, goal) => found ?? harmIn(position, goal), null)
+export function anyHarmIn(position: Position): Harm | null {
+  for (const goal of goals) {
+    const harm = harmIn(position, goal)
+    if (harm) return harm
+  }
+  return null
+}
 
 export const leadersIn = ({ nodes }: Position): readonly RaftNode[] => nodes.filter(({ role }) => role === "leader")
 
@@ -41,7 +46,7 @@ function twoLeaders(position: Position): Harm | null {
   const leaders = leadersIn(position)
   for (const leader of leaders) {
     const { id, currentTerm } = leader
-    const rival = leaders.find((each) => each.id !== id && each.currentTerm === currentTerm)
+    const rival = leaders.find((other) => other.id !== id && other.currentTerm === currentTerm)
     if (rival) {
       return {
         sentence: `${id} and ${rival.id} both lead term ${currentTerm}.`,
@@ -55,11 +60,14 @@ function twoLeaders(position: Position): Harm | null {
 /** Leader Completeness (Figure 3). */
 function lostWrite(position: Position): Harm | null {
   for (const leader of leadersIn(position)) {
-    const lost = position.saved.find((each) => each.byLeader && each.term < leader.currentTerm && !has(leader, each))
+    const promised = position.saved.filter(({ byLeader, term }) => byLeader && term < leader.currentTerm)
+    const lost = promised.find((write) => !has(leader, write))
     if (!lost) continue
+
     const sentence = `${lost.by} said that ${lost.entry.command} was saved. Now ${leader.id} leads a later term without it.`
     const client = { on: "client", words: `${lost.entry.command} is lost once the others copy ${leader.id}'s log` }
-    return { sentence, marks: [client, ...markMissing(position.nodes, leader.id, lost, "leads without", "saved")] }
+    const servers = markMissing(position.nodes, leader.id, lost, "leads without", "saved")
+    return { sentence, marks: [client, ...servers] }
   }
   return null
 }
@@ -67,28 +75,34 @@ function lostWrite(position: Position): Harm | null {
 /** State Machine Safety (Figure 3). */
 function disagreement({ saved }: Position): Harm | null {
   for (const first of saved) {
-    const second = saved.find((each) => each !== first && each.index === first.index)
+    const second = saved.find((write) => write !== first && write.index === first.index)
     if (!second) continue
+
     const who = second.by === first.by ? "later" : second.by
     const sentence = `${first.by} saved ${first.entry.command} as entry ${first.index}, and ${who} saved ${second.entry.command} as entry ${first.index}.`
-    const mark = ({ by, index, entry }: Saved, other: Saved): Mark => ({
-      on: by,
-      index,
-      words: `saved ${entry.command}, not ${other.entry.command}`,
-    })
-    return { sentence, marks: [mark(second, first), mark(first, second)] }
+    return { sentence, marks: [markConflict(second, first), markConflict(first, second)] }
   }
   return null
 }
 
+const markConflict = ({ by, index, entry }: Saved, other: Saved): Mark => ({
+  on: by,
+  index,
+  words: `saved ${entry.command}, not ${other.entry.command}`,
+})
+
 /** Section 8: a read must see every write that was saved before it began. */
 function staleRead({ nodes, saved, reads }: Position): Harm | null {
   for (const { server, savedBefore, answer } of reads) {
-    const missed = saved.slice(0, savedBefore).find(({ entry }) => answer?.includes(entry.command) === false)
+    if (!answer) continue
+
+    const missed = saved.slice(0, savedBefore).find(({ entry }) => !answer.includes(entry.command))
     if (!missed) continue
+
     const sentence = `${missed.by} said that ${missed.entry.command} was saved. After that, a client read from ${server}, and did not get it.`
     const client = { on: "client", words: `its read did not get ${missed.entry.command}` }
-    return { sentence, marks: [client, ...markMissing(nodes, server, missed, "answered without", "saved")] }
+    const servers = markMissing(nodes, server, missed, "answered without", "saved")
+    return { sentence, marks: [client, ...servers] }
   }
   return null
 }

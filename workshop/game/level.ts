@@ -4,9 +4,9 @@ import { parseMoves, type Tool } from "./moves.ts"
 import { playAll } from "./play.ts"
 import { newPosition, type GameRaft, type Position } from "./position.ts"
 
-/** A Raft, and where the player finds it. */
+/** What a game starts with: a Raft, a first position, and the kinds of move on offer. */
 export interface Setup {
-  /** The name in addresses and commands. It stays for good. */
+  /** The name in URLs and commands. It must never change. */
   readonly id: string
   readonly title: string
   /** A name from the lab's `changedRafts`, or `solutions`. */
@@ -26,7 +26,7 @@ export interface Level extends Setup {
   readonly task: string
   /** One sentence after a win: which rule would have stopped it, and in which project one writes that rule. */
   readonly victory: string
-  /** A word or a move that is new here. */
+  /** Explains a word or a move that is new in this level. */
   readonly news?: string
   /** Each says more than the one before. After the last, a hint is the next move. */
   readonly hints: readonly string[]
@@ -49,6 +49,7 @@ export interface Rule {
   readonly section: string
 }
 
+/** A reason that a player can give for "it cannot be broken", and the game's reply to it. */
 export interface Claim {
   readonly reason: string
   readonly isRight: boolean
@@ -60,11 +61,14 @@ export interface Part {
   readonly levels: readonly Level[]
 }
 
+/** The par is the number of moves in a shortest win; `null` if the level cannot be broken. */
 export const parOf = ({ solution }: Level): number | null => (solution === null ? null : parseMoves(solution).length)
 
+/** The position in which the player makes the first move. */
 export function startOf(setup: Pick<Setup, "servers" | "start">, raft: GameRaft): Position {
   const empty = newPosition(raft, setup.servers)
-  return playAll(raft, empty, parseMoves(setup.start)).at(-1)?.after ?? empty
+  const opening = playAll(raft, empty, parseMoves(setup.start))
+  return opening.at(-1)?.after ?? empty
 }
 
 /** Most levels have three servers, and begin after n1 has been elected. */

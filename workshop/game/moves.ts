@@ -31,6 +31,8 @@ export type Tool = Move["kind"] | `${"copy" | "ask"}, hold ${Hold}`
 export const toolOf = (move: Move): Tool =>
   "hold" in move && move.hold !== null ? `${move.kind}, hold ${move.hold}` : move.kind
 
+export const holdsMessage = (move: Move): boolean => "hold" in move && move.hold !== null
+
 export function formatMove(move: Move): string {
   switch (move.kind) {
     case "elect":
@@ -50,7 +52,8 @@ export function formatMove(move: Move): string {
     case "grow":
       return `${move.server} adds servers`
     case "read":
-      return `read from ${move.server}${move.reachable.length > 0 ? ` with ${move.reachable.join(" ")}` : ""}`
+      if (move.reachable.length === 0) return `read from ${move.server}`
+      return `read from ${move.server} with ${move.reachable.join(" ")}`
   }
 }
 
@@ -69,13 +72,18 @@ export function parseMoves(text: string): readonly Move[] {
     .map(parseMove)
 }
 
+const isServer = (word: string): boolean => /^n[1-9]$/.test(word)
+
 function parseMove(text: string): Move {
-  const words = (text.toLowerCase().match(/[a-z0-9]+/g) ?? []).filter((word) => word !== "and")
-  const isServer = (word: string): boolean => /^n[1-9]$/.test(word)
+  const allWords = text.toLowerCase().match(/[a-z0-9]+/g) ?? []
+  const words = allWords.filter((word) => word !== "and")
+
   const [server = "", ...others] = words.filter(isServer)
   const [other = ""] = others
   const last = words.at(-1)
   const hold = last === "request" || last === "reply" ? last : null
+
+  // The words with `N` in place of each server, such as "N copies to N".
   const shape = words.map((word) => (isServer(word) ? "N" : word)).join(" ")
   if (/^(elect N|N wins) with( N)+$/.test(shape)) return { kind: "elect", server, voters: others }
   if (/^N copies to N( hold (request|reply))?$/.test(shape)) return { kind: "copy", server, other, hold }
@@ -86,6 +94,7 @@ function parseMove(text: string): Move {
   if (shape === "N times out") return { kind: "timeout", server }
   if (shape === "N adds servers") return { kind: "grow", server }
   if (shape === "deliver") return { kind: "deliver" }
+
   throw new Error(`“${text.trim()}” is not a move. Expected one such as “elect n1 with n2” or “n1 copies to n2”.`)
 }
 
@@ -97,14 +106,19 @@ export function serversIn(move: Move): readonly ServerId[] {
   return "other" in move ? [move.server, move.other] : [move.server]
 }
 
-/** The same moves, with the servers in each other's roles in all possible ways. */
+/** The same moves once for each permutation of the servers' names. */
 export function renamingsOf(moves: string, servers: readonly ServerId[]): readonly (readonly Move[])[] {
-  return ordersOf(servers).map((order) =>
-    parseMoves(moves.replace(/\bn\d\b/g, (id) => order[servers.indexOf(id)] ?? id)),
-  )
+  return permutationsOf(servers).map((newNames) => {
+    const renamed = moves.replace(/\bn\d\b/g, (id) => newNames[servers.indexOf(id)] ?? id)
+    return parseMoves(renamed)
+  })
 }
 
-function ordersOf(servers: readonly ServerId[]): readonly (readonly ServerId[])[] {
+function permutationsOf(servers: readonly ServerId[]): readonly (readonly ServerId[])[] {
   if (servers.length < 2) return [servers]
-  return servers.flatMap((first, i) => ordersOf(servers.toSpliced(i, 1)).map((rest) => [first, ...rest]))
+
+  return servers.flatMap((first, i) => {
+    const others = servers.toSpliced(i, 1)
+    return permutationsOf(others).map((rest) => [first, ...rest])
+  })
 }

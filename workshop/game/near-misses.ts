@@ -7,9 +7,10 @@ import type { Sentence } from "./story.ts"
 import { writesIn, type Position } from "./position.ts"
 import { majorityOf } from "./reasons.ts"
 
-/** Those that a move brings about. The player has read the others already. */
+/** The near misses that a move brings about. The player has already read those that were there before it. */
 export function newNearMisses({ before, after }: Played, goal: Goal | undefined): readonly Sentence[] {
   if (goal === undefined) return []
+
   const old = nearMissesIn(before, goal)
   return nearMissesIn(after, goal)
     .filter((text) => !old.includes(text))
@@ -18,61 +19,64 @@ export function newNearMisses({ before, after }: Played, goal: Goal | undefined)
 
 function nearMissesIn(position: Position, goal: Goal): readonly string[] {
   if (harmIn(position, goal)) return []
+
   const other = anyHarmIn(position)
   if (other) return [`${other.sentence} That is harm too, but it is not the goal here.`]
-  const sentences = [
-    twoCrowns(position),
-    goal === "lost write" ? (tooFewCopies(position) ?? unsavedWriteLeftBehind(position)) : null,
-    goal === "disagreement" ? differentEntries(position) : null,
-  ]
-  return sentences.filter((each) => each !== null)
+
+  const sentences = [describeTwoLeaders(position)]
+  if (goal === "lost write") sentences.push(describeTooFewCopies(position) ?? describeAbandonedWrite(position))
+  if (goal === "disagreement") sentences.push(describeDifferentEntries(position))
+  return sentences.filter((sentence) => sentence !== null)
 }
 
-const newestFirst = (position: Position) => leadersIn(position).toSorted((a, b) => b.currentTerm - a.currentTerm)
+const leadersNewestFirst = (position: Position) => leadersIn(position).toSorted((a, b) => b.currentTerm - a.currentTerm)
 
-function twoCrowns(position: Position): string | null {
-  const [newest, older] = newestFirst(position)
+function describeTwoLeaders(position: Position): string | null {
+  const [newest, older] = leadersNewestFirst(position)
   if (!newest || !older) return null
+
   // Not "has not heard of": a flawed server may have heard of the newer term, and gone back.
   return `${newest.id} leads term ${newest.currentTerm}, and ${older.id} still thinks that it leads term ${older.currentTerm}. That is normal, and no harm by itself: the terms differ.`
 }
 
-function tooFewCopies({ nodes, saved }: Position): string | null {
+function describeTooFewCopies({ nodes, saved }: Position): string | null {
   for (const write of saved) {
     const holders = nodes.filter((node) => has(node, write))
     const [first] = holders
     if (!write.byLeader || !first || holders.length >= majorityOf(first)) continue
-    const who = `${formatList(holders.map(({ id }) => id))} ${holders.length === 1 ? "has" : "have"}`
-    return `${write.entry.command} was called saved, and only ${who} it. It is lost once a server is elected without it.`
+
+    const names = formatList(holders.map(({ id }) => id))
+    const verb = holders.length === 1 ? "has" : "have"
+    return `${write.entry.command} was called saved, and only ${names} ${verb} it. It is lost once a server is elected without it.`
   }
   return null
 }
 
-function unsavedWriteLeftBehind(position: Position): string | null {
-  const [leader] = newestFirst(position)
+function describeAbandonedWrite(position: Position): string | null {
+  const [leader] = leadersNewestFirst(position)
   if (!leader) return null
+
   const older = position.nodes.flatMap(({ log }) => log.entries).filter(({ term }) => term < leader.currentTerm)
-  const known = writesIn([...leader.log.entries, ...position.saved.map(({ entry }) => entry)])
-  const write = writesIn(older).find((each) => !known.includes(each))
-  return write === undefined
-    ? null
-    : `${leader.id} leads without ${write}. That is no loss: nobody said that ${write} was saved.`
+  const leaderWrites = writesIn(leader.log.entries)
+  const savedWrites = position.saved.map(({ entry }) => entry.command)
+  const abandoned = writesIn(older).find((write) => !leaderWrites.includes(write) && !savedWrites.includes(write))
+  if (abandoned === undefined) return null
+
+  return `${leader.id} leads without ${abandoned}. That is no loss: nobody said that ${abandoned} was saved.`
 }
 
-function differentEntries({ nodes, saved }: Position): string | null {
-  for (const one of nodes) {
-    for (const [i, { command }] of one.log.entries.entries()) {
-      if (
-        typeof command !== "string" ||
-        saved.some(({ index, entry }) => index === i + 1 && entry.command === command)
-      ) {
-        continue
-      }
+function describeDifferentEntries({ nodes, saved }: Position): string | null {
+  for (const node of nodes) {
+    for (const [i, { command }] of node.log.entries.entries()) {
+      const index = i + 1
+      const isSaved = saved.some((write) => write.index === index && write.entry.command === command)
+      if (typeof command !== "string" || isSaved) continue
+
       for (const other of nodes) {
-        const theirs = entryAt(other.log, i + 1)?.command
-        if (typeof theirs === "string" && theirs !== command) {
-          return `${one.id} has ${command} as entry ${i + 1}, and ${other.id} has ${theirs}. That is no harm yet: no server treats ${command} as saved there.`
-        }
+        const otherCommand = entryAt(other.log, index)?.command
+        if (typeof otherCommand !== "string" || otherCommand === command) continue
+
+        return `${node.id} has ${command} as entry ${index}, and ${other.id} has ${otherCommand}. That is no harm yet: no server treats ${command} as saved there.`
       }
     }
   }

@@ -1,6 +1,6 @@
 /** The last hint: what to do next, from wherever the player has got to. */
 import { harmIn } from "./harm.ts"
-import { startOf, type Level } from "./level.ts"
+import { parOf, startOf, type Level } from "./level.ts"
 import { formatMove, renamingsOf, type Move } from "./moves.ts"
 import { offeredMoves } from "./offers.ts"
 import { counts, play, playAll } from "./play.ts"
@@ -13,7 +13,7 @@ export type Advice =
   /** No win was found from here, but there is one after the first `keep` moves. */
   | { readonly kind: "undo"; readonly keep: number }
 
-/** About half a second on a laptop. */
+/** The most moves that a search may try: about half a second on a laptop. */
 const tries = 30_000
 
 export const puzzleOf = ({ tools, goal }: Level, raft: GameRaft): Puzzle => ({
@@ -26,35 +26,43 @@ export const puzzleOf = ({ tools, goal }: Level, raft: GameRaft): Puzzle => ({
 export function nextMove(level: Level, raft: GameRaft, moves: readonly Move[]): Advice {
   const puzzle = puzzleOf(level, raft)
   const start = startOf(level, raft)
-  const positions = [start, ...playAll(raft, start, moves).map(({ after }) => after)]
-  const here = positions.at(-1) ?? start
-  const endings = endingsOf(
-    level,
-    start.nodes.map(({ id }) => id),
-  )
-  const par = endings.at(-1)?.length ?? 0
-  const known = endings.find((ending) => wins(puzzle, here, ending))
-  const isBest = known !== undefined && moves.length + known.length === par
-  const found = isBest ? undefined : solve(puzzle, here, { depth: (known?.length ?? Infinity) - 1, tries })
-  const line = found?.kind === "win" ? found.moves : known
-  if (line?.[0]) return { kind: "move", move: formatMove(line[0]), left: line.length }
-  const keep = positions.findLastIndex((position) => endings.some((ending) => wins(puzzle, position, ending)))
+  const played = playAll(raft, start, moves)
+  const current = played.at(-1)?.after ?? start
+
+  const servers = start.nodes.map(({ id }) => id)
+  const endings = endingsOf(level, servers)
+  const knownWinFrom = (position: Position) => endings.find((ending) => wins(puzzle, position, ending))
+
+  // Search for a shorter win, unless the known one already finishes the level in the fewest moves.
+  let win = knownWinFrom(current)
+  const knownLength = win?.length ?? Infinity
+  if (moves.length + knownLength !== parOf(level)) {
+    const found = solve(puzzle, current, { depth: knownLength - 1, tries })
+    if (found.kind === "win") win = found.moves
+  }
+  if (win?.[0]) return { kind: "move", move: formatMove(win[0]), left: win.length }
+
+  const positions = [start, ...played.map(({ after }) => after)]
+  const keep = positions.findLastIndex((position) => knownWinFrom(position) !== undefined)
   return { kind: "undo", keep: Math.max(0, keep) }
 }
 
 /**
- * The last moves of the level's solution, with the servers in any roles, shortest first. A search cannot see that far
- * in time.
+ * Every suffix of the level's solution, with the servers in any roles, shortest first. A search would take too long to
+ * find the longer ones.
  */
 function endingsOf({ solution }: Level, servers: readonly string[]): readonly (readonly Move[])[] {
-  const renamed = renamingsOf(solution ?? "", servers)
-  return renamed.flatMap((line) => line.map((_, i) => line.slice(i))).toSorted((a, b) => a.length - b.length)
+  const solutions = renamingsOf(solution ?? "", servers)
+  const suffixes = solutions.flatMap((moves) => moves.map((_, i) => moves.slice(i)))
+  return suffixes.toSorted((a, b) => a.length - b.length)
 }
 
 function wins({ raft, movesIn, isWon }: Puzzle, start: Position, moves: readonly Move[]): boolean {
   let position = start
   for (const move of moves) {
-    if (!movesIn(position, Infinity).map(formatMove).includes(formatMove(move))) return false
+    const offered = movesIn(position, Infinity).map(formatMove)
+    if (!offered.includes(formatMove(move))) return false
+
     const played = play(raft, position, move)
     if (!counts(played)) return false
     position = played.after

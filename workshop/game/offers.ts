@@ -1,46 +1,80 @@
-/** The moves that a player can choose from. The page shows exactly these, and a par is the shortest win among them. */
+/**
+ * The moves that a player can choose from. The page shows exactly these, and a level's shortest win uses only these.
+ */
 import type { RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
-import { toolOf, type Move, type Tool } from "./moves.ts"
+import { holdsMessage, toolOf, type Move, type Tool } from "./moves.ts"
 import type { Position } from "./position.ts"
 import { majorityOf } from "./reasons.ts"
 
 export function offeredMoves({ nodes, held }: Position, tools: readonly Tool[]): readonly Move[] {
-  const all = nodes.flatMap((node) => movesOf(node, nodes.length, tools))
-  const isOffered = (move: Move): boolean =>
-    tools.includes(toolOf(move)) && !(held && "hold" in move && move.hold !== null)
-  return [...(held ? [{ kind: "deliver" } as const] : []), ...all.filter(isOffered)]
+  const possible = nodes.flatMap((node) =>
+    node.role === "leader" ? leaderMoves(node, nodes.length, tools) : nonLeaderMoves(node, tools),
+  )
+  const offered = possible.filter((move) => tools.includes(toolOf(move)))
+  if (!held) return offered
+
+  // Only one message can be held back at a time.
+  const withoutHolding = offered.filter((move) => !holdsMessage(move))
+  return [{ kind: "deliver" }, ...withoutHolding]
 }
 
 const holds = [null, "request", "reply"] as const
 
-function movesOf(node: RaftNode, servers: number, tools: readonly Tool[]): readonly Move[] {
-  const { id: server, role, voters, nextIndex } = node
-  const restart = { kind: "restart", server } as const
-  const others = voters.filter((id) => id !== server)
-  // A search asks very often, and most moves are of these two kinds.
-  const majoritiesFor = (tool: Tool) => (tools.includes(tool) ? groupsOf(others, majorityOf(node) - 1) : [])
-  if (role === "leader") {
-    const followers = Object.keys(nextIndex).toSorted()
-    return [
-      { kind: "write", server },
-      ...holds.flatMap((hold) => followers.map((other) => ({ kind: "copy", server, other, hold }) as const)),
-      ...[[], ...majoritiesFor("read")].map((reachable) => ({ kind: "read", server, reachable }) as const),
-      ...(followers.length + 1 < servers ? [{ kind: "grow", server } as const] : []),
-      restart,
-    ]
+function leaderMoves(leader: RaftNode, serverCount: number, tools: readonly Tool[]): readonly Move[] {
+  const server = leader.id
+  const followers = Object.keys(leader.nextIndex).toSorted()
+
+  const moves: Move[] = [{ kind: "write", server }]
+  for (const hold of holds) {
+    for (const other of followers) moves.push({ kind: "copy", server, other, hold })
   }
-  if (!voters.includes(server)) return [restart]
-  const asked = role === "candidate" ? others : []
-  return [
-    ...majoritiesFor("elect").map((voters) => ({ kind: "elect", server, voters }) as const),
-    { kind: "timeout", server },
-    ...holds.flatMap((hold) => asked.map((other) => ({ kind: "ask", server, other, hold }) as const)),
-    restart,
-  ]
+
+  if (tools.includes("read")) {
+    moves.push({ kind: "read", server, reachable: [] })
+    for (const reachable of majorityPartners(leader)) moves.push({ kind: "read", server, reachable })
+  }
+
+  const hasServersToAdd = followers.length + 1 < serverCount
+  if (hasServersToAdd) moves.push({ kind: "grow", server })
+
+  moves.push({ kind: "restart", server })
+  return moves
 }
 
+function nonLeaderMoves(node: RaftNode, tools: readonly Tool[]): readonly Move[] {
+  const server = node.id
+  if (!node.voters.includes(server)) return [{ kind: "restart", server }]
+
+  const moves: Move[] = []
+  if (tools.includes("elect")) {
+    for (const voters of majorityPartners(node)) moves.push({ kind: "elect", server, voters })
+  }
+  moves.push({ kind: "timeout", server })
+
+  if (node.role === "candidate") {
+    for (const hold of holds) {
+      for (const other of otherVoters(node)) moves.push({ kind: "ask", server, other, hold })
+    }
+  }
+
+  moves.push({ kind: "restart", server })
+  return moves
+}
+
+const otherVoters = ({ id, voters }: RaftNode): readonly ServerId[] => voters.filter((voter) => voter !== id)
+
+/**
+ * The smallest groups with which a server forms a majority. Listing them slows a search down, so callers first check
+ * that the level needs them.
+ */
+const majorityPartners = (node: RaftNode) => combinationsOf(otherVoters(node), majorityOf(node) - 1)
+
 /** All ways to choose `size` of the servers. */
-function groupsOf(servers: readonly ServerId[], size: number): readonly (readonly ServerId[])[] {
+function combinationsOf(servers: readonly ServerId[], size: number): readonly (readonly ServerId[])[] {
   if (size === 0) return [[]]
-  return servers.flatMap((first, i) => groupsOf(servers.slice(i + 1), size - 1).map((rest) => [first, ...rest]))
+
+  return servers.flatMap((first, i) => {
+    const later = servers.slice(i + 1)
+    return combinationsOf(later, size - 1).map((rest) => [first, ...rest])
+  })
 }

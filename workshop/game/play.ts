@@ -2,7 +2,7 @@
 import type { Message, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Action } from "../../projects/08-testing/contract.ts"
 import { isSame, isYes } from "../raft/scenes/scene.ts"
-import { serversIn, type Hold, type Move } from "./moves.ts"
+import { holdsMessage, serversIn, type Hold, type Move } from "./moves.ts"
 import {
   isReply,
   messagesIn,
@@ -27,7 +27,7 @@ export interface Step {
   readonly after: Position
 }
 
-/** Why a move is not what it says. */
+/** Why a move could not be carried out. */
 export type Failure =
   | { readonly kind: "no such server" | "named twice" | "nothing held" | "already holding" | "nothing to hold" }
   | { readonly kind: "not in this level" }
@@ -40,6 +40,7 @@ export type Failure =
   | { readonly kind: "no change of members"; readonly server: ServerId }
   | { readonly kind: "throws"; readonly server: ServerId; readonly error: string }
 
+/** A move, and all that it did. */
 export interface Played {
   readonly move: Move
   readonly before: Position
@@ -53,6 +54,7 @@ export interface Played {
 
 export function play(raft: GameRaft, before: Position, move: Move): Played {
   const turn = new Turn(raft, before)
+
   let failure: Failure | null
   try {
     failure = checkNames(before, move) ?? turn.make(move)
@@ -60,39 +62,48 @@ export function play(raft: GameRaft, before: Position, move: Move): Played {
     if (!(error instanceof StepError)) throw error
     failure = { kind: "throws", server: error.server, error: error.message }
   }
+
   return { move, before, steps: turn.steps, after: turn.position, failure }
 }
 
-/** A move that fails or changes nothing is taken back. */
+/** Whether a move counts. One that fails or changes nothing is taken back. */
 export const counts = ({ failure, before, after }: Played): boolean => failure === null && !isSame(before, after)
 
 /** Plays moves one after the other, and goes on after one that fails. */
 export function playAll(raft: GameRaft, start: Position, moves: readonly Move[]): readonly Played[] {
   const all: Played[] = []
-  for (const move of moves) all.push(play(raft, all.at(-1)?.after ?? start, move))
+  let position = start
+  for (const move of moves) {
+    const played = play(raft, position, move)
+    all.push(played)
+    position = played.after
+  }
   return all
 }
 
 function checkNames({ nodes }: Position, move: Move): Failure | null {
   const names = serversIn(move)
-  if (names.some((name) => !nodes.some(({ id }) => id === name))) return { kind: "no such server" }
-  return names.some((name, i) => names.indexOf(name) < i) ? { kind: "named twice" } : null
+  const allExist = names.every((name) => nodes.some(({ id }) => id === name))
+  if (!allExist) return { kind: "no such server" }
+
+  const hasDuplicate = names.some((name, i) => names.indexOf(name) < i)
+  return hasDuplicate ? { kind: "named twice" } : null
 }
 
 /** An error from the Raft, as opposed to one of ours. */
 class StepError extends Error {
   readonly server: ServerId
+
   constructor(server: ServerId, cause: unknown) {
     super(cause instanceof Error ? cause.message : String(cause))
     this.server = server
   }
 }
 
-const [timeout, heartbeat, restart] = [
-  { type: "electionTimeout" },
-  { type: "heartbeatTimeout" },
-  { type: "restart" },
-] as const
+// These inputs are shared objects, because `solve.ts` caches steps by the identity of their input.
+const timeout: Input = { type: "electionTimeout" }
+const heartbeat: Input = { type: "heartbeatTimeout" }
+const restart: Input = { type: "restart" }
 
 /** A faulty Raft can keep two servers talking for ever. A correct one needs a few messages for each entry. */
 const maxSteps = 400
@@ -110,11 +121,13 @@ class Turn {
 
   make(move: Move): Failure | null {
     if (move.kind === "deliver") return this.#release()
+
     const { server } = move
     const { role } = this.#node(server)
     const needsLeader = move.kind === "write" || move.kind === "copy" || move.kind === "grow" || move.kind === "read"
     if (needsLeader && role !== "leader") return { kind: "not leader", server }
-    if ("hold" in move && move.hold !== null && this.position.held) return { kind: "already holding" }
+    if (holdsMessage(move) && this.position.held) return { kind: "already holding" }
+
     switch (move.kind) {
       case "elect":
         return this.#elect(server, move.voters)
@@ -123,9 +136,7 @@ class Turn {
       case "ask":
         return role === "candidate" ? this.#ask(server, move.other, move.hold) : { kind: "not candidate", server }
       case "write":
-        this.position = { ...this.position, writes: this.position.writes + 1 }
-        this.#propose(server, writeName(this.position.writes - 1))
-        return null
+        return this.#write(server)
       case "copy":
         return this.#copy(server, move.other, move.hold)
       case "restart":
@@ -138,30 +149,43 @@ class Turn {
     }
   }
 
+  #write(server: ServerId): null {
+    const { writes } = this.position
+    this.position = { ...this.position, writes: writes + 1 }
+    this.#propose(server, writeName(writes))
+    return null
+  }
+
   #elect(server: ServerId, voters: readonly ServerId[]): Failure | null {
-    const highest = Math.max(...[server, ...voters].map((id) => this.#node(id).currentTerm))
-    while (this.#node(server).currentTerm <= highest) {
+    const terms = [server, ...voters].map((id) => this.#node(id).currentTerm)
+    const highestTerm = Math.max(...terms)
+    while (this.#node(server).currentTerm <= highestTerm) {
       const failure = this.#timeOut(server)
       if (failure) return failure
     }
+
     for (const voter of voters) {
-      const asked = this.steps.length
+      const stepsBefore = this.steps.length
       const failure = this.#ask(server, voter, null)
       if (failure) return failure
-      const request = this.steps[asked]
-      const reply = request && replyTo({ from: server }, request.result)
+
+      const voterStep = this.steps[stepsBefore]
+      const reply = voterStep && replyTo({ from: server }, voterStep.result)
       if (!reply || !isYes(reply)) return { kind: "no vote", server }
     }
+
     return this.#node(server).role === "leader" ? null : { kind: "too few votes", server }
   }
 
   #timeOut(server: ServerId): Failure | null {
     const { role, currentTerm } = this.#node(server)
     if (role === "leader") return { kind: "leads", server }
+
     const sent = this.#perform({ type: "timeout", server }, server, timeout)
     if (this.#node(server).currentTerm <= currentTerm) return { kind: "not member", server }
-    const ballots = [...this.position.ballots.filter(({ from }) => from !== server), ...sent]
-    this.position = { ...this.position, ballots }
+
+    const otherBallots = this.position.ballots.filter(({ from }) => from !== server)
+    this.position = { ...this.position, ballots: [...otherBallots, ...sent] }
     return null
   }
 
@@ -169,6 +193,7 @@ class Turn {
     const request = this.position.ballots.find(({ from, to }) => from === server && to === other)
     if (!request) return { kind: "unknown to", server, other }
     if (hold === "request") return this.#hold(request)
+
     const reply = this.#deliver(request, "duplicate").find(({ to }) => to === server)
     if (hold === "reply") return reply ? this.#hold(reply) : { kind: "nothing to hold" }
     if (reply) this.#deliver(reply)
@@ -176,23 +201,34 @@ class Turn {
   }
 
   /**
-   * The two talk until neither learns anything new, so the outcome does not depend on how a Raft batches its entries.
+   * Repeats heartbeats, and delivers all messages between the two servers, until a round changes neither. So the
+   * outcome does not depend on how a Raft batches its entries.
    */
   #copy(server: ServerId, other: ServerId, hold: Hold | null): Failure | null {
     const isBetween = ({ from, to }: Message): boolean => [from, to].every((id) => id === server || id === other)
+
     for (let round = 0; this.#node(server).role === "leader" && this.steps.length < maxSteps; round++) {
       const before = this.position
       const stepsBefore = this.steps.length
-      const queue = this.#perform({ type: "heartbeat", server }, server, heartbeat).filter(isBetween)
+      const queue = this.#heartbeat(server).filter(isBetween)
       if (round === 0 && queue.length === 0) return { kind: "unknown to", server, other }
+
+      // The loop also visits the messages that it adds to the queue.
       for (const message of queue) {
         if (this.#isToBeHeld(message, hold)) return this.#hold(message)
-        if (this.steps.length < maxSteps) queue.push(...this.#deliver(message).filter(isBetween))
+        if (this.steps.length >= maxSteps) continue
+
+        const sent = this.#deliver(message)
+        queue.push(...sent.filter(isBetween))
       }
-      if (![server, other].every((id) => isSame(nodeIn(before, id), this.#node(id)))) continue
-      if (round > 0) this.steps.length = stepsBefore // nobody needs to see the round in which nothing happened
-      break
+
+      const isUnchanged = [server, other].every((id) => isSame(nodeIn(before, id), this.#node(id)))
+      if (isUnchanged) {
+        if (round > 0) this.steps.splice(stepsBefore) // nobody needs to see the round in which nothing happened
+        break
+      }
     }
+
     return hold === null ? null : { kind: "nothing to hold" }
   }
 
@@ -200,7 +236,9 @@ class Turn {
   #isToBeHeld(message: Message, hold: Hold | null): boolean {
     if (hold === "reply") return isYes(message)
     if (hold === null || isReply(message)) return false
-    const reply = replyTo(message, this.#respond(this.#node(message.to), message))
+
+    const preview = this.#respond(this.#node(message.to), message) // leaves the position as it is
+    const reply = replyTo(message, preview)
     return reply !== undefined && isYes(reply)
   }
 
@@ -212,37 +250,50 @@ class Turn {
   #release(): Failure | null {
     const { held } = this.position
     if (!held) return { kind: "nothing held" }
+
     this.position = { ...this.position, held: null }
     // A candidate's request stays in flight, like all ballots.
     const sent = this.#deliver(held, held.type === "RequestVote" ? "duplicate" : "deliver")
-    for (const message of sent) if (isReply(message)) this.#deliver(message)
+    for (const reply of sent.filter(isReply)) this.#deliver(reply)
     return null
   }
 
   #grow(server: ServerId): Failure | null {
     const all = this.position.nodes.map(({ id }) => id)
     if (this.#node(server).voters.length === all.length) return { kind: "no change of members", server }
+
     this.#propose(server, ["members", ...all].join(" "))
     const isDeclined = this.steps.some(({ result }) => result.effects.some(({ type }) => type === "declined"))
     return isDeclined ? { kind: "no change of members", server } : null
   }
 
-  /** Only the questions of the read get through, and no entries (section 8). */
+  /** Delivers only the Confirm messages of the read and their replies, and no entries (section 8). */
   #read(server: ServerId, reachable: readonly ServerId[]): null {
     const { reads, saved } = this.position
     this.position = { ...this.position, reads: [...reads, { server, savedBefore: saved.length, answer: null }] }
+
     const getsThrough = ({ type, from, to }: Message): boolean =>
       type.startsWith("Confirm") && [from, to].every((id) => id === server || reachable.includes(id))
     const isWaiting = (): boolean => this.position.reads.at(-1)?.answer === null
+
     const queue = this.#propose(server, `read ${reads.length + 1}`).filter(getsThrough)
     // While an earlier read waits, the leader repeats its question only with a heartbeat.
     if (queue.length === 0 && reachable.length > 0 && isWaiting()) {
-      queue.push(...this.#perform({ type: "heartbeat", server }, server, heartbeat).filter(getsThrough))
+      const sent = this.#heartbeat(server)
+      queue.push(...sent.filter(getsThrough))
     }
+
     for (const message of queue) {
-      if (isWaiting() && this.steps.length < maxSteps) queue.push(...this.#deliver(message).filter(getsThrough))
+      if (!isWaiting() || this.steps.length >= maxSteps) break
+
+      const sent = this.#deliver(message)
+      queue.push(...sent.filter(getsThrough))
     }
     return null
+  }
+
+  #heartbeat(server: ServerId): readonly Message[] {
+    return this.#perform({ type: "heartbeat", server }, server, heartbeat)
   }
 
   #propose(server: ServerId, command: string): readonly Message[] {
@@ -257,6 +308,7 @@ class Turn {
   #perform(action: Action, server: ServerId, input: Input): readonly Message[] {
     const before = this.#node(server)
     const result = this.#respond(before, input)
+
     this.position = withResult(this.position, before, result)
     this.steps.push({ action, input, before, result, after: this.position })
     return messagesIn(result)

@@ -5,7 +5,7 @@ import { boardView, sideView, type Choice } from "../web/board/board-view.ts"
 import { rowOf, tallyOf, voteOf, type Mark } from "../web/board/row.ts"
 import { termStyle } from "../web/board/shapes.ts"
 import { html, type Markup } from "../web/markup.ts"
-import { formatMessage } from "./narration.ts"
+import { formatMessage, formatReadAnswer } from "./narration.ts"
 import type { Position } from "./position.ts"
 
 export interface PositionOptions {
@@ -20,8 +20,9 @@ export interface PositionOptions {
 export function positionView(position: Position, { choice, marks = [], canHold, showsVotes }: PositionOptions): Markup {
   const rows = position.nodes.map((node) => ({
     ...rowOf(node, position.nodes, marks),
-    detail: tallyOf(node) ?? listOf(node, position) ?? (showsVotes ? voteOf(node) : undefined),
+    detail: tallyOf(node) ?? describeMemberList(node, position) ?? (showsVotes ? voteOf(node) : undefined),
   }))
+
   return boardView(rows, {
     choice,
     above: showsVotes ? html`` : clientView(position, marks),
@@ -30,37 +31,34 @@ export function positionView(position: Position, { choice, marks = [], canHold, 
 }
 
 function clientView({ saved, reads }: Position, marks: readonly Mark[]): Markup {
-  const told = saved.filter(({ byLeader }) => byLeader).map(({ entry }) => entry.command)
-  const answer = reads.findLast((read) => read.answer)?.answer
-  const harm = marks.find(({ on }) => on === "client")?.words
+  const promised = saved.filter(({ byLeader }) => byLeader).map(({ entry }) => entry.command)
   const promise =
-    told.length === 0
+    promised.length === 0
       ? html`<span class="soft">has not been told “saved” yet</span>`
-      : html`was told “saved” for <b>${formatList(told)}</b>`
-  const read =
-    answer && html`, and its last read got <b>${answer.length === 0 ? "an empty list" : formatList(answer)}</b>`
-  return sideView(
-    "client",
-    "Client",
-    html`${promise}${harm === undefined ? read : html`, but <b>${harm}</b>`}`,
-    harm !== undefined,
-  )
+      : html`was told “saved” for <b>${formatList(promised)}</b>`
+
+  const harm = marks.find(({ on }) => on === "client")?.words
+  if (harm !== undefined) return sideView("client", "Client", html`${promise}, but <b>${harm}</b>`, { isHarmed: true })
+
+  const answer = reads.findLast((read) => read.answer)?.answer
+  const lastRead = answer && html`, and its last read got <b>${formatReadAnswer(answer)}</b>`
+  return sideView("client", "Client", html`${promise}${lastRead}`)
 }
 
+const hasConfigurationEntry = ({ log }: RaftNode): boolean =>
+  log.entries.some(({ command }) => command !== null && typeof command === "object")
+
 /** Which list of members a server uses, once there is more than one. */
-function listOf({ id, voters, oldVoters }: RaftNode, { nodes }: Position): string | undefined {
-  const hasChanges = nodes.some(
-    (each) =>
-      each.voters.length !== nodes.length ||
-      each.log.entries.some(({ command }) => command !== null && typeof command === "object"),
-  )
-  if (!hasChanges || !voters.includes(id)) return undefined
+function describeMemberList({ id, voters, oldVoters }: RaftNode, { nodes }: Position): string | undefined {
+  const membersCanChange = nodes.some((node) => node.voters.length !== nodes.length || hasConfigurationEntry(node))
+  if (!membersCanChange || !voters.includes(id)) return undefined
   return oldVoters.length > 0 ? "both lists" : `the list of ${voters.length}`
 }
 
 function networkView(position: Position): Markup {
   const { held } = position
   if (!held) return sideView("network", "Held back", html`<span class="soft">no message</span>`)
+
   const message = html`<b class="message" style="${termStyle(held.term)}">${formatMessage(held, position)}</b>`
   return sideView("network", "Held back", html`${message} ${held.from} → ${held.to}, term ${held.term}`)
 }

@@ -1,4 +1,4 @@
-/** Everything that the outcome of the next move depends on. */
+/** A position of the game: everything that the outcome of the next move depends on. */
 import type {
   Effect,
   Entry,
@@ -47,7 +47,9 @@ export interface Position {
   readonly nodes: readonly RaftNode[]
   /** The one message that the network keeps back. All others that a move does not deliver are lost. */
   readonly held: Message | null
-  /** The requests of each server's last election. They stay in flight, so that a candidate can ask in a later move. */
+  /**
+   * The requests of server server's last election. They stay in flight, so that a candidate can ask in a later move.
+   */
   readonly ballots: readonly Message[]
   readonly saved: readonly Saved[]
   /** How many writes the leaders have taken. */
@@ -61,7 +63,7 @@ export function newPosition(raft: GameRaft, servers: number): Position {
 }
 
 export function nodeIn({ nodes }: Pick<Position, "nodes">, id: ServerId): RaftNode {
-  const node = nodes.find((each) => each.id === id)
+  const node = nodes.find((server) => server.id === id)
   if (!node) throw new RangeError(`there is no server ${id}`)
   return node
 }
@@ -72,15 +74,14 @@ export type Input = RaftEvent | { readonly type: "restart" }
 /** Passes an input to a server. A restart keeps the persistent state of Figure 2, unless the Raft says otherwise. */
 export function respond(raft: GameRaft, node: RaftNode, input: Input): Result {
   if (input.type !== "restart") return raft.step(node, input)
+
   const { id, voters, oldVoters, currentTerm, votedFor, log } = node
   const state = raft.restart?.(node) ?? { ...raft.initialNode(id, voters), oldVoters, currentTerm, votedFor, log }
   return { state, effects: [], because: [] }
 }
 
 export function messagesIn({ effects }: Pick<Result, "effects">): readonly Message[] {
-  const messages: Message[] = []
-  for (const effect of effects) if (effect.type === "send") messages.push(effect.message)
-  return messages
+  return effects.filter((effect) => effect.type === "send").map(({ message }) => message)
 }
 
 export const isReply = ({ type }: Pick<Message, "type">): boolean => type.endsWith("Response")
@@ -91,48 +92,72 @@ export const replyTo = (request: Pick<Message, "from">, result: Pick<Result, "ef
 
 /** The clients' writes among some entries. Leaders add other entries for themselves. */
 export const writesIn = (entries: readonly Entry[]): readonly string[] =>
-  entries.flatMap(({ command }) => (typeof command === "string" ? [command] : []))
+  entries.map(({ command }) => command).filter((command) => typeof command === "string")
+
+/** The answers that reads have got between two positions. */
+export function newReadAnswers(before: Position, after: Position): readonly (readonly string[])[] {
+  const unansweredBefore = after.reads.filter((_, i) => !before.reads[i]?.answer)
+  return unansweredBefore.map(({ answer }) => answer).filter((answer) => answer !== null)
+}
 
 /** The name of the write that follows `count` others. */
 export const writeName = (count: number): string => "ABCDEFGHIJKLMNOPQRSTUVWXYZ"[count] ?? `W${count + 1}`
 
-/** Notes a server's new state, and what it has told the clients. */
+/** The position after a server's step: with its new state, and what it has told the clients. */
 export function withResult(position: Position, before: RaftNode, result: Result): Position {
-  const { state, effects } = result
-  let { saved, reads } = position
+  return {
+    nodes: position.nodes.map((node) => (node === before ? result.state : node)),
+    held: position.held,
+    ballots: position.ballots,
+    saved: withSavedWrites(position.saved, before, result),
+    writes: position.writes,
+    reads: withAnswers(position.reads, result),
+  }
+}
+
+function withAnswers(reads: readonly Read[], { state, effects }: Result): readonly Read[] {
   for (const effect of effects) {
     if (effect.type !== "readable") continue
+
     const answer = writesIn(state.log.entries.slice(0, state.lastApplied))
-    reads = reads.map((read, i) => (i + 1 === effect.read ? { ...read, answer } : read))
+    const answeredAt = effect.read - 1 // reads are numbered from 1
+    reads = reads.map((read, i) => (i === answeredAt ? { ...read, answer } : read))
   }
-  for (const { index, entry } of filledIn(before, result)) {
+  return reads
+}
+
+function withSavedWrites(saved: readonly Saved[], before: RaftNode, result: Result): readonly Saved[] {
+  const { id, role, currentTerm } = result.state
+
+  for (const { index, entry } of entriesTreatedAsSaved(before, result)) {
     const { term, command } = entry
     if (typeof command !== "string") continue
-    const at = saved.findIndex((each) => each.index === index && each.entry.command === command)
-    const write = {
-      index,
-      entry: { term, command },
-      by: state.id,
-      term: state.currentTerm,
-      byLeader: state.role === "leader",
+
+    const write = { index, entry: { term, command }, by: id, term: currentTerm, byLeader: role === "leader" }
+    const at = saved.findIndex((known) => known.index === index && known.entry.command === command)
+    if (at === -1) {
+      saved = [...saved, write]
+    } else if (write.byLeader && !saved[at]?.byLeader) {
+      // In a flawed Raft, a follower can be ahead of its leader. Only the leader tells the client.
+      saved = saved.with(at, write)
     }
-    // In a flawed Raft, a follower can be ahead of its leader. Only the leader tells the client.
-    if (at === -1) saved = [...saved, write]
-    else if (write.byLeader && !saved[at]?.byLeader) saved = saved.with(at, write)
   }
-  const nodes = position.nodes.map((node) => (node === before ? state : node))
-  return { nodes, held: position.held, ballots: position.ballots, saved, writes: position.writes, reads }
+  return saved
 }
 
 /**
- * The entries that a step applies. A flawed Raft can also put an entry in the place of one that it has applied. It does
- * not apply that one, but it does treat it as saved, and the player sees it filled.
+ * The entries that a step applies. If the step changes the log, those up to `lastApplied` are included too: a flawed
+ * Raft can overwrite an applied entry, and then treats the new one as saved without applying it.
  */
-function filledIn(before: RaftNode, { state, effects }: Result): readonly { index: Index; entry: Entry }[] {
+function entriesTreatedAsSaved(
+  before: RaftNode,
+  { state, effects }: Result,
+): readonly { index: Index; entry: Entry }[] {
+  const applied = effects.filter((effect) => effect.type === "apply")
+  if (state.log === before.log) return applied
+
   const { base, entries } = state.log
-  const rewritten = state.log === before.log ? [] : entries.slice(0, Math.max(0, before.lastApplied - base.index))
-  return [
-    ...rewritten.map((entry, i) => ({ index: base.index + i + 1, entry })),
-    ...effects.filter((effect) => effect.type === "apply"),
-  ]
+  const appliedCount = Math.max(0, before.lastApplied - base.index)
+  const earlier = entries.slice(0, appliedCount).map((entry, i) => ({ index: base.index + i + 1, entry }))
+  return [...earlier, ...applied]
 }

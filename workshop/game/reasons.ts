@@ -30,6 +30,7 @@ export function describeRefusal(node: RaftNode, request: AnyMessage): string | n
 export function describeUncounted(node: RaftNode, { from, term }: AnyMessage): string {
   const { id, role, currentTerm, votesGranted } = node
   const start = `${id} does not count this vote`
+
   // This comes first, since it is also the reason of a Raft that pays no attention to a vote's term.
   if (role !== "candidate") return `${start}: ${id} is no longer a candidate`
   if (term < currentTerm) return `${start}: it is for term ${term}, and ${id} is in term ${currentTerm}`
@@ -38,19 +39,23 @@ export function describeUncounted(node: RaftNode, { from, term }: AnyMessage): s
 
 /** How many servers a leader knows to have an entry, including itself. */
 export function copiesOf({ id, voters, matchIndex }: RaftNode, index: Index): number {
-  return voters.filter((each) => each === id || (matchIndex[each] ?? 0) >= index).length
+  return voters.filter((server) => server === id || (matchIndex[server] ?? 0) >= index).length
 }
 
 /** A clause on an entry that a leader has, and does not commit (sections 5.3 and 5.4.2). */
 export function describeUnsaved(leader: RaftNode, index: Index, entry: Entry): string {
   const { id, currentTerm, voters, nextIndex } = leader
-  // The copies of servers that are about to join do not count.
-  const servers = Object.keys(nextIndex).every((each) => voters.includes(each)) ? "servers" : "members"
   const start = `${id} does not call ${entryName(entry)} saved yet`
+
   const copies = copiesOf(leader, index)
   if (copies < majorityOf(leader)) {
-    return `${start}: as far as it knows, only ${copies} of ${voters.length} ${servers} ${copies === 1 ? "has" : "have"} it`
+    // The copies of servers that are about to join do not count.
+    const allAreMembers = Object.keys(nextIndex).every((peer) => voters.includes(peer))
+    const servers = allAreMembers ? "servers" : "members"
+    const verb = copies === 1 ? "has" : "have"
+    return `${start}: as far as it knows, only ${copies} of ${voters.length} ${servers} ${verb} it`
   }
+
   // Only a change of members is left as a reason, unless the Raft is a learner's.
   if (entry.term === currentTerm) {
     return leader.oldVoters.length === 0 ? start : `${start}: it also needs a majority of the old members`
@@ -67,5 +72,6 @@ export function describeWaiting(leader: RaftNode): string {
     : `${leader.id} does not answer the read yet: no majority has confirmed that it still leads`
 }
 
+/** A clause on a read that waits because its leader has not yet committed an entry of its own term. */
 export const describeUnsure = ({ id }: RaftNode): string =>
   `${id} does not answer the read yet: it has not saved an entry from its own term, so it cannot know what is saved`

@@ -10,8 +10,9 @@ import { evaluateRaft } from "../raft/scenes/load-raft.ts"
 import { pageFiles } from "../web/page-files.ts"
 import { answer, raftsOf, type Answers } from "./answers.ts"
 import { playGame } from "./game.ts"
+import type { Level } from "./level.ts"
 import { findLevel } from "./levels/index.ts"
-import { parseMoves } from "./moves.ts"
+import { parseMoves, type Move } from "./moves.ts"
 import { tryOnYours, type Verdict } from "./your-raft.ts"
 import type { Neighbour } from "../lab/lab-server.ts"
 
@@ -30,7 +31,7 @@ export interface ServerAnswers extends Answers {
 
 export const gamePage = "play.html"
 
-/** They belong beside the lab's files: the page links to the lab, and on the site it loads the lab's Rafts. */
+/** The game's files belong beside the lab's: the page links to the lab, and on the site it loads the lab's Rafts. */
 export function gameFiles(data: GameData): Promise<Files> {
   const folder = join(root, "workshop/game/page")
   const description = "A puzzle game. Each level's Raft lacks one rule, and you show what that costs."
@@ -46,7 +47,10 @@ export async function gameOnServer(): Promise<Neighbour> {
     const question = gameQuestion.safeParse(request)
     return question.success ? answerOnServer(question.data) : undefined
   }
-  return { files: changedRafts().length > 0 ? await gameFiles({ isSite: false }) : new Map(), handle }
+
+  const hasRafts = changedRafts().length > 0
+  const files = hasRafts ? await gameFiles({ isSite: false }) : new Map()
+  return { files, handle }
 }
 
 const gameQuestion = z.object({
@@ -55,20 +59,27 @@ const gameQuestion = z.object({
   moves: z.string(),
 })
 
-/** Only the names in the levels are ever loaded, and the code stays here: a kit's Rafts are sealed. */
+/** Loads a level's Raft. Its code is never sent to the page, because a kit must not reveal our solutions. */
 const load = memoize(async (name: string) => evaluateRaft(await raftText(name)))
 
-async function answerOnServer({
-  kind,
-  ...game
-}: z.infer<typeof gameQuestion>): Promise<ServerAnswers[keyof ServerAnswers]> {
+async function answerOnServer(question: z.infer<typeof gameQuestion>): Promise<ServerAnswers[keyof ServerAnswers]> {
+  const { kind, ...game } = question
   if (kind !== "yours" && kind !== "won") return await answer({ kind, ...game }, load)
+
   const level = findLevel(game.level)
   const moves = parseMoves(game.moves)
   if (kind === "won") {
-    if (level && playGame(level, await raftsOf(level, load), moves).harm) saveWin(level.id)
+    if (level) await saveIfWon(level, moves)
     return wonLevels()
   }
+
   if (!level) throw new Error(`There is no level “${game.level}”.`)
-  return await tryOnYours(level, await raftsOf(level, load), moves)
+  const rafts = await raftsOf(level, load)
+  return await tryOnYours(level, rafts, moves)
+}
+
+async function saveIfWon(level: Level, moves: readonly Move[]): Promise<void> {
+  const rafts = await raftsOf(level, load)
+  const { harm } = playGame(level, rafts, moves)
+  if (harm) saveWin(level.id)
 }

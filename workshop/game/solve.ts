@@ -1,5 +1,6 @@
 /**
- * Finds the shortest win by breadth-first search. It proves each par, gives hints, and tells how near an answer came.
+ * Finds the shortest win by breadth-first search. Tests use it to prove that a level has no shorter solution, the game
+ * for hints, and the exam to tell how near an answer came.
  */
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Move } from "./moves.ts"
@@ -25,26 +26,33 @@ export type Solution =
   /** `none`: there is no win within the depth. `unknown`: the tries ran out first. */
   | { readonly kind: "none" | "unknown" }
 
-interface Line {
+/** A position, and the moves that lead to it. */
+interface SearchNode {
   readonly position: Position
   readonly moves: readonly Move[]
 }
 
-export function solve({ raft: plain, movesIn, isWon }: Puzzle, start: Position, limits: Limits): Solution {
-  const raft = new RememberingRaft(plain)
-  const first = { ...start, nodes: start.nodes.map((node) => raft.unique(node)) }
+export function solve({ raft: uncached, movesIn, isWon }: Puzzle, start: Position, limits: Limits): Solution {
+  const raft = new CachingRaft(uncached)
+  const first = { ...start, nodes: start.nodes.map((node) => raft.intern(node)) }
   const seen = new Set([raft.keyOf(first)])
-  let layer: readonly Line[] = [{ position: first, moves: [] }]
-  let { tries = Infinity } = limits
+  let layer: readonly SearchNode[] = [{ position: first, moves: [] }]
+  let triesLeft = limits.tries ?? Infinity
+
   for (let depth = 1; depth <= limits.depth && layer.length > 0; depth++) {
-    const next: Line[] = []
+    const next: SearchNode[] = []
+    const movesLeft = limits.depth - depth + 1
+
     for (const { position, moves } of layer) {
-      for (const move of movesIn(position, limits.depth - depth + 1)) {
-        if (tries-- === 0) return { kind: "unknown" }
+      for (const move of movesIn(position, movesLeft)) {
+        if (triesLeft === 0) return { kind: "unknown" }
+        triesLeft--
+
         const { after, failure } = play(raft, position, move)
         if (failure) continue
         if (isWon(after)) return { kind: "win", moves: [...moves, move] }
         if (depth === limits.depth) continue
+
         const key = raft.keyOf(after)
         if (!seen.has(key)) next.push({ position: after, moves: [...moves, move] })
         seen.add(key)
@@ -52,17 +60,23 @@ export function solve({ raft: plain, movesIn, isWon }: Puzzle, start: Position, 
     }
     layer = next
   }
+
   return { kind: "none" }
 }
+
+const restart = { type: "restart" } as const
 
 /**
  * A search meets few different states of a single server, in very many combinations. So each step is computed only
  * once.
  */
-class RememberingRaft implements GameRaft {
+class CachingRaft implements GameRaft {
   readonly #raft: GameRaft
+  /** Each distinct state, by its JSON. */
   readonly #nodes = new Map<string, RaftNode>()
+  /** A number for each distinct state, which keeps the keys of positions short. */
   readonly #numbers = new Map<RaftNode, number>()
+  /** For each state, the result of each input. */
   readonly #results = new Map<RaftNode, Map<unknown, Result>>()
 
   constructor(raft: GameRaft) {
@@ -70,40 +84,45 @@ class RememberingRaft implements GameRaft {
   }
 
   initialNode(id: string, servers: readonly string[]): RaftNode {
-    return this.unique(this.#raft.initialNode(id, servers))
+    return this.intern(this.#raft.initialNode(id, servers))
   }
 
   step(node: RaftNode, event: RaftEvent): Result {
-    return this.#remember(node, event.type === "propose" ? event.command : event, () => this.#raft.step(node, event))
+    // A proposal is a new object each time. Other events are reused, so they can be their own keys.
+    const key = event.type === "propose" ? event.command : event
+    return this.#cached(node, key, () => this.#raft.step(node, event))
   }
 
   readonly restart = (node: RaftNode): RaftNode =>
-    this.#remember(node, null, () => respond(this.#raft, node, { type: "restart" })).state
+    this.#cached(node, restart, () => respond(this.#raft, node, restart)).state
 
   /** Returns the same object for all equal states. */
-  unique(node: RaftNode): RaftNode {
+  intern(node: RaftNode): RaftNode {
     const text = JSON.stringify(node)
     const known = this.#nodes.get(text)
     if (known) return known
+
     this.#nodes.set(text, node)
     this.#numbers.set(node, this.#numbers.size)
     return node
   }
 
-  /** The ballots are left out, since they follow from the candidates' states. */
+  /** A text that identifies a position. `ballots` is left out, since it follows from the candidates' states. */
   keyOf({ nodes, held, saved, writes, reads }: Position): string {
     const numbers = nodes.map((node) => this.#numbers.get(node))
     const promises = saved.map(({ index, entry, term, byLeader }) => [index, entry.command, term, byLeader])
     return JSON.stringify([numbers, held, promises, writes, reads])
   }
 
-  #remember(node: RaftNode, input: unknown, compute: () => Result): Result {
+  #cached(node: RaftNode, input: unknown, compute: () => Result): Result {
     const results = this.#results.get(node) ?? new Map<unknown, Result>()
     const known = results.get(input)
     if (known) return known
+
     const { state, ...rest } = compute()
-    const result = { state: this.unique(state), ...rest }
-    this.#results.set(node, results.set(input, result))
+    const result = { state: this.intern(state), ...rest }
+    results.set(input, result)
+    this.#results.set(node, results)
     return result
   }
 }

@@ -5,9 +5,9 @@ import type { Term } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
 import { requestOf } from "../raft/scenes/scene.ts"
 import { formatMove } from "./moves.ts"
-import { describeFailure, describeOutcome, describeStep, formatMessage } from "./narration.ts"
+import { describeFailure, describeOutcome, describeStep, formatMessage, formatReadAnswer } from "./narration.ts"
 import type { Played, Step } from "./play.ts"
-import { nodeIn, writesIn, type Position } from "./position.ts"
+import { newReadAnswers, nodeIn, type Position } from "./position.ts"
 import { describeRefusal } from "./reasons.ts"
 
 export interface Sentence {
@@ -25,7 +25,7 @@ export interface Flight {
   readonly term: Term
 }
 
-/** A message arrives, if there is one. Then the sentences are true, and the position is `after`. */
+/** One moment of a story: a message travels, if there is one. Then the page shows the sentences and `after`. */
 export interface Beat {
   readonly flight: Flight | null
   readonly sentences: readonly Sentence[]
@@ -45,73 +45,100 @@ export const sentencesIn = ({ beats }: Story): readonly Sentence[] => beats.flat
 const asEvent = (text: string): Sentence => ({ text, kind: "event" })
 
 /**
+ * Turns a played move into its story.
  * @param remarks  returns sentences to add after a step
  * @param last  sentences to add at the end
  */
 export function tell(played: Played, remarks: (step: Step) => readonly Sentence[], last: readonly Sentence[]): Story {
-  const { move, before, steps, after, failure } = played
-  const beats = steps.flatMap((step, i): readonly Beat[] => {
+  const { move, before, steps, after } = played
+
+  const beats: Beat[] = []
+  for (const [i, step] of steps.entries()) {
     // An election may need several timeouts to get past its voters' terms. Only the last is worth telling.
-    if (step.action.type === "timeout" && steps[i + 1]?.action.type === "timeout") return []
+    if (step.action.type === "timeout" && steps[i + 1]?.action.type === "timeout") continue
+
     const earlier = steps[i - 1]?.after ?? before
-    const events = [...describeJump(step, played), ...describeStep(step, earlier)]
-    const refusal = "from" in step.input ? describeRefusal(step.before, step.input) : null
-    const told = events.map((text): Sentence => ({
-      ...asEvent(text),
-      ...(refusal !== null && text.startsWith(refusal) && { isRefusal: true }),
-    }))
-    const sentences = [...told, ...remarks(step)]
-    const arrival = {
-      flight: flightOf(step, earlier, move.kind === "deliver" && i === 0),
-      sentences,
-      after: step.after,
+    const wasHeld = move.kind === "deliver" && i === 0
+    const flight = flightOf(step, earlier, wasHeld)
+    const sentences = [...eventSentences(step, earlier, played), ...remarks(step)]
+
+    const answer = flightToClient(step, earlier)
+    if (answer) {
+      // The client knows only when the answer has arrived.
+      const beforeAnswer = { ...step.after, saved: earlier.saved, reads: earlier.reads }
+      beats.push({ flight, sentences, after: beforeAnswer })
+      beats.push({ flight: answer, sentences: [], after: step.after })
+    } else {
+      beats.push({ flight, sentences, after: step.after })
     }
-    const words = wordsForClient(step, earlier)
-    if (words === null) return [arrival]
-    // The client knows only when the answer has arrived.
-    const { id, currentTerm } = step.result.state
-    const answer = { flight: { from: id, to: "client", words, term: currentTerm }, sentences: [], after: step.after }
-    return [{ ...arrival, after: { ...step.after, saved: earlier.saved, reads: earlier.reads } }, answer]
+  }
+
+  const outcome = outcomeSentences(played, beats)
+  beats.push({ flight: flightToNetwork(played), sentences: [...outcome, ...last], after })
+  return { move: formatMove(move), before, beats, after }
+}
+
+function eventSentences(step: Step, earlier: Position, played: Played): readonly Sentence[] {
+  const events = [...describeTermJump(step, played), ...describeStep(step, earlier)]
+  const refusal = "from" in step.input ? describeRefusal(step.before, step.input) : null
+
+  return events.map((text) => {
+    const isRefusal = refusal !== null && text.startsWith(refusal)
+    return isRefusal ? { text, kind: "event", isRefusal } : asEvent(text)
   })
-  const held = before.held ? null : after.held
-  const flight = held && { from: held.from, to: "network", words: formatMessage(held, after), term: held.term }
-  const outcome: readonly Sentence[] = failure
-    ? [{ text: describeFailure(failure, after), kind: "failure" }]
-    : describeOutcome(played).map(asEvent)
+}
+
+function outcomeSentences(played: Played, beats: readonly Beat[]): readonly Sentence[] {
+  if (played.failure) return [{ text: describeFailure(played.failure, played.after), kind: "failure" }]
+
+  const outcome = describeOutcome(played)
   const isSilent = outcome.length === 0 && beats.every(({ sentences }) => sentences.length === 0)
-  const sentences = [...(isSilent ? [asEvent("No log changes.")] : outcome), ...last]
-  return { move: formatMove(move), before, beats: [...beats, { flight, sentences, after }], after }
+  return isSilent ? [asEvent("No log changes.")] : outcome.map(asEvent)
 }
 
 /** Says why a term goes up by more than 1. */
-function describeJump({ action, before }: Step, { move, before: start }: Played): readonly string[] {
-  if (
-    action.type !== "timeout" ||
-    move.kind !== "elect" ||
-    nodeIn(start, before.id).currentTerm === before.currentTerm
-  ) {
-    return []
-  }
-  const ahead = move.voters.find((id) => nodeIn(start, id).currentTerm === before.currentTerm)
-  return ahead === undefined
-    ? []
-    : [`${ahead} is already in term ${before.currentTerm}, so ${before.id} needs a later one.`]
+function describeTermJump({ action, before }: Step, { move, before: start }: Played): readonly string[] {
+  if (action.type !== "timeout" || move.kind !== "elect") return []
+
+  const { id, currentTerm } = before
+  const isFirstTimeout = nodeIn(start, id).currentTerm === currentTerm
+  if (isFirstTimeout) return []
+
+  const ahead = move.voters.find((voter) => nodeIn(start, voter).currentTerm === currentTerm)
+  if (ahead === undefined) return []
+  return [`${ahead} is already in term ${currentTerm}, so ${id} needs a later one.`]
 }
 
+/** The message, or the client's request, that causes a step. */
 function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean): Flight | null {
   if ("message" in action) {
     const { from, to, term } = action.message
     return { from: wasHeld ? "network" : from, to, words: formatMessage(action.message, earlier), term }
   }
   if (action.type !== "propose" || typeof action.command !== "string") return null
+
   const request = requestOf(action)
-  const words = request === null ? `Write ${action.command}` : request === "read" ? "Read" : "Add servers"
+  let words = "Add servers"
+  if (request === null) words = `Write ${action.command}`
+  else if (request === "read") words = "Read"
   return { from: "client", to: before.id, words, term: 0 }
 }
 
-function wordsForClient({ after }: Step, earlier: Position): string | null {
-  const told = after.saved.filter(({ byLeader }, i) => byLeader && !earlier.saved[i]?.byLeader)
-  if (told.length > 0) return `Saved: ${formatList(writesIn(told.map(({ entry }) => entry)))}`
-  const answer = after.reads.find((read, i) => read.answer && !earlier.reads[i]?.answer)?.answer
-  return answer ? `Answer: ${answer.length === 0 ? "an empty list" : formatList(answer)}` : null
+/** The message that a move holds back, if any. */
+function flightToNetwork({ before, after }: Played): Flight | null {
+  const { held } = after
+  if (!held || before.held) return null
+  return { from: held.from, to: "network", words: formatMessage(held, after), term: held.term }
+}
+
+/** What a step tells the client, if anything: that writes are saved, or the answer to a read. */
+function flightToClient({ after, result: { state } }: Step, earlier: Position): Flight | null {
+  const toClient = (words: string): Flight => ({ from: state.id, to: "client", words, term: state.currentTerm })
+
+  const newlyPromised = after.saved.filter(({ byLeader }, i) => byLeader && !earlier.saved[i]?.byLeader)
+  const writes = newlyPromised.map(({ entry }) => entry.command)
+  if (writes.length > 0) return toClient(`Saved: ${formatList(writes)}`)
+
+  const [answer] = newReadAnswers(earlier, after)
+  return answer ? toClient(`Answer: ${formatReadAnswer(answer)}`) : null
 }

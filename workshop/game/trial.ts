@@ -1,8 +1,7 @@
-/** Replays a win on another Raft, and finds the step at which that Raft saves the day. */
+/** Replays a win on another Raft, and finds the step at which that Raft prevents the harm. */
 import { differenceIn, resultOn, type Difference } from "./flaw.ts"
 import type { Playable, Rafts } from "./game.ts"
 import { anyHarmIn, type Harm } from "./harm.ts"
-
 import { parseMoves, type Move } from "./moves.ts"
 import { newNearMisses } from "./near-misses.ts"
 import { playAll, type Played } from "./play.ts"
@@ -24,32 +23,46 @@ export interface Trial {
   readonly turningPoint: TurningPoint | null
 }
 
-/** A move that this Raft refuses still has its effects, and the replay goes on. So no harm hides behind a refusal. */
+/** Plays the moves on `raft`. Unlike in a game, a refused move keeps its effects, so no harm hides behind a refusal. */
 export function tryOn(raft: GameRaft, level: Playable, rafts: Rafts, moves: readonly Move[]): Trial {
   const opening = parseMoves(level.start)
   const withOpening = playAll(raft, newPosition(raft, level.servers), [...opening, ...moves])
-  const all = withOpening.slice(opening.length)
-  const [broken = null] = withOpening.flatMap(({ after, failure }, i) => {
-    // An error on the way to the level's first position counts for the first move.
-    const at = Math.max(0, i - opening.length)
-    if (failure?.kind === "throws") {
-      const on = failure.server
-      const words = "stops with an error"
-      return [{ at, sentence: `${on} ${words}: ${failure.error}`, marks: [{ on, words }] }]
-    }
-    const harm = anyHarmIn(after)
-    return harm ? [{ at, ...harm }] : []
-  })
-  const stories = all.map((played) => tell(played, () => [], newNearMisses(played, level.goal)))
-  return { stories, broken, turningPoint: turningPointIn(all, rafts) }
+  const playerMoves = withOpening.slice(opening.length)
+
+  const noRemarks = () => []
+  return {
+    stories: playerMoves.map((played) => tell(played, noRemarks, newNearMisses(played, level.goal))),
+    broken: firstHarmIn(withOpening, opening.length),
+    turningPoint: turningPointIn(playerMoves, rafts),
+  }
 }
 
-function turningPointIn(all: readonly Played[], { flawed, real }: Rafts): TurningPoint | null {
-  for (const [at, { steps }] of all.entries()) {
+function firstHarmIn(moves: readonly Played[], openingLength: number): Trial["broken"] {
+  for (const [i, { after, failure }] of moves.entries()) {
+    // An error on the way to the level's first position counts for the first move.
+    const at = Math.max(0, i - openingLength)
+
+    if (failure?.kind === "throws") {
+      const { server, error } = failure
+      const words = "stops with an error"
+      return { at, sentence: `${server} ${words}: ${error}`, marks: [{ on: server, words }] }
+    }
+
+    const harm = anyHarmIn(after)
+    if (harm) return { at, ...harm }
+  }
+  return null
+}
+
+function turningPointIn(moves: readonly Played[], { flawed, real }: Rafts): TurningPoint | null {
+  for (const [at, { steps }] of moves.entries()) {
     for (const step of steps) {
-      const wrong = resultOn(flawed, step)
-      // A learner's Raft may differ from ours in harmless ways. Those are not what saves it.
-      const difference = differenceIn(step, wrong, resultOn(real, step)) && differenceIn(step, wrong, step.result)
+      // A learner's Raft may differ from ours in harmless ways, so look only at steps in which the flaw matters.
+      const flawedResult = resultOn(flawed, step)
+      const realResult = resultOn(real, step)
+      if (!differenceIn(step, flawedResult, realResult)) continue
+
+      const difference = differenceIn(step, flawedResult, step.result)
       if (difference) return { ...difference, at, because: step.result.because }
     }
   }

@@ -21,6 +21,7 @@ export interface Verdict {
 export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Move[]): Promise<Verdict> {
   const undecided = (text: string): Verdict => ({ trial: null, outcome: "undecided", text })
   if (!level.decidedIn) return undecided("This level is not about the code of your `step`.")
+
   const { project, name } = level.decidedIn
   const code = await loadCode(raftForLearner({ raft: level.real }))
   if (code.isOurs(project, name)) {
@@ -28,8 +29,11 @@ export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Mov
       `You have not written \`${name}\` in project ${project} yet. Come back when you have: this game is in its address.`,
     )
   }
+
   const unwritten: string[] = []
-  const trial = runWithin(() => tryOn(noting(unwritten, code.raft), level, rafts, moves), timeLimit)?.value
+  const raft = recordUnwritten(unwritten, code.raft)
+  const trial = runWithin(() => tryOn(raft, level, rafts, moves), timeLimit)?.value
+
   // A kit without solutions has nothing to put in place of the learner's later projects.
   if (unwritten[0] !== undefined) return undecided(`These moves need more of your Raft: ${unwritten[0]}`)
   if (!trial) {
@@ -39,11 +43,14 @@ export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Mov
       text: "Your Raft did not finish within two seconds. Is there an infinite loop?",
     }
   }
+
   return { trial, ...judge(trial, project, name) }
 }
 
-/** Adds to `unwritten` the message of each part of the skeleton that a step runs into. */
-function noting(unwritten: string[], raft: GameRaft): GameRaft {
+/**
+ * Wraps a Raft. Whenever a step reaches a function that is not written yet, the error's message goes to `unwritten`.
+ */
+function recordUnwritten(unwritten: string[], raft: GameRaft): GameRaft {
   const step: GameRaft["step"] = (node, event) => {
     try {
       return raft.step(node, event)
@@ -60,13 +67,16 @@ function judge({ broken, turningPoint }: Trial, project: number, name: string): 
     const text = `Yours breaks too, in move ${broken.at + 1}: ${broken.sentence} Look at \`${name}\` in project ${project}, or run \`npx workshop test ${project}\`.`
     return { outcome: "breaks", text }
   }
+
   if (!turningPoint) {
     const text = `These moves do your Raft no harm, but they never put the rule to the test: it takes another course. \`npx workshop test ${project}\` does test it.`
     return { outcome: "undecided", text }
   }
+
   const { at, instead, how, because } = turningPoint
-  // Code that holds back leaves no trace in `because`, and neither do the functions of project 4.
+  // `because` lists the handlers and rules that acted. It lacks those that only wait, and the functions of project 4.
   const acted = how === "does" ? because.filter((part) => part.startsWith(`${name}.`)) : []
-  const parts = (acted.length > 0 ? acted : [name]).map((part) => `\`${part}\``).join(" and ")
+  const names = acted.length > 0 ? acted : [name]
+  const parts = names.map((part) => `\`${part}\``).join(" and ")
   return { outcome: "holds", text: `Yours holds, because of your ${parts}. In move ${at + 1}, ${instead}.` }
 }

@@ -1,13 +1,20 @@
 import { usual, type Part } from "../level.ts"
 
-/** These levels run on project 11, in which a leader begins its term with a blank entry. All members have n1's. */
-const settled = { ...usual, real: "solutions-11", start: "elect n1 with n2; n1 copies to n2; n1 copies to n3" } as const
+/**
+ * These levels run on project 11, in which a leader begins its term with a blank entry. At the start, n1 has copied its
+ * blank entry to all members.
+ */
+const fullRaftSetup = {
+  ...usual,
+  real: "solutions-11",
+  start: "elect n1 with n2; n1 copies to n2; n1 copies to n3",
+} as const
 
 export const readsAndMembers: Part = {
   title: "Reads and new servers",
   levels: [
     {
-      ...settled,
+      ...fullRaftSetup,
       id: "old-news",
       title: "Old news",
       raft: "read-no-quorum",
@@ -30,7 +37,7 @@ export const readsAndMembers: Part = {
       },
     },
     {
-      ...settled,
+      ...fullRaftSetup,
       id: "first-day",
       title: "First day in office",
       raft: "read-no-own-commit",
@@ -56,7 +63,7 @@ export const readsAndMembers: Part = {
       challenge: { project: 11, chapter: 5 },
     },
     {
-      ...settled,
+      ...fullRaftSetup,
       id: "two-majorities",
       title: "Two majorities",
       raft: "cfg-jump",

@@ -14,15 +14,21 @@ export interface Address {
   readonly isOwn: boolean
 }
 
+/** A win is written as `/won/` and its game in Base64. */
+const encodedWin = /\/won\/([A-Za-z\d+/]+)$/
+
+function decodeWin(fragment: string): string {
+  return fragment.replace(encodedWin, (whole, base64: string) => {
+    const isCutShort = base64.length % 4 === 1 // `atob` rejects this length
+    return isCutShort ? whole : `/${atob(base64)}`
+  })
+}
+
 export function readAddress(): Address {
   // Some programs encode the plus signs, or the spaces in an address that was typed.
-  const [screen = "", written = "", reason = ""] = location.hash
-    .slice(1)
-    .replace(/%2B/gi, "+")
-    .replaceAll("%20", " ")
-    // It may be cut short.
-    .replace(/\/won\/([A-Za-z\d+/]+)$/, (all, code: string) => (code.length % 4 === 1 ? all : `/${atob(code)}`))
-    .split("/")
+  const fragment = location.hash.slice(1).replace(/%2B/gi, "+").replaceAll("%20", " ")
+  const [screen = "", written = "", reason = ""] = decodeWin(fragment).split("/")
+
   const moves = written.replaceAll("+", ";").replaceAll("-", " ")
   const claim = /^reason-(\d)$/.exec(reason)?.[1]
   return {
@@ -36,7 +42,12 @@ export function readAddress(): Address {
 
 /** Changes the address without a `hashchange`, and without a new entry in the history. */
 export function writeAddress({ screen, moves, claim, isOwn }: Address, isWon = false): void {
-  const game = moves.replaceAll("; ", "+").replace(/,? /g, "-") + (claim === null ? "" : `/reason-${claim + 1}`)
-  const rest = isWon ? `/won/${btoa(game).replaceAll("=", "")}` : game && `/${game}`
-  history.replaceState(isOwn ? "own" : null, "", `#${screen}${rest}`)
+  let game = moves.replaceAll("; ", "+").replace(/,? /g, "-")
+  if (claim !== null) game += `/reason-${claim + 1}`
+
+  let fragment = `#${screen}`
+  if (isWon) fragment += `/won/${btoa(game).replaceAll("=", "")}`
+  else if (game !== "") fragment += `/${game}`
+
+  history.replaceState(isOwn ? "own" : null, "", fragment)
 }

@@ -1,3 +1,4 @@
+/** Gets the page's requests answered: by the server or, on the built site, by a Raft that runs in the browser. */
 import { pageData, post } from "../../web/page/common.ts"
 import { importRaft } from "../../lab/page/fetch-replay.ts"
 import { answer, type Answers, type Question } from "../answers.ts"
@@ -13,6 +14,7 @@ export async function askServer<Kind extends keyof ServerAnswers>(
 
 export async function ask<Kind extends keyof Answers>(question: Question<Kind>): Promise<Answers[Kind]> {
   if (!isSite) return await askServer(question)
+
   return await answer(question, async (name) => {
     const { raft } = await importRaft(name).catch(() => {
       throw new Error("This level could not be loaded. Check your connection, and reload the page.")

@@ -1,12 +1,17 @@
 /** The buttons for the moves of the chosen server. */
 import { html, type Markup } from "../../web/markup.ts"
-import { formatMove, type Move } from "../moves.ts"
+import { formatMove, type Hold, type Move } from "../moves.ts"
 import { writeName, type Position } from "../position.ts"
 
-/** Moves with the same `row` share a line. */
 interface Label {
+  /** The text in front of the button, which may be empty. Buttons with the same text share a row. */
   readonly row: string
   readonly button: string
+}
+
+const holdPhrases: Readonly<Record<Hold, string>> = {
+  request: "hold back the request to",
+  reply: "hold back the reply from",
 }
 
 function labelOf(move: Move, { writes }: Position): Label {
@@ -17,21 +22,9 @@ function labelOf(move: Move, { writes }: Position): Label {
         button: move.voters.join(" + "),
       }
     case "copy":
-      return {
-        row:
-          move.hold === null
-            ? "Copy its log to"
-            : `Copy, but hold back the ${move.hold} ${move.hold === "reply" ? "from" : "to"}`,
-        button: move.other,
-      }
+      return { row: move.hold ? `Copy, but ${holdPhrases[move.hold]}` : "Copy its log to", button: move.other }
     case "ask":
-      return {
-        row:
-          move.hold === null
-            ? "Ask for the vote of"
-            : `Ask, but hold back the ${move.hold} ${move.hold === "reply" ? "from" : "to"}`,
-        button: move.other,
-      }
+      return { row: move.hold ? `Ask, but ${holdPhrases[move.hold]}` : "Ask for the vote of", button: move.other }
     case "read":
       return {
         row: "Read from it while it is",
@@ -52,30 +45,33 @@ function labelOf(move: Move, { writes }: Position): Label {
 
 /** @param suggested  the move to highlight, in its written form */
 export function controlsView(moves: readonly Move[], position: Position, suggested: string | null): Markup {
-  const labelled = moves.map((move) => ({ ...labelOf(move, position), text: formatMove(move) }))
-  const rows = [...new Set(["", ...labelled.map(({ row }) => row)])]
-  return html`${rows.map((row) => {
-    const buttons = labelled
-      .filter((each) => each.row === row)
-      .map(
-        ({ button, text }) =>
-          html`<button
-            id="move-${text.replace(/\W+/g, "-")}"
-            data-move="${text}"
-            class="${text === suggested && "next"}"
-            aria-label="${`${row} ${button}`.trim()}"
-          >
-            ${button}
-          </button>`,
-      )
-    return (
-      buttons.length > 0 &&
-      html`<div class="moves">${row !== "" && html`<span aria-hidden="true">${row}</span>`}${buttons}</div>`
-    )
-  })}`
+  const rows = new Map<string, readonly Markup[]>([["", []]]) // the row without a text comes first
+  for (const move of moves) {
+    const label = labelOf(move, position)
+    const buttons = rows.get(label.row) ?? []
+    rows.set(label.row, [...buttons, buttonView(formatMove(move), label, suggested)])
+  }
+
+  const views = [...rows].map(([text, buttons]) => buttonRowView(text, buttons))
+  return html`${views}`
 }
 
-/** The dock's row of tools. It is there in play and after a win, so that Undo never moves. */
+function buttonRowView(text: string, buttons: readonly Markup[]): Markup | false {
+  if (buttons.length === 0) return false
+
+  const heading = text !== "" && html`<span aria-hidden="true">${text}</span>`
+  return html`<div class="moves">${heading}${buttons}</div>`
+}
+
+function buttonView(move: string, { row, button }: Label, suggested: string | null): Markup {
+  const id = `move-${move.replace(/\W+/g, "-")}`
+  const fullLabel = `${row} ${button}`.trim()
+  return html`<button id="${id}" data-move="${move}" class="${move === suggested && "next"}" aria-label="${fullLabel}">
+    ${button}
+  </button>`
+}
+
+/** The bottom row of buttons. It is there in play and after a win, so that Undo never moves. */
 export const toolsView = (moves: number, more?: Markup | false): Markup =>
   html`<div class="tools">
     <button id="undo" data-do="undo" aria-disabled="${String(moves === 0)}">Undo</button>

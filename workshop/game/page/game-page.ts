@@ -38,10 +38,18 @@ function run(work: () => Promise<void> | void): Promise<void> {
 
 function screenFor(address: Address): Screen | undefined {
   const { hasSeenGuide, won } = progress()
-  const name = address.screen || (hasSeenGuide || won.length > 0 ? "levels" : guide.id)
+  const isNewPlayer = !hasSeenGuide && won.length === 0
+  const defaultScreen = isNewPlayer ? guide.id : "levels"
+  const name = address.screen || defaultScreen
+
   if (name === "levels") return menuScreen
   if (name === "end") return endScreen
-  if (name === guide.id) return new GuideScreen(Number(address.moves), lastLevel ?? firstOpenLevel() ?? levels[0], draw)
+  if (name === guide.id) {
+    const lessonsDone = Number(address.moves)
+    const nextLevel = lastLevel ?? firstOpenLevel() ?? levels[0]
+    return new GuideScreen(lessonsDone, nextLevel, draw)
+  }
+
   lastLevel = findLevel(name)
   return lastLevel && levelScreen(lastLevel, address, draw)
 }
@@ -49,45 +57,68 @@ function screenFor(address: Address): Screen | undefined {
 async function openAddress(): Promise<void> {
   const address = readAddress()
   const found = screenFor(address)
+
   screen.close?.()
   document.getElementById("words")?.hidePopover()
   screen = found ?? menuScreen
   hasActed = false
-  makeRoomFor((findLevel(address.screen) ?? guide).servers)
+
+  const { servers } = findLevel(address.screen) ?? guide
+  makeRoomFor(servers)
   document.title = `${screen.title} · Break Raft`
   draw()
   scrollTo(0, 0)
   if (!isFramed) focusOn("h1")
+
   if (!found) throw new Error(`There is no level “${address.screen}”. Choose one below.`)
   await screen.open?.()
 }
 
 for (const name of ["server", "move", "do", "claim", "step"] as const) {
-  onClick(name, (value, { detail }) => {
-    // A double click, and the button has changed under it.
-    if (name === "move" && detail > 1 && lastClicked !== value) return
+  onClick(name, (value, { detail: clickCount }) => {
+    // Ignore the second click of a double click if another move's button has appeared under the pointer.
+    if (name === "move" && clickCount > 1 && lastClicked !== value) return
+
     lastClicked = value
     hasActed = true
     void run(() => screen.clicks[name]?.(value))
   })
 }
 
+/** The id of the button that a key presses. A digit chooses the server with that number. */
+const shortcuts: Readonly<Record<string, string>> = { u: "undo", h: "hint" }
+
 document.addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
   if (ctrlKey || metaKey || altKey) return
-  const isServer = /^[1-9]$/.test(key)
-  const button = document.getElementById(isServer ? `server-n${key}` : ({ u: "undo", h: "hint" }[key] ?? ""))
-  button?.click()
-  if (button && isServer) void enqueue(() => Promise.resolve(focusOn("#dock .next", "#dock [data-move]")))
+
+  const shortcut = shortcuts[key]
+  if (shortcut) document.getElementById(shortcut)?.click()
+
+  const server = document.getElementById(`server-n${key}`)
+  if (server) {
+    server.click()
+    // Queued, because the server's moves appear only once the click has been handled.
+    void enqueue(async () => focusOn("#dock .next", "#dock [data-move]"))
+  }
 })
 
 addEventListener("hashchange", () => void run(openAddress))
 
 // The front page plays one level in a frame, and every link leads out of it.
-if (isFramed) document.head.append(Object.assign(document.createElement("base"), { target: "_top" }))
+if (isFramed) {
+  const base = document.createElement("base")
+  base.target = "_top"
+  document.head.append(base)
+}
 
 if (!isSite) {
   onSave(() => void run(() => screen.onSave?.()))
-  // The port, and with it the browser's memory, may differ from last time.
-  await attempt(async () => note("won", await askServer({ kind: "won", level: "", moves: "" })))
+
+  // The browser stores progress for each port, and the port may differ from last time. The server knows earlier wins.
+  await attempt(async () => {
+    const won = await askServer({ kind: "won", level: "", moves: "" })
+    note("won", won)
+  })
 }
+
 await run(openAddress)

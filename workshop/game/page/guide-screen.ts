@@ -1,9 +1,10 @@
 /** The guided round: one move at a time, on real Raft. */
-import { html } from "../../web/markup.ts"
+import { html, type Markup } from "../../web/markup.ts"
 import type { Game } from "../game.ts"
-import { guide, lastLesson, lessons, movesBefore } from "../guide.ts"
+import { guide, lastLesson, lessons, movesBefore, type Lesson } from "../guide.ts"
 import type { Level } from "../level.ts"
 import { parseMoves, serversIn } from "../moves.ts"
+import type { Position } from "../position.ts"
 import { positionView } from "../position-view.ts"
 import { sentencesIn } from "../story.ts"
 import { writeAddress } from "./address.ts"
@@ -16,16 +17,17 @@ import { richText } from "./words.ts"
 
 export class GuideScreen implements Screen {
   readonly title = guide.title
+  /** The number of lessons that are done. */
   #done: number
   #game: Game | null = null
   #chosen: string | null = null
   readonly #then: Level | undefined
   readonly #stage: Stage
 
-  /** @param then  the level to offer at the end */
-  constructor(done: number, then: Level | undefined, draw: () => void) {
+  /** @param nextLevel  the level to offer at the end */
+  constructor(done: number, nextLevel: Level | undefined, draw: () => void) {
     this.#done = Number.isInteger(done) ? Math.max(0, Math.min(done, lessons.length)) : 0
-    this.#then = then
+    this.#then = nextLevel
     this.#stage = new Stage(draw)
   }
 
@@ -36,6 +38,7 @@ export class GuideScreen implements Screen {
     },
     move: async (move) => {
       if (move !== lessons[this.#done]?.move) return
+
       const game = await this.#load(this.#done + 1)
       const story = game.refused ?? game.stories.at(-1)
       if (story) void this.#stage.play(story)
@@ -55,7 +58,10 @@ export class GuideScreen implements Screen {
 
   async #load(done: number): Promise<Game> {
     const game = await ask({ kind: "game", level: guide.id, moves: movesBefore(done) })
-    ;[this.#game, this.#done, this.#chosen] = [game, done, null]
+    this.#game = game
+    this.#done = done
+    this.#chosen = null
+
     writeAddress({ screen: guide.id, moves: done === 0 ? "" : String(done), claim: null, isOwn: true })
     if (done === lessons.length) noteGuideSeen()
     return game
@@ -64,39 +70,60 @@ export class GuideScreen implements Screen {
   view(): View {
     const head = headView(guide.title)
     if (!this.#game) return { head }
+
     const { position, stories, refused } = this.#game
     const lesson = lessons[this.#done]
-    const story = refused ?? stories.at(-1)
     const { now } = this.#stage
-    const moves = parseMoves(lesson?.move ?? "")
-    const [server = null] = moves.flatMap(serversIn)
-    const options = {
-      choice: lesson && { chosen: this.#chosen, suggested: now ? null : server },
+    const suggested = lesson && !now ? actingServer(lesson) : null
+    const board = positionView(now?.position ?? position, {
+      choice: lesson && { chosen: this.#chosen, suggested },
       canHold: false,
       showsVotes: false,
-    }
-    const brief = html`<p class="soft">
-      ${this.#done === 0 ? html`<b>Break Raft</b> is a puzzle about keeping data safe. First, six moves that show how it should work.` : `Real Raft, with all its rules. ${lesson ? `Move ${this.#done + 1} of ${lessons.length}.` : ""}`}
-    </p>`
-    const shared = { head, brief, board: positionView(now?.position ?? position, options) }
-    if (now) return { ...shared, story: sentencesView(now.sentences), dock: skipView }
+    })
+    const brief = briefView(this.#done)
+    if (now) return { head, brief, board, story: sentencesView(now.sentences), dock: skipView }
+
     // A lesson says in its own words what has happened. Only a refusal is quoted.
+    const story = refused ?? stories.at(-1)
     const refusal = story ? sentencesIn(story).filter(({ isRefusal }) => isRefusal) : []
-    const buttons =
-      this.#chosen === server
-        ? controlsView(moves, position, lesson?.move ?? null)
-        : html`<p class="prompt">Tap ${server} above.</p>`
     return {
-      ...shared,
+      head,
+      brief,
+      board,
       story: html`${sentencesView(refusal)}
         <p>${richText(lesson?.text ?? lastLesson)}</p>`,
-      dock: lesson
-        ? html`<p>${richText(lesson.task)}</p>
-            ${buttons}`
-        : html`<div class="moves">
-            <a class="button next" href="#${this.#then?.id ?? "levels"}">Break it: ${this.#then?.title}</a>
-          </div>`,
+      dock: lesson ? this.#taskView(lesson, position) : nextLevelView(this.#then),
       rest: story && messagesView(story),
     }
   }
+
+  #taskView(lesson: Lesson, position: Position): Markup {
+    const server = actingServer(lesson)
+    const buttons =
+      this.#chosen === server
+        ? controlsView(parseMoves(lesson.move), position, lesson.move)
+        : html`<p class="prompt">Tap ${server} above.</p>`
+
+    return html`<p>${richText(lesson.task)}</p>
+      ${buttons}`
+  }
 }
+
+/** The server that the player must choose to make a lesson's move. */
+const actingServer = ({ move }: Lesson): string | null => parseMoves(move).flatMap(serversIn)[0] ?? null
+
+function briefView(done: number): Markup {
+  if (done === 0) {
+    return html`<p class="soft">
+      <b>Break Raft</b> is a puzzle about keeping data safe. First, six moves that show how it should work.
+    </p>`
+  }
+
+  const counter = done < lessons.length && `Move ${done + 1} of ${lessons.length}.`
+  return html`<p class="soft">Real Raft, with all its rules. ${counter}</p>`
+}
+
+const nextLevelView = (level: Level | undefined): Markup =>
+  html`<div class="moves">
+    <a class="button next" href="#${level?.id ?? "levels"}">Break it: ${level?.title}</a>
+  </div>`

@@ -12,26 +12,22 @@ export function levelScreen(level: Level, address: Address, draw: () => void): S
     undo: () => state.keep(state.moves.length - 1),
     again: () => state.keep(0),
     hint: () => state.hint(),
-    "go-back": () =>
-      typeof state.advice === "object" && state.advice?.kind === "undo" ? state.keep(state.advice.keep) : undefined,
-    claim: () => void (state.claim = "choosing"),
-    "no-claim": () => void (state.claim = null),
+    "go-back": async () => {
+      const { advice } = state
+      if (advice !== "thinking" && advice?.kind === "undo") await state.keep(advice.keep)
+    },
+    claim: () => {
+      state.claim = "choosing"
+    },
+    "no-claim": () => {
+      state.claim = null
+    },
     reveal: () => state.reveal(),
     real: () => state.replayOnReal(),
     yours: () => state.replayOnYours(),
-    share: async () => {
-      // Browsers offer the clipboard only on secure pages.
-      if ("clipboard" in navigator) {
-        await navigator.clipboard.writeText(location.href).then(
-          () => (state.isCopied = true),
-          () => undefined,
-        )
-      }
-      if (!state.isCopied) {
-        throw new Error("The link could not be copied. Copy this page's address instead: it holds the whole game.")
-      }
-    },
+    share: () => copyLink(state),
   }
+
   return {
     title: level.title,
     view: () => levelView(state),
@@ -58,5 +54,17 @@ export function levelScreen(level: Level, address: Address, draw: () => void): S
       step: (at) => state.showMove(Number(at)),
       do: (name) => commands[name]?.(),
     },
+  }
+}
+
+async function copyLink(state: LevelState): Promise<void> {
+  try {
+    await navigator.clipboard.writeText(location.href)
+    state.isCopied = true
+  } catch {
+    // Browsers offer the clipboard only on secure pages.
+    if (!state.isCopied) {
+      throw new Error("The link could not be copied. Copy this page's address instead: it holds the whole game.")
+    }
   }
 }

@@ -16,24 +16,28 @@ export type Replay =
   | { readonly on: "real"; readonly trial: Trial; readonly at: number }
   | (Verdict & { readonly on: "yours"; readonly at: number })
 
+/** The first server that a written move names, which is the one that acts. */
 export const serverOf = (move: string | null): string | null => /n\d/.exec(move ?? "")?.[0] ?? null
 
 export class LevelState {
   readonly level: Level
   readonly stage: Stage
   game: Game | null = null
+  /** The server that the player has chosen. */
   chosen: string | null = null
   /** How many of the level's hints have been given, and whether the newest is on the screen. */
   hints = { given: 0, isOpen: false }
   advice: Advice | "thinking" | null = null
-  /** `choosing` while the reasons are on the screen; then the one that was chosen. */
+  /** For "it cannot be broken": `choosing` while the reasons are on the screen, then the index of the chosen one. */
   claim: number | "choosing" | null = null
   replay: Replay | null = null
   /** The address of this game in the lab. */
   labLink = ""
+  /** Whether the link to this game has been copied to the clipboard. */
   isCopied = false
   /** False while the board shows a game that came with a link. */
   isOwn = true
+  /** Somebody else's win, if the level was opened with a link to one. */
   challenge: Address | null = null
   readonly #draw: () => void
 
@@ -48,9 +52,8 @@ export class LevelState {
   }
 
   get isWon(): boolean {
-    return (
-      Boolean(this.game?.harm) || (typeof this.claim === "number" && this.level.claims?.[this.claim]?.isRight === true)
-    )
+    if (this.game?.harm) return true
+    return typeof this.claim === "number" && this.level.claims?.[this.claim]?.isRight === true
   }
 
   /** Somebody else's win is a challenge: the level opens at its start. */
@@ -60,6 +63,7 @@ export class LevelState {
     await this.#load([moves])
     if (claim !== null && this.level.claims?.[claim]?.isRight) this.#setClaim(claim)
     if (isOwn || !this.isWon) return
+
     const challenge = { ...address, moves: this.moves.join("; ") }
     await this.#load([])
     this.challenge = challenge
@@ -69,6 +73,7 @@ export class LevelState {
   /** Shows the challenger's win. It does not count as the player's. */
   async reveal(): Promise<void> {
     if (!this.challenge) return
+
     this.isOwn = false
     await this.#load([this.challenge.moves])
     this.#setClaim(this.challenge.claim)
@@ -76,40 +81,57 @@ export class LevelState {
 
   /** On the front page, a visitor is shown the next move for as long as they follow the solution. */
   get lead(): string | null {
-    const plan = isFramed ? (this.level.solution?.split("; ") ?? []) : []
-    return this.moves.every((move, i) => move === plan[i]) ? (plan[this.moves.length] ?? null) : null
+    if (!isFramed) return null
+
+    const plan = this.level.solution?.split("; ") ?? []
+    const followsPlan = this.moves.every((move, i) => move === plan[i])
+    return followsPlan ? (plan[this.moves.length] ?? null) : null
   }
 
   async move(move: string): Promise<void> {
     if (this.isWon) return
+
     this.isOwn = true
     const game = await this.#load([...this.moves, move])
     const story = game.refused ?? game.stories.at(-1)
     if (story) void this.stage.play(story)
     if (!game.harm) return
-    this.#noteWin(this.moves.length <= (parOf(this.level) ?? 0))
+
+    const par = parOf(this.level) ?? 0
+    this.#recordWin({ earnsStar: this.moves.length <= par })
     if (!isSite) await askServer(this.#question("won"))
   }
 
+  /** Takes back all moves but the first `count`. */
   async keep(count: number): Promise<void> {
     const { hints } = this
     await this.#load(this.moves.slice(0, Math.max(0, count)))
     this.hints = hints // somebody who starts over to follow a hint still needs it
   }
 
+  /** Shows the level's next hint or, once all have been given, searches for the next move. */
   async hint(): Promise<void> {
     const { hints, solution } = this.level
     this.stage.skip()
     this.claim = null
+
     if (this.hints.given < hints.length || solution === null) {
       this.hints = { given: Math.min(this.hints.given + 1, hints.length), isOpen: true }
       return
     }
+
     this.advice = "thinking"
     this.#draw()
-    // A search on the site blocks the page.
+    // On the site, the search blocks the page, so let the browser paint first.
     await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)))
-    this.advice = await ask(this.#question("hint")).finally(() => (this.advice = null))
+
+    try {
+      this.advice = await ask(this.#question("hint"))
+    } catch (error) {
+      this.advice = null
+      throw error
+    }
+
     this.hints = { ...this.hints, isOpen: false }
     if (this.advice.kind === "move") this.chosen = serverOf(this.advice.move) ?? this.chosen
   }
@@ -117,7 +139,7 @@ export class LevelState {
   giveReason(claim: number): void {
     this.isOwn = true
     this.#setClaim(claim)
-    if (this.isWon) this.#noteWin(true)
+    if (this.isWon) this.#recordWin({ earnsStar: true })
     else note("misjudged", [this.level.id])
   }
 
@@ -136,6 +158,7 @@ export class LevelState {
   showMove(at: number): void {
     const story = this.replay?.trial?.stories[at]
     if (!this.replay || !story) return
+
     this.replay = { ...this.replay, at }
     void this.stage.play(story)
   }
@@ -143,15 +166,19 @@ export class LevelState {
   async #load(moves: readonly string[]): Promise<Game> {
     const game = await ask({ kind: "game", level: this.level.id, moves: moves.join(";") })
     this.stage.skip()
-    const scene = await ask({
-      kind: "scene",
-      level: this.level.id,
-      moves: game.stories.map(({ move }) => move).join(";"),
-    })
+
+    const acceptedMoves = game.stories.map(({ move }) => move)
+    const scene = await ask({ kind: "scene", level: this.level.id, moves: acceptedMoves.join(";") })
     this.labLink = `index.html#s=${await toLink(scene)}`
-    Object.assign(this, { game, advice: null, replay: null, isCopied: false, hints: { ...this.hints, isOpen: false } })
+
+    this.game = game
+    this.advice = null
+    this.replay = null
+    this.isCopied = false
+    this.hints = { ...this.hints, isOpen: false }
     this.#setClaim(null)
-    // A visitor's first tap is a move. The second teaches them to choose a server.
+
+    // On the front page, the first move's server is already chosen. For later moves, the visitor learns to choose it.
     if (this.lead !== null) this.chosen = this.moves.length === 0 ? serverOf(this.lead) : null
     return game
   }
@@ -162,10 +189,10 @@ export class LevelState {
     writeAddress({ screen: level.id, moves: moves.join("; "), claim: isWon ? claim : null, isOwn }, isWon)
   }
 
-  #noteWin(isBest: boolean): void {
+  #recordWin({ earnsStar }: { readonly earnsStar: boolean }): void {
     const { id } = this.level
     note("won", [id])
-    if (isBest && !progress().misjudged.includes(id)) note("starred", [id])
+    if (earnsStar && !progress().misjudged.includes(id)) note("starred", [id])
   }
 
   #question<Kind extends string>(kind: Kind) {

@@ -1,54 +1,65 @@
 /** The list of levels, and the ending. */
 import { html, titleView, type Markup } from "../../web/markup.ts"
 import { guide } from "../guide.ts"
-import type { Level } from "../level.ts"
+import type { Level, Part } from "../level.ts"
 import { levels, numberOf, parts } from "../levels/index.ts"
 import { isSite } from "./ask.ts"
 import { progress } from "./progress.ts"
 import { headView, type Screen } from "./screen.ts"
 import { glossaryView } from "./words.ts"
 
-export const firstOpenLevel = (): Level | undefined => levels.find(({ id }) => !progress().won.includes(id))
+const isWon = ({ id }: Level): boolean => progress().won.includes(id)
+
+export const firstOpenLevel = (): Level | undefined => levels.find((level) => !isWon(level))
 
 export const menuScreen: Screen = {
   title: "Levels",
   clicks: {},
-  view: () => {
-    const { hasSeenGuide, won } = progress()
-    const next = firstOpenLevel()
-    const [target, label] =
-      !hasSeenGuide && won.length === 0
-        ? [guide.id, "Start: how Raft works"]
-        : next
-          ? [next.id, `Play level ${numberOf(next)}: ${next.title}`]
-          : ["end", "What you have learned"]
-    return {
-      head: html`${isSite && html`<a class="button" href="../">‹ Home</a>`}
-      ${titleView("Break Raft", `${levels.filter(({ id }) => won.includes(id)).length} of ${levels.length} levels won`)}
-      ${glossaryView()}`,
-      rest: html`<p>
-          Raft is a set of rules that keeps data safe on several servers. In each level, one rule is missing. Show what
-          that costs.
-        </p>
-        <div class="moves"><a class="button next" href="#${target}">${label}</a></div>
-        <ul class="levels">
-          <li>
-            <a href="#${guide.id}"
-              ><span></span><span>${guide.title}</span><span class="good">${hasSeenGuide && "done"}</span></a
-            >
-          </li>
-        </ul>
-        ${parts.map(
-          (part) =>
-            html`<h2>${part.title}</h2>
-              <ul class="levels">
-                ${part.levels.map(levelItem)}
-              </ul>`,
-        )}
-        ${won.length > 0 && html`<div class="moves"><a class="button" href="#end">What you have learned</a></div>`}`,
-    }
-  },
+  view: () => ({ head: menuHeadView(), rest: menuView() }),
 }
+
+function menuHeadView(): Markup {
+  const home = isSite && html`<a class="button" href="../">‹ Home</a>`
+  const score = `${levels.filter(isWon).length} of ${levels.length} levels won`
+  return html`${home} ${titleView("Break Raft", score)} ${glossaryView()}`
+}
+
+function menuView(): Markup {
+  const { hasSeenGuide, won } = progress()
+  const { target, label } = suggestedScreen()
+  const ending =
+    won.length > 0 && html`<div class="moves"><a class="button" href="#end">What you have learned</a></div>`
+
+  return html`<p>
+      Raft is a set of rules that keeps data safe on several servers. In each level, one rule is missing. Show what that
+      costs.
+    </p>
+    <div class="moves"><a class="button next" href="#${target}">${label}</a></div>
+    <ul class="levels">
+      <li>
+        <a href="#${guide.id}"
+          ><span></span><span>${guide.title}</span><span class="good">${hasSeenGuide && "done"}</span></a
+        >
+      </li>
+    </ul>
+    ${parts.map(levelListView)} ${ending}`
+}
+
+/** Where the menu's main button leads. */
+function suggestedScreen(): { readonly target: string; readonly label: string } {
+  const { hasSeenGuide, won } = progress()
+  if (!hasSeenGuide && won.length === 0) return { target: guide.id, label: "Start: how Raft works" }
+
+  const next = firstOpenLevel()
+  if (next) return { target: next.id, label: `Play level ${numberOf(next)}: ${next.title}` }
+  return { target: "end", label: "What you have learned" }
+}
+
+const levelListView = (part: Part): Markup =>
+  html`<h2>${part.title}</h2>
+    <ul class="levels">
+      ${part.levels.map(levelItem)}
+    </ul>`
 
 function levelItem(level: Level): Markup {
   const { won, starred } = progress()
@@ -63,50 +74,55 @@ function levelItem(level: Level): Markup {
 export const endScreen: Screen = {
   title: "What you have learned",
   clicks: {},
-  view: () => {
-    const { won, starred } = progress()
-    const [known, open] = [true, false].map((isWon) => levels.filter(({ id }) => won.includes(id) === isWon))
-    const stars = levels.filter(({ id }) => starred.includes(id)).length
-    return {
-      head: headView("What you have learned"),
-      rest: html`<p>
-          You have won ${open?.length === 0 ? `all ${levels.length}` : `${known?.length ?? 0} of ${levels.length}`}
-          levels, with ${stars} ${stars === 1 ? "star" : "stars"}.
-          ${known?.length !== 0 && "For each rule below, you can show what goes wrong without it, or why nothing does."}
-        </p>
-        <p>
-          Most of Raft rests on one fact: <b>any two majorities have a server in common.</b> The rules make sure that
-          this server knows enough, remembers it, and is listened to.
-        </p>
-        <p>
-          Each flaw in this game is a line or two of code, and does no harm until messages arrive in just the wrong
-          order. So how would you know that a Raft of your own has none? This game belongs to a free course in which you
-          build Raft, and find that out.
-        </p>
-        ${
-          isSite
-            ? html`<p>For the course, you need a computer and some programming. Its introduction needs neither.</p>
-                <div class="moves">
-                  <a class="button next" href="../docs/learn/introduction.html">Read “Raft in twenty minutes”</a
-                  ><a class="button" href="../#build">Now build it</a>
-                </div>`
-            : html`<p><b>Build Raft yourself:</b> <code>npm start</code> shows your next step.</p>`
-        }
-        ${known?.length !== 0 && html`<h2>Your rules</h2>`}
-        ${known?.map(
-          ({ id, rule, decidedIn }) =>
-            html`<p>
-              <a href="#${id}"><b>${rule.name}.</b></a> ${rule.text}
-              ${decidedIn && html`<small>Project ${decidedIn.project}.</small>`}
-            </p>`,
-        )}
-        ${
-          open?.length !== 0 &&
-          html`<h2>Still to play</h2>
-            <ul class="levels">
-              ${open?.map(levelItem)}
-            </ul>`
-        }`,
-    }
-  },
+  view: () => ({ head: headView("What you have learned"), rest: endingView() }),
+}
+
+function endingView(): Markup {
+  const won = levels.filter(isWon)
+  const open = levels.filter((level) => !isWon(level))
+  const rules =
+    won.length > 0 &&
+    html`<h2>Your rules</h2>
+      ${won.map(learnedRuleView)}`
+  const stillToPlay = open.length > 0 && levelListView({ title: "Still to play", levels: open })
+
+  return html`${scoreView(won.length)}
+    <p>
+      Most of Raft rests on one fact: <b>any two majorities have a server in common.</b> The rules make sure that this
+      server knows enough, remembers it, and is listened to.
+    </p>
+    <p>
+      Each flaw in this game is a line or two of code, and does no harm until messages arrive in just the wrong order.
+      So how would you know that a Raft of your own has none? This game belongs to a free course in which you build
+      Raft, and find that out.
+    </p>
+    ${invitationView()} ${rules} ${stillToPlay}`
+}
+
+function scoreView(wins: number): Markup {
+  const { starred } = progress()
+  const stars = levels.filter(({ id }) => starred.includes(id)).length
+  const share = wins === levels.length ? `all ${levels.length}` : `${wins} of ${levels.length}`
+
+  return html`<p>
+    You have won ${share} levels, with ${stars} ${stars === 1 ? "star" : "stars"}.
+    ${wins > 0 && "For each rule below, you can show what goes wrong without it, or why nothing does."}
+  </p>`
+}
+
+function invitationView(): Markup {
+  if (!isSite) return html`<p><b>Build Raft yourself:</b> <code>npm start</code> shows your next step.</p>`
+
+  return html`<p>For the course, you need a computer and some programming. Its introduction needs neither.</p>
+    <div class="moves">
+      <a class="button next" href="../docs/learn/introduction.html">Read “Raft in twenty minutes”</a
+      ><a class="button" href="../#build">Now build it</a>
+    </div>`
+}
+
+function learnedRuleView({ id, rule, decidedIn }: Level): Markup {
+  const project = decidedIn && html`<small>Project ${decidedIn.project}.</small>`
+  return html`<p>
+    <a href="#${id}"><b>${rule.name}.</b></a> ${rule.text} ${project}
+  </p>`
 }

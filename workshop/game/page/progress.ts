@@ -12,24 +12,26 @@ const schema = z.object({
 
 export type Progress = Readonly<z.infer<typeof schema>>
 
-const key = "break-raft"
+const storageKey = "break-raft"
 
-let known: Progress = { hasSeenGuide: false, won: [], starred: [], misjudged: [] }
+let inMemory: Progress = { hasSeenGuide: false, won: [], starred: [], misjudged: [] }
 
 export function progress(): Progress {
   try {
-    return (known = schema.parse(JSON.parse(localStorage.getItem(key) ?? "")))
+    const stored = localStorage.getItem(storageKey) ?? ""
+    inMemory = schema.parse(JSON.parse(stored))
   } catch {
-    return known
+    // Nothing valid is stored, or storage is not allowed.
   }
+  return inMemory
 }
 
 function save(changed: Progress): void {
-  known = changed
+  inMemory = changed
   try {
-    localStorage.setItem(key, JSON.stringify(changed))
+    localStorage.setItem(storageKey, JSON.stringify(changed))
   } catch {
-    // `known` has it
+    // Storage is full or not allowed, so the copy in memory has to do.
   }
 }
 
@@ -37,5 +39,6 @@ export const noteGuideSeen = (): void => save({ ...progress(), hasSeenGuide: tru
 
 export function note(list: "won" | "starred" | "misjudged", ids: readonly string[]): void {
   const before = progress()
-  save({ ...before, [list]: [...new Set([...before[list], ...ids])] })
+  const merged = new Set([...before[list], ...ids])
+  save({ ...before, [list]: [...merged] })
 }

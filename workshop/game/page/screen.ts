@@ -1,3 +1,4 @@
+/** What the game's screens have in common: the list of levels, the guided round, a level, and the ending. */
 import { html, titleView, type Markup } from "../../web/markup.ts"
 import { show } from "../../web/page/show.ts"
 import { glossaryView } from "./words.ts"

@@ -86,7 +86,7 @@ function serversView({ servers, end, answered, checked }: ClusterData): Markup {
   return boardView(rows, {
     columns: columnsFor(rows, { most: shownEntries }),
     choice: { chosen, suggested: null },
-    above: sideView("client", "Clients", words, isHarmed),
+    above: sideView("client", "Clients", words, { isHarmed }),
   })
 }
 

@@ -54,5 +54,5 @@ export function rowView(row: Row, columns: Columns, choice?: Choice): Markup {
  * A line on the board for something other than a server.
  * @param place  the name by which an animated message finds this line, such as `client`
  */
-export const sideView = (place: string, name: string, words: Markup, isHarmed = false): Markup =>
+export const sideView = (place: string, name: string, words: Markup, { isHarmed = false } = {}): Markup =>
   html`<div class="side ${isHarmed && "bad"}"><b data-place="${place}">${name}</b> <span>${words}</span></div>`
