@@ -8,7 +8,7 @@ import type { Played } from "../game/play.ts"
 import { nodeIn, type Position } from "../game/position.ts"
 import { entryNames } from "../raft/scenes/replies.ts"
 import { solve, type Puzzle } from "../game/solve.ts"
-import { sentencesIn, tell } from "../game/story.ts"
+import { sentencesIn, narrate } from "../game/story.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
 import { findItem } from "./bank/topics.ts"
 import { playUntilDecided, positionOn, puzzleForFlaw, wins } from "./break-question.ts"
@@ -82,7 +82,7 @@ function describeNearness(movesGained: number, shortestWin: number, wasStopped: 
 }
 
 function describeMove(played: Played, { goal }: Flaw, { real }: ExamRafts): string {
-  const story = tell(played, remarksOnFlaw(played, real), played.failure ? [] : newNearMisses(played, goal))
+  const story = narrate(played, remarksOnFlaw(played, real), played.failure ? [] : newNearMisses(played, goal))
   return [...sentencesIn(story).map(({ text }) => text), ...describeKept(played)].join(" ")
 }
 

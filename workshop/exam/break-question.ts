@@ -1,7 +1,7 @@
 /** "Break this flawed Raft from this position": how such a question is made. */
 import type { Random } from "../lib/random.ts"
 import { isSame } from "../raft/scenes/scene.ts"
-import { harmIn, has, leadersIn } from "../game/harm.ts"
+import { harmIn, hasWrite, leadersIn } from "../game/harm.ts"
 import { startOf } from "../game/level.ts"
 import { formatMoves, parseMoves, renamingsOf, type Move } from "../game/moves.ts"
 import { offeredMoves } from "../game/offers.ts"
@@ -47,7 +47,9 @@ function movesTowardsTwoLeaders(position: Position, movesLeft: number): readonly
  */
 function movesTowardsLostWrite(position: Position, movesLeft: number): readonly Move[] {
   const leaders = leadersIn(position).map(({ id }) => id)
-  const lacking = position.nodes.filter((node) => position.saved.some((write) => !has(node, write))).map(({ id }) => id)
+  const lacking = position.nodes
+    .filter((node) => position.saved.some((write) => !hasWrite(node, write)))
+    .map(({ id }) => id)
   const mayElect = movesLeft > 2 || lacking.length > 0
 
   const offered = offeredMoves(

@@ -7,19 +7,19 @@ import { playGame, sceneOf, type Game, type Playable, type Rafts } from "./game.
 import { guide } from "./guide.ts"
 import { findLevel } from "./levels/index.ts"
 import { parseMoves } from "./moves.ts"
-import { nextMove, type Advice } from "./next-move.ts"
+import { nextMove, type MoveHint } from "./next-move.ts"
 import type { GameRaft } from "./position.ts"
-import { tryOn, type Trial } from "./trial.ts"
+import { tryOn, type RaftTrial } from "./trial.ts"
 
-export interface Answers {
+export interface GameAnswers {
   readonly game: Game
-  readonly hint: Advice
+  readonly hint: MoveHint
   /** The same moves on real Raft. */
-  readonly real: Trial
+  readonly real: RaftTrial
   readonly scene: Scene
 }
 
-export interface Question<Kind extends string = keyof Answers> {
+export interface Question<Kind extends string = keyof GameAnswers> {
   readonly kind: Kind
   readonly level: string
   /** In their written form. */
@@ -35,10 +35,10 @@ export async function raftsOf({ raft, real }: Playable, load: LoadRaft): Promise
 }
 
 /** @throws Error if there is no such level, or a move cannot be read */
-export async function answer<Kind extends keyof Answers>(
+export async function answerQuestion<Kind extends keyof GameAnswers>(
   question: Question<Kind>,
   load: LoadRaft,
-): Promise<Answers[Kind]> {
+): Promise<GameAnswers[Kind]> {
   const level = findLevel(question.level)
   const playable = question.level === guide.id ? guide : level
   if (!playable) throw new Error(`There is no level “${question.level}”.`)
@@ -46,7 +46,7 @@ export async function answer<Kind extends keyof Answers>(
   const rafts = await raftsOf(playable, load)
   const moves = parseMoves(question.moves)
 
-  const answers: { readonly [K in keyof Answers]: () => Answers[K] } = {
+  const answers: { readonly [K in keyof GameAnswers]: () => GameAnswers[K] } = {
     game: () => playGame(playable, rafts, moves),
     hint: () => (level ? nextMove(level, rafts.flawed, moves) : { kind: "undo", keep: 0 }),
     real: () => tryOn(rafts.real, playable, rafts, moves),

@@ -3,14 +3,14 @@
  * their results are compared. Nothing here knows which flaw it is looking at.
  */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
-import { entryAt, lastIndexOf } from "../raft/scenes/replay.ts"
+import { entryAt, lastIndex } from "../raft/scenes/replay.ts"
 import { isYes } from "../raft/scenes/scene.ts"
 import type { Step } from "./play.ts"
 import { isReply, replyTo, respond, type GameRaft, type Input, type Result } from "./position.ts"
 import { describeRefusal, describeUncounted, describeUnsaved, describeUnsure, describeWaiting } from "./reasons.ts"
 import { entryNames } from "../raft/scenes/replies.ts"
 
-export interface Difference {
+export interface FlawDifference {
   /** What the correct Raft does, as a clause. */
   readonly instead: string
   /**
@@ -31,7 +31,7 @@ export function resultOn(raft: GameRaft, { before, input }: Step): Result | null
 }
 
 /** What real Raft does in place of a step of the flawed Raft. */
-export function flawIn(step: Step, real: GameRaft): Difference | null {
+export function flawIn(step: Step, real: GameRaft): FlawDifference | null {
   const { state } = step.result
 
   // A read may be answered only once an entry of the leader's term is committed. Comparing this step would not show
@@ -49,7 +49,7 @@ export function differenceIn(
   { before, input }: Step,
   flawed: Result | null,
   correct: Result | null,
-): Difference | null {
+): FlawDifference | null {
   if (!flawed || !correct) return null
 
   if (input.type === "restart") {
@@ -93,8 +93,8 @@ function describeStateDifference(before: RaftNode, input: Input, flawed: RaftNod
     return `${id} needs a majority of the old members as well as of the new ones, until the change is saved`
   }
 
-  if (input.type === "AppendEntries" && lastIndexOf(flawed.log) < lastIndexOf(correct.log)) {
-    const deleted = correct.log.entries.slice(lastIndexOf(flawed.log))
+  if (input.type === "AppendEntries" && lastIndex(flawed.log) < lastIndex(correct.log)) {
+    const deleted = correct.log.entries.slice(lastIndex(flawed.log))
     return `${id} keeps ${entryNames(deleted)}`
   }
 

@@ -2,13 +2,13 @@
 import { formatAction, type Note, type Scene } from "../raft/scenes/scene.ts"
 import { flawIn } from "./flaw.ts"
 import { harmIn, type Goal, type Harm } from "./harm.ts"
-import { startOf, type Setup } from "./level.ts"
+import { startOf, type GameSetup } from "./level.ts"
 import { formatMove, parseMoves, serversIn, toolOf, type Move, type Tool } from "./moves.ts"
 import { newNearMisses } from "./near-misses.ts"
 import { offeredMoves } from "./offers.ts"
-import { counts, play, playAll, type Played, type Step } from "./play.ts"
+import { isEffective, play, playAll, type Played, type Step } from "./play.ts"
 import { messagesIn, newPosition, type GameRaft, type Position } from "./position.ts"
-import { sentencesIn, tell, type Sentence, type Story } from "./story.ts"
+import { sentencesIn, narrate, type Sentence, type Story } from "./story.ts"
 import type { Message } from "../../projects/03-planning/contract.ts"
 import type { Action } from "../../projects/08-testing/contract.ts"
 
@@ -19,7 +19,7 @@ export interface Rafts {
 }
 
 /** A level, or the guided round, which has no goal. */
-export type Playable = Setup & { readonly goal?: Goal }
+export type Playable = GameSetup & { readonly goal?: Goal }
 
 export interface Game {
   /** The moves that count. */
@@ -38,7 +38,7 @@ export function playGame(level: Playable, rafts: Rafts, moves: readonly Move[]):
   for (const move of moves) {
     const played = playInLevel(level, rafts.flawed, position, move)
     const story = narrateInLevel(level, rafts, played)
-    if (!counts(played)) return { stories, position, refused: story, harm: null }
+    if (!isEffective(played)) return { stories, position, refused: story, harm: null }
 
     stories.push(story)
     position = played.after
@@ -50,7 +50,7 @@ export function playGame(level: Playable, rafts: Rafts, moves: readonly Move[]):
 }
 
 /** Refuses a move that the level does not offer. A URL can hold any move, and could otherwise beat the shortest win. */
-function playInLevel({ tools }: Setup, raft: GameRaft, before: Position, move: Move): Played {
+function playInLevel({ tools }: GameSetup, raft: GameRaft, before: Position, move: Move): Played {
   const refused: Played = { move, before, steps: [], after: before, failure: { kind: "not in this level" } }
   const hasTool = move.kind === "deliver" || tools.includes(toolOf(move))
   if (!hasTool) return refused
@@ -73,12 +73,12 @@ function moveKey(move: Move): string {
 
 function narrateInLevel({ goal }: Playable, { real }: Rafts, played: Played): Story {
   const remarks = remarksOnFlaw(played, real)
-  if (counts(played)) return tell(played, remarks, newNearMisses(played, goal))
+  if (isEffective(played)) return narrate(played, remarks, newNearMisses(played, goal))
 
   const text = played.failure
     ? "The move is taken back, with all that it did, so you need not undo it."
     : "Nothing changes, so the move does not count."
-  return tell(played, remarks, [{ text, kind: "failure" }])
+  return narrate(played, remarks, [{ text, kind: "failure" }])
 }
 
 /**

@@ -3,7 +3,7 @@ import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { entryAt } from "../raft/scenes/replay.ts"
 import { markMissing, markRivals } from "../web/board/damage.ts"
 import type { Mark } from "../web/board/row.ts"
-import type { Position, Saved } from "./position.ts"
+import type { Position, SavedWrite } from "./position.ts"
 
 export const goals = ["two leaders", "lost write", "disagreement", "stale read"] as const
 
@@ -38,7 +38,7 @@ export function anyHarmIn(position: Position): Harm | null {
 
 export const leadersIn = ({ nodes }: Position): readonly RaftNode[] => nodes.filter(({ role }) => role === "leader")
 
-export const has = ({ log }: RaftNode, { index, entry }: Pick<Saved, "index" | "entry">): boolean =>
+export const hasWrite = ({ log }: RaftNode, { index, entry }: Pick<SavedWrite, "index" | "entry">): boolean =>
   entryAt(log, index)?.command === entry.command
 
 /** Election Safety (Figure 3). */
@@ -61,7 +61,7 @@ function twoLeaders(position: Position): Harm | null {
 function lostWrite(position: Position): Harm | null {
   for (const leader of leadersIn(position)) {
     const promised = position.saved.filter(({ byLeader, term }) => byLeader && term < leader.currentTerm)
-    const lost = promised.find((write) => !has(leader, write))
+    const lost = promised.find((write) => !hasWrite(leader, write))
     if (!lost) continue
 
     const sentence = `${lost.by} said that ${lost.entry.command} was saved. Now ${leader.id} leads a later term without it.`
@@ -85,7 +85,7 @@ function disagreement({ saved }: Position): Harm | null {
   return null
 }
 
-const markConflict = ({ by, index, entry }: Saved, other: Saved): Mark => ({
+const markConflict = ({ by, index, entry }: SavedWrite, other: SavedWrite): Mark => ({
   on: by,
   index,
   words: `saved ${entry.command}, not ${other.entry.command}`,

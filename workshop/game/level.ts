@@ -5,7 +5,7 @@ import { playAll } from "./play.ts"
 import { newPosition, type GameRaft, type Position } from "./position.ts"
 
 /** What a game starts with: a Raft, a first position, and the kinds of move on offer. */
-export interface Setup {
+export interface GameSetup {
   /** The name in URLs and commands. It must never change. */
   readonly id: string
   readonly title: string
@@ -19,7 +19,7 @@ export interface Setup {
   readonly tools: readonly Tool[]
 }
 
-export interface Level extends Setup {
+export interface Level extends GameSetup {
   readonly flaw: string
   readonly goal: Goal
   /** The goal in this level's words. */
@@ -32,9 +32,9 @@ export interface Level extends Setup {
   readonly hints: readonly string[]
   /** A shortest win, whose length is the par; `null` if this Raft cannot be broken. */
   readonly solution: string | null
-  readonly rule: Rule
+  readonly rule: TaughtRule
   /** The reasons that a player can give for "it cannot be broken". A level with these keeps its par a secret. */
-  readonly claims?: readonly Claim[]
+  readonly claims?: readonly SafetyClaim[]
   /** The export of a project that follows the rule. With this, a win can be replayed on the learner's own Raft. */
   readonly decidedIn?: { readonly project: number; readonly name: string }
   /** The part of the course that ends with this level. `chapter` is for project 11. */
@@ -42,7 +42,7 @@ export interface Level extends Setup {
 }
 
 /** What a level teaches. */
-export interface Rule {
+export interface TaughtRule {
   readonly name: string
   readonly text: string
   /** In the paper. */
@@ -50,13 +50,13 @@ export interface Rule {
 }
 
 /** A reason that a player can give for "it cannot be broken", and the game's reply to it. */
-export interface Claim {
+export interface SafetyClaim {
   readonly reason: string
   readonly isRight: boolean
   readonly reply: string
 }
 
-export interface Part {
+export interface LevelGroup {
   readonly title: string
   readonly levels: readonly Level[]
 }
@@ -65,14 +65,14 @@ export interface Part {
 export const parOf = ({ solution }: Level): number | null => (solution === null ? null : parseMoves(solution).length)
 
 /** The position in which the player makes the first move. */
-export function startOf(setup: Pick<Setup, "servers" | "start">, raft: GameRaft): Position {
+export function startOf(setup: Pick<GameSetup, "servers" | "start">, raft: GameRaft): Position {
   const empty = newPosition(raft, setup.servers)
   const opening = playAll(raft, empty, parseMoves(setup.start))
   return opening.at(-1)?.after ?? empty
 }
 
 /** Most levels have three servers, and begin after n1 has been elected. */
-export const usual = {
+export const defaultSetup = {
   real: "solutions",
   servers: 3,
   start: "elect n1 with n2",

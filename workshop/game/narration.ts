@@ -4,7 +4,7 @@ import { formatList } from "../lib/text/list.ts"
 import { commonPrefixLength } from "../raft/scenes/action-tree.ts"
 import { entryAt } from "../raft/scenes/replay.ts"
 import { isYes, type AnyMessage } from "../raft/scenes/scene.ts"
-import type { Failure, Played, Step } from "./play.ts"
+import type { MoveFailure, Played, Step } from "./play.ts"
 import { isReply, newReadAnswers, nodeIn, replyTo, writesIn, type Position } from "./position.ts"
 import {
   copiesOf,
@@ -179,7 +179,7 @@ function unsavedWrites({ log, commitIndex }: RaftNode, { saved }: Position) {
     .filter(({ entry }) => typeof entry.command === "string" && !savedWrites.includes(entry.command))
 }
 
-export function describeFailure(failure: Failure, after: Position): string {
+export function describeMoveFailure(failure: MoveFailure, after: Position): string {
   switch (failure.kind) {
     case "no such server":
       return `There are only the servers ${formatList(after.nodes.map(({ id }) => id))}.`
@@ -218,7 +218,7 @@ export function describeFailure(failure: Failure, after: Position): string {
  * A few words for a message on its way.
  * @param position  before it arrives
  */
-export function formatMessage(message: AnyMessage, position: Position): string {
+export function formatMessageLabel(message: AnyMessage, position: Position): string {
   switch (message.type) {
     case "RequestVote":
       return "Vote for me?"

@@ -1,7 +1,7 @@
 /** Explains positions that a player may take for a win. */
 import { formatList } from "../lib/text/list.ts"
 import { entryAt } from "../raft/scenes/replay.ts"
-import { anyHarmIn, harmIn, has, leadersIn, type Goal } from "./harm.ts"
+import { anyHarmIn, harmIn, hasWrite, leadersIn, type Goal } from "./harm.ts"
 import type { Played } from "./play.ts"
 import type { Sentence } from "./story.ts"
 import { writesIn, type Position } from "./position.ts"
@@ -41,7 +41,7 @@ function describeTwoLeaders(position: Position): string | null {
 
 function describeTooFewCopies({ nodes, saved }: Position): string | null {
   for (const write of saved) {
-    const holders = nodes.filter((node) => has(node, write))
+    const holders = nodes.filter((node) => hasWrite(node, write))
     const [first] = holders
     if (!write.byLeader || !first || holders.length >= majorityOf(first)) continue
 

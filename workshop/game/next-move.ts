@@ -3,11 +3,11 @@ import { harmIn } from "./harm.ts"
 import { parOf, startOf, type Level } from "./level.ts"
 import { formatMove, renamingsOf, type Move } from "./moves.ts"
 import { offeredMoves } from "./offers.ts"
-import { counts, play, playAll } from "./play.ts"
+import { isEffective, play, playAll } from "./play.ts"
 import type { GameRaft, Position } from "./position.ts"
 import { solve, type Puzzle } from "./solve.ts"
 
-export type Advice =
+export type MoveHint =
   /** `left` is the number of moves to a win, including this one. */
   | { readonly kind: "move"; readonly move: string; readonly left: number }
   /** No win was found from here, but there is one after the first `keep` moves. */
@@ -23,7 +23,7 @@ export const puzzleOf = ({ tools, goal }: Level, raft: GameRaft): Puzzle => ({
 })
 
 /** Following this advice always ends in a win, unless the level has none. */
-export function nextMove(level: Level, raft: GameRaft, moves: readonly Move[]): Advice {
+export function nextMove(level: Level, raft: GameRaft, moves: readonly Move[]): MoveHint {
   const puzzle = puzzleOf(level, raft)
   const start = startOf(level, raft)
   const played = playAll(raft, start, moves)
@@ -64,7 +64,7 @@ function wins({ raft, movesIn, isWon }: Puzzle, start: Position, moves: readonly
     if (!offered.includes(formatMove(move))) return false
 
     const played = play(raft, position, move)
-    if (!counts(played)) return false
+    if (!isEffective(played)) return false
     position = played.after
   }
   return isWon(position)

@@ -28,7 +28,7 @@ export interface Step {
 }
 
 /** Why a move could not be carried out. */
-export type Failure =
+export type MoveFailure =
   | { readonly kind: "no such server" | "named twice" | "nothing held" | "already holding" | "nothing to hold" }
   | { readonly kind: "not in this level" }
   | {
@@ -49,13 +49,13 @@ export interface Played {
    * The position after the steps, even if the move failed. The game takes such a move back; a replay goes on from here.
    */
   readonly after: Position
-  readonly failure: Failure | null
+  readonly failure: MoveFailure | null
 }
 
 export function play(raft: GameRaft, before: Position, move: Move): Played {
   const turn = new Turn(raft, before)
 
-  let failure: Failure | null
+  let failure: MoveFailure | null
   try {
     failure = checkNames(before, move) ?? turn.make(move)
   } catch (error) {
@@ -67,7 +67,7 @@ export function play(raft: GameRaft, before: Position, move: Move): Played {
 }
 
 /** Whether a move counts. One that fails or changes nothing is taken back. */
-export const counts = ({ failure, before, after }: Played): boolean => failure === null && !isSame(before, after)
+export const isEffective = ({ failure, before, after }: Played): boolean => failure === null && !isSame(before, after)
 
 /** Plays moves one after the other, and goes on after one that fails. */
 export function playAll(raft: GameRaft, start: Position, moves: readonly Move[]): readonly Played[] {
@@ -81,7 +81,7 @@ export function playAll(raft: GameRaft, start: Position, moves: readonly Move[])
   return all
 }
 
-function checkNames({ nodes }: Position, move: Move): Failure | null {
+function checkNames({ nodes }: Position, move: Move): MoveFailure | null {
   const names = serversIn(move)
   const allExist = names.every((name) => nodes.some(({ id }) => id === name))
   if (!allExist) return { kind: "no such server" }
@@ -119,7 +119,7 @@ class Turn {
     this.position = position
   }
 
-  make(move: Move): Failure | null {
+  make(move: Move): MoveFailure | null {
     if (move.kind === "deliver") return this.#release()
 
     const { server } = move
@@ -156,7 +156,7 @@ class Turn {
     return null
   }
 
-  #elect(server: ServerId, voters: readonly ServerId[]): Failure | null {
+  #elect(server: ServerId, voters: readonly ServerId[]): MoveFailure | null {
     const terms = [server, ...voters].map((id) => this.#node(id).currentTerm)
     const highestTerm = Math.max(...terms)
     while (this.#node(server).currentTerm <= highestTerm) {
@@ -177,7 +177,7 @@ class Turn {
     return this.#node(server).role === "leader" ? null : { kind: "too few votes", server }
   }
 
-  #timeOut(server: ServerId): Failure | null {
+  #timeOut(server: ServerId): MoveFailure | null {
     const { role, currentTerm } = this.#node(server)
     if (role === "leader") return { kind: "leads", server }
 
@@ -189,7 +189,7 @@ class Turn {
     return null
   }
 
-  #ask(server: ServerId, other: ServerId, hold: Hold | null): Failure | null {
+  #ask(server: ServerId, other: ServerId, hold: Hold | null): MoveFailure | null {
     const request = this.position.ballots.find(({ from, to }) => from === server && to === other)
     if (!request) return { kind: "unknown to", server, other }
     if (hold === "request") return this.#hold(request)
@@ -204,7 +204,7 @@ class Turn {
    * Repeats heartbeats, and delivers all messages between the two servers, until a round changes neither. So the
    * outcome does not depend on how a Raft batches its entries.
    */
-  #copy(server: ServerId, other: ServerId, hold: Hold | null): Failure | null {
+  #copy(server: ServerId, other: ServerId, hold: Hold | null): MoveFailure | null {
     const isBetween = ({ from, to }: Message): boolean => [from, to].every((id) => id === server || id === other)
 
     for (let round = 0; this.#node(server).role === "leader" && this.steps.length < maxSteps; round++) {
@@ -247,7 +247,7 @@ class Turn {
     return null
   }
 
-  #release(): Failure | null {
+  #release(): MoveFailure | null {
     const { held } = this.position
     if (!held) return { kind: "nothing held" }
 
@@ -258,7 +258,7 @@ class Turn {
     return null
   }
 
-  #grow(server: ServerId): Failure | null {
+  #grow(server: ServerId): MoveFailure | null {
     const all = this.position.nodes.map(({ id }) => id)
     if (this.#node(server).voters.length === all.length) return { kind: "no change of members", server }
 

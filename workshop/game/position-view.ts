@@ -1,15 +1,15 @@
 /** Puts a position on the board: the client, then the servers, then the message that is held back. */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
-import { boardView, sideView, type Choice } from "../web/board/board-view.ts"
-import { rowOf, tallyOf, voteOf, type Mark } from "../web/board/row.ts"
+import { boardView, sideView, type ServerSelection } from "../web/board/board-view.ts"
+import { rowOf, describeTally, describeVote, type Mark } from "../web/board/row.ts"
 import { termStyle } from "../web/board/shapes.ts"
 import { html, type Markup } from "../web/markup.ts"
-import { formatMessage, formatReadAnswer } from "./narration.ts"
+import { formatMessageLabel, formatReadAnswer } from "./narration.ts"
 import type { Position } from "./position.ts"
 
 export interface PositionOptions {
-  readonly choice?: Choice | undefined
+  readonly selection?: ServerSelection | undefined
   readonly marks?: readonly Mark[]
   /** Whether to keep a row free for a held message, so that nothing moves when there is one. */
   readonly canHold: boolean
@@ -17,14 +17,17 @@ export interface PositionOptions {
   readonly showsVotes: boolean
 }
 
-export function positionView(position: Position, { choice, marks = [], canHold, showsVotes }: PositionOptions): Markup {
+export function positionView(
+  position: Position,
+  { selection, marks = [], canHold, showsVotes }: PositionOptions,
+): Markup {
   const rows = position.nodes.map((node) => ({
     ...rowOf(node, position.nodes, marks),
-    detail: tallyOf(node) ?? describeMemberList(node, position) ?? (showsVotes ? voteOf(node) : undefined),
+    detail: describeTally(node) ?? describeMemberList(node, position) ?? (showsVotes ? describeVote(node) : undefined),
   }))
 
   return boardView(rows, {
-    choice,
+    selection,
     above: showsVotes ? html`` : clientView(position, marks),
     below: canHold && networkView(position),
   })
@@ -59,6 +62,6 @@ function networkView(position: Position): Markup {
   const { held } = position
   if (!held) return sideView("network", "Held back", html`<span class="soft">no message</span>`)
 
-  const message = html`<b class="message" style="${termStyle(held.term)}">${formatMessage(held, position)}</b>`
+  const message = html`<b class="message" style="${termStyle(held.term)}">${formatMessageLabel(held, position)}</b>`
   return sideView("network", "Held back", html`${message} ${held.from} → ${held.to}, term ${held.term}`)
 }

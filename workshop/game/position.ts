@@ -24,7 +24,7 @@ export interface GameRaft {
 }
 
 /** A write that a server has applied. The game calls it "saved", the paper "committed". */
-export interface Saved {
+export interface SavedWrite {
   readonly index: Index
   readonly entry: Entry & { readonly command: string }
   /**
@@ -35,7 +35,7 @@ export interface Saved {
   readonly byLeader: boolean
 }
 
-export interface Read {
+export interface ClientRead {
   readonly server: ServerId
   /** How many writes of `Position.saved` were there when the read began. The answer must have them all. */
   readonly savedBefore: number
@@ -51,10 +51,10 @@ export interface Position {
    * The requests of server server's last election. They stay in flight, so that a candidate can ask in a later move.
    */
   readonly ballots: readonly Message[]
-  readonly saved: readonly Saved[]
+  readonly saved: readonly SavedWrite[]
   /** How many writes the leaders have taken. */
   readonly writes: number
-  readonly reads: readonly Read[]
+  readonly reads: readonly ClientRead[]
 }
 
 export function newPosition(raft: GameRaft, servers: number): Position {
@@ -115,7 +115,7 @@ export function withResult(position: Position, before: RaftNode, result: Result)
   }
 }
 
-function withAnswers(reads: readonly Read[], { state, effects }: Result): readonly Read[] {
+function withAnswers(reads: readonly ClientRead[], { state, effects }: Result): readonly ClientRead[] {
   for (const effect of effects) {
     if (effect.type !== "readable") continue
 
@@ -126,7 +126,7 @@ function withAnswers(reads: readonly Read[], { state, effects }: Result): readon
   return reads
 }
 
-function withSavedWrites(saved: readonly Saved[], before: RaftNode, result: Result): readonly Saved[] {
+function withSavedWrites(saved: readonly SavedWrite[], before: RaftNode, result: Result): readonly SavedWrite[] {
   const { id, role, currentTerm } = result.state
 
   for (const { index, entry } of entriesTreatedAsSaved(before, result)) {

@@ -8,12 +8,12 @@ import { saveWin, wonLevels } from "../run/saved-results.ts"
 import { changedRafts, raftText } from "../raft/link/changed-rafts.ts"
 import { evaluateRaft } from "../raft/scenes/load-raft.ts"
 import { pageFiles } from "../web/page-files.ts"
-import { answer, raftsOf, type Answers } from "./answers.ts"
+import { answerQuestion, raftsOf, type GameAnswers } from "./answers.ts"
 import { playGame } from "./game.ts"
 import type { Level } from "./level.ts"
 import { findLevel } from "./levels/index.ts"
 import { parseMoves, type Move } from "./moves.ts"
-import { tryOnYours, type Verdict } from "./your-raft.ts"
+import { tryOnYours, type YourRaftVerdict } from "./your-raft.ts"
 import type { Neighbour } from "../lab/lab-server.ts"
 
 /** The data embedded in the game's page. */
@@ -23,8 +23,8 @@ export interface GameData {
 }
 
 /** What only a server can answer. */
-export interface ServerAnswers extends Answers {
-  readonly yours: Verdict
+export interface ServerAnswers extends GameAnswers {
+  readonly yours: YourRaftVerdict
   /** The ids of the levels that were won in this clone. If the question's game is a win, it is added first. */
   readonly won: readonly string[]
 }
@@ -64,7 +64,7 @@ const load = memoize(async (name: string) => evaluateRaft(await raftText(name)))
 
 async function answerOnServer(question: z.infer<typeof gameQuestion>): Promise<ServerAnswers[keyof ServerAnswers]> {
   const { kind, ...game } = question
-  if (kind !== "yours" && kind !== "won") return await answer({ kind, ...game }, load)
+  if (kind !== "yours" && kind !== "won") return await answerQuestion({ kind, ...game }, load)
 
   const level = findLevel(game.level)
   const moves = parseMoves(game.moves)

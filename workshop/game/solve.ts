@@ -14,7 +14,7 @@ export interface Puzzle {
   readonly isWon: (position: Position) => boolean
 }
 
-export interface Limits {
+export interface SolverLimits {
   /** The most moves that a win may have. */
   readonly depth: number
   /** The most moves to try. A count, unlike a time, gives the same result on every machine. */
@@ -32,7 +32,7 @@ interface SearchNode {
   readonly moves: readonly Move[]
 }
 
-export function solve({ raft: uncached, movesIn, isWon }: Puzzle, start: Position, limits: Limits): Solution {
+export function solve({ raft: uncached, movesIn, isWon }: Puzzle, start: Position, limits: SolverLimits): Solution {
   const raft = new CachingRaft(uncached)
   const first = { ...start, nodes: start.nodes.map((node) => raft.intern(node)) }
   const seen = new Set([raft.keyOf(first)])

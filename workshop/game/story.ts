@@ -5,7 +5,13 @@ import type { Term } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
 import { requestOf } from "../raft/scenes/scene.ts"
 import { formatMove } from "./moves.ts"
-import { describeFailure, describeOutcome, describeStep, formatMessage, formatReadAnswer } from "./narration.ts"
+import {
+  describeMoveFailure,
+  describeOutcome,
+  describeStep,
+  formatMessageLabel,
+  formatReadAnswer,
+} from "./narration.ts"
 import type { Played, Step } from "./play.ts"
 import { newReadAnswers, nodeIn, type Position } from "./position.ts"
 import { describeRefusal } from "./reasons.ts"
@@ -49,7 +55,11 @@ const asEvent = (text: string): Sentence => ({ text, kind: "event" })
  * @param remarks  returns sentences to add after a step
  * @param last  sentences to add at the end
  */
-export function tell(played: Played, remarks: (step: Step) => readonly Sentence[], last: readonly Sentence[]): Story {
+export function narrate(
+  played: Played,
+  remarks: (step: Step) => readonly Sentence[],
+  last: readonly Sentence[],
+): Story {
   const { move, before, steps, after } = played
 
   const beats: Beat[] = []
@@ -89,7 +99,7 @@ function eventSentences(step: Step, earlier: Position, played: Played): readonly
 }
 
 function outcomeSentences(played: Played, beats: readonly Beat[]): readonly Sentence[] {
-  if (played.failure) return [{ text: describeFailure(played.failure, played.after), kind: "failure" }]
+  if (played.failure) return [{ text: describeMoveFailure(played.failure, played.after), kind: "failure" }]
 
   const outcome = describeOutcome(played)
   const isSilent = outcome.length === 0 && beats.every(({ sentences }) => sentences.length === 0)
@@ -113,7 +123,7 @@ function describeTermJump({ action, before }: Step, { move, before: start }: Pla
 function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean): Flight | null {
   if ("message" in action) {
     const { from, to, term } = action.message
-    return { from: wasHeld ? "network" : from, to, words: formatMessage(action.message, earlier), term }
+    return { from: wasHeld ? "network" : from, to, words: formatMessageLabel(action.message, earlier), term }
   }
   if (action.type !== "propose" || typeof action.command !== "string") return null
 
@@ -128,7 +138,7 @@ function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean)
 function flightToNetwork({ before, after }: Played): Flight | null {
   const { held } = after
   if (!held || before.held) return null
-  return { from: held.from, to: "network", words: formatMessage(held, after), term: held.term }
+  return { from: held.from, to: "network", words: formatMessageLabel(held, after), term: held.term }
 }
 
 /** What a step tells the client, if anything: that writes are saved, or the answer to a read. */

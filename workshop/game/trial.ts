@@ -1,21 +1,21 @@
 /** Replays a win on another Raft, and finds the step at which that Raft prevents the harm. */
-import { differenceIn, resultOn, type Difference } from "./flaw.ts"
+import { differenceIn, resultOn, type FlawDifference } from "./flaw.ts"
 import type { Playable, Rafts } from "./game.ts"
 import { anyHarmIn, type Harm } from "./harm.ts"
 import { parseMoves, type Move } from "./moves.ts"
 import { newNearMisses } from "./near-misses.ts"
 import { playAll, type Played } from "./play.ts"
 import { newPosition, type GameRaft } from "./position.ts"
-import { tell, type Story } from "./story.ts"
+import { narrate, type Story } from "./story.ts"
 
-export interface TurningPoint extends Difference {
+export interface TurningPoint extends FlawDifference {
   /** The move, counted from 0. */
   readonly at: number
   /** The guards, handlers and rules that acted in the step. */
   readonly because: readonly string[]
 }
 
-export interface Trial {
+export interface RaftTrial {
   readonly stories: readonly Story[]
   /** The first harm of any kind, or the first error, with the move in which it happens. */
   readonly broken: (Harm & { readonly at: number }) | null
@@ -24,20 +24,20 @@ export interface Trial {
 }
 
 /** Plays the moves on `raft`. Unlike in a game, a refused move keeps its effects, so no harm hides behind a refusal. */
-export function tryOn(raft: GameRaft, level: Playable, rafts: Rafts, moves: readonly Move[]): Trial {
+export function tryOn(raft: GameRaft, level: Playable, rafts: Rafts, moves: readonly Move[]): RaftTrial {
   const opening = parseMoves(level.start)
   const withOpening = playAll(raft, newPosition(raft, level.servers), [...opening, ...moves])
   const playerMoves = withOpening.slice(opening.length)
 
   const noRemarks = () => []
   return {
-    stories: playerMoves.map((played) => tell(played, noRemarks, newNearMisses(played, level.goal))),
+    stories: playerMoves.map((played) => narrate(played, noRemarks, newNearMisses(played, level.goal))),
     broken: firstHarmIn(withOpening, opening.length),
     turningPoint: turningPointIn(playerMoves, rafts),
   }
 }
 
-function firstHarmIn(moves: readonly Played[], openingLength: number): Trial["broken"] {
+function firstHarmIn(moves: readonly Played[], openingLength: number): RaftTrial["broken"] {
   for (const [i, { after, failure }] of moves.entries()) {
     // An error on the way to the level's first position counts for the first move.
     const at = Math.max(0, i - openingLength)

@@ -6,20 +6,20 @@ import type { Rafts } from "./game.ts"
 import type { Level } from "./level.ts"
 import type { Move } from "./moves.ts"
 import type { GameRaft } from "./position.ts"
-import { tryOn, type Trial } from "./trial.ts"
+import { tryOn, type RaftTrial } from "./trial.ts"
 import { isUnwritten } from "../course/unwritten.ts"
 
-export interface Verdict {
+export interface YourRaftVerdict {
   /** `null` if the learner's code did not run to the end. */
-  readonly trial: Trial | null
+  readonly trial: RaftTrial | null
   readonly outcome: "holds" | "breaks" | "undecided"
   /** Names of code are in backticks. */
   readonly text: string
 }
 
 /** @throws UsageError if the learner's files do not load */
-export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Move[]): Promise<Verdict> {
-  const undecided = (text: string): Verdict => ({ trial: null, outcome: "undecided", text })
+export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Move[]): Promise<YourRaftVerdict> {
+  const undecided = (text: string): YourRaftVerdict => ({ trial: null, outcome: "undecided", text })
   if (!level.decidedIn) return undecided("This level is not about the code of your `step`.")
 
   const { project, name } = level.decidedIn
@@ -62,7 +62,7 @@ function recordUnwritten(unwritten: string[], raft: GameRaft): GameRaft {
   return { ...raft, step }
 }
 
-function judge({ broken, turningPoint }: Trial, project: number, name: string): Omit<Verdict, "trial"> {
+function judge({ broken, turningPoint }: RaftTrial, project: number, name: string): Omit<YourRaftVerdict, "trial"> {
   if (broken) {
     const text = `Yours breaks too, in move ${broken.at + 1}: ${broken.sentence} Look at \`${name}\` in project ${project}, or run \`npx workshop test ${project}\`.`
     return { outcome: "breaks", text }

@@ -1,6 +1,6 @@
 /** Suggests the next action to a reader who runs a cluster by hand in the lab. */
 import type { Message, RaftNode } from "../../projects/03-planning/contract.ts"
-import { lastIndexOf, lastTermOf, type ClusterState } from "../raft/scenes/replay.ts"
+import { lastIndex, lastTerm, type ClusterState } from "../raft/scenes/replay.ts"
 import { hasProject11 } from "../raft/scenes/reads.ts"
 import { commandName, formatAction, type AnyMessage } from "../raft/scenes/scene.ts"
 import { expectedAnswer } from "../raft/scenes/replies.ts"
@@ -31,7 +31,7 @@ export function advise(state: ClusterState): Advice {
 }
 
 const mostUpToDateFirst = (a: RaftNode, b: RaftNode): number =>
-  lastTermOf(b.log) - lastTermOf(a.log) || lastIndexOf(b.log) - lastIndexOf(a.log)
+  lastTerm(b.log) - lastTerm(a.log) || lastIndex(b.log) - lastIndex(a.log)
 
 const numberWords: Readonly<Record<number, string>> = {
   2: "Two",
@@ -115,12 +115,12 @@ function adviseRead(leader: RaftNode, state: ClusterState): Advice | null {
 
 function adviseLeader(leader: RaftNode, state: ClusterState): Advice {
   const { id, log, commitIndex, currentTerm, voters } = leader
-  const last = lastIndexOf(log)
+  const last = lastIndex(log)
 
   const isAllCommitted = last > 0 && commitIndex === last
   if (isAllCommitted) return adviseRead(leader, state) ?? finalAdvice(leader)
 
-  const needsCommand = last === 0 || lastTermOf(log) < currentTerm
+  const needsCommand = last === 0 || lastTerm(log) < currentTerm
   if (needsCommand) {
     const situation = `A majority of the ${voters.length} servers have voted for ${id}, so it is the leader.`
     return {
@@ -152,7 +152,7 @@ function adviseReplication(leader: RaftNode, state: ClusterState): Advice {
   const answer = current.findLast((message) => message.to === id && !isOutdated(message))
   if (answer) return adviseAnswer(answer, state)
 
-  const requests = current.filter(({ from, to }) => from === id && matchIndexOf(to) < lastIndexOf(log))
+  const requests = current.filter(({ from, to }) => from === id && matchIndexOf(to) < lastIndex(log))
   const request = requests.find((message) => "entries" in message && message.entries.length > 0) ?? requests.at(-1)
   if (!request) return adviseHeartbeat(id, `${id} has not heard from a majority.`)
 

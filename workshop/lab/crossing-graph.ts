@@ -15,14 +15,14 @@ type Lamps = ReturnType<Project["lights"]>
 export interface CrossingGraph {
   /** The label that says whose crossing this is. */
   readonly what: string
-  readonly states: readonly CrossingState[]
+  readonly states: readonly GraphState[]
   /** Whether `states` contains all of the crossing's states. */
   readonly complete: boolean
   /** The shortest path to a point where neither direction is red; `null` if there is none. */
   readonly accident: string | null
 }
 
-export interface CrossingState {
+export interface GraphState {
   readonly lamps: Lamps
   /** The crossing's state, as JSON. */
   readonly json: string
@@ -86,7 +86,7 @@ function explore(crossing: Crossing): Omit<CrossingGraph, "what"> {
   const { initial, lights } = crossing
   const first: Snapshot = { state: initial, lamps: lights(initial) }
   const seen = new Map([[keyOf(first), { index: 0, snapshot: first, path: "" }]])
-  const states: CrossingState[] = []
+  const states: GraphState[] = []
   let accident: string | null = null
 
   // The loop also visits the states that it adds to `seen`.

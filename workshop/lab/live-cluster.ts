@@ -18,7 +18,7 @@ import {
   type ServerData,
   type Period,
 } from "./cluster-data.ts"
-import { serve, type Place } from "../web/http-server.ts"
+import { serve, type ListenOptions } from "../web/http-server.ts"
 import { labPage } from "./lab-files.ts"
 
 /** How often the page gets new data, in milliseconds. */
@@ -44,7 +44,7 @@ export interface System {
  */
 export async function serveCluster(
   after: After,
-  place: Place,
+  listenOptions: ListenOptions,
   { server, count, what }: System & { readonly count: number },
 ): Promise<string> {
   const folder = makeTree("live")
@@ -56,7 +56,7 @@ export async function serveCluster(
 
   const handle = (body: unknown): Promise<string> => live.execute(clusterCommand.parse(body))
   const files = await pageFiles({ ...labPage, name: "cluster" }, {})
-  const { address, broadcast } = await serve(after, { place, files, handle })
+  const { address, broadcast } = await serve(after, { place: listenOptions, files, handle })
 
   const sendUpdates = async (): Promise<void> => {
     while (!isInterrupted()) {

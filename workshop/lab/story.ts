@@ -4,11 +4,11 @@
  */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import { commonPrefixLength } from "../raft/scenes/action-tree.ts"
-import { entryAt, firstViolation, lastIndexOf, type ClusterState, type Replay } from "../raft/scenes/replay.ts"
+import { entryAt, firstViolation, lastIndex, type ClusterState, type Replay } from "../raft/scenes/replay.ts"
 import { isYes, type AnyMessage, type Note } from "../raft/scenes/scene.ts"
 
 /** The first step whose result differs from an earlier replay. */
-export interface Difference {
+export interface ReplayDifference {
   readonly at: number
   /** What differs, if it is a detail that only a note depends on. */
   readonly detail: string | null
@@ -23,7 +23,7 @@ export interface Difference {
  * Compares two replays up to the first action that differs. Every step must have the same visible result. A step with a
  * note must also agree in everything that the note may describe.
  */
-export function firstDifference(story: Replay, replay: Replay, notes: readonly Note[] = []): Difference | null {
+export function firstDifference(story: Replay, replay: Replay, notes: readonly Note[] = []): ReplayDifference | null {
   const shared = commonPrefixLength(story.actions, replay.actions)
   for (const [at, now] of replay.states.slice(0, shared + 1).entries()) {
     const before = story.states[at - 1]
@@ -46,7 +46,7 @@ export function firstDifference(story: Replay, replay: Replay, notes: readonly N
 }
 
 /** The notes that are true of a replay that first differs from the story at `difference`. */
-export const notesBefore = (notes: readonly Note[], difference: Difference | null): readonly Note[] =>
+export const notesBefore = (notes: readonly Note[], difference: ReplayDifference | null): readonly Note[] =>
   notes.filter(({ at }) => at < (difference?.at ?? Infinity))
 
 /**
@@ -142,7 +142,7 @@ function overwrites(before: ClusterState | undefined, { frame }: ClusterState): 
   const log = before?.nodes.find(({ id }) => id === after?.id)?.log
   if (!after || !log) return false
 
-  const index = Math.min(lastIndexOf(log), lastIndexOf(after.log))
+  const index = Math.min(lastIndex(log), lastIndex(after.log))
   const was = entryAt(log, index)
   const now = entryAt(after.log, index)
   return was !== undefined && now !== undefined && was.term !== now.term

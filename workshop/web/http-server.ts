@@ -10,7 +10,7 @@ import { messageOf } from "../lib/text/style.ts"
 import type { Files } from "../lib/files.ts"
 
 /** Where a page is served. */
-export interface Place {
+export interface ListenOptions {
   /** Default: `preferredPort`, or any free port if that is in use. */
   readonly port?: number | undefined
   /** The address to listen on. Default: 127.0.0.1, which only this machine can reach. */
@@ -25,7 +25,7 @@ export interface ServeOptions {
   readonly render?: (query: URLSearchParams) => string
   /** Handles POST requests from the page. If it throws, the page shows the error message. */
   readonly handle?: (request: unknown) => Promise<unknown>
-  readonly place: Place
+  readonly place: ListenOptions
   readonly preferredPort?: number
 }
 
@@ -98,7 +98,11 @@ async function respond(
 const anyFreePort = 0
 
 /** @returns the address for a browser */
-async function listenAt(server: Server, { port, listen = "127.0.0.1" }: Place, preferredPort: number): Promise<string> {
+async function listenAt(
+  server: Server,
+  { port, listen = "127.0.0.1" }: ListenOptions,
+  preferredPort: number,
+): Promise<string> {
   if (port !== undefined && !(await isFree(port))) {
     throw new UsageError(`--port ${port}: port not available; choose another or omit --port`)
   }

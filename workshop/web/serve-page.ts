@@ -2,10 +2,10 @@ import { spawn } from "node:child_process"
 import { withCleanUp, type After } from "../lib/clean-up.ts"
 import { print } from "../lib/text/output.ts"
 import { cyan, dim } from "../lib/text/style.ts"
-import type { Place } from "./http-server.ts"
+import type { ListenOptions } from "./http-server.ts"
 
 /** The options of a command that serves a page. */
-export interface PageChoice extends Place {
+export interface PageCommandOptions extends ListenOptions {
   readonly open: boolean
 }
 

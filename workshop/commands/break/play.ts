@@ -6,10 +6,10 @@ import { findLevel, levels, numberOf } from "../../game/levels/index.ts"
 import { gameOnServer, gamePage } from "../../game/server.ts"
 import { serveLab } from "../../lab/lab-server.ts"
 import { newScene } from "../../raft/scenes/scene.ts"
-import { servePage, type PageChoice } from "../../web/serve-page.ts"
+import { servePage, type PageCommandOptions } from "../../web/serve-page.ts"
 
 /** `workshop play`: serves the game, and the lab in which a game can be opened. Runs until Ctrl-C. */
-export async function play(name: string | undefined, options: PageChoice): Promise<void> {
+export async function play(name: string | undefined, options: PageCommandOptions): Promise<void> {
   const level = name === undefined ? undefined : requireLevel(name)
   const page = level ? `${gamePage}#${level.id}` : gamePage
   if (kit?.suites === false) {

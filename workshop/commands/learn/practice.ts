@@ -6,9 +6,9 @@ import { parseTopics } from "../../exam/paper.ts"
 import { formatPractice, practicePaper } from "../../exam/practice.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { serve } from "../../web/http-server.ts"
-import { servePage, type PageChoice } from "../../web/serve-page.ts"
+import { servePage, type PageCommandOptions } from "../../web/serve-page.ts"
 
-interface PracticeOptions extends PageChoice {
+interface PracticeOptions extends PageCommandOptions {
   readonly seed: number
   readonly topics: string
   readonly questions: number

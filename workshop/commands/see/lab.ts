@@ -14,12 +14,12 @@ import { serveCrossing, serveLab, type Lab } from "../../lab/lab-server.ts"
 import { courseScenes, findScene, isKnownRaft, raftInScenes } from "../../raft/scenes/saved-scenes.ts"
 import { serveCluster, type System } from "../../lab/live-cluster.ts"
 import { loadForPage, bundleReference } from "../../raft/link/find-code.ts"
-import { servePage, type PageChoice } from "../../web/serve-page.ts"
+import { servePage, type PageCommandOptions } from "../../web/serve-page.ts"
 import { gameOnServer } from "../../game/server.ts"
 import { refuseOtherSubject } from "../../raft/choose/choose.ts"
 import { findSubject } from "../../run/code-source.ts"
 
-export interface LabOptions extends PageChoice, ProgramChoice {
+export interface LabOptions extends PageCommandOptions, ProgramChoice {
   readonly subject: string | undefined
   readonly bug: string | undefined
   readonly on: Whose | undefined

@@ -6,12 +6,12 @@ import { print } from "../../lib/text/output.ts"
 import { bold, cyan, dim, formatList } from "../../lib/text/style.ts"
 import { serve } from "../../web/http-server.ts"
 import { staticLabFiles } from "../../lab/lab-files.ts"
-import { servePage, type PageChoice } from "../../web/serve-page.ts"
+import { servePage, type PageCommandOptions } from "../../web/serve-page.ts"
 
 /** `workshop present`: shows a day's slides in the browser until Ctrl-C, or saves them for students. */
 export async function present(
   what: string,
-  { open, save, ...place }: PageChoice & { readonly save?: string },
+  { open, save, ...place }: PageCommandOptions & { readonly save?: string },
 ): Promise<void> {
   const name = what.replace(/^(?:day ?)?0*(\d+)$/i, "day-$1") // "2", "02" and "Day 2" all mean day-2
   if (!deckNames().includes(name)) {

@@ -6,7 +6,7 @@ import { nodeIn, writesIn, type Position } from "../../game/position.ts"
 import { entryName, entryNames } from "../../raft/scenes/replies.ts"
 import { boardView } from "../../web/board/board-view.ts"
 import { columnsFor, labelX, logX } from "../../web/board/draw-row.ts"
-import { shownEntry, voteOf, type Row } from "../../web/board/row.ts"
+import { shownEntry, describeVote, type Row } from "../../web/board/row.ts"
 import type { Markup } from "../../web/markup.ts"
 import { entryAt } from "../../raft/scenes/replay.ts"
 import { serverIds } from "../history.ts"
@@ -32,7 +32,7 @@ export function logsView(logs: readonly (readonly Entry[])[], states: readonly O
 export const startView = ({ nodes }: Position): Markup =>
   logsView(
     nodes.map(({ log }) => log.entries),
-    nodes.map((node) => ({ role: node.role, term: node.currentTerm, detail: voteOf(node) })),
+    nodes.map((node) => ({ role: node.role, term: node.currentTerm, detail: describeVote(node) })),
   )
 
 /** What the board does not show, and a lost write depends on. */

@@ -1,10 +1,10 @@
-import { usual, type Part } from "../level.ts"
+import { defaultSetup, type LevelGroup } from "../level.ts"
 
-export const majorities: Part = {
+export const majorities: LevelGroup = {
   title: "What “saved” means",
   levels: [
     {
-      ...usual,
+      ...defaultSetup,
       id: "hasty-promise",
       title: "A hasty promise",
       raft: "commit-self-only",
@@ -27,7 +27,7 @@ export const majorities: Part = {
       },
     },
     {
-      ...usual,
+      ...defaultSetup,
       id: "anyone-can-lead",
       title: "Anyone can lead",
       raft: "vote-any-log",

@@ -1,10 +1,10 @@
-import { usual, type Part } from "../level.ts"
+import { defaultSetup, type LevelGroup } from "../level.ts"
 
-export const votes: Part = {
+export const votes: LevelGroup = {
   title: "One leader for each term",
   levels: [
     {
-      ...usual,
+      ...defaultSetup,
       id: "vote-often",
       title: "Vote often",
       raft: "vote-twice",
@@ -28,7 +28,7 @@ export const votes: Part = {
       },
     },
     {
-      ...usual,
+      ...defaultSetup,
       id: "echo",
       title: "Echo",
       raft: "count-dup-votes",

@@ -1,10 +1,10 @@
-import { usual, type Part } from "../level.ts"
+import { defaultSetup, type LevelGroup } from "../level.ts"
 
-export const oldLeaders: Part = {
+export const oldLeaders: LevelGroup = {
   title: "Old leaders, different logs",
   levels: [
     {
-      ...usual,
+      ...defaultSetup,
       id: "old-king",
       title: "The old king",
       raft: "term-goes-back",
@@ -26,12 +26,12 @@ export const oldLeaders: Part = {
       },
     },
     {
-      ...usual,
+      ...defaultSetup,
       id: "longest-log",
       title: "The longest log",
       raft: "vote-length-only",
       decidedIn: { project: 7, name: "election" },
-      tools: [...usual.tools, "restart"],
+      tools: [...defaultSetup.tools, "restart"],
       flaw: "A server votes for any log that is at least as long as its own, however old its entries are.",
       goal: "lost write",
       task: "*Let a stale log win:* elect a server that has enough entries, but lacks a saved one.",
@@ -50,7 +50,7 @@ export const oldLeaders: Part = {
       },
     },
     {
-      ...usual,
+      ...defaultSetup,
       id: "close-enough",
       title: "Close enough",
       raft: "log-prev-term-ignored",

@@ -1,4 +1,4 @@
-import { usual, type Part } from "../level.ts"
+import { defaultSetup, type LevelGroup } from "../level.ts"
 
 /** Each level explains its new move, since a learner may come to it straight from a project. */
 const holdReply =
@@ -9,11 +9,11 @@ const holdRequest =
 /** The right reason in one level, and a wrong one in the others. */
 const likeTheNetwork = "By losing or delaying messages, I could make real Raft behave just like this one."
 
-export const lateMessages: Part = {
+export const lateMessages: LevelGroup = {
   title: "Late messages",
   levels: [
     {
-      ...usual,
+      ...defaultSetup,
       id: "yesterdays-vote",
       title: "Yesterday's vote",
       raft: "count-old-votes",
@@ -57,12 +57,12 @@ export const lateMessages: Part = {
       challenge: { project: 7 },
     },
     {
-      ...usual,
+      ...defaultSetup,
       id: "yes-to-what",
       title: "Yes to what?",
       raft: "rep-match-guess",
       decidedIn: { project: 5, name: "replication" },
-      tools: [...usual.tools, "copy, hold reply"],
+      tools: [...defaultSetup.tools, "copy, hold reply"],
       flaw: "When a follower replies “Got it”, the leader assumes that the follower has its whole log.",
       goal: "lost write",
       task: "*Mislead the leader,* if you can: let it say “saved”, then elect a server without that write.",
@@ -100,11 +100,11 @@ export const lateMessages: Part = {
       challenge: { project: 5 },
     },
     {
-      ...usual,
+      ...defaultSetup,
       id: "no-reply",
       title: "No reply",
       raft: "silent-to-the-past",
-      tools: [...usual.tools, "copy, hold request"],
+      tools: [...defaultSetup.tools, "copy, hold request"],
       flaw: "A server ignores a message from an older term without a reply, so it does not tell an old leader to stop.",
       goal: "lost write",
       task: "*Use the silence,* if you can: get a write saved that a later leader does not have.",
@@ -142,12 +142,12 @@ export const lateMessages: Part = {
       },
     },
     {
-      ...usual,
+      ...defaultSetup,
       id: "late-post",
       title: "Late post",
       raft: "log-truncate-always",
       decidedIn: { project: 4, name: "appendEntries" },
-      tools: [...usual.tools, "copy, hold request"],
+      tools: [...defaultSetup.tools, "copy, hold request"],
       flaw: "When a follower is sent entries, it deletes everything that comes after them in its log.",
       goal: "lost write",
       task: "*Undo a copy,* if you can: make a saved write vanish from a follower, and elect a leader without it.",

@@ -1,16 +1,16 @@
-import { usual, type Part } from "../level.ts"
+import { defaultSetup, type LevelGroup } from "../level.ts"
 
-export const figureEight: Part = {
+export const figureEight: LevelGroup = {
   title: "The hard one",
   levels: [
     {
-      ...usual,
+      ...defaultSetup,
       id: "figure-8",
       title: "Figure 8",
       raft: "commit-old-term",
       decidedIn: { project: 6, name: "commitment" },
       start: "",
-      tools: [...usual.tools, "restart"],
+      tools: [...defaultSetup.tools, "restart"],
       flaw: "A leader says “saved” for any entry that a majority has, even one from an earlier term.",
       goal: "lost write",
       task: "*Beat a majority:* elect a leader without a saved write, although two of three servers have it.",

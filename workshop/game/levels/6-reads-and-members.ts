@@ -1,16 +1,16 @@
-import { usual, type Part } from "../level.ts"
+import { defaultSetup, type LevelGroup } from "../level.ts"
 
 /**
  * These levels run on project 11, in which a leader begins its term with a blank entry. At the start, n1 has copied its
  * blank entry to all members.
  */
 const fullRaftSetup = {
-  ...usual,
+  ...defaultSetup,
   real: "solutions-11",
   start: "elect n1 with n2; n1 copies to n2; n1 copies to n3",
 } as const
 
-export const readsAndMembers: Part = {
+export const readsAndMembers: LevelGroup = {
   title: "Reads and new servers",
   levels: [
     {
@@ -19,7 +19,7 @@ export const readsAndMembers: Part = {
       title: "Old news",
       raft: "read-no-quorum",
       decidedIn: { project: 11, name: "reads" },
-      tools: [...usual.tools, "read"],
+      tools: [...defaultSetup.tools, "read"],
       flaw: "A leader answers a read at once, without checking with the others that it still leads.",
       goal: "stale read",
       task: "*Give a client old data:* after it is told “saved”, get a read answered without that write.",
@@ -42,7 +42,7 @@ export const readsAndMembers: Part = {
       title: "First day in office",
       raft: "read-no-own-commit",
       decidedIn: { project: 11, name: "reads" },
-      tools: [...usual.tools, "read", "restart"],
+      tools: [...defaultSetup.tools, "read", "restart"],
       flaw: "A new leader answers reads before the blank entry of its own term is saved.",
       goal: "stale read",
       task: "*Catch a new leader unprepared:* get a read answered without a saved write that is in its own log.",
@@ -69,7 +69,7 @@ export const readsAndMembers: Part = {
       raft: "cfg-jump",
       decidedIn: { project: 11, name: "membership" },
       servers: 5,
-      tools: [...usual.tools, "grow"],
+      tools: [...defaultSetup.tools, "grow"],
       flaw: "When servers are added, a leader switches to the new list of members in one step.",
       goal: "lost write",
       task: "*Split the cluster:* let one majority save a write, and another elect a leader without it.",

@@ -1,5 +1,5 @@
 /** All levels, in the order of play. */
-import type { Level, Part } from "../level.ts"
+import type { Level, LevelGroup } from "../level.ts"
 import { majorities } from "./1-majorities.ts"
 import { votes } from "./2-votes.ts"
 import { oldLeaders } from "./3-old-leaders.ts"
@@ -7,9 +7,16 @@ import { lateMessages } from "./4-late-messages.ts"
 import { figureEight } from "./5-figure-8.ts"
 import { readsAndMembers } from "./6-reads-and-members.ts"
 
-export const parts: readonly Part[] = [majorities, votes, oldLeaders, lateMessages, figureEight, readsAndMembers]
+export const levelGroups: readonly LevelGroup[] = [
+  majorities,
+  votes,
+  oldLeaders,
+  lateMessages,
+  figureEight,
+  readsAndMembers,
+]
 
-export const levels: readonly Level[] = parts.flatMap((part) => part.levels)
+export const levels: readonly Level[] = levelGroups.flatMap((part) => part.levels)
 
 export const numberOf = (level: Level): number => levels.indexOf(level) + 1
 

@@ -3,7 +3,7 @@
  * are encoded, so that a friend who gets the link does not read the solution in it.
  */
 
-export interface Address {
+export interface GameAddress {
   /** A level's id or number, `guide`, `levels` or `end`. Empty on a first visit. */
   readonly screen: string
   /** Moves in their written form. In the guided round, the number of lessons done. */
@@ -24,7 +24,7 @@ function decodeWin(fragment: string): string {
   })
 }
 
-export function readAddress(): Address {
+export function readAddress(): GameAddress {
   // Some programs encode the plus signs, or the spaces in an address that was typed.
   const fragment = location.hash.slice(1).replace(/%2B/gi, "+").replaceAll("%20", " ")
   const [screen = "", written = "", reason = ""] = decodeWin(fragment).split("/")
@@ -41,7 +41,7 @@ export function readAddress(): Address {
 }
 
 /** Changes the address without a `hashchange`, and without a new entry in the history. */
-export function writeAddress({ screen, moves, claim, isOwn }: Address, isWon = false): void {
+export function writeAddress({ screen, moves, claim, isOwn }: GameAddress, isWon = false): void {
   let game = moves.replaceAll("; ", "+").replace(/,? /g, "-")
   if (claim !== null) game += `/reason-${claim + 1}`
 

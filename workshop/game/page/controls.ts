@@ -44,7 +44,7 @@ function labelOf(move: Move, { writes }: Position): Label {
 }
 
 /** @param suggested  the move to highlight, in its written form */
-export function controlsView(moves: readonly Move[], position: Position, suggested: string | null): Markup {
+export function moveButtonsView(moves: readonly Move[], position: Position, suggested: string | null): Markup {
   const rows = new Map<string, readonly Markup[]>([["", []]]) // the row without a text comes first
   for (const move of moves) {
     const label = labelOf(move, position)

@@ -1,19 +1,19 @@
 /** Chooses the screen from the address, and passes clicks and keys to it. */
 import { createQueue } from "../../lib/concurrency.ts"
-import { attempt, isFramed, onClick, onSave } from "../../web/page/common.ts"
-import { focusOn, makeRoomFor, uncoverStory } from "../../web/page/frame.ts"
+import { runAndShowErrors, isFramed, onClick, onSave } from "../../web/page/common.ts"
+import { focusFirst, makeRoomFor, uncoverStory } from "../../web/page/frame.ts"
 import { guide } from "../guide.ts"
 import { findLevel, levels } from "../levels/index.ts"
 import type { Level } from "../level.ts"
-import { readAddress, type Address } from "./address.ts"
-import { askServer, isSite } from "./ask.ts"
+import { readAddress, type GameAddress } from "./address.ts"
+import { queryServer, isSite } from "./query.ts"
 import { GuideScreen } from "./guide-screen.ts"
 import { levelScreen } from "./level-screen.ts"
 import { endScreen, firstOpenLevel, menuScreen } from "./menu-screens.ts"
-import { note, progress } from "./progress.ts"
-import { showView, type Screen } from "./screen.ts"
+import { addToProgress, loadProgress } from "./progress.ts"
+import { showView, type GameScreen } from "./screen.ts"
 
-let screen: Screen = menuScreen
+let screen: GameScreen = menuScreen
 /** A learner who comes for one level, and takes the guided round first, is led back to that level. */
 let lastLevel: Level | undefined
 /** Until the player does something, the top of the screen stays in view, since it has the flaw and the goal. */
@@ -24,20 +24,20 @@ const enqueue = createQueue()
 function draw(): void {
   showView(screen.view())
   // While messages travel, there may be no button for the focus. It waits on the dock until there is.
-  if (document.activeElement?.id === "dock") focusOn("#dock .next", ".suggested")
+  if (document.activeElement?.id === "dock") focusFirst("#dock .next", ".suggested")
   if (hasActed) uncoverStory()
 }
 
 /** Does one thing at a time, so that two quick taps make two moves in the right order. */
 function run(work: () => Promise<void> | void): Promise<void> {
   return enqueue(async () => {
-    await attempt(work)
+    await runAndShowErrors(work)
     draw()
   })
 }
 
-function screenFor(address: Address): Screen | undefined {
-  const { hasSeenGuide, won } = progress()
+function screenFor(address: GameAddress): GameScreen | undefined {
+  const { hasSeenGuide, won } = loadProgress()
   const isNewPlayer = !hasSeenGuide && won.length === 0
   const defaultScreen = isNewPlayer ? guide.id : "levels"
   const name = address.screen || defaultScreen
@@ -68,7 +68,7 @@ async function openAddress(): Promise<void> {
   document.title = `${screen.title} · Break Raft`
   draw()
   scrollTo(0, 0)
-  if (!isFramed) focusOn("h1")
+  if (!isFramed) focusFirst("h1")
 
   if (!found) throw new Error(`There is no level “${address.screen}”. Choose one below.`)
   await screen.open?.()
@@ -98,7 +98,7 @@ document.addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
   if (server) {
     server.click()
     // Queued, because the server's moves appear only once the click has been handled.
-    void enqueue(async () => focusOn("#dock .next", "#dock [data-move]"))
+    void enqueue(async () => focusFirst("#dock .next", "#dock [data-move]"))
   }
 })
 
@@ -115,9 +115,9 @@ if (!isSite) {
   onSave(() => void run(() => screen.onSave?.()))
 
   // The browser stores progress for each port, and the port may differ from last time. The server knows earlier wins.
-  await attempt(async () => {
-    const won = await askServer({ kind: "won", level: "", moves: "" })
-    note("won", won)
+  await runAndShowErrors(async () => {
+    const won = await queryServer({ kind: "won", level: "", moves: "" })
+    addToProgress("won", won)
   })
 }
 

@@ -8,32 +8,32 @@ import type { Position } from "../position.ts"
 import { positionView } from "../position-view.ts"
 import { sentencesIn } from "../story.ts"
 import { writeAddress } from "./address.ts"
-import { ask } from "./ask.ts"
-import { controlsView, skipView } from "./controls.ts"
-import { noteGuideSeen } from "./progress.ts"
-import { headView, type Clicks, type Screen, type View } from "./screen.ts"
-import { messagesView, sentencesView, Stage } from "./stage.ts"
+import { query } from "./query.ts"
+import { moveButtonsView, skipView } from "./controls.ts"
+import { markGuideSeen } from "./progress.ts"
+import { headView, type Clicks, type GameScreen, type View } from "./screen.ts"
+import { messagesView, sentencesView, StoryAnimator } from "./animator.ts"
 import { richText } from "./words.ts"
 
-export class GuideScreen implements Screen {
+export class GuideScreen implements GameScreen {
   readonly title = guide.title
   /** The number of lessons that are done. */
   #done: number
   #game: Game | null = null
   #chosen: string | null = null
   readonly #then: Level | undefined
-  readonly #stage: Stage
+  readonly #animator: StoryAnimator
 
   /** @param nextLevel  the level to offer at the end */
   constructor(done: number, nextLevel: Level | undefined, draw: () => void) {
     this.#done = Number.isInteger(done) ? Math.max(0, Math.min(done, lessons.length)) : 0
     this.#then = nextLevel
-    this.#stage = new Stage(draw)
+    this.#animator = new StoryAnimator(draw)
   }
 
   readonly clicks: Clicks = {
     server: (id) => {
-      this.#stage.skip()
+      this.#animator.skip()
       this.#chosen = id
     },
     move: async (move) => {
@@ -41,10 +41,10 @@ export class GuideScreen implements Screen {
 
       const game = await this.#load(this.#done + 1)
       const story = game.refused ?? game.stories.at(-1)
-      if (story) void this.#stage.play(story)
+      if (story) void this.#animator.play(story)
     },
     do: (what) => {
-      if (what === "skip") this.#stage.skip()
+      if (what === "skip") this.#animator.skip()
     },
   }
 
@@ -53,17 +53,17 @@ export class GuideScreen implements Screen {
   }
 
   close(): void {
-    this.#stage.skip()
+    this.#animator.skip()
   }
 
   async #load(done: number): Promise<Game> {
-    const game = await ask({ kind: "game", level: guide.id, moves: movesBefore(done) })
+    const game = await query({ kind: "game", level: guide.id, moves: movesBefore(done) })
     this.#game = game
     this.#done = done
     this.#chosen = null
 
     writeAddress({ screen: guide.id, moves: done === 0 ? "" : String(done), claim: null, isOwn: true })
-    if (done === lessons.length) noteGuideSeen()
+    if (done === lessons.length) markGuideSeen()
     return game
   }
 
@@ -73,15 +73,15 @@ export class GuideScreen implements Screen {
 
     const { position, stories, refused } = this.#game
     const lesson = lessons[this.#done]
-    const { now } = this.#stage
-    const suggested = lesson && !now ? actingServer(lesson) : null
-    const board = positionView(now?.position ?? position, {
-      choice: lesson && { chosen: this.#chosen, suggested },
+    const { frame } = this.#animator
+    const suggested = lesson && !frame ? actingServer(lesson) : null
+    const board = positionView(frame?.position ?? position, {
+      selection: lesson && { chosen: this.#chosen, suggested },
       canHold: false,
       showsVotes: false,
     })
     const brief = briefView(this.#done)
-    if (now) return { head, brief, board, story: sentencesView(now.sentences), dock: skipView }
+    if (frame) return { head, brief, board, story: sentencesView(frame.sentences), dock: skipView }
 
     // A lesson says in its own words what has happened. Only a refusal is quoted.
     const story = refused ?? stories.at(-1)
@@ -101,7 +101,7 @@ export class GuideScreen implements Screen {
     const server = actingServer(lesson)
     const buttons =
       this.#chosen === server
-        ? controlsView(parseMoves(lesson.move), position, lesson.move)
+        ? moveButtonsView(parseMoves(lesson.move), position, lesson.move)
         : html`<p class="prompt">Tap ${server} above.</p>`
 
     return html`<p>${richText(lesson.task)}</p>

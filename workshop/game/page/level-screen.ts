@@ -1,20 +1,20 @@
 import type { Level } from "../level.ts"
-import type { Address } from "./address.ts"
+import type { GameAddress } from "./address.ts"
 import { LevelState } from "./level-state.ts"
 import { levelView } from "./level-view.ts"
-import type { Screen } from "./screen.ts"
+import type { GameScreen } from "./screen.ts"
 
 /** Connects a level's buttons to its state. */
-export function levelScreen(level: Level, address: Address, draw: () => void): Screen {
+export function levelScreen(level: Level, address: GameAddress, draw: () => void): GameScreen {
   const state = new LevelState(level, draw)
   const commands: Readonly<Record<string, () => Promise<void> | void>> = {
-    skip: () => state.stage.skip(),
-    undo: () => state.keep(state.moves.length - 1),
-    again: () => state.keep(0),
+    skip: () => state.animator.skip(),
+    undo: () => state.rewindTo(state.moves.length - 1),
+    again: () => state.rewindTo(0),
     hint: () => state.hint(),
     "go-back": async () => {
       const { advice } = state
-      if (advice !== "thinking" && advice?.kind === "undo") await state.keep(advice.keep)
+      if (advice !== "thinking" && advice?.kind === "undo") await state.rewindTo(advice.keep)
     },
     claim: () => {
       state.claim = "choosing"
@@ -39,13 +39,13 @@ export function levelScreen(level: Level, address: Address, draw: () => void): S
         throw error
       }
     },
-    close: () => state.stage.skip(),
+    close: () => state.animator.skip(),
     onSave: async () => {
       if (state.replay?.on === "yours") await state.replayOnYours()
     },
     clicks: {
       server: (id) => {
-        state.stage.skip()
+        state.animator.skip()
         state.chosen = id
         if (!state.isWon) state.claim = null
       },

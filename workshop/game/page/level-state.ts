@@ -3,34 +3,34 @@ import { toLink } from "../../raft/scenes/scene.ts"
 import { isFramed } from "../../web/page/common.ts"
 import type { Game } from "../game.ts"
 import { parOf, type Level } from "../level.ts"
-import type { Advice } from "../next-move.ts"
-import type { Trial } from "../trial.ts"
-import type { Verdict } from "../your-raft.ts"
-import { writeAddress, type Address } from "./address.ts"
-import { ask, askServer, isSite } from "./ask.ts"
-import { note, progress } from "./progress.ts"
-import { Stage } from "./stage.ts"
+import type { MoveHint } from "../next-move.ts"
+import type { RaftTrial } from "../trial.ts"
+import type { YourRaftVerdict } from "../your-raft.ts"
+import { writeAddress, type GameAddress } from "./address.ts"
+import { query, queryServer, isSite } from "./query.ts"
+import { addToProgress, loadProgress } from "./progress.ts"
+import { StoryAnimator } from "./animator.ts"
 
 /** The winning moves on another Raft. `at` is the move that the board shows. */
-export type Replay =
-  | { readonly on: "real"; readonly trial: Trial; readonly at: number }
-  | (Verdict & { readonly on: "yours"; readonly at: number })
+export type WinReplay =
+  | { readonly on: "real"; readonly trial: RaftTrial; readonly at: number }
+  | (YourRaftVerdict & { readonly on: "yours"; readonly at: number })
 
 /** The first server that a written move names, which is the one that acts. */
-export const serverOf = (move: string | null): string | null => /n\d/.exec(move ?? "")?.[0] ?? null
+export const actingServerOf = (move: string | null): string | null => /n\d/.exec(move ?? "")?.[0] ?? null
 
 export class LevelState {
   readonly level: Level
-  readonly stage: Stage
+  readonly animator: StoryAnimator
   game: Game | null = null
   /** The server that the player has chosen. */
   chosen: string | null = null
   /** How many of the level's hints have been given, and whether the newest is on the screen. */
   hints = { given: 0, isOpen: false }
-  advice: Advice | "thinking" | null = null
+  advice: MoveHint | "thinking" | null = null
   /** For "it cannot be broken": `choosing` while the reasons are on the screen, then the index of the chosen one. */
   claim: number | "choosing" | null = null
-  replay: Replay | null = null
+  replay: WinReplay | null = null
   /** The address of this game in the lab. */
   labLink = ""
   /** Whether the link to this game has been copied to the clipboard. */
@@ -38,12 +38,12 @@ export class LevelState {
   /** False while the board shows a game that came with a link. */
   isOwn = true
   /** Somebody else's win, if the level was opened with a link to one. */
-  challenge: Address | null = null
+  challenge: GameAddress | null = null
   readonly #draw: () => void
 
   constructor(level: Level, draw: () => void) {
     this.level = level
-    this.stage = new Stage(draw)
+    this.animator = new StoryAnimator(draw)
     this.#draw = draw
   }
 
@@ -57,7 +57,7 @@ export class LevelState {
   }
 
   /** Somebody else's win is a challenge: the level opens at its start. */
-  async open(address: Address): Promise<void> {
+  async open(address: GameAddress): Promise<void> {
     const { moves, claim, isOwn } = address
     this.isOwn = isOwn
     await this.#load([moves])
@@ -80,7 +80,7 @@ export class LevelState {
   }
 
   /** On the front page, a visitor is shown the next move for as long as they follow the solution. */
-  get lead(): string | null {
+  get guidedMove(): string | null {
     if (!isFramed) return null
 
     const plan = this.level.solution?.split("; ") ?? []
@@ -94,16 +94,16 @@ export class LevelState {
     this.isOwn = true
     const game = await this.#load([...this.moves, move])
     const story = game.refused ?? game.stories.at(-1)
-    if (story) void this.stage.play(story)
+    if (story) void this.animator.play(story)
     if (!game.harm) return
 
     const par = parOf(this.level) ?? 0
     this.#recordWin({ earnsStar: this.moves.length <= par })
-    if (!isSite) await askServer(this.#question("won"))
+    if (!isSite) await queryServer(this.#question("won"))
   }
 
   /** Takes back all moves but the first `count`. */
-  async keep(count: number): Promise<void> {
+  async rewindTo(count: number): Promise<void> {
     const { hints } = this
     await this.#load(this.moves.slice(0, Math.max(0, count)))
     this.hints = hints // somebody who starts over to follow a hint still needs it
@@ -112,7 +112,7 @@ export class LevelState {
   /** Shows the level's next hint or, once all have been given, searches for the next move. */
   async hint(): Promise<void> {
     const { hints, solution } = this.level
-    this.stage.skip()
+    this.animator.skip()
     this.claim = null
 
     if (this.hints.given < hints.length || solution === null) {
@@ -126,31 +126,31 @@ export class LevelState {
     await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)))
 
     try {
-      this.advice = await ask(this.#question("hint"))
+      this.advice = await query(this.#question("hint"))
     } catch (error) {
       this.advice = null
       throw error
     }
 
     this.hints = { ...this.hints, isOpen: false }
-    if (this.advice.kind === "move") this.chosen = serverOf(this.advice.move) ?? this.chosen
+    if (this.advice.kind === "move") this.chosen = actingServerOf(this.advice.move) ?? this.chosen
   }
 
   giveReason(claim: number): void {
     this.isOwn = true
     this.#setClaim(claim)
     if (this.isWon) this.#recordWin({ earnsStar: true })
-    else note("misjudged", [this.level.id])
+    else addToProgress("misjudged", [this.level.id])
   }
 
   async replayOnReal(): Promise<void> {
-    const trial = await ask(this.#question("real"))
+    const trial = await query(this.#question("real"))
     this.replay = { on: "real", trial, at: 0 }
     this.showMove(trial.turningPoint?.at ?? 0)
   }
 
   async replayOnYours(): Promise<void> {
-    const verdict = await askServer(this.#question("yours"))
+    const verdict = await queryServer(this.#question("yours"))
     this.replay = { on: "yours", ...verdict, at: 0 }
     this.showMove(verdict.trial?.broken?.at ?? verdict.trial?.turningPoint?.at ?? 0)
   }
@@ -160,15 +160,15 @@ export class LevelState {
     if (!this.replay || !story) return
 
     this.replay = { ...this.replay, at }
-    void this.stage.play(story)
+    void this.animator.play(story)
   }
 
   async #load(moves: readonly string[]): Promise<Game> {
-    const game = await ask({ kind: "game", level: this.level.id, moves: moves.join(";") })
-    this.stage.skip()
+    const game = await query({ kind: "game", level: this.level.id, moves: moves.join(";") })
+    this.animator.skip()
 
     const acceptedMoves = game.stories.map(({ move }) => move)
-    const scene = await ask({ kind: "scene", level: this.level.id, moves: acceptedMoves.join(";") })
+    const scene = await query({ kind: "scene", level: this.level.id, moves: acceptedMoves.join(";") })
     this.labLink = `index.html#s=${await toLink(scene)}`
 
     this.game = game
@@ -179,7 +179,7 @@ export class LevelState {
     this.#setClaim(null)
 
     // On the front page, the first move's server is already chosen. For later moves, the visitor learns to choose it.
-    if (this.lead !== null) this.chosen = this.moves.length === 0 ? serverOf(this.lead) : null
+    if (this.guidedMove !== null) this.chosen = this.moves.length === 0 ? actingServerOf(this.guidedMove) : null
     return game
   }
 
@@ -191,8 +191,8 @@ export class LevelState {
 
   #recordWin({ earnsStar }: { readonly earnsStar: boolean }): void {
     const { id } = this.level
-    note("won", [id])
-    if (earnsStar && !progress().misjudged.includes(id)) note("starred", [id])
+    addToProgress("won", [id])
+    if (earnsStar && !loadProgress().misjudged.includes(id)) addToProgress("starred", [id])
   }
 
   #question<Kind extends string>(kind: Kind) {

@@ -1,29 +1,29 @@
 /** Draws a level while it is being played. `win-view.ts` takes over when it is won. */
 import { html, joinWithSpaces, type Markup } from "../../web/markup.ts"
 import type { Game } from "../game.ts"
-import { parOf, type Claim, type Level } from "../level.ts"
+import { parOf, type SafetyClaim, type Level } from "../level.ts"
 import { levels, numberOf } from "../levels/index.ts"
 import { parseMoves, serversIn } from "../moves.ts"
-import type { Advice } from "../next-move.ts"
+import type { MoveHint } from "../next-move.ts"
 import { offeredMoves } from "../offers.ts"
 import { nodeIn, type Position } from "../position.ts"
 import { positionView, type PositionOptions } from "../position-view.ts"
-import { controlsView, toolsView } from "./controls.ts"
-import { serverOf, type LevelState } from "./level-state.ts"
-import { progress } from "./progress.ts"
+import { moveButtonsView, toolsView } from "./controls.ts"
+import { actingServerOf, type LevelState } from "./level-state.ts"
+import { loadProgress } from "./progress.ts"
 import { headView, type View } from "./screen.ts"
-import { messagesView, sentencesView, storyView } from "./stage.ts"
+import { messagesView, sentencesView, storyView } from "./animator.ts"
 import { winView } from "./win-view.ts"
 import { richText } from "./words.ts"
 
 export function levelView(state: LevelState): View {
-  const { level, game, stage, chosen, isWon } = state
+  const { level, game, animator, chosen, isWon } = state
   const head = headView(level.title, `Level ${numberOf(level)} of ${levels.length}`)
   if (!game) return { head }
 
-  const suggested = stage.now ? null : serverOf(state.lead)
+  const suggested = animator.frame ? null : actingServerOf(state.guidedMove)
   const options: PositionOptions = {
-    choice: isWon ? undefined : { chosen, suggested },
+    selection: isWon ? undefined : { chosen, suggested },
     canHold: level.tools.some((tool) => tool.includes("hold")),
     showsVotes: level.tools.includes("ask"),
   }
@@ -31,8 +31,8 @@ export function levelView(state: LevelState): View {
   const view = {
     head,
     brief: briefView(level),
-    board: positionView(stage.now?.position ?? game.position, options),
-    story: stage.now ? sentencesView(stage.now.sentences) : textView(state, game),
+    board: positionView(animator.frame?.position ?? game.position, options),
+    story: animator.frame ? sentencesView(animator.frame.sentences) : textView(state, game),
     rest: detailsView(state, game),
   }
   return isWon ? { ...view, ...winView(state, game, options) } : { ...view, dock: dockView(state, game) }
@@ -43,7 +43,7 @@ function isInDoubt(level: Level): boolean {
   if (level.claims === undefined) return false
 
   const unbreakable = levels.find(({ solution }) => solution === null)
-  const hasFoundUnbreakable = progress().won.includes(unbreakable?.id ?? "")
+  const hasFoundUnbreakable = loadProgress().won.includes(unbreakable?.id ?? "")
   return level === unbreakable || !hasFoundUnbreakable
 }
 
@@ -72,7 +72,7 @@ function openingView({ level, challenge }: LevelState): Markup {
   if (level.news !== undefined) paragraphs.push(html`<p>${richText(level.news)}</p>`)
   if (isInDoubt(level)) paragraphs.push(html`<p>${describeDoubt()}</p>`)
 
-  const { hasSeenGuide, won } = progress()
+  const { hasSeenGuide, won } = loadProgress()
   const isNewPlayer = !hasSeenGuide && won.length < 2
   if (isNewPlayer) {
     paragraphs.push(html`<p class="welcome">New to Raft? <a href="#guide">See how it works, in six moves.</a></p>`)
@@ -99,7 +99,7 @@ function textView(state: LevelState, { stories, refused }: Game): Markup {
   return story ? storyView(story) : openingView(state)
 }
 
-function adviceView(advice: Advice | "thinking"): Markup {
+function adviceView(advice: MoveHint | "thinking"): Markup {
   if (advice === "thinking") return html`<p class="hint">Looking for a way …</p>`
 
   if (advice.kind === "move") {
@@ -135,10 +135,10 @@ function dockView(state: LevelState, { position, stories }: Game): Markup {
   const moves = offeredMoves(position, level.tools).filter(
     (move) => move.kind === "deliver" || serversIn(move)[0] === chosen,
   )
-  const suggested = advice !== "thinking" && advice?.kind === "move" ? advice.move : state.lead
+  const suggested = advice !== "thinking" && advice?.kind === "move" ? advice.move : state.guidedMove
 
   const prompt = (chosen === null || moves.length === 0) && html`<p class="prompt">${formatPrompt(state, position)}</p>`
-  const controls = controlsView(moves, position, suggested)
+  const controls = moveButtonsView(moves, position, suggested)
   const tools = toolsView(stories.length, levelToolsView(state))
   return html`${prompt}${controls}${tools}`
 }
@@ -146,7 +146,7 @@ function dockView(state: LevelState, { position, stories }: Game): Markup {
 /** What to say when no server is chosen, or the chosen one has no moves. */
 function formatPrompt(state: LevelState, position: Position): string {
   const { chosen } = state
-  if (chosen === null) return `Tap ${serverOf(state.lead) ?? "a server"} to see what it can do.`
+  if (chosen === null) return `Tap ${actingServerOf(state.guidedMove) ?? "a server"} to see what it can do.`
   if (nodeIn(position, chosen).role === "leader") return `${chosen} already leads. Tap another server.`
   return `${chosen} can do nothing until it is a member.`
 }
@@ -164,7 +164,7 @@ function levelToolsView({ level, hints, moves }: LevelState): Markup {
 
 const backView = html`<button id="claim" data-do="no-claim">Back to the game</button>`
 
-function claimsView(claims: readonly Claim[]): Markup {
+function claimsView(claims: readonly SafetyClaim[]): Markup {
   const buttons = claims.map(({ reason }, i) => html`<button id="claim-${i}" data-claim="${i}">${reason}</button>`)
   return html`<p><b>Why can this Raft not be broken?</b> A wrong answer costs this level's star.</p>
     <div class="claims">${buttons}</div>`

@@ -1,18 +1,18 @@
 /** The list of levels, and the ending. */
 import { html, titleView, type Markup } from "../../web/markup.ts"
 import { guide } from "../guide.ts"
-import type { Level, Part } from "../level.ts"
-import { levels, numberOf, parts } from "../levels/index.ts"
-import { isSite } from "./ask.ts"
-import { progress } from "./progress.ts"
-import { headView, type Screen } from "./screen.ts"
+import type { Level, LevelGroup } from "../level.ts"
+import { levels, numberOf, levelGroups } from "../levels/index.ts"
+import { isSite } from "./query.ts"
+import { loadProgress } from "./progress.ts"
+import { headView, type GameScreen } from "./screen.ts"
 import { glossaryView } from "./words.ts"
 
-const isWon = ({ id }: Level): boolean => progress().won.includes(id)
+const isWon = ({ id }: Level): boolean => loadProgress().won.includes(id)
 
 export const firstOpenLevel = (): Level | undefined => levels.find((level) => !isWon(level))
 
-export const menuScreen: Screen = {
+export const menuScreen: GameScreen = {
   title: "Levels",
   clicks: {},
   view: () => ({ head: menuHeadView(), rest: menuView() }),
@@ -25,7 +25,7 @@ function menuHeadView(): Markup {
 }
 
 function menuView(): Markup {
-  const { hasSeenGuide, won } = progress()
+  const { hasSeenGuide, won } = loadProgress()
   const { target, label } = suggestedScreen()
   const ending =
     won.length > 0 && html`<div class="moves"><a class="button" href="#end">What you have learned</a></div>`
@@ -42,12 +42,12 @@ function menuView(): Markup {
         >
       </li>
     </ul>
-    ${parts.map(levelListView)} ${ending}`
+    ${levelGroups.map(levelListView)} ${ending}`
 }
 
 /** Where the menu's main button leads. */
 function suggestedScreen(): { readonly target: string; readonly label: string } {
-  const { hasSeenGuide, won } = progress()
+  const { hasSeenGuide, won } = loadProgress()
   if (!hasSeenGuide && won.length === 0) return { target: guide.id, label: "Start: how Raft works" }
 
   const next = firstOpenLevel()
@@ -55,14 +55,14 @@ function suggestedScreen(): { readonly target: string; readonly label: string } 
   return { target: "end", label: "What you have learned" }
 }
 
-const levelListView = (part: Part): Markup =>
+const levelListView = (part: LevelGroup): Markup =>
   html`<h2>${part.title}</h2>
     <ul class="levels">
       ${part.levels.map(levelItem)}
     </ul>`
 
 function levelItem(level: Level): Markup {
-  const { won, starred } = progress()
+  const { won, starred } = loadProgress()
   const mark = starred.includes(level.id) ? "★ won" : won.includes(level.id) && "won"
   return html`<li>
     <a href="#${level.id}"
@@ -71,7 +71,7 @@ function levelItem(level: Level): Markup {
   </li>`
 }
 
-export const endScreen: Screen = {
+export const endScreen: GameScreen = {
   title: "What you have learned",
   clicks: {},
   view: () => ({ head: headView("What you have learned"), rest: endingView() }),
@@ -100,7 +100,7 @@ function endingView(): Markup {
 }
 
 function scoreView(wins: number): Markup {
-  const { starred } = progress()
+  const { starred } = loadProgress()
   const stars = levels.filter(({ id }) => starred.includes(id)).length
   const share = wins === levels.length ? `all ${levels.length}` : `${wins} of ${levels.length}`
 

@@ -10,13 +10,13 @@ const schema = z.object({
   misjudged: z.array(z.string()),
 })
 
-export type Progress = Readonly<z.infer<typeof schema>>
+export type PlayerProgress = Readonly<z.infer<typeof schema>>
 
 const storageKey = "break-raft"
 
-let inMemory: Progress = { hasSeenGuide: false, won: [], starred: [], misjudged: [] }
+let inMemory: PlayerProgress = { hasSeenGuide: false, won: [], starred: [], misjudged: [] }
 
-export function progress(): Progress {
+export function loadProgress(): PlayerProgress {
   try {
     const stored = localStorage.getItem(storageKey) ?? ""
     inMemory = schema.parse(JSON.parse(stored))
@@ -26,7 +26,7 @@ export function progress(): Progress {
   return inMemory
 }
 
-function save(changed: Progress): void {
+function save(changed: PlayerProgress): void {
   inMemory = changed
   try {
     localStorage.setItem(storageKey, JSON.stringify(changed))
@@ -35,10 +35,10 @@ function save(changed: Progress): void {
   }
 }
 
-export const noteGuideSeen = (): void => save({ ...progress(), hasSeenGuide: true })
+export const markGuideSeen = (): void => save({ ...loadProgress(), hasSeenGuide: true })
 
-export function note(list: "won" | "starred" | "misjudged", ids: readonly string[]): void {
-  const before = progress()
+export function addToProgress(list: "won" | "starred" | "misjudged", ids: readonly string[]): void {
+  const before = loadProgress()
   const merged = new Set([...before[list], ...ids])
   save({ ...before, [list]: [...merged] })
 }

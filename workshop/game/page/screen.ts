@@ -13,7 +13,7 @@ export type Clicks = Partial<
   Record<"server" | "move" | "do" | "claim" | "step", (value: string) => Promise<void> | void>
 >
 
-export interface Screen {
+export interface GameScreen {
   readonly title: string
   readonly clicks: Clicks
   view(): View

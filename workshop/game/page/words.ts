@@ -4,7 +4,7 @@ import { panelView } from "../../web/page/frame.ts"
 import type { Goal } from "../harm.ts"
 
 /** Why each kind of harm matters. The text is shown after a win in the first level with that goal. */
-export const costs: Readonly<Record<Goal, string>> = {
+export const consequences: Readonly<Record<Goal, string>> = {
   "lost write": "Imagine that it was your payment.",
   "two leaders": "Both take writes, and no server can tell which one to obey. Imagine that each sells the same seat.",
   disagreement: "Both writes cannot be right. Imagine that your balance depends on which server you ask.",

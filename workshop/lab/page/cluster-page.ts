@@ -7,8 +7,8 @@ import type { Mark, Row } from "../../web/board/row.ts"
 import { makeRoomFor } from "../../web/page/frame.ts"
 import { html, titleView, type Markup } from "../../web/markup.ts"
 import { show } from "../../web/page/show.ts"
-import { attempt, onClick, post, showMessage } from "../../web/page/common.ts"
-import { timelineView } from "./cluster-timeline.ts"
+import { runAndShowErrors, onClick, post, showMessage } from "../../web/page/common.ts"
+import { historyView } from "./cluster-timeline.ts"
 
 const maxAnswers = 5
 
@@ -37,7 +37,7 @@ function draw(cluster: ClusterData): void {
   show("head", titleView("The live cluster", cluster.what))
   show("board", serversView(cluster))
   show("story", summaryView(cluster))
-  show("history", timelineView(cluster))
+  show("history", historyView(cluster))
   show("dock", dockView(cluster))
 }
 
@@ -85,7 +85,7 @@ function serversView({ servers, end, answered, checked }: ClusterData): Markup {
 
   return boardView(rows, {
     columns: columnsFor(rows, { most: shownEntries }),
-    choice: { chosen, suggested: null },
+    selection: { chosen, suggested: null },
     above: sideView("client", "Clients", words, { isHarmed }),
   })
 }
@@ -138,7 +138,7 @@ onClick("server", (id) => {
   if (latest) draw(latest)
 })
 
-onClick("command", (command) => void attempt(() => post(JSON.parse(command))))
+onClick("command", (command) => void runAndShowErrors(() => post(JSON.parse(command))))
 
 document.addEventListener("submit", (event) => {
   event.preventDefault()
@@ -149,7 +149,7 @@ document.addEventListener("submit", (event) => {
   const what = input.value
   input.select()
 
-  void attempt(async () => {
+  void runAndShowErrors(async () => {
     const answer = String(await post({ command: "send", what } satisfies ClusterCommand))
     const item = html`<li><code>${what}</code> ${answer}</li>`
     answers = [item, ...answers].slice(0, maxAnswers)

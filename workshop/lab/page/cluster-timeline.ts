@@ -6,7 +6,7 @@ import { historyLength, type ClusterData, type Period, type ServerData } from ".
 /** Turns a time into a percentage of the width. */
 type Scale = (at: number) => number
 
-export function timelineView(cluster: ClusterData): Markup {
+export function historyView(cluster: ClusterData): Markup {
   const { servers, now } = cluster
 
   // The time axis is shorter at first, so that the data fills it.

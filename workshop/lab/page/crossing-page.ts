@@ -1,8 +1,8 @@
 /* The traffic light page. Everything on it is derived from the graph and the events so far. */
-import type { CrossingGraph, CrossingState } from "../crossing-graph.ts"
+import type { CrossingGraph, GraphState } from "../crossing-graph.ts"
 import { html, titleView, type Markup } from "../../web/markup.ts"
 import { show } from "../../web/page/show.ts"
-import { attempt, onClick, onSave, pageData, post } from "../../web/page/common.ts"
+import { runAndShowErrors, onClick, onSave, pageData, post } from "../../web/page/common.ts"
 
 interface CrossingData {
   /** If there are several, the reader can choose. */
@@ -86,7 +86,7 @@ function searchView({ states, complete, accident }: CrossingGraph): Markup {
   </p>`
 }
 
-const lightsView = ({ lamps }: CrossingState): Markup =>
+const lightsView = ({ lamps }: GraphState): Markup =>
   html`<div class="board lights">${lampView("north-south", lamps.NS)}${lampView("east-west", lamps.EW)}</div>`
 
 function lampView(name: string, shown: string): Markup {
@@ -97,7 +97,7 @@ function lampView(name: string, shown: string): Markup {
   </div>`
 }
 
-function detailsView(state: CrossingState, visited: readonly number[]): Markup {
+function detailsView(state: GraphState, visited: readonly number[]): Markup {
   const isStart = path === ""
   const lastEvent = Number(path.at(-1))
   const before = graph.states[visited.at(-2) ?? 0]
@@ -116,7 +116,7 @@ function detailsView(state: CrossingState, visited: readonly number[]): Markup {
 }
 
 /** Lists the commands that an event sends to the lights, and points out any that causes an accident. */
-function commandsView(before: CrossingState, event: number): readonly Markup[] {
+function commandsView(before: GraphState, event: number): readonly Markup[] {
   const lamps = { ...before.lamps }
   const items: Markup[] = []
 
@@ -129,7 +129,7 @@ function commandsView(before: CrossingState, event: number): readonly Markup[] {
   return items
 }
 
-const describeLamps = ({ lamps }: CrossingState): string => `NS ${lamps.NS}, EW ${lamps.EW}`
+const describeLamps = ({ lamps }: GraphState): string => `NS ${lamps.NS}, EW ${lamps.EW}`
 
 /**
  * Shows a dot for each state, grouped by the colours of the lights. A tick leads to the next dot or to another group.
@@ -163,7 +163,7 @@ function indexesInTickOrder(): ReadonlySet<number> {
   return order
 }
 
-function dotView({ lamps, json }: CrossingState, index: number, visited: readonly number[]): Markup {
+function dotView({ lamps, json }: GraphState, index: number, visited: readonly number[]): Markup {
   const classes: string[] = [lamps.NS === "red" ? lamps.EW : lamps.NS]
   if (index === visited.at(-1)) classes.push("current")
   if (visited.includes(index)) classes.push("visited")
@@ -189,5 +189,5 @@ async function refresh(): Promise<void> {
   draw()
 }
 
-if (!isSite) onSave(() => void attempt(refresh))
+if (!isSite) onSave(() => void runAndShowErrors(refresh))
 draw()

@@ -57,7 +57,7 @@ export function paraphrase(message: AnyMessage): Paraphrase {
 const entryName = (index: number, term: number): string => `${index} from term ${term}`
 
 /** Returns a short label for a message's arrow. */
-export function label(message: AnyMessage): string {
+export function formatArrowLabel(message: AnyMessage): string {
   if (message.type === "RequestVote") return "vote?"
   if (message.type === "InstallSnapshot") return "snapshot"
   if (isOpaque(message)) return message.type.endsWith("Response") ? "reply" : "append"

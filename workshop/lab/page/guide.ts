@@ -8,7 +8,7 @@ import { advise, type Advice } from "../advice.ts"
 import { describeEnding, notesBefore } from "../story.ts"
 import { html, joinWithSpaces, type Markup } from "../../web/markup.ts"
 import { deliveredMessage, questionView, reasonView, requestsIn } from "./reasons.ts"
-import type { Session } from "./lab-session.ts"
+import type { LabSession } from "./lab-session.ts"
 import { differenceView } from "./step-details.ts"
 
 /** The branch of the action tree that began as the scene's own actions. */
@@ -56,7 +56,7 @@ interface GuideContent extends Narration {
   readonly isWatching: boolean
 }
 
-export function guide(session: Session): Guide {
+export function guideFor(session: LabSession): Guide {
   const content = chooseContent(session)
   return {
     story: storyView(session, content),
@@ -68,7 +68,7 @@ export function guide(session: Session): Guide {
   }
 }
 
-function chooseContent(session: Session): GuideContent {
+function chooseContent(session: LabSession): GuideContent {
   const { replay, difference, isPredicting, pendingAction, raft, at } = session
   const narration = narrationOf(session)
   const { hasNotes, isAtNote, noteAsks, brokenAt, endsAt, nextStop } = narration
@@ -85,7 +85,7 @@ function chooseContent(session: Session): GuideContent {
   return { ...narration, question, advice, isWatching: session.isWatching && hasNotes && hasNarration }
 }
 
-function narrationOf(session: Session): Narration {
+function narrationOf(session: LabSession): Narration {
   const { replay, difference, isPredicting, raft, scene, tree, at } = session
   const brokenAt = firstViolation(replay.states)
   const departsAt = difference && scene.notes.length > 0 ? difference.at : Infinity
@@ -106,7 +106,7 @@ function narrationOf(session: Session): Narration {
   return { hasNotes: notes.length > 0, note, isAtNote, noteAsks, brokenAt, departsAt, endsAt, nextStop }
 }
 
-function nextQuestionView({ replay: { states, actions }, pendingAction, at }: Session): Markup | null {
+function nextQuestionView({ replay: { states, actions }, pendingAction, at }: LabSession): Markup | null {
   const state = states[at]
   if (!state) return null
 
@@ -115,7 +115,7 @@ function nextQuestionView({ replay: { states, actions }, pendingAction, at }: Se
   return questionView(action, state)
 }
 
-function storyView(session: Session, content: GuideContent): Markup {
+function storyView(session: LabSession, content: GuideContent): Markup {
   const { replay, difference, guess, problem, raft, scene, at } = session
   const { hasNotes, note, isAtNote, brokenAt, departsAt, endsAt, question, advice } = content
   const { states } = replay
@@ -148,7 +148,7 @@ function storyView(session: Session, content: GuideContent): Markup {
   return joinWithSpaces(parts)
 }
 
-function movesView(session: Session, content: GuideContent): Markup {
+function movesView(session: LabSession, content: GuideContent): Markup {
   const { noteAsks, brokenAt, endsAt, nextStop, advice, isWatching } = content
   const isLastStop = nextStop === undefined
   const isAdviceDone = advice?.action === null
@@ -175,7 +175,7 @@ function continueView({ question, noteAsks, nextStop }: GuideContent): readonly 
 }
 
 /** The servers that the next note calls cut off, except for those that still exchange a message before that note. */
-function isolatedIn({ scene, tree, replay, at }: Session): readonly string[] {
+function isolatedIn({ scene, tree, replay, at }: LabSession): readonly string[] {
   if (tree.current !== sceneBranch) return []
 
   const nextNote = scene.notes.find((note) => note.at >= at)
@@ -202,7 +202,7 @@ function departureView(states: readonly ClusterState[], departure: number, isEnd
 }
 
 /** Returns the notes that apply to the current branch and the selected Raft. */
-function notesOf({ scene, tree, difference }: Session): readonly Note[] {
+function notesOf({ scene, tree, difference }: LabSession): readonly Note[] {
   const shared = commonPrefixLength(currentBranch(tree), scene.actions)
   return notesBefore(scene.notes, difference).filter(({ at }) => at <= shared)
 }
@@ -212,7 +212,7 @@ const yesOrNo = (what: "guess" | "walk", to?: number): readonly Markup[] =>
   ["Yes", "No"].map((word) => html`<button class="next" data-${what}="${to ?? word.toLowerCase()}">${word}</button>`)
 
 /** A button that runs the same scene on another Raft, shown only if the comparison is useful. */
-function otherRaftView({ scene, raft, difference, replay, data: { changed, isSite } }: Session): Markup | false {
+function otherRaftView({ scene, raft, difference, replay, data: { changed, isSite } }: LabSession): Markup | false {
   const button = (other: string, name: string): Markup =>
     html`<button class="next" data-raft="${other}">Try it on ${name}</button>`
   const hasNotes = scene.notes.length > 0

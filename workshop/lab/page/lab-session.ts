@@ -1,7 +1,7 @@
 import { createQueue } from "../../lib/concurrency.ts"
 import type { LabData } from "../lab-files.ts"
 import { isNotable } from "../../raft/scenes/replay.ts"
-import { firstDifference, notesBefore, type Difference } from "../story.ts"
+import { firstDifference, notesBefore, type ReplayDifference } from "../story.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import {
   currentBranch,
@@ -23,10 +23,10 @@ const requestDelivery = /^[VA][\d.]+\+?$/
 const emptyReplay: FetchedReplay = { what: "", actions: [], states: [], next: "" }
 
 /** The part of a session that survives a reload. */
-export type SavedSession = Pick<Session, "scene" | "raft" | "tree">
+export type SavedSession = Pick<LabSession, "scene" | "raft" | "tree">
 
 /** The state of the page: the scene, the Raft it runs on, and the reader's actions and settings. */
-export class Session {
+export class LabSession {
   readonly data: LabData
   scene: Scene
   tree: ActionTree = createTree([])
@@ -40,7 +40,7 @@ export class Session {
    * How the replay differs from the Raft that the notes describe or, if there are no notes, from the code before the
    * last save.
    */
-  difference: Difference | null = null
+  difference: ReplayDifference | null = null
   showsFields = false
   /** The server that the reader has chosen; `null` while they follow the suggested actions. */
   chosen: string | null = null
@@ -96,7 +96,7 @@ export class Session {
   }
 
   /** Returns the current branch as a scene, without notes that describe another branch or another Raft. */
-  current(): Scene {
+  toScene(): Scene {
     const { scene, tree, raft } = this
     const savedRaft = raft === "projects" ? scene.raft : raft
     const notes = savedRaft === scene.raft ? scene.notes : notesBefore(scene.notes, this.difference)
@@ -109,7 +109,7 @@ export class Session {
   /** Adds or removes a note at the current position. From then on, all notes describe the current Raft. */
   annotate(text: string): void {
     const { at } = this
-    const { notes, ...rest } = this.current()
+    const { notes, ...rest } = this.toScene()
     const others = notesBefore(notes, this.difference).filter((note) => note.at !== at)
     this.scene = { ...rest, raft: this.raft, notes: text === "" ? others : [...others, { at, text }] }
 
@@ -123,7 +123,7 @@ export class Session {
       this.pendingAction = action
       this.draw()
     } else {
-      await this.change(addAction(this.tree, action))
+      await this.goTo(addAction(this.tree, action))
     }
   }
 
@@ -131,11 +131,11 @@ export class Session {
   async predict(yes: boolean): Promise<void> {
     this.guess = { at: this.at, yes }
     const action = this.pendingAction ?? currentBranch(this.tree)[this.tree.at] ?? ""
-    await this.change(addAction(this.tree, action))
+    await this.goTo(addAction(this.tree, action))
   }
 
   /** Changes the position or branch and shows the result. */
-  async change(to: Partial<ActionTree>): Promise<void> {
+  async goTo(to: Partial<ActionTree>): Promise<void> {
     this.tree = { ...this.tree, ...to }
     this.pendingAction = null
 
@@ -182,10 +182,10 @@ export class Session {
   }
 
   /** Runs the same actions on another Raft and jumps to the first difference. */
-  async choose(raft: string): Promise<void> {
+  async chooseRaft(raft: string): Promise<void> {
     this.raft = raft
     await this.refresh()
-    await this.change(this.difference ? { at: this.difference.at } : {})
+    await this.goTo(this.difference ? { at: this.difference.at } : {})
   }
 
   /** Moves to a position step by step, or jumps there if called again before arriving. */
@@ -194,22 +194,22 @@ export class Session {
     this.running = null
 
     if (skipsAnimation) {
-      await this.change({ at: to })
+      await this.goTo({ at: to })
     } else {
       await this.#run({ isRandom: false }, async () => {
-        await this.change({ at: this.tree.at + 1 })
+        await this.goTo({ at: this.tree.at + 1 })
         return this.tree.at < to
       })
     }
   }
 
   /** Performs random actions until something interesting happens. */
-  async play(): Promise<void> {
+  async playRandomly(): Promise<void> {
     this.#seed++
-    await this.change({ at: currentBranch(this.tree).length })
+    await this.goTo({ at: currentBranch(this.tree).length })
 
     await this.#run({ isRandom: true }, async () => {
-      await this.change(addAction(this.tree, this.replay.next))
+      await this.goTo(addAction(this.tree, this.replay.next))
       return this.problem === null && !isNotable(this.replay.states)
     })
   }

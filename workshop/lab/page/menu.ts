@@ -4,7 +4,7 @@ import { course } from "../../raft/scenes/course.ts"
 import { counterparts, sizes } from "../../raft/scenes/scene.ts"
 import { html, joinWithSpaces, titleView, type Markup } from "../../web/markup.ts"
 import { panelView } from "../../web/page/frame.ts"
-import type { Session } from "./lab-session.ts"
+import type { LabSession } from "./lab-session.ts"
 
 const option = (value: string, label: string, chosen: string): Markup =>
   html`<option value="${value}" ${value === chosen && "selected"}>${label}</option>`
@@ -33,7 +33,7 @@ function link(hash: string, label: string, isCurrent: boolean): Markup {
 }
 
 /** The header: the scene's title, whose Raft runs, and the menus. */
-export function menuView(session: Session): Markup {
+export function menuView(session: LabSession): Markup {
   const { data, scene, replay, running } = session
   const firstClause = replay.what.replace(/[:;] .*/, "")
   const whose = replay.filledIn ? `${firstClause}, completed by ours` : firstClause
@@ -47,7 +47,7 @@ export function menuView(session: Session): Markup {
 }
 
 /** Says what is different about a Raft with one change. */
-export function changeView({ data, raft }: Session): Markup {
+export function changeView({ data, raft }: LabSession): Markup {
   const change = data.changed.find(({ id }) => id === raft)
   if (!change) return html``
 
@@ -57,7 +57,7 @@ export function changeView({ data, raft }: Session): Markup {
   </dl>`
 }
 
-function scenesView({ data: { scenes }, scene }: Session): Markup {
+function scenesView({ data: { scenes }, scene }: LabSession): Markup {
   const sceneLink = (name: string): Markup => {
     const title = scenes[name]?.title
     return link(`scene=${name}`, title ?? name, title === scene.title)
@@ -95,7 +95,7 @@ function sizeLinks(current: number): readonly Markup[] {
   return links
 }
 
-function moreView({ data: { changed }, scene, raft, replay, isPredicting, showsFields }: Session): Markup {
+function moreView({ data: { changed }, scene, raft, replay, isPredicting, showsFields }: LabSession): Markup {
   const game = changed.length > 0 && html`<a class="button" href="play.html" target="_top">Play the game</a>`
 
   return html`<p>These ${scene.servers} servers are simulated. They run ${replay.what}${replay.filledIn}.</p>

@@ -1,7 +1,7 @@
 /** Asks the reader to predict a server's reply, and explains replies and commits afterwards. */
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
-import { lastIndexOf, entryAt, type ClusterState } from "../../raft/scenes/replay.ts"
+import { lastIndex, entryAt, type ClusterState } from "../../raft/scenes/replay.ts"
 import { cite, expectedAnswer, type RaftRequest } from "../../raft/scenes/replies.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { isYes } from "../../raft/scenes/scene.ts"
@@ -112,7 +112,7 @@ function commitView(before: ClusterState, after: ClusterState): Markup {
 }
 
 function highestIndexOnMajority({ id, log, voters, matchIndex }: RaftNode): number {
-  const indexes = voters.map((voter) => (voter === id ? lastIndexOf(log) : (matchIndex[voter] ?? 0)))
+  const indexes = voters.map((voter) => (voter === id ? lastIndex(log) : (matchIndex[voter] ?? 0)))
   const descending = indexes.toSorted((a, b) => b - a)
   return descending[Math.floor(voters.length / 2)] ?? 0
 }

@@ -2,39 +2,39 @@
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import { describeRead, hasProject11, waitingReads } from "../../raft/scenes/reads.ts"
 import type { ClusterState } from "../../raft/scenes/replay.ts"
-import { boardView, type Choice } from "../../web/board/board-view.ts"
+import { boardView, type ServerSelection } from "../../web/board/board-view.ts"
 import { damageAt } from "../../web/board/damage.ts"
-import { rowOf, tallyOf } from "../../web/board/row.ts"
+import { rowOf, describeTally } from "../../web/board/row.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { messagesFor } from "./controls.ts"
 import { isProgramNode } from "../../raft/program/program-node.ts"
 import { fieldsOf, paraphrase } from "./descriptions.ts"
-import type { Session } from "./lab-session.ts"
+import type { LabSession } from "./lab-session.ts"
 import { deliveredMessage } from "./reasons.ts"
 
-/** @param choice  missing while the reader is only watching */
+/** @param selection  missing while the reader is only watching */
 export function serversView(
-  { replay, at }: Session,
+  { replay, at }: LabSession,
   state: ClusterState,
   isolated: readonly string[],
-  choice?: Choice,
+  selection?: ServerSelection,
 ): Markup {
   const marks = damageAt(replay.states, at)
   const rows = state.nodes.map((node) => {
     const isAway = isolated.includes(node.id)
-    const traffic = choice ? describeInbox(node, state) : describeArrival(node, state)
+    const traffic = selection ? describeInbox(node, state) : describeArrival(node, state)
     const activity = describeReads(node, state) ?? traffic
     const tags = [isAway && `${node.id} is cut off`, activity].filter(Boolean)
 
     return {
       ...rowOf(node, state.nodes, marks),
-      detail: isProgramNode(node) && node.isStale ? "when last seen" : tallyOf(node),
+      detail: isProgramNode(node) && node.isStale ? "when last seen" : describeTally(node),
       isAway,
       tag: tags.length > 0 ? tags.join(" · ") : undefined,
     }
   })
 
-  return boardView(rows, { choice })
+  return boardView(rows, { selection })
 }
 
 function describeInbox({ id }: RaftNode, state: ClusterState): string | false {

@@ -3,15 +3,15 @@ import { figure3Meanings } from "../../raft/link/meanings.ts"
 import { isProgramNode } from "../../raft/program/program-node.ts"
 import { firstViolation, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
 import { describeRead, freshReads, hasProject11 } from "../../raft/scenes/reads.ts"
-import type { Difference } from "../story.ts"
+import type { ReplayDifference } from "../story.ts"
 import { commonPrefixLength, type ActionTree } from "../../raft/scenes/action-tree.ts"
 import { isSame, programInScenes } from "../../raft/scenes/scene.ts"
-import type { Session } from "./lab-session.ts"
+import type { LabSession } from "./lab-session.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { reasonView } from "./reasons.ts"
 import { describeAction, fieldsOf, referencesView, paraphrase } from "./descriptions.ts"
 
-export const stepperView = ({ replay: { actions }, at }: Session): Markup =>
+export const stepperView = ({ replay: { actions }, at }: LabSession): Markup =>
   html`<div class="tools">
     <button id="back" data-at="${at - 1}" aria-disabled="${String(at === 0)}">‹ Back</button>
     <button id="forward" data-at="${at + 1}" aria-disabled="${String(at >= actions.length)}">One step ›</button>
@@ -19,7 +19,7 @@ export const stepperView = ({ replay: { actions }, at }: Session): Markup =>
   </div>`
 
 /** Shows the last step and everything it changed. */
-export function stepView({ replay: { states, actions }, at, raft }: Session): Markup {
+export function stepView({ replay: { states, actions }, at, raft }: LabSession): Markup {
   const before = states[at - 1]
   const state = states[at]
   if (!before || !state) return html``
@@ -74,7 +74,7 @@ function changesView(before: ClusterState, { nodes, frame }: ClusterState): Mark
  * @param position  the current position
  */
 export function differenceView(
-  { at, detail, before, old, now }: Difference,
+  { at, detail, before, old, now }: ReplayDifference,
   position: number,
   labels: { readonly old: string; readonly now: string },
 ): Markup {

@@ -4,7 +4,7 @@ import { hasProject11 } from "../../raft/scenes/reads.ts"
 import { requestOf } from "../../raft/scenes/scene.ts"
 import { termStyle } from "../../web/board/shapes.ts"
 import { html, type Markup } from "../../web/markup.ts"
-import { label } from "./descriptions.ts"
+import { formatArrowLabel } from "./descriptions.ts"
 
 /** A space-time diagram: one line per server, with arrows for messages. Time goes from left to right. */
 export interface Timeline {
@@ -153,7 +153,7 @@ const symbols = {
 /**
  * Explains the diagram's marks. A Raft in another program adds marks of its own, which are explained once they appear.
  */
-export function legend(states: readonly ClusterState[]): string {
+export function formatLegend(states: readonly ClusterState[]): string {
   const isFull = states[0]?.nodes.some(hasProject11) === true
   const shows = (request: "compact" | "choose") => states.some(({ action }) => action && requestOf(action) === request)
 
@@ -190,5 +190,8 @@ function arrowView(
   }
 
   const offset = to.y > from.y ? textOffset.below : textOffset.above
-  return { arrow: lineView(from, to, message.term, "arrow"), caption: textView(to, offset, "tag", label(message)) }
+  return {
+    arrow: lineView(from, to, message.term, "arrow"),
+    caption: textView(to, offset, "tag", formatArrowLabel(message)),
+  }
 }

@@ -4,8 +4,8 @@ import type { ClusterState } from "../../raft/scenes/replay.ts"
 import { isYes } from "../../raft/scenes/scene.ts"
 import { damageAt } from "../../web/board/damage.ts"
 import { columnsFor, drawIndexes, drawRow, isNarrow, rowHeight } from "../../web/board/draw-row.ts"
-import { describeRow, endOf, rowOf, type Row } from "../../web/board/row.ts"
-import { group, moved, rect, text } from "../../web/board/shapes.ts"
+import { describeRow, lastShownIndex, rowOf, type Row } from "../../web/board/row.ts"
+import { group, translate, rect, text } from "../../web/board/shapes.ts"
 import { escape } from "../../web/markup.ts"
 import { sharedFile } from "../../web/page-files.ts"
 import { drawArrow, drawBeliefs, withoutHiddenDetails, heightOf, drawMessage, shows, type Layout } from "./rows.ts"
@@ -42,7 +42,7 @@ function nodesIn({ nodes }: ClusterState, { servers }: Series): readonly RaftNod
 function layoutOf(scene: Replayed, series: Series): Layout {
   const rows = Object.values(series.draw).flatMap((picture) => rowsOf(scene, series, picture))
   const columnForNextIndex = series.track === undefined ? 0 : 1 // `nextIndex` is past the end of the log
-  const last = Math.max(...rows.map(({ log }) => endOf(log))) + columnForNextIndex
+  const last = Math.max(...rows.map(({ log }) => lastShownIndex(log))) + columnForNextIndex
 
   const longest = { id: "", log: { base: last, entries: [], commitIndex: 0 } }
   const room = Math.min(maxRoom, Math.max(minRoom, last))
@@ -107,7 +107,7 @@ function drawCluster(scene: Replayed, layout: Layout, picture: Picture, top: num
   let y = top
 
   const add = (height: number, part: string): void => {
-    parts.push(moved(0, y + height / 2, part))
+    parts.push(translate(0, y + height / 2, part))
     y += height
   }
 
@@ -202,8 +202,8 @@ export function drawPicture(scene: Replayed, series: Series, picture: Picture): 
     styleSheet(),
     rect(0.5, 0.5, width - 1, height - 1, "card", 12),
     ...caption.map((line, i) => text(margin, 30 + captionLineHeight * i, "b", line)),
-    moved(margin, top, drawIndexes(layout)),
-    moved(margin, 0, parts.join("\n"), ...keyLines),
+    translate(margin, top, drawIndexes(layout)),
+    translate(margin, 0, parts.join("\n"), ...keyLines),
     "</svg>\n",
   ].join("\n")
 }

@@ -12,12 +12,12 @@ import {
   labelX,
   logX,
   middleOf,
-  placeOf,
+  spanOf,
   rowHeight,
   type Columns,
 } from "../../web/board/draw-row.ts"
 import { shownEntry, type ShownEntry } from "../../web/board/row.ts"
-import { box, boxHeight, group, lines, moved, path, rect, termColour, text } from "../../web/board/shapes.ts"
+import { box, boxHeight, group, lines, translate, path, rect, termColour, text } from "../../web/board/shapes.ts"
 import type { Series } from "./series.ts"
 
 export type Layout = Series & Columns
@@ -56,19 +56,19 @@ function entriesRow(layout: Layout, message: Extract<AnyMessage, { type: "Append
   const hasPrevious = prevLogIndex > 0
   const first = Math.max(1, prevLogIndex)
   const last = Math.max(first, prevLogIndex + entries.length)
-  const { x, width } = placeOf(layout, first, last)
+  const { x, width } = spanOf(layout, first, last)
   const parts = [drawBubble(x - 5, width + 10, middleOf(layout, first), sign)]
 
   if (hasPrevious) {
     const after = shows(layout, "terms") ? ["prev", `term ${prevLogTerm}`] : ["after", `entry ${prevLogIndex}`]
-    const previous = box(placeOf(layout, prevLogIndex), isNarrow(layout) ? [String(prevLogTerm)] : after, "dashed")
+    const previous = box(spanOf(layout, prevLogIndex), isNarrow(layout) ? [String(prevLogTerm)] : after, "dashed")
     parts.push(group(shows(layout, "terms") ? termColour(prevLogTerm) : "grey", previous))
   } else if (entries.length === 0) {
     parts.push(text(middleOf(layout, 1), 4, "mid s grey", "empty"))
   }
 
   for (const [i, entry] of entries.entries()) {
-    const place = placeOf(layout, prevLogIndex + 1 + i)
+    const place = spanOf(layout, prevLogIndex + 1 + i)
     parts.push(drawEntry(withoutHiddenDetails(layout, shownEntry(entry)), place, false))
   }
 
@@ -115,7 +115,7 @@ export function drawMessage(layout: Layout, message: AnyMessage, sign: number): 
       style: `xs ${termColour(term)}`,
     },
   ])
-  if (type === "AppendEntries") return label + moved(0, -2 * sign, entriesRow(layout, message, sign))
+  if (type === "AppendEntries") return label + translate(0, -2 * sign, entriesRow(layout, message, sign))
 
   const words = wordsOf(message)
   const lineWidths = words.map(
@@ -130,7 +130,7 @@ export function drawMessage(layout: Layout, message: AnyMessage, sign: number): 
 export function drawBeliefs(layout: Layout, leader: RaftNode, follower: string): string {
   const next = leader.nextIndex[follower] ?? 1
   const match = leader.matchIndex[follower] ?? 0
-  const end = logX + placeOf(layout, 1, match).width
+  const end = logX + spanOf(layout, 1, match).width
 
   return [
     text(8, -4, "s grey", `for ${follower}:`),

@@ -242,13 +242,13 @@ export function isNotable(states: readonly ClusterState[]): boolean {
   if (now?.frame?.broken) return true
   return (now?.nodes ?? []).some(({ role, commitIndex, log }, i) => {
     const was = before?.nodes[i]
-    if (!was || lastIndexOf(log) < lastIndexOf(was.log)) return true
+    if (!was || lastIndex(log) < lastIndex(was.log)) return true
     return role === "leader" && (was.role !== role || commitIndex > was.commitIndex)
   })
 }
 
-export const lastIndexOf = ({ base, entries }: Log): number => base.index + entries.length
+export const lastIndex = ({ base, entries }: Log): number => base.index + entries.length
 
 export const entryAt = ({ base, entries }: Log, index: number): Entry | undefined => entries[index - base.index - 1]
 
-export const lastTermOf = ({ base, entries }: Log): number => (entries.at(-1) ?? base).term
+export const lastTerm = ({ base, entries }: Log): number => (entries.at(-1) ?? base).term

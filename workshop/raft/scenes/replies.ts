@@ -3,7 +3,7 @@
  */
 import type { Entry, Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import { formatList } from "../../lib/text/list.ts"
-import { entryAt, lastIndexOf, lastTermOf } from "./replay.ts"
+import { entryAt, lastIndex, lastTerm } from "./replay.ts"
 import type { AnyMessage } from "./scene.ts"
 
 export type RaftRequest = Extract<Message, { type: "RequestVote" | "AppendEntries" }>
@@ -33,7 +33,7 @@ export function objectionOf(node: RaftNode, request: AnyMessage): Objection | nu
     return { to: "term", why: `it is in term ${node.currentTerm}, and the message is from term ${request.term}` }
   }
   if (request.type === "RequestVote") return objectionToVote(node, request)
-  if (request.type === "AppendEntries" && request.prevLogIndex > lastIndexOf(node.log)) {
+  if (request.type === "AppendEntries" && request.prevLogIndex > lastIndex(node.log)) {
     return { to: "missing entry", why: `it has no entry ${request.prevLogIndex}, which the message expects` }
   }
 
@@ -62,8 +62,8 @@ function objectionToVote(node: RaftNode, request: RequestVote): Objection | null
     }
   }
 
-  const isLonger = lastIndexOf(log) > lastLogIndex
-  const isLater = lastTermOf(log) > lastLogTerm
+  const isLonger = lastIndex(log) > lastLogIndex
+  const isLater = lastTerm(log) > lastLogTerm
   if (lastLogIndex === 0 && log.entries.length > 0) {
     return { to: "log", why: `it has ${entryNames(log.entries)}, and ${from}'s log is empty` }
   }
@@ -74,7 +74,7 @@ function objectionToVote(node: RaftNode, request: RequestVote): Objection | null
 }
 
 const describeLastTerms = ({ log }: RaftNode, { from, lastLogTerm }: RequestVote): string =>
-  `its last entry is from term ${lastTermOf(log)}, and ${from}'s is from term ${lastLogTerm}`
+  `its last entry is from term ${lastTerm(log)}, and ${from}'s is from term ${lastLogTerm}`
 
 interface ExpectedAnswer {
   readonly accepts: boolean
@@ -100,10 +100,10 @@ export function expectedAnswer(request: RaftRequest, node: RaftNode): ExpectedAn
 
   const compareLogs = (how: string): string => `${request.from}'s log is ${how} up to date ${cite(sections.log)}`
   // Length counts only between logs that end in the same term.
-  if (lastIndexOf(log) > 0 && request.lastLogTerm > lastTermOf(log)) {
+  if (lastIndex(log) > 0 && request.lastLogTerm > lastTerm(log)) {
     return accept(`${describeLastTerms(node, request)}, so ${compareLogs("more")}`)
   }
   if (objection) return refuse(`${objection.why}, so ${compareLogs("less")}`)
-  if (request.lastLogIndex > lastIndexOf(log)) return accept(`its log is shorter, so ${compareLogs("more")}`)
+  if (request.lastLogIndex > lastIndex(log)) return accept(`its log is shorter, so ${compareLogs("more")}`)
   return accept(compareLogs("just as"))
 }

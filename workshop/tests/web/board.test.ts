@@ -5,7 +5,7 @@ import { findScene } from "../../raft/scenes/saved-scenes.ts"
 import { newScene, type Scene } from "../../raft/scenes/scene.ts"
 import { boardView } from "../../web/board/board-view.ts"
 import { damageAt } from "../../web/board/damage.ts"
-import { columnsFor, placeOf } from "../../web/board/draw-row.ts"
+import { columnsFor, spanOf } from "../../web/board/draw-row.ts"
 import type { Row } from "../../web/board/row.ts"
 
 const scene = (raft: string, actions: string): Scene => ({ ...newScene(3), raft, actions: actions.split(" ") })
@@ -46,7 +46,7 @@ const withLog = (length: number, label = "A"): Row => ({
 
 test.each([1, 4, 5, 12, 13, 500])("a log of %i entries fits its row, and shows its end or its damage", (length) => {
   const columns = columnsFor([withLog(length)])
-  const { x, width } = placeOf(columns, length)
+  const { x, width } = spanOf(columns, length)
   expect([columns.last, width >= 14, x + width < columns.width]).toEqual([length, true, true])
   expect(columnsFor([{ ...withLog(length), mark: { on: "n1", index: 1 } }]).first).toBe(1)
 })

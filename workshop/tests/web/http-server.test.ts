@@ -1,10 +1,10 @@
 import { get } from "node:http"
 import { text } from "node:stream/consumers"
 import { describe, expect, onTestFinished, test } from "vitest"
-import { serve, type Place } from "../../web/http-server.ts"
+import { serve, type ListenOptions } from "../../web/http-server.ts"
 
 describe("a page behind a forwarded port", () => {
-  async function ask(place: Place, headers: Readonly<Record<string, string>>): Promise<string> {
+  async function ask(place: ListenOptions, headers: Readonly<Record<string, string>>): Promise<string> {
     const after = (undo: () => unknown): void => {
       onTestFinished(() => void undo())
     }

@@ -4,7 +4,7 @@ import { columnsFor, drawIndexes, drawRow, rowHeight, type Columns } from "./dra
 import { describeRow, type Row } from "./row.ts"
 
 /** Makes each row a button, with the server's name in `data-server`. */
-export interface Choice {
+export interface ServerSelection {
   readonly chosen: string | null
   /** The server that the reader is told to choose. */
   readonly suggested: string | null
@@ -12,7 +12,7 @@ export interface Choice {
 
 interface BoardOptions {
   readonly columns?: Columns
-  readonly choice?: Choice | undefined
+  readonly selection?: ServerSelection | undefined
   /** Lines of text, from `sideView`. Without `above`, the log indexes are shown there. */
   readonly above?: Markup
   readonly below?: Markup | false
@@ -20,9 +20,9 @@ interface BoardOptions {
 
 export function boardView(
   rows: readonly Row[],
-  { columns = columnsFor(rows), choice, above, below }: BoardOptions = {},
+  { columns = columnsFor(rows), selection, above, below }: BoardOptions = {},
 ): Markup {
-  const servers = rows.map((row) => rowView(row, columns, choice))
+  const servers = rows.map((row) => rowView(row, columns, selection))
   return html`<div class="board" style="--width:${columns.width}px">
     ${above ?? indexesView(columns)}${servers}${below}
   </div>`
@@ -33,7 +33,7 @@ const indexesView = (columns: Columns): Markup =>
     ${new Markup(drawIndexes(columns))}
   </svg>`
 
-export function rowView(row: Row, columns: Columns, choice?: Choice): Markup {
+export function rowView(row: Row, columns: Columns, selection?: ServerSelection): Markup {
   const { id } = row
   const viewBox = `0 ${-rowHeight / 2} ${columns.width} ${rowHeight}`
   const drawn = new Markup(drawRow(row, columns)) // safe, because `drawRow` escapes all text
@@ -41,10 +41,10 @@ export function rowView(row: Row, columns: Columns, choice?: Choice): Markup {
   const drawing = html`<svg class="drawing" viewBox="${viewBox}" data-place="${id}" role="img" aria-label="${label}">
     ${drawn}
   </svg>`
-  if (!choice) return drawing
+  if (!selection) return drawing
 
-  const isChosen = choice.chosen === id
-  const style = choice.suggested === id && !isChosen ? "server suggested" : "server"
+  const isChosen = selection.chosen === id
+  const style = selection.suggested === id && !isChosen ? "server suggested" : "server"
   return html`<button id="server-${id}" class="${style}" data-server="${id}" aria-pressed="${String(isChosen)}">
     ${drawing}
   </button>`

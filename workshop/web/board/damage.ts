@@ -3,7 +3,7 @@
  */
 import type { Entry, Index, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import { freshReads } from "../../raft/scenes/reads.ts"
-import { entryAt, firstViolation, lastIndexOf, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
+import { entryAt, firstViolation, lastIndex, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
 import { isSame } from "../../raft/scenes/scene.ts"
 import { labelOf, shownEntry, type Mark } from "./row.ts"
 
@@ -171,7 +171,7 @@ const findDifferentLogs: DamageFinder = (states) => {
 
   for (const other of currentNodes(states)) {
     const shared = indexedEntries(after).filter(
-      ({ index }) => index > other.log.base.index && index <= lastIndexOf(other.log),
+      ({ index }) => index > other.log.base.index && index <= lastIndex(other.log),
     )
     const lastSameTerm = shared.findLastIndex(({ index, entry }) => entryAt(other.log, index)?.term === entry.term)
     const mustMatch = shared.slice(0, lastSameTerm + 1)

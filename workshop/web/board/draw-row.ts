@@ -5,8 +5,8 @@
  * The functions return SVG text. Lengths are in pixels, and the middle of the row is at y = 0.
  */
 import type { Index } from "../../../projects/03-planning/contract.ts"
-import { endOf, type Mark, type Row, type ShownEntry, type ShownLog } from "./row.ts"
-import { box, boxHeight, group, moved, path, rect, termColour, text, type Place } from "./shapes.ts"
+import { lastShownIndex, type Mark, type Row, type ShownEntry, type ShownLog } from "./row.ts"
+import { box, boxHeight, group, translate, path, rect, termColour, text, type Span } from "./shapes.ts"
 
 export const rowHeight = 52
 export const badgeX = 24
@@ -47,7 +47,7 @@ export function columnsFor(
   { room = 4, left = logX, most = (room * widePitch) / minPitch }: ColumnOptions = {},
 ): Columns {
   const markedIndexes = rows.map(({ mark }) => mark?.index).filter((index) => index !== undefined)
-  const logEnds = rows.map(({ log }) => endOf(log))
+  const logEnds = rows.map(({ log }) => lastShownIndex(log))
   const highestIndex = Math.max(0, ...markedIndexes, ...logEnds)
   const firstMarked = Math.min(...markedIndexes) // Infinity if nothing is marked
   const last = Math.min(highestIndex, firstMarked + most - 1)
@@ -61,13 +61,12 @@ export function columnsFor(
 export const isNarrow = ({ pitch }: Columns): boolean => pitch < widePitch
 
 /** The left edge and the width of the entries from `index` to `upTo`. */
-export const placeOf = ({ left, first, pitch }: Columns, index: Index, upTo = index): Place => ({
+export const spanOf = ({ left, first, pitch }: Columns, index: Index, upTo = index): Span => ({
   x: left + (index - first) * pitch,
   width: (upTo - index + 1) * pitch - gap,
 })
 
-export const middleOf = (columns: Columns, index: Index): number =>
-  placeOf(columns, index).x + (columns.pitch - gap) / 2
+export const middleOf = (columns: Columns, index: Index): number => spanOf(columns, index).x + (columns.pitch - gap) / 2
 
 const indexesIn = ({ first, last }: Columns): readonly Index[] =>
   Array.from({ length: last - first + 1 }, (_, i) => first + i)
@@ -94,7 +93,7 @@ export function drawRow(row: Row, columns: Columns): string {
 
   return [
     drawBackground(row, columns),
-    moved(badgeX, 0, drawBadge(row)),
+    translate(badgeX, 0, drawBadge(row)),
     drawLabels(labelX, labels),
     log ? drawLog(log, columns, mark) : "",
     drawTag(row, columns),
@@ -124,7 +123,7 @@ export function drawBadge({ id, role, term = 0 }: Row): string {
   const filledCircle = group(`${termColour(term)} full`, circle)
   const crown = path(crownOutline, role === "leader" ? "crown" : "crown old")
   const roomForCrown = 6
-  return moved(0, roomForCrown, filledCircle, crown)
+  return translate(0, roomForCrown, filledCircle, crown)
 }
 
 interface LabelLine {
@@ -144,27 +143,27 @@ export function drawLabels(x: number, labels: readonly LabelLine[]): string {
 }
 
 function drawLog(log: ShownLog, columns: Columns, mark: Mark | undefined): string {
-  const last = endOf(log)
+  const last = lastShownIndex(log)
   if (last < columns.first && !mark?.missing) {
     return text(columns.left, 4, "xs grey", last === 0 ? "empty log" : `ends at entry ${last}`)
   }
 
   const snapshot = log.base >= columns.first ? drawSnapshot(log.base, columns) : ""
-  const cells = indexesIn(columns).map((index) => drawCell(log, index, placeOf(columns, index), mark))
+  const cells = indexesIn(columns).map((index) => drawCell(log, index, spanOf(columns, index), mark))
   return snapshot + cells.join("")
 }
 
 /** Draws what a log has at one index, and the mark if it points there. */
-function drawCell(log: ShownLog, index: Index, span: Place, mark: Mark | undefined): string {
+function drawCell(log: ShownLog, index: Index, span: Span, mark: Mark | undefined): string {
   const entry = log.entries[index - log.base - 1]
   const drawing = entry ? drawEntry(entry, span, index <= log.commitIndex) : ""
   if (index !== mark?.index) return drawing
 
-  if (index > endOf(log) && mark.missing) return drawMissing(mark.missing, span)
+  if (index > lastShownIndex(log) && mark.missing) return drawMissing(mark.missing, span)
   return drawing + drawRing(span)
 }
 
-function drawRing({ x, width }: Place): string {
+function drawRing({ x, width }: Span): string {
   const margin = 3
   const cornerRadius = 9
   const height = boxHeight + 2 * margin
@@ -172,14 +171,14 @@ function drawRing({ x, width }: Place): string {
 }
 
 /** A box in its term's colour, which is filled if the entry is committed. */
-export function drawEntry(entry: ShownEntry, span: Place, isCommitted: boolean): string {
+export function drawEntry(entry: ShownEntry, span: Span, isCommitted: boolean): string {
   const colour = termColour(entry.term ?? 0)
   const style = isCommitted ? `${colour} full` : colour
   return group(style, box(span, entryLines(entry, span)))
 }
 
 /** A dashed box for an entry that a log lacks. It says "missing" if there is room, and is struck out otherwise. */
-function drawMissing(entry: ShownEntry, span: Place): string {
+function drawMissing(entry: ShownEntry, span: Span): string {
   const lines = entryLines(entry, span)
   if (span.width >= wideEntryWidth) {
     const [name = ""] = lines
@@ -196,7 +195,7 @@ const truncate = (words: string, maxLength: number): string =>
   words.length > maxLength ? `${words.slice(0, maxLength - 1)}…` : words
 
 /** The text in an entry's box: the command above the term, as far as they fit. */
-function entryLines({ label, term }: ShownEntry, { width }: Place): readonly string[] {
+function entryLines({ label, term }: ShownEntry, { width }: Span): readonly string[] {
   const maxLength = Math.floor(width / characterWidth.entry)
   const isWide = width >= wideEntryWidth
 
@@ -207,7 +206,7 @@ function entryLines({ label, term }: ShownEntry, { width }: Place): readonly str
 }
 
 function drawSnapshot(upTo: Index, columns: Columns): string {
-  const span = placeOf(columns, columns.first, Math.min(upTo, columns.last))
+  const span = spanOf(columns, columns.first, Math.min(upTo, columns.last))
   return group("grey full", box(span, snapshotLines(upTo, span.width)))
 }
 
@@ -251,7 +250,7 @@ function tagStyle(row: Row): string {
 const placeholderWidth = { emptyLog: 60, endsAtEntry: 110 }
 
 function rightEdgeOfLog({ log, mark }: Row, columns: Columns): number {
-  const last = Math.max(endOf(log), mark?.index ?? 0)
-  if (last >= columns.first) return placeOf(columns, last + 1).x
+  const last = Math.max(lastShownIndex(log), mark?.index ?? 0)
+  if (last >= columns.first) return spanOf(columns, last + 1).x
   return columns.left + (last === 0 ? placeholderWidth.emptyLog : placeholderWidth.endsAtEntry)
 }

@@ -89,17 +89,17 @@ function roleOf({ id, role, currentTerm, voters, oldVoters }: RaftNode, nodes: r
 }
 
 /** How many votes a candidate has. A Raft behind `--program` does not report them. */
-export function tallyOf(node: RaftNode): string | undefined {
+export function describeTally(node: RaftNode): string | undefined {
   if (node.role !== "candidate" || isProgramNode(node)) return undefined
   return `votes: ${node.votesGranted.length} of ${node.voters.length}`
 }
 
-export function voteOf({ id, votedFor }: RaftNode): string {
+export function describeVote({ id, votedFor }: RaftNode): string {
   if (votedFor === null) return "no vote given"
   return votedFor === id ? "voted for itself" : `voted for ${votedFor}`
 }
 
-export const endOf = (log: ShownLog | undefined): Index => (log ? log.base + log.entries.length : 0)
+export const lastShownIndex = (log: ShownLog | undefined): Index => (log ? log.base + log.entries.length : 0)
 
 /**
  * A row in words, for a screen reader.
@@ -123,7 +123,7 @@ function describeLog(log: ShownLog, first: Index): string {
   }
   if (items.length > 0) return items.join("; ")
 
-  const last = endOf(log)
+  const last = lastShownIndex(log)
   return last === 0 ? "empty" : `ends at entry ${last}`
 }
 

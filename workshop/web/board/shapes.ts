@@ -22,7 +22,7 @@ export const path = (outline: string, style: string): string => `<path d="${outl
 
 export const group = (style: string, ...parts: readonly string[]): string => `<g class="${style}">${parts.join("")}</g>`
 
-export const moved = (x: number, y: number, ...parts: readonly string[]): string =>
+export const translate = (x: number, y: number, ...parts: readonly string[]): string =>
   `<g transform="translate(${x} ${y})">${parts.join("")}</g>`
 
 const termColourCount = 8
@@ -39,7 +39,7 @@ export const termStyle = (term: number): string => `--c:var(--${termColour(term)
 export const boxHeight = 38
 
 /** The left edge and the width of a box, whose middle is at y = 0. */
-export interface Place {
+export interface Span {
   readonly x: number
   readonly width: number
 }
@@ -53,7 +53,7 @@ const narrowBoxWidth = 100
 const baselines = { onlyLine: 5, firstLine: -2, secondLine: 13 }
 
 /** One or two lines of text, centred in a span. */
-export function lines({ x, width }: Place, [first = "", second]: readonly string[]): string {
+export function lines({ x, width }: Span, [first = "", second]: readonly string[]): string {
   const middle = x + width / 2
   const needsSmallFont = width < narrowBoxWidth && first.length * boldCharacterWidth > width
   const style = needsSmallFont ? "mid b xs" : "mid b"
@@ -62,7 +62,7 @@ export function lines({ x, width }: Place, [first = "", second]: readonly string
   return text(middle, baselines.firstLine, style, first) + text(middle, baselines.secondLine, "mid xs", second)
 }
 
-export function box(span: Place, words: readonly string[], outline = "box"): string {
+export function box(span: Span, words: readonly string[], outline = "box"): string {
   const radius = Math.min(cornerRadius, Math.floor(span.width / 4))
   return rect(span.x, -boxHeight / 2, span.width, boxHeight, outline, radius) + lines(span, words)
 }

@@ -30,7 +30,7 @@ export function showMessage(text: string | null): void {
 }
 
 /** Clears the last message, runs `work`, and shows any error it throws. */
-export async function attempt(work: () => unknown): Promise<void> {
+export async function runAndShowErrors(work: () => unknown): Promise<void> {
   showMessage(null)
   try {
     await work()

@@ -15,7 +15,7 @@ export function panelView(name: string, content: Markup): Markup {
 export const makeRoomFor = (servers: number): void => document.body.style.setProperty("--servers", String(servers))
 
 /** Focuses on the first of the selectors that matches anything. */
-export function focusOn(...selectors: readonly string[]): void {
+export function focusFirst(...selectors: readonly string[]): void {
   const found = selectors.map((selector) => document.querySelector<HTMLElement>(selector))
   found.find((element) => element !== null)?.focus({ preventScroll: true })
 }

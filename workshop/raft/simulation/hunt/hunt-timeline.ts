@@ -8,7 +8,7 @@ import { isSnapshotCall } from "../../program/program-node.ts"
 import { isAboutProgress } from "../runs.ts"
 import { formatCell, formatTable, legend, type Row, type Trouble, describeTrouble } from "../table.ts"
 import type { TicketRun } from "./trial.ts"
-import { lastIndexOf, lastTermOf } from "../../scenes/replay.ts"
+import { lastIndex, lastTerm } from "../../scenes/replay.ts"
 
 export const huntLegend = `${legend} !: an attack.`
 
@@ -72,7 +72,7 @@ function cellOf(
   { id, role, currentTerm, log, commitIndex }: RaftNode,
   affected: ReadonlyMap<Trouble, ReadonlySet<ServerId>>,
 ): string {
-  const summary = { role, term: currentTerm, lastIndex: lastIndexOf(log), lastTerm: lastTermOf(log), commitIndex }
+  const summary = { role, term: currentTerm, lastIndex: lastIndex(log), lastTerm: lastTerm(log), commitIndex }
   const current = [...affected].filter(([, servers]) => servers.has(id)).map(([trouble]) => trouble)
   return formatCell(summary, current)
 }
@@ -118,7 +118,7 @@ function describeRoutine({ event, before, after }: Seen): string {
   const { id, log } = after
   if (isSnapshotCall({ before, after })) return `${id} is asked to take a snapshot`
   if (before.log.entries.length !== log.entries.length) {
-    return `${id} ${after.role === "leader" ? "appends" : "takes"} entry ${lastIndexOf(log)}`
+    return `${id} ${after.role === "leader" ? "appends" : "takes"} entry ${lastIndex(log)}`
   }
   if (after.commitIndex > before.commitIndex) return `${id} commits up to ${after.commitIndex}`
   if ("from" in event) return `${id} hears from ${event.from}`

@@ -11,9 +11,9 @@ const flightTime = 750
 /** How far from a row's left edge a message appears and vanishes, and how far out it travels, in pixels. */
 const flightInset = { near: 12, far: 64 }
 
-export class Stage {
+export class StoryAnimator {
   /** While a story plays: what has happened so far. */
-  now: { readonly position: Position; readonly sentences: readonly Sentence[] } | null = null
+  frame: { readonly position: Position; readonly sentences: readonly Sentence[] } | null = null
   /** Identifies the current call of `play`, so that an earlier call notices that it was skipped. */
   #run: symbol | null = null
   #animation: Animation | null = null
@@ -30,12 +30,12 @@ export class Stage {
     this.#run = run
 
     const beats = matchMedia("(prefers-reduced-motion: reduce)").matches ? [] : story.beats
-    this.now = { position: story.before, sentences: [] }
+    this.frame = { position: story.before, sentences: [] }
     for (const { flight, sentences, after } of beats) {
       this.#draw()
       if (flight) await this.#fly(flight)
       if (this.#run !== run) return
-      this.now = { position: after, sentences: [...(this.now?.sentences ?? []), ...sentences] }
+      this.frame = { position: after, sentences: [...(this.frame?.sentences ?? []), ...sentences] }
     }
 
     this.skip()
@@ -44,7 +44,7 @@ export class Stage {
 
   skip(): void {
     this.#run = null
-    this.now = null
+    this.frame = null
     this.#animation?.finish()
   }
 
