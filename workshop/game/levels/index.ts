@@ -20,15 +20,6 @@ export const levels: readonly Level[] = levelGroups.flatMap((part) => part.level
 
 export const numberOf = (level: Level): number => levels.indexOf(level) + 1
 
-/**
- * Names in people's links and commands. `forgotten-vote` only added a restart to `vote-often`, and with it there were
- * 16 levels.
- */
-const formerNames = new Map([
-  ["forgotten-vote", "vote-often"],
-  ["16", "two-majorities"],
-])
-
 /** @param name  a level's id or number */
 export const findLevel = (name: string): Level | undefined =>
-  levels.find((level) => level.id === (formerNames.get(name) ?? name) || String(numberOf(level)) === name)
+  levels.find((level) => level.id === name || String(numberOf(level)) === name)

@@ -33,8 +33,7 @@ export function readAddress(): GameAddress {
   const claim = /^reason-(\d)$/.exec(reason)?.[1]
   return {
     screen,
-    // The level that replaces it needs no restart.
-    moves: screen === "forgotten-vote" ? moves.replace(/restart n\d/g, "") : moves,
+    moves,
     claim: claim === undefined ? null : Number(claim) - 1,
     isOwn: history.state === "own",
   }
