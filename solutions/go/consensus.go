@@ -13,51 +13,70 @@ func isQuorum(node Node, agrees func(ServerID) bool) bool {
 				count++
 			}
 		}
+
 		if len(servers) > 0 && 2*count <= len(servers) {
 			return false
 		}
 	}
+
 	return true
 }
 
 func commit(node Node, event Event) (Node, []Effect) {
 	node, effects := replicate(node, event)
+
 	if event.Type == "AppendEntries" && node.Role != "leader" {
 		followCommit(&node, event)
 	}
 	advanceCommitIndex(&node)
+
 	for node.LastApplied < node.CommitIndex {
 		node.LastApplied++
 		entry := node.Log.Entries[node.LastApplied-node.Log.Base.Index-1]
 		effects = append(effects, Effect{"type": "apply", "index": node.LastApplied, "entry": entry})
 	}
+
 	return node, effects
 }
 
 // followCommit implements step 5 of Figure 2's AppendEntries RPC.
 func followCommit(node *Node, message Event) {
-	last, term := message.PrevLogIndex+len(message.Entries), message.PrevLogTerm
+	last := message.PrevLogIndex + len(message.Entries)
+	term := message.PrevLogTerm
 	if len(message.Entries) > 0 {
 		term = message.Entries[len(message.Entries)-1].Term
 	}
+
 	// If the index and term match, the two logs are identical up to here (section 5.3).
-	if own := termAt(node.Log, last); own != nil && *own == term && node.CommitIndex < min(message.LeaderCommit, last) {
-		node.CommitIndex = min(message.LeaderCommit, last)
+	ownTerm := termAt(node.Log, last)
+	if ownTerm == nil || *ownTerm != term {
+		return
+	}
+
+	if committed := min(message.LeaderCommit, last); committed > node.CommitIndex {
+		node.CommitIndex = committed
 	}
 }
 
 // advanceCommitIndex implements the last of Figure 2's rules for leaders.
 func advanceCommitIndex(node *Node) {
-	for index := lastIndex(node.Log); node.Role == "leader" && index > node.CommitIndex; index-- {
+	if node.Role != "leader" {
+		return
+	}
+
+	for index := lastIndex(node.Log); index > node.CommitIndex; index-- {
 		if *termAt(node.Log, index) != node.CurrentTerm {
 			return // it can still be overwritten, even if a majority has it (Figure 8)
 		}
-		if isQuorum(*node, func(server ServerID) bool { return server == node.ID || node.MatchIndex[server] >= index }) {
+
+		hasEntry := func(server ServerID) bool { return server == node.ID || node.MatchIndex[server] >= index }
+		if isQuorum(*node, hasEntry) {
 			node.CommitIndex = index
 		}
 	}
 }
 
+// Waiting is a proposal that was accepted at this index and term, and has no answer yet.
 type Waiting struct {
 	Index    int  `json:"index"`
 	Term     int  `json:"term"`
@@ -76,9 +95,11 @@ func startService(machine Machine) Service {
 func serve(machine Machine, service Service, effects []Event, proposal JSON) (Service, []Effect) {
 	answers := []Effect{}
 	for _, effect := range effects {
+
 		if proposal == nil && (effect.Type == "accepted" || effect.Type == "refused") {
 			panic("the proposal is missing")
 		}
+
 		switch effect.Type {
 		case "accepted":
 			service.Waiting = append(service.Waiting, Waiting{effect.Index, effect.Term, proposal})
@@ -92,6 +113,7 @@ func serve(machine Machine, service Service, effects []Event, proposal JSON) (Se
 			answers = append(answers, settle(&service, effect.Index, effect.Entry.Term, result)...)
 		}
 	}
+
 	return service, answers
 }
 
@@ -100,15 +122,20 @@ func settle(service *Service, index, term int, result JSON) (answers []Effect) {
 	before := service.Waiting
 	service.Waiting = []Waiting{}
 	sort.SliceStable(before, func(i, j int) bool { return before[i].Index < before[j].Index })
+
 	for _, each := range before {
+		isReplaced := each.Index == index && each.Term != term
+		cannotFollow := each.Index > index && each.Term < term // terms in a log never decrease
+
 		switch {
 		case each.Index == index && each.Term == term && result != nil:
 			answers = append(answers, Effect{"type": "applied", "proposal": each.Proposal, "result": result})
-		case each.Index == index && each.Term != term, each.Index > index && each.Term < term: // terms in a log never decrease
+		case isReplaced || cannotFollow:
 			answers = append(answers, Effect{"type": "overwritten", "proposal": each.Proposal})
 		default:
 			service.Waiting = append(service.Waiting, each)
 		}
 	}
+
 	return answers
 }

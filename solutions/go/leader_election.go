@@ -4,12 +4,17 @@ package main
 
 func campaign(node Node) (Node, []Effect) {
 	node.CurrentTerm++
-	node.Role, node.VotedFor, node.Leader, node.VotesGranted = "candidate", node.ID, "", []ServerID{node.ID}
+	node.Role = "candidate"
+	node.VotedFor = node.ID
+	node.Leader = ""
+	node.VotesGranted = []ServerID{node.ID}
+
 	effects := []Effect{{"type": "resetElectionTimer"}}
 	for _, server := range others(node) {
 		last := Effect{"lastLogIndex": lastIndex(node.Log), "lastLogTerm": lastTerm(node.Log)}
 		effects = append(effects, send(node, "RequestVote", server, last))
 	}
+
 	return node, effects
 }
 
@@ -17,16 +22,23 @@ func step(node Node, event Event) (Node, []Effect) {
 	isMessage := event.From != ""
 	if isMessage && event.Term > node.CurrentTerm {
 		// Figure 2, the second rule for all servers.
-		node.CurrentTerm, node.Role, node.VotedFor, node.Leader, node.VotesGranted = event.Term, "follower", "", "", []ServerID{}
+		node.CurrentTerm = event.Term
+		node.Role = "follower"
+		node.VotedFor = ""
+		node.Leader = ""
+		node.VotesGranted = []ServerID{}
 	}
+
 	if isMessage && event.Term < node.CurrentTerm {
 		return node, refuse(node, event)
 	}
+
 	node, before := elect(node, event)
 	node, after := commit(node, event)
 	return node, append(before, after...)
 }
 
+// elect handles what an event means for elections. A message's term is the server's own by now.
 func elect(node Node, event Event) (Node, []Effect) {
 	var effects []Effect
 	switch {
@@ -47,10 +59,13 @@ func elect(node Node, event Event) (Node, []Effect) {
 			node.VotesGranted = append(node.VotesGranted, event.From)
 		}
 	}
-	if node.Role == "candidate" && isQuorum(node, func(server ServerID) bool { return contains(node.VotesGranted, server) }) {
+
+	hasVoted := func(server ServerID) bool { return contains(node.VotesGranted, server) }
+	if node.Role == "candidate" && isQuorum(node, hasVoted) {
 		leader, heartbeats := lead(node)
 		return leader, append(effects, heartbeats...)
 	}
+
 	return node, effects
 }
 

@@ -6,10 +6,13 @@ import "sort"
 
 const maxEntries = 100
 
+// others lists the servers of both voter lists, except this one.
 func others(node Node) (servers []ServerID) {
-	for _, server := range append(node.Voters[:len(node.Voters):len(node.Voters)], node.OldVoters...) {
-		if server != node.ID && !contains(servers, server) {
-			servers = append(servers, server)
+	for _, voters := range [][]ServerID{node.Voters, node.OldVoters} {
+		for _, server := range voters {
+			if server != node.ID && !contains(servers, server) {
+				servers = append(servers, server)
+			}
 		}
 	}
 	return servers
@@ -25,13 +28,18 @@ func contains(servers []ServerID, server ServerID) bool {
 }
 
 func lead(node Node) (Node, []Effect) {
-	node.Role, node.Leader = "leader", node.ID
-	node.NextIndex, node.MatchIndex = map[ServerID]int{}, map[ServerID]int{}
+	node.Role = "leader"
+	node.Leader = node.ID
+	node.NextIndex = map[ServerID]int{}
+	node.MatchIndex = map[ServerID]int{}
+
 	var effects []Effect
 	for _, server := range others(node) {
-		node.NextIndex[server], node.MatchIndex[server] = lastIndex(node.Log)+1, 0
+		node.NextIndex[server] = lastIndex(node.Log) + 1
+		node.MatchIndex[server] = 0
 		effects = append(effects, sendEntries(node, server))
 	}
+
 	return node, effects
 }
 
@@ -53,7 +61,9 @@ func replicate(node Node, event Event) (Node, []Effect) {
 	case "AppendEntries":
 		if node.Role != "leader" {
 			success, log := appendEntries(node.Log, event.PrevLogIndex, event.PrevLogTerm, event.Entries)
-			node.Log, node.Leader = log, event.From
+			node.Log = log
+			node.Leader = event.From
+
 			match := 0
 			if success {
 				// Do not report the log's last index, because entries after the new ones may come from another leader.
@@ -66,11 +76,14 @@ func replicate(node Node, event Event) (Node, []Effect) {
 			effects = receiveAnswer(node, event, match)
 		}
 	}
+
 	return node, append(effects, sendNewEntries(node)...)
 }
 
 func receiveAnswer(node Node, event Event, match int) []Effect {
-	server, next := event.From, node.NextIndex[event.From]
+	server := event.From
+	next := node.NextIndex[server]
+
 	if event.Success {
 		if event.MatchIndex > match {
 			node.MatchIndex[server] = event.MatchIndex
@@ -84,26 +97,33 @@ func receiveAnswer(node Node, event Event, match int) []Effect {
 			return []Effect{sendEntries(node, server)}
 		}
 	}
+
 	return nil
 }
 
-// sendNewEntries sends new entries to each follower known to have all earlier ones. NextIndex moves past them, so they are sent once.
+// sendNewEntries sends new entries to each follower known to have all earlier ones. NextIndex moves past them, so they
+// are sent once.
 func sendNewEntries(node Node) (effects []Effect) {
 	if node.Role != "leader" {
 		return nil
 	}
+
 	last := lastIndex(node.Log)
 	for _, server := range followers(node) {
 		next := node.NextIndex[server]
-		if next == node.MatchIndex[server]+1 && next > node.Log.Base.Index && next <= last {
+		hasAllEarlier := next == node.MatchIndex[server]+1
+		isInLog := next > node.Log.Base.Index && next <= last
+		if hasAllEarlier && isInLog {
 			effects = append(effects, sendEntries(node, server))
 			node.NextIndex[server] = min(next+maxEntries, last+1)
 		}
 	}
+
 	return effects
 }
 
-// followers lists the servers that this leader sends its log to. They are sorted because Go's map iteration order is random.
+// followers lists the servers that this leader sends its log to. They are sorted because Go's map iteration order is
+// random.
 func followers(node Node) (servers []ServerID) {
 	for server := range node.NextIndex {
 		servers = append(servers, server)
@@ -113,17 +133,26 @@ func followers(node Node) (servers []ServerID) {
 }
 
 func sendEntries(node Node, server ServerID) Effect {
-	before, max := node.NextIndex[server]-1, maxEntries
-	term := termAt(node.Log, before)
-	if term == nil {
+	prevLogIndex := node.NextIndex[server] - 1
+	prevLogTerm := termAt(node.Log, prevLogIndex)
+	if prevLogTerm == nil {
 		return Effect{"type": "needSnapshot", "to": server}
 	}
-	entries := entriesFrom(node.Log, before+1, &max)
-	return send(node, "AppendEntries", server, Effect{"prevLogIndex": before, "prevLogTerm": term, "entries": entries, "leaderCommit": node.CommitIndex})
+
+	limit := maxEntries
+	return send(node, "AppendEntries", server, Effect{
+		"prevLogIndex": prevLogIndex,
+		"prevLogTerm":  prevLogTerm,
+		"entries":      entriesFrom(node.Log, prevLogIndex+1, &limit),
+		"leaderCommit": node.CommitIndex,
+	})
 }
 
 func send(node Node, kind string, to ServerID, message Effect) Effect {
-	message["type"], message["from"], message["to"], message["term"] = kind, node.ID, to, node.CurrentTerm
+	message["type"] = kind
+	message["from"] = node.ID
+	message["to"] = to
+	message["term"] = node.CurrentTerm
 	return Effect{"type": "send", "message": message}
 }
 

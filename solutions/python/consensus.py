@@ -5,6 +5,7 @@ from the_log import entriesFrom, lastIndex, termAt
 
 
 def isQuorum(node, agrees):
+    """Whether the servers that agree are a majority of each voter list."""
     lists = [servers for servers in (node["voters"], node["oldVoters"]) if servers]
     return all(sum(map(agrees, servers)) * 2 > len(servers) for servers in lists)
 
@@ -13,6 +14,7 @@ def step(node, event):
     node, effects = replicate(node, event)
     if event["type"] == "AppendEntries":
         node = followCommit(node, event, effects)
+
     node = advanceCommitIndex(node)
     return applyCommitted(node, effects)
 
@@ -30,19 +32,23 @@ def advanceCommitIndex(node):
     """Figure 2, the last rule for leaders."""
     if node["role"] != "leader":
         return node
+
     for index in sorted({lastIndex(node["log"]), *node["matchIndex"].values()}, reverse=True):
         # An entry from an older term can still be overwritten, even if a majority has it (Figure 8).
         if index <= node["commitIndex"] or termAt(node["log"], index) != node["currentTerm"]:
             return node
         if isQuorum(node, lambda server: server == node["id"] or node["matchIndex"].get(server, 0) >= index):
             return {**node, "commitIndex": index}
+
     return node
 
 
 def applyCommitted(node, effects):
-    first, last = node["lastApplied"] + 1, node["commitIndex"]
+    first = node["lastApplied"] + 1
+    last = node["commitIndex"]
     if first > last:
         return node, effects
+
     entries = entriesFrom(node["log"], first, last + 1 - first)
     applied = [{"type": "apply", "index": first + i, "entry": entry} for i, entry in enumerate(entries)]
     return {**node, "lastApplied": last}, effects + applied
@@ -53,25 +59,39 @@ def startService(machine):
 
 
 def serve(machine, service, effects, *proposal):
-    state, waiting, answers = service["machine"], service["waiting"], []
+    state = service["machine"]
+    waiting = service["waiting"]
+    answers = []
+
     for effect in effects:
         if effect["type"] in ("accepted", "refused") and not proposal:
             raise TypeError("the proposal is missing")
+
         if effect["type"] == "accepted":
             waiting = waiting + [{"index": effect["index"], "term": effect["term"], "proposal": proposal[0]}]
         elif effect["type"] == "refused":
             answers.append({"type": "refused", "proposal": proposal[0], "leader": effect["leader"]})
         elif effect["type"] == "apply":
-            index, term, command = effect["index"], effect["entry"]["term"], effect["entry"]["command"]
+            index = effect["index"]
+            term = effect["entry"]["term"]
+            command = effect["entry"]["command"]
             if command is not None:
                 applied = machine["apply"](state, command)
                 state = applied["state"]
-            # Terms in a log never decrease, so no entry from an older term can follow an entry from this term.
-            isDecided = lambda each: each["index"] == index or each["index"] > index and each["term"] < term
-            for each in sorted(filter(isDecided, waiting), key=lambda each: each["index"]):
-                if each["term"] != term:
-                    answers.append({"type": "overwritten", "proposal": each["proposal"]})
+
+            decided = [pending for pending in waiting if isDecided(pending, index, term)]
+            waiting = [pending for pending in waiting if not isDecided(pending, index, term)]
+            for pending in sorted(decided, key=lambda pending: pending["index"]):
+                if pending["term"] != term:
+                    answers.append({"type": "overwritten", "proposal": pending["proposal"]})
                 elif command is not None:
-                    answers.append({"type": "applied", "proposal": each["proposal"], "result": applied["result"]})
-            waiting = [each for each in waiting if not isDecided(each)]
+                    answers.append({"type": "applied", "proposal": pending["proposal"], "result": applied["result"]})
+
     return {"machine": state, "waiting": waiting}, answers
+
+
+def isDecided(pending, index, term):
+    """Whether a proposal's outcome is known, now that an entry with this index and term has been applied."""
+    # Terms in a log never decrease, so no entry from an older term can follow an entry from this term.
+    cannotFollow = pending["index"] > index and pending["term"] < term
+    return pending["index"] == index or cannotFollow

@@ -16,6 +16,7 @@ def campaign(node):
         "leader": None,
         "votesGranted": [node["id"]],
     }
+
     last = {"lastLogIndex": lastIndex(node["log"]), "lastLogTerm": lastTerm(node["log"])}
     return node, [resetElectionTimer] + [send(node, "RequestVote", server, **last) for server in others(node)]
 
@@ -23,30 +24,44 @@ def campaign(node):
 def step(node, event):
     if event.get("term", 0) > node["currentTerm"]:
         # Figure 2, the second rule for all servers.
-        nothing = {"votedFor": None, "leader": None, "votesGranted": []}
-        node = {**node, "currentTerm": event["term"], "role": "follower", **nothing}
+        node = {
+            **node,
+            "currentTerm": event["term"],
+            "role": "follower",
+            "votedFor": None,
+            "leader": None,
+            "votesGranted": [],
+        }
+
     if event.get("term", node["currentTerm"]) < node["currentTerm"]:
         return node, refuse(node, event)
+
     node, before = elect(node, event)
     node, effects = commit(node, event)
     return node, before + effects
 
 
 def elect(node, event):
+    """Handles what an event means for elections. A message's term is the server's own by now."""
     type = event["type"]
     if type == "electionTimeout" and node["role"] != "leader":
         node, effects = campaign(node)
     elif type == "AppendEntries" and node["role"] != "leader":
-        node, effects = {**node, "role": "follower"}, [resetElectionTimer]
+        node = {**node, "role": "follower"}
+        effects = [resetElectionTimer]
     elif type == "RequestVote":
         node, effects = vote(node, event)
     elif type == "RequestVoteResponse" and node["role"] == "candidate" and event["voteGranted"]:
-        node, effects = {**node, "votesGranted": list(dict.fromkeys(node["votesGranted"] + [event["from"]]))}, []
+        if event["from"] not in node["votesGranted"]:
+            node = {**node, "votesGranted": node["votesGranted"] + [event["from"]]}
+        effects = []
     else:
         return node, []
+
     if node["role"] == "candidate" and isQuorum(node, lambda server: server in node["votesGranted"]):
         node, heartbeats = lead(node)
         effects = effects + heartbeats
+
     return node, effects
 
 
@@ -56,6 +71,7 @@ def vote(node, request):
     isUpToDate = (request["lastLogTerm"], request["lastLogIndex"]) >= (lastTerm(log), lastIndex(log))
     if not isUpToDate or node["votedFor"] not in (None, request["from"]):
         return node, [send(node, "RequestVoteResponse", request["from"], voteGranted=False)]
+
     answer = send(node, "RequestVoteResponse", request["from"], voteGranted=True)
     return {**node, "votedFor": request["from"]}, [answer, resetElectionTimer]
 

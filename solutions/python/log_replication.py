@@ -6,7 +6,7 @@ maxEntries = 100
 
 
 def others(node):
-    servers = dict.fromkeys(node["voters"] + node["oldVoters"])
+    servers = dict.fromkeys(node["voters"] + node["oldVoters"])  # like a set, but it keeps the order
     return [server for server in servers if server != node["id"]]
 
 
@@ -31,6 +31,7 @@ def step(node, event):
 def propose(node, event):
     if node["role"] != "leader":
         return node, [{"type": "refused", "leader": node["leader"]}]
+
     log = appendNewCommand(node["log"], node["currentTerm"], event["command"])
     return {**node, "log": log}, [{"type": "accepted", "index": lastIndex(log), "term": node["currentTerm"]}]
 
@@ -45,8 +46,11 @@ def receiveEntries(node, message):
     """Figure 2, AppendEntries RPC: the receiver implementation."""
     if node["role"] == "leader":
         return node, []
-    before, entries = message["prevLogIndex"], message["entries"]
+
+    before = message["prevLogIndex"]
+    entries = message["entries"]
     success, log = appendEntries(node["log"], before, message["prevLogTerm"], entries)
+
     # Do not report the log's last index, because entries after the new ones may come from another leader.
     match = before + len(entries) if success else 0
     answer = send(node, "AppendEntriesResponse", message["from"], success=success, matchIndex=match)
@@ -57,19 +61,25 @@ def receiveAnswer(node, message):
     server = message["from"]
     if node["role"] != "leader" or server not in node["matchIndex"]:
         return node, []
-    next, match = node["nextIndex"][server], node["matchIndex"][server]
+
+    next = node["nextIndex"][server]
+    match = node["matchIndex"][server]
     if message["success"]:
         match = max(match, message["matchIndex"])
         next = max(next, match + 1)
     elif next > match + 1:  # otherwise, the refusal is stale
         next -= 1
+
     node = {
         **node,
         "nextIndex": {**node["nextIndex"], server: next},
         "matchIndex": {**node["matchIndex"], server: match},
     }
+
     # Retry immediately, unless `sendNewEntries` will do so.
-    return node, [] if message["success"] or next == match + 1 else [sendEntries(node, server)]
+    if message["success"] or next == match + 1:
+        return node, []
+    return node, [sendEntries(node, server)]
 
 
 handlers = {
@@ -82,21 +92,28 @@ handlers = {
 
 def sendNewEntries(node, effects):
     """Sends new entries to followers that have all earlier ones. `nextIndex` moves past them, so they are sent once."""
+    if node["role"] != "leader":
+        return node, effects
+
     log = node["log"]
-    if node["role"] == "leader":
-        for server, next in node["nextIndex"].items():
-            while next == node["matchIndex"].get(server, 0) + 1 and log["base"]["index"] < next <= lastIndex(log):
-                effects = effects + [sendEntries(node, server)]
-                next = min(next + maxEntries, lastIndex(log) + 1)
-                node = {**node, "nextIndex": {**node["nextIndex"], server: next}}
+    for server, next in node["nextIndex"].items():
+        hasAllEarlier = next == node["matchIndex"].get(server, 0) + 1
+        isInLog = log["base"]["index"] < next <= lastIndex(log)
+        if hasAllEarlier and isInLog:
+            effects = effects + [sendEntries(node, server)]
+            next = min(next + maxEntries, lastIndex(log) + 1)
+            node = {**node, "nextIndex": {**node["nextIndex"], server: next}}
+
     return node, effects
 
 
 def sendEntries(node, server):
-    log, next = node["log"], node["nextIndex"][server]
+    log = node["log"]
+    next = node["nextIndex"][server]
     term = termAt(log, next - 1)
     if term is None:
         return {"type": "needSnapshot", "to": server}
+
     entries = entriesFrom(log, next, maxEntries)
     return send(
         node,
@@ -110,4 +127,5 @@ def sendEntries(node, server):
 
 
 def send(node, type, to, **fields):
-    return {"type": "send", "message": {"type": type, "from": node["id"], "to": to, "term": node["currentTerm"], **fields}}
+    message = {"type": type, "from": node["id"], "to": to, "term": node["currentTerm"], **fields}
+    return {"type": "send", "message": message}

@@ -15,7 +15,13 @@ from consensus import serve, startService
 from leader_election import step
 from the_log import lastIndex
 
-heartbeat, election, patience = 0.05, (0.2, 0.4), 5  # in seconds
+# In seconds.
+heartbeatInterval = 0.05
+electionTimeout = (0.2, 0.4)
+patience = 5  # how long a client's command may take
+
+maxQueuedMessages = 1000  # for each peer
+maxSessions = 1000
 
 
 class Server:
@@ -23,51 +29,80 @@ class Server:
         self.inputs = queue.Queue()  # events for Raft, each with the client waiting for its answer, if any
         self.cluster = cluster
         self.node, self.journal = openJournal(path, newNode(id, list(cluster)))
-        self.peers = {peer: queue.Queue(1000) for peer in cluster if peer != id}
+
+        self.peers = {peer: queue.Queue(maxQueuedMessages) for peer in cluster if peer != id}
         for peer, messages in self.peers.items():
-            kv_server.start(sendTo, address(cluster[peer]["raft"]), messages)
+            kv_server.startThread(sendTo, address(cluster[peer]["raft"]), messages)
+
         kv_server.listen(*address(cluster[id]["raft"]), self.receive)
-        kv_server.listen(*address(cluster[id]["client"]), lambda *client: kv_server.serve(*client, self.ask))
+        kv_server.listen(*address(cluster[id]["client"]), lambda *client: kv_server.serve(*client, self.handleCommand))
 
     def run(self):
         """The main loop: takes an event and executes its effects. Anything that must survive a crash is saved first."""
-        service, beatAt, voteAt = startService(machine), 0, time.monotonic() + random.uniform(*election)
+        service = startService(machine)
+        self.nextHeartbeat = 0
+        self.resetElectionTimer()
+
         while True:
-            now = time.monotonic()
-            if now >= beatAt:
-                event, client, beatAt = {"type": "heartbeatTimeout"}, [], now + heartbeat
-            elif now >= voteAt and self.inputs.empty():
-                event, client, voteAt = {"type": "electionTimeout"}, [], now + random.uniform(*election)
-            else:
-                try:
-                    event, *client = self.inputs.get(timeout=max(0, min(beatAt, voteAt) - now))
-                except queue.Empty:
-                    continue
-            before, (self.node, effects) = self.node, step(doubt(self.node, event), event)
+            event, *client = self.nextInput()
+            before = self.node
+            self.node, effects = step(forgetMatchIndex(before, event), event)
             save(self.journal, before, self.node)
+
             for effect in effects:
                 if effect["type"] == "resetElectionTimer":
-                    voteAt = time.monotonic() + random.uniform(*election)
-                elif effect["type"] == "send" and not self.peers[effect["message"]["to"]].full():
-                    self.peers[effect["message"]["to"]].put(effect["message"])
+                    self.resetElectionTimer()
+                elif effect["type"] == "send":
+                    self.send(effect["message"])
+
             service, answers = serve(machine, service, effects, *client)
             for answer in answers:
                 answer["proposal"].put(answer)
 
-    def ask(self, name, args):
+    def nextInput(self):
+        """Waits for a timeout or an input. Returns a list: the event and, for a proposal, the queue for its answer."""
+        while True:
+            now = time.monotonic()
+            if now >= self.nextHeartbeat:
+                self.nextHeartbeat = now + heartbeatInterval
+                return [{"type": "heartbeatTimeout"}]
+            if now >= self.nextElection and self.inputs.empty():
+                self.resetElectionTimer()
+                return [{"type": "electionTimeout"}]
+
+            nextTimeout = min(self.nextHeartbeat, self.nextElection)
+            try:
+                return self.inputs.get(timeout=max(0, nextTimeout - now))
+            except queue.Empty:
+                continue
+
+    def resetElectionTimer(self):
+        self.nextElection = time.monotonic() + random.uniform(*electionTimeout)
+
+    def send(self, message):
+        messages = self.peers[message["to"]]
+        if not messages.full():
+            messages.put(message)
+
+    def handleCommand(self, name, args):
         """Handles a client command. Everything except PING, ECHO and RAFT goes through the log, even reads."""
         if name in (b"PING", b"ECHO"):
             return kv_server.apply(name, args)
         if name == b"RAFT":
-            return kv_server.bulk(json.dumps({**self.node, "log": None, "lastIndex": lastIndex(self.node["log"])}).encode())
-        request, client = toRequest(name, args), queue.Queue()
+            status = {**self.node, "log": None, "lastIndex": lastIndex(self.node["log"])}
+            return kv_server.bulk(json.dumps(status).encode())
+
+        request = toRequest(name, args)
         if request is None:
             return b"-ERR usage: SESSION OPEN or SESSION ONCE <session> <sequence> <command...>\r\n"
+
+        client = queue.Queue()
         self.inputs.put([{"type": "propose", "command": request}, client])
         try:
             answer = client.get(timeout=patience)
         except queue.Empty:
             return b"-UNKNOWN the command was not committed in time; it may still be applied later\r\n"
+
         if answer["type"] == "applied":
             return answer["result"]
         if answer["type"] == "overwritten":
@@ -78,17 +113,23 @@ class Server:
 
     def receive(self, connection, stream):
         """Project 3, rule 26: a message consists of a four-byte length followed by JSON."""
-        for length in iter(lambda: int.from_bytes(stream.read(4), "big"), 0):
+        while True:
+            length = int.from_bytes(stream.read(4), "big")
+            if length == 0:
+                return  # the connection has ended
+
             text = stream.read(length)
             if len(text) == length:
                 self.inputs.put([json.loads(text)])
 
 
-def doubt(node, event):
+def forgetMatchIndex(node, event):
     """Rule 50: a follower that refuses entries may have lost some that it acknowledged."""
     if event["type"] != "AppendEntriesResponse" or event["success"] or event["term"] != node["currentTerm"]:
         return node
-    return {**node, "matchIndex": {peer: 0 if peer == event["from"] else match for peer, match in node["matchIndex"].items()}}
+    if event["from"] not in node["matchIndex"]:
+        return node
+    return {**node, "matchIndex": {**node["matchIndex"], event["from"]: 0}}
 
 
 def sendTo(address, messages):
@@ -110,32 +151,49 @@ def address(text):
 
 
 def newNode(id, voters):
-    node = {"id": id, "voters": voters, "oldVoters": [], "currentTerm": 0, "votedFor": None, "role": "follower"}
-    log = {"base": {"index": 0, "term": 0}, "entries": []}
-    return {**node, "log": log, "commitIndex": 0, "lastApplied": 0, "leader": None, "votesGranted": [], "nextIndex": {}, "matchIndex": {}}
+    return {
+        "id": id,
+        "voters": voters,
+        "oldVoters": [],
+        "currentTerm": 0,
+        "votedFor": None,
+        "role": "follower",
+        "log": {"base": {"index": 0, "term": 0}, "entries": []},
+        "commitIndex": 0,
+        "lastApplied": 0,
+        "leader": None,
+        "votesGranted": [],
+        "nextIndex": {},
+        "matchIndex": {},
+    }
 
 
 def openJournal(path, node):
     """Each line contains the changes from one save. A truncated last line is ignored."""
     file = open(path, "a+b")
     file.seek(0)
-    entries, end = [], 0
+
+    entries = []
+    end = 0  # of the last complete line
     for line in file:
         if line.endswith(b"\n"):
             saved = json.loads(line)
             entries[saved["from"] - 1 :] = saved["entries"]
             node = {**node, "currentTerm": saved["currentTerm"], "votedFor": saved["votedFor"]}
             end += len(line)
+
     if file.tell() > end:
         print(f"# {path}: dropped the last {file.tell() - end} bytes, a save that is incomplete or damaged", flush=True)
         os.truncate(path, end)  # Windows cannot truncate through a handle that appends
     if end == 0:  # rule 42: a new server's journal must not look like one that has been emptied
         save(file, node, {**node, "votedFor": node["id"]})
+
     os.fsync(file.fileno())  # rule 48: a killed process may not have synced what it wrote
     if os.name != "nt":  # rule 48; Windows cannot sync a folder
         folder = os.open(os.path.dirname(path), os.O_RDONLY)
         os.fsync(folder)
         os.close(folder)
+
     return {**node, "log": {**node["log"], "entries": entries}}, file
 
 
@@ -143,10 +201,13 @@ def save(file, before, node):
     """Figure 2: "updated on stable storage before responding to RPCs"."""
     if all(before[key] == node[key] for key in ("currentTerm", "votedFor", "log")):
         return
-    old, new = before["log"]["entries"], node["log"]["entries"]
+
+    old = before["log"]["entries"]
+    new = node["log"]["entries"]
     same = min(len(old), len(new))
     while same > 0 and old[same - 1]["term"] != new[same - 1]["term"]:
         same -= 1
+
     saved = {"currentTerm": node["currentTerm"], "votedFor": node["votedFor"], "from": same + 1, "entries": new[same:]}
     file.write(json.dumps(saved).encode() + b"\n")
     file.flush()
@@ -158,10 +219,12 @@ def toRequest(name, args):
     words = [word.decode("latin-1") for word in (name, *args)]
     if name != b"SESSION":
         return {"type": "plain", "command": {"name": words[0], "args": words[1:]}}
+
     if len(words) == 2 and words[1].upper() == "OPEN":
         return {"type": "open"}
     if len(words) < 5 or words[1].upper() != "ONCE" or not re.fullmatch("[1-9][0-9]{0,14}", words[3]):
         return None
+
     _, _, session, sequence, name, *args = words
     return {"type": "once", "session": session, "sequence": int(sequence), "command": {"name": name, "args": args}}
 
@@ -173,22 +236,27 @@ sessions = {}  # each session's last sequence number and reply; the most recentl
 def execute(request):
     """Section 8: a command that repeats a sequence number is not executed again. Uses project 1's store."""
     if request["type"] == "open":
-        if len(sessions) == 1000:
-            del sessions[next(iter(sessions))]
+        if len(sessions) == maxSessions:
+            leastRecent = next(iter(sessions))
+            del sessions[leastRecent]
         name = str(next(names))
         sessions[name] = 0, None
         return kv_server.bulk(name.encode())
+
     name, *args = [word.encode("latin-1") for word in (request["command"]["name"], *request["command"]["args"])]
     if request["type"] == "plain":
         return kv_server.apply(name.upper(), args)
+
     session, sequence = request["session"], request["sequence"]
     if session not in sessions:
         return b"-NOSESSION unknown or forgotten session\r\n"
+
     last, answer = sessions[session]
     if sequence < last:
         return b"-ERR this session has already used a higher sequence number\r\n"
     if sequence > last:
         answer = kv_server.apply(name.upper(), args)
+
     del sessions[session]
     sessions[session] = sequence, answer
     return answer
@@ -202,14 +270,17 @@ if __name__ == "__main__":
         parser.add_argument(option, required=True)
     parser.add_argument("--new", action="store_true", help="use when starting a new cluster for the first time")
     options = parser.parse_args()
+
     with open(options.cluster) as file:
         cluster = {server["id"]: server for server in json.load(file)}
     path = os.path.join(options.data, f"{options.id}.journal")
     if options.id not in cluster:
         parser.error(f"{options.id} is not in the cluster")
-    is_used = os.path.exists(path) and os.path.getsize(path) > 0
-    if options.new and is_used:
+
+    isUsed = os.path.exists(path) and os.path.getsize(path) > 0
+    if options.new and isUsed:
         parser.error(f"--new is only for the first start, and {path} has been used. To go on with it, start without --new")
-    if not options.new and not is_used:
+    if not options.new and not isUsed:
         parser.error(f'{path} is missing or empty. Only a new cluster starts with --new: see "Project 10" in docs/reference/operating.md')
+
     Server(options.id, cluster, path).run()

@@ -5,7 +5,11 @@ import queue
 import socket
 import threading
 
+# In seconds.
 green = {"EW": 30, "NS": 60}
+shortestGreen = 15  # if a button has been pressed for the other direction
+yellow = 5
+
 initial = {"moving": "EW", "colour": "green", "seconds": 0, "asked": []}
 
 
@@ -19,12 +23,17 @@ def step(state, event):
         state["seconds"] += 1
     elif lights(state)[event["direction"]] != "green":
         state["asked"] = sorted({*state["asked"], event["direction"]})
-    moving, other = state["moving"], "NS" if state["moving"] == "EW" else "EW"
-    if state["colour"] == "green" and state["seconds"] >= (15 if other in state["asked"] else green[moving]):
+
+    moving = state["moving"]
+    other = "NS" if moving == "EW" else "EW"
+    greenTime = shortestGreen if other in state["asked"] else green[moving]
+
+    if state["colour"] == "green" and state["seconds"] >= greenTime:
         return change({**state, "colour": "yellow", "seconds": 0}, [moving])
-    if state["colour"] == "yellow" and state["seconds"] >= 5:
+    if state["colour"] == "yellow" and state["seconds"] >= yellow:
         asked = [each for each in state["asked"] if each != other]
         return change({"moving": other, "colour": "green", "seconds": 0, "asked": asked}, [moving, other])
+
     return change(state, [])
 
 
@@ -37,26 +46,29 @@ def change(state, directions):
 def explore(machine):
     """Searches breadth-first, so that every state is first reached by a shortest path."""
     key = machine.get("key", lambda state: json.dumps(state, sort_keys=True))
-    most = machine.get("maxStates", float("inf"))
-    ways = {}  # maps each state's key to the previous state and the event between them
+    maxStates = machine.get("maxStates", float("inf"))
+    parents = {}  # maps each state's key to the previous state and the event between them
+    found = []  # the states that the next level will explore
     result = {"complete": True, "deadlocks": [], "violation": None}
 
     def path(id, state):
         events = []
-        while ways[id]:
-            id, event = ways[id]
+        while parents[id]:
+            id, event = parents[id]
             events.append(event)
         return {"events": events[::-1], "state": state}
 
-    def visit(id, state, way):
+    def visit(id, state, parent):
         """Returns whether the search should continue."""
-        if id in ways:
+        if id in parents:
             return True
-        if len(ways) >= most:
+        if len(parents) >= maxStates:
             result["complete"] = False
             return True
-        ways[id] = way
+
+        parents[id] = parent
         found.append((id, state))
+
         broken = [name for name, holds in machine.get("invariants", {}).items() if not holds(state)]
         if broken:
             result.update(complete=False, violation={"invariant": broken[0], **path(id, state)})
@@ -66,9 +78,11 @@ def explore(machine):
         nonlocal found
         if not visit(key(machine["initial"]), machine["initial"], None):
             return
+
         depth = 0
         while found:
-            level, found = found, []
+            level = found
+            found = []
             for id, state in level:
                 isStuck = True
                 for event in machine["events"](state):
@@ -77,15 +91,16 @@ def explore(machine):
                     isStuck = isStuck and next == id
                     if not visit(next, after, (id, event)):
                         return
+
                 if isStuck:
                     result["deadlocks"].append(path(id, state))
+
             if "onProgress" in machine:
-                machine["onProgress"]({"states": len(ways), "depth": depth})
+                machine["onProgress"]({"states": len(parents), "depth": depth})
             depth += 1
 
-    found = []
     search()
-    return {"states": len(ways), **result}
+    return {"states": len(parents), **result}
 
 
 events = queue.Queue()  # contains both ticks and button presses
@@ -95,6 +110,7 @@ def startController(options):
     buttons = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     buttons.bind(("127.0.0.1", options["port"]))
     lights = options["hardware"]["host"], options["hardware"]["port"]
+
     threading.Thread(target=listen, args=[buttons]).start()
     threading.Thread(target=run, args=[buttons, lights]).start()
     return buttons.getsockname()[1]
@@ -119,5 +135,6 @@ def run(socket, address):
     state, effects = change(initial, ["NS", "EW"])
     while True:
         for effect in effects:
-            socket.sendto(f"{effect['direction']}-{effect['colour'][0].upper()}".encode(), address)
+            letter = effect["colour"][0].upper()
+            socket.sendto(f"{effect['direction']}-{letter}".encode(), address)
         state, effects = step(state, events.get())

@@ -74,8 +74,14 @@ var types = map[pb.MessageType]string{
 func main() {
 	runtime.GOMAXPROCS(1) // there is one call at a time, and more threads only slow it down
 	raft.SetLogger(quiet{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}})
-	in, out := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
-	for c := (call{}); in.Decode(&c) == nil; c = (call{}) {
+
+	in := json.NewDecoder(os.Stdin)
+	out := json.NewEncoder(os.Stdout)
+	for {
+		var c call
+		if in.Decode(&c) != nil {
+			return
+		}
 		check(out.Encode(answer(c)))
 	}
 }
@@ -86,6 +92,7 @@ func answer(c call) (result any) {
 			result = map[string]string{"error": fmt.Sprint(problem), "where": whereItPanicked()}
 		}
 	}()
+
 	r := reply{Save: map[string][]byte{}}
 	switch s := servers[c.ID]; c.Call {
 	case "start":
@@ -105,6 +112,7 @@ func answer(c call) (result any) {
 		check(m.Unmarshal(c.Body))
 		s.node.Step(m)
 	}
+
 	servers[c.ID].drain(&r)
 	servers[c.ID].describe(&r)
 	return r
@@ -117,22 +125,26 @@ func start(c call, r *reply) *server {
 	for _, id := range c.Servers {
 		first.ConfState.Voters = append(first.ConfState.Voters, must(strconv.ParseUint(id[1:], 10, 64)))
 	}
+
 	snapshot := pb.Snapshot{Metadata: first, Data: []byte("[]")}
 	if saved := c.Disk["snapshot"]; saved != nil {
 		snapshot.Reset()
 		check(snapshot.Unmarshal(saved))
 	}
 	s.restore(snapshot, r)
+
 	check(s.state.Unmarshal(c.Disk["state"]))
 	if s.state.Commit < s.applied { // it is saved lazily, and the library refuses one that is behind the snapshot
 		s.state.Commit = s.applied
 	}
 	check(s.storage.SetHardState(s.state))
+
 	for index := s.applied + 1; len(c.Disk[fmt.Sprint(index)]) > 0; index++ {
 		var entry pb.Entry
 		check(entry.Unmarshal(c.Disk[fmt.Sprint(index)]))
 		check(s.storage.Append([]pb.Entry{entry}))
 	}
+
 	s.node = must(raft.NewRawNode(&raft.Config{
 		ID: must(strconv.ParseUint(c.ID[1:], 10, 64)), Storage: s.storage,
 		ElectionTick: 1 << 30, HeartbeatTick: 1, // so the library's own random election timer never fires
@@ -145,7 +157,11 @@ func start(c call, r *reply) *server {
 // restore replaces the log and the state machine.
 func (s *server) restore(snapshot pb.Snapshot, r *reply) {
 	check(s.storage.ApplySnapshot(snapshot))
-	s.members, s.applied, s.shown, s.commands = snapshot.Metadata.ConfState, snapshot.Metadata.Index, 0, nil
+	s.members = snapshot.Metadata.ConfState
+	s.applied = snapshot.Metadata.Index
+	s.shown = 0
+
+	s.commands = nil
 	check(json.Unmarshal(snapshot.Data, &s.commands))
 	r.Apply = append(r.Apply, map[string]any{"index": s.applied, "commands": s.commands})
 }
@@ -157,29 +173,38 @@ func (s *server) drain(r *reply) {
 		if !raft.IsEmptyHardState(ready.HardState) {
 			s.state = ready.HardState
 		}
+
 		hasSnapshot := !raft.IsEmptySnap(ready.Snapshot)
 		if hasSnapshot {
 			s.restore(ready.Snapshot, r)
-			r.Save["snapshot"], r.Save[fmt.Sprint(s.applied+1)] = must(ready.Snapshot.Marshal()), nil
+			r.Save["snapshot"] = must(ready.Snapshot.Marshal())
+			r.Save[fmt.Sprint(s.applied+1)] = nil // nil ends the log
 		}
 		if ready.MustSync || hasSnapshot { // false if only the commit index has changed, which a crash may therefore lose
 			r.Save["state"] = must(s.state.Marshal())
 		}
+
 		for _, entry := range ready.Entries {
-			r.Save[fmt.Sprint(entry.Index)], r.Save[fmt.Sprint(entry.Index+1)] = must(entry.Marshal()), nil // nil ends the log
+			r.Save[fmt.Sprint(entry.Index)] = must(entry.Marshal())
+			r.Save[fmt.Sprint(entry.Index+1)] = nil
 			if entry.Index <= s.shown {
 				s.shown = entry.Index - 1
 			}
 		}
 		check(s.storage.Append(ready.Entries))
+
 		for _, m := range ready.Messages {
 			r.Send = append(r.Send, message{fmt.Sprint("n", m.To), types[m.Type], m.Type.String(), text(m), must(m.Marshal())})
 		}
+
 		for _, entry := range ready.CommittedEntries {
-			if s.applied = entry.Index; len(entry.Data) > 0 {
-				r.Apply, s.commands = append(r.Apply, string(entry.Data)), append(s.commands, string(entry.Data))
+			s.applied = entry.Index
+			if len(entry.Data) > 0 {
+				r.Apply = append(r.Apply, string(entry.Data))
+				s.commands = append(s.commands, string(entry.Data))
 			}
 		}
+
 		s.node.Advance(ready)
 		for _, m := range ready.Messages {
 			if m.Type == pb.MsgSnap { // the library sends that follower nothing more until it hears that the snapshot has left
@@ -196,10 +221,15 @@ func (s *server) describe(r *reply) {
 	if s.shown < r.Base.Index {
 		s.shown = r.Base.Index
 	}
-	r.Role, r.Term, r.Commit, r.Keep = roles[status.RaftState], status.Term, status.Commit, s.shown
+
+	r.Role = roles[status.RaftState]
+	r.Term = status.Term
+	r.Commit = status.Commit
+	r.Keep = s.shown
 	if status.Vote != raft.None {
 		r.Vote = fmt.Sprint("n", status.Vote)
 	}
+
 	for last := must(s.storage.LastIndex()); s.shown < last; s.shown++ {
 		var command any // null for a new leader's blank entry
 		if at, _ := s.storage.Entries(s.shown+1, s.shown+2, 0); len(at) == 1 && len(at[0].Data) > 0 {
@@ -232,7 +262,9 @@ func text(m pb.Message) string {
 func whereItPanicked() string {
 	for depth := 2; ; depth++ {
 		_, file, line, ok := runtime.Caller(depth)
-		if !ok || !strings.Contains(file, "/runtime/") && !strings.HasSuffix(file, "/log/log.go") && !strings.HasSuffix(file, "/logger.go") {
+		isRuntime := strings.Contains(file, "/runtime/")
+		isLogger := strings.HasSuffix(file, "/log/log.go") || strings.HasSuffix(file, "/logger.go")
+		if !ok || !(isRuntime || isLogger) {
 			return fmt.Sprintf("%s:%d", file, line)
 		}
 	}

@@ -1,4 +1,7 @@
-"""Lets the workshop test the Raft in raft.py. Copy this file, and change what mentions that Raft. See docs/test-your-raft/README.md."""
+"""Lets the workshop test the Raft in raft.py. See docs/test-your-raft/README.md.
+
+Copy this file, and change what mentions that Raft.
+"""
 
 import dataclasses
 import json
@@ -7,7 +10,8 @@ import sys
 import traceback
 
 # What the Raft prints must stay out of the replies. To see it, use sys.stderr instead of the null device.
-replies, sys.stdout = sys.stdout, open(os.devnull, "w")
+replies = sys.stdout
+sys.stdout = open(os.devnull, "w")
 sys.dont_write_bytecode = True
 
 import raft
@@ -55,10 +59,13 @@ class Server:
             self.peer.on_message(call["from"], getattr(raft, name)(**fields))
 
     def describe(self):
-        done, self.done = self.done, {"send": [], "save": {}, "apply": [], "reset": False}
+        done = self.done
+        self.done = {"send": [], "save": {}, "apply": [], "reset": False}
+
         log = [(term, command) for term, command in self.peer.history]
         keep = len(self.shown) if log[: len(self.shown)] == self.shown else 0
         self.shown = log
+
         return {
             "role": type(self.peer.role).__name__.lower(),
             "term": self.peer.epoch,
@@ -81,4 +88,5 @@ for line in sys.stdin:
     except Exception as error:
         place = traceback.extract_tb(error.__traceback__)[-1]
         reply = {"error": repr(error), "where": f"{place.filename}:{place.lineno}"}
+
     print(json.dumps(reply), file=replies, flush=True)

@@ -51,12 +51,17 @@ class Leader:
 
 class Peer:
     def __init__(self, name, names, world, stored, batch):
-        self.name, self.world, self.batch = name, world, batch
+        self.name = name
+        self.world = world
+        self.batch = batch
         self.others = [other for other in names if other != name]
         self.majority = len(names) // 2 + 1
+
         self.epoch, self.backed = stored.get("promise", [0, None])
         self.history = [stored[str(at)] for at in range(stored.get("length", 0))]
-        self.role, self.decided = Follower(), -1
+
+        self.role = Follower()
+        self.decided = -1
 
     def promise(self, epoch, backed):
         self.epoch, self.backed = epoch, backed
@@ -127,13 +132,16 @@ class Peer:
     def on_sync(self, sender, sync):
         if sync.epoch < self.epoch:
             return self.world.send(sender, Synced(self.epoch, False, sync.start))
+
         self.role = Follower()
         self.world.restart_timer()
         if sync.start > len(self.history) or self.epoch_before(sync.start) != sync.before:
             return self.world.send(sender, Synced(self.epoch, False, min(sync.start - 1, len(self.history))))
+
         for at, entry in enumerate(sync.entries, sync.start):
             if at == len(self.history) or self.history[at][0] != entry[0]:
                 self.write(at, entry)
+
         length = sync.start + len(sync.entries)
         self.decide(min(sync.decided, length - 1))
         self.world.send(sender, Synced(self.epoch, True, length))
@@ -141,10 +149,12 @@ class Peer:
     def on_synced(self, sender, synced):
         if not isinstance(self.role, Leader) or synced.epoch != self.epoch:
             return
+
         known, guess = self.role.known, self.role.guess
         if synced.ok:
             known[sender] = max(known[sender], synced.length)
             self.count_copies()
+
         better = max(known[sender], guess[sender] if synced.ok else min(guess[sender], synced.length))
         if better != guess[sender]:
             guess[sender] = better

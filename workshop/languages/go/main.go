@@ -1,4 +1,5 @@
-// Given. Dispatches calls to the functions in this folder. docs/reference/language-protocol.md describes the lines it reads and writes.
+// Given. Dispatches calls to the functions in this folder. docs/reference/language-protocol.md describes the lines it
+// reads and writes.
 package main
 
 import (
@@ -22,7 +23,9 @@ var functions = map[string]any{
 	"consensus.step": commit, "consensus.startService": startService, "consensus.serve": serve,
 	"leader_election.campaign": campaign, "leader_election.step": step,
 }
-var input, output = json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
+
+var input = json.NewDecoder(os.Stdin)
+var output = json.NewEncoder(os.Stdout)
 
 func read(line any) {
 	if input.Decode(line) != nil {
@@ -50,7 +53,8 @@ func watch() {
 		before := running.Load()
 		time.Sleep(200 * time.Millisecond)
 		if before != 0 && before == running.Load() {
-			_, stack, _ := strings.Cut(string(stacks[:runtime.Stack(stacks, true)]), "goroutine 1 ")
+			length := runtime.Stack(stacks, true)
+			_, stack, _ := strings.Cut(string(stacks[:length]), "goroutine 1 ")
 			write(map[string]any{"busy": stack})
 		}
 	}
@@ -60,6 +64,7 @@ func main() {
 	os.Stdout = os.Stderr // keeps your own output out of the replies
 	debug.SetGCPercent(800) // collect garbage less often: calls allocate a lot, but keep nothing
 	go watch()
+
 	for {
 		var call struct {
 			ID   int64
@@ -67,6 +72,7 @@ func main() {
 			Args []JSON
 		}
 		read(&call)
+
 		results, problem := run(call.ID, reflect.ValueOf(functions[call.Call]), call.Args)
 		write(map[string]any{"id": call.ID, "results": results, "error": problem})
 	}
@@ -79,6 +85,7 @@ func run(id int64, function reflect.Value, args []JSON) (results []any, problem 
 			problem = map[string]any{"name": name, "message": fmt.Sprint(cause), "stack": string(debug.Stack())}
 		}
 	}()
+
 	values := make([]reflect.Value, function.Type().NumIn())
 	for i := range values {
 		value := reflect.New(function.Type().In(i)) // a missing argument is the zero value
@@ -87,6 +94,7 @@ func run(id int64, function reflect.Value, args []JSON) (results []any, problem 
 		}
 		values[i] = value.Elem()
 	}
+
 	running.Store(id)
 	defer running.Store(0)
 	for _, result := range function.Call(values) {

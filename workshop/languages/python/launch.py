@@ -8,11 +8,11 @@ import threading
 
 
 def launch(file):
-    threading.Thread(target=attend, daemon=True).start()
+    threading.Thread(target=readCommands, daemon=True).start()
     runpy.run_path(os.path.join(os.path.dirname(__file__), file), run_name="__main__")
 
 
-def attend():
+def readCommands():
     for line in open(0, encoding="utf-8", closefd=False):
         command, _, file = line.rstrip("\n").partition(" ")
         if command == "quit":
@@ -25,10 +25,13 @@ def freezeWhileExists(file):
     """Only one thread runs Python at a time. This one keeps its turn: functions called through PyDLL do not give it up."""
     if os.name == "nt":
         system = ctypes.PyDLL("kernel32")
-        exists, rest = lambda: system.GetFileAttributesW(file) != -1, lambda: system.Sleep(10)
+        exists = lambda: system.GetFileAttributesW(file) != -1
+        rest = lambda: system.Sleep(10)
     else:
         system = ctypes.PyDLL(None)
-        exists, rest = lambda: system.access(os.fsencode(file), os.F_OK) == 0, lambda: system.usleep(10_000)
+        exists = lambda: system.access(os.fsencode(file), os.F_OK) == 0
+        rest = lambda: system.usleep(10_000)
+
     usual = sys.getswitchinterval()
     sys.setswitchinterval(1000)
     while exists():

@@ -1,4 +1,7 @@
-"""Given. Dispatches calls to the functions in this folder. docs/reference/language-protocol.md describes the lines it reads and writes."""
+"""Given. Dispatches calls to the functions in this folder.
+
+docs/reference/language-protocol.md describes the lines it reads and writes.
+"""
 
 import gc
 import json
@@ -14,8 +17,10 @@ if len(sys.argv) > 1:  # project 10: main.py the_system.py --cluster …
     del sys.argv[0]
     sys.exit(launch(sys.argv[0]))
 
-answers, sys.stdout = open(1, "wb"), sys.stderr  # keeps your own output out of the replies
+answers = open(1, "wb")
+sys.stdout = sys.stderr  # keeps your own output out of the replies
 sys.stderr.reconfigure(line_buffering=True, write_through=False, newline="\n")  # one write per printed line
+
 encode = json.JSONEncoder(check_circular=False, separators=(",", ":")).encode
 names = {"ValueError": "RangeError", "NotImplementedError": "NotImplemented"}
 writing = threading.Lock()
@@ -25,7 +30,10 @@ running = None  # the line that is being worked on
 def read():
     global running
     running = None
-    running = sys.stdin.buffer.readline() or os._exit(0)  # even if other threads are running
+    running = sys.stdin.buffer.readline()
+    if not running:
+        os._exit(0)  # even if other threads are running
+
     return json.loads(running, object_hook=Data if b'"$held"' in running else None)
 
 

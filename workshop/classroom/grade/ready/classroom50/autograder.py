@@ -16,9 +16,11 @@ with tempfile.TemporaryDirectory() as folder:
     work = Path(folder)
     subprocess.run(["git", "clone", "--quiet", "--depth", "1", WORKSHOP, work / "workshop"], check=True)
     subprocess.run(["npm", "ci", "--no-audit", "--no-fund"], cwd=work / "workshop", check=True)
+
     (work / "list.tsv").write_text(f"student\t{student}\n")
     output = ["--out", work / "grades", "--classroom50", student / "result.json"]
     graded = subprocess.run(["npx", "workshop", "grade", work / "list.tsv", *output, *OPTIONS], cwd=work / "workshop")
+
     feedback = work / "grades/students/student/feedback.md"
     if feedback.exists():
         (student / "release-body.md").write_bytes(feedback.read_bytes())
