@@ -40,8 +40,10 @@ const rollCall: Feature<State, Event, Effect> = {
 
 const step: Step<State, Event, Effect> = compose(rollCall)
 const n1 = { ...initialNode("n1", ["n1", "n2", "n3"]), present: [], isOpen: false }
+
 const called = step(n1, { type: "call" })
 for (const { message } of called.effects) console.log(message.type, "to", message.to)
+
 for (const from of ["n9", "n2"]) {
   const { state, because } = step(called.state, { type: "Me", from, to: "n1", term: 0 })
   console.log(from, "answers:", state.isOpen, because.join(" "))

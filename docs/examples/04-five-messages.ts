@@ -2,6 +2,7 @@ import { appendEntries } from "#04-the-log"
 
 const entries = (...terms: number[]) => terms.map((term) => ({ term, command: null }))
 const log = { base: { index: 0, term: 0 }, entries: entries(1, 1, 2, 2, 2) }
+
 const results = {
   "a late copy:": appendEntries(log, 2, 1, entries(2)),
   "a conflict:": appendEntries(log, 2, 1, entries(3, 3)),
@@ -9,6 +10,7 @@ const results = {
   "a gap:": appendEntries(log, 6, 2, entries(3)),
   "a heartbeat:": appendEntries(log, 2, 1, []),
 }
+
 for (const [name, { success, log: after }] of Object.entries(results)) {
   console.log(name, success, after.entries.map((entry) => entry.term).join(" "))
 }

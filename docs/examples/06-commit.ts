@@ -14,9 +14,13 @@ const leader: RaftNode = {
   nextIndex: { n2: 4, n3: 4, n4: 2, n5: 2 },
   matchIndex: { n2: 2, n3: 1, n4: 1, n5: 0 },
 }
+
 const answer = (from: string, matchIndex: number) =>
   ({ type: "AppendEntriesResponse", from, to: "n1", term: 4, success: true, matchIndex }) as const
+
 const { state } = step(leader, answer("n3", 2))
 console.log("n3 has entry 2: commitIndex", state.commitIndex)
-const later = step(step(state, answer("n2", 3)).state, answer("n3", 3))
+
+const next = step(state, answer("n2", 3))
+const later = step(next.state, answer("n3", 3))
 console.log("n2 and n3 have entry 3: commitIndex", later.state.commitIndex, later.because.join(" "))

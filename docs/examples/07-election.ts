@@ -5,10 +5,15 @@ function firstMessage(effects: readonly Effect[]) {
   for (const effect of effects) if (effect.type === "send") return effect.message
   throw new Error("nothing was sent")
 }
+
 const ids = ["n1", "n2", "n3"]
 const standing = step(initialNode("n1", ids), { type: "electionTimeout" })
 const request = firstMessage(standing.effects)
-const vote = firstMessage(step(initialNode("n2", ids), request).effects)
+
+const voting = step(initialNode("n2", ids), request)
+const vote = firstMessage(voting.effects)
+
 const { state, because } = step(standing.state, vote)
+
 console.log(request.type, "voteGranted" in vote && vote.voteGranted, state.role, state.currentTerm)
 console.log(because.join(" "))

@@ -10,10 +10,12 @@ console.log(`real time: 40 heartbeats in ${Math.round(performance.now() - start)
 
 const clock = createClock()
 let beats = 0
+
 function beat(): void {
   beats++
   clock.at(clock.now + heartbeat, beat)
 }
+
 start = performance.now()
 clock.at(heartbeat, beat)
 clock.run(hour)

@@ -2,18 +2,21 @@ import { initialNode } from "#03-planning"
 import { step } from "#07-leader-election"
 import { simulate } from "#09-simulation"
 
-const leaders = new Set()
+const termsWithLeader = new Set()
 const onTrace = (line: string) => {
   const { at, type, begins, fault, server, node } = JSON.parse(line)
   if (type === "fault") console.log(Math.round(at), fault.kind, begins ? "begins" : "ends")
-  if (type !== "step" || node.role !== "leader" || leaders.has(node.term)) return
-  leaders.add(node.term)
+
+  if (type !== "step" || node.role !== "leader" || termsWithLeader.has(node.term)) return
+  termsWithLeader.add(node.term)
   console.log(Math.round(at), server, "leads term", node.term)
 }
+
 const faults = [
   { kind: "crash", server: "n1", at: 4_000, for: 3_000 },
   { kind: "partition", inside: ["n2"], at: 8_000, for: 2_000 },
 ] as const
+
 const node = { initialNode, step }
 const { statistics, violation } = simulate({ seed: 6, servers: 3, duration: 20_000, node, faults, onTrace })
 console.log(statistics.elections.map(Math.round), statistics.operations, violation)

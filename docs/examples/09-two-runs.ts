@@ -6,10 +6,9 @@ function timeouts(next: () => number): string {
 }
 
 for (const run of [1, 2]) console.log(`Math.random, run ${run}:`, timeouts(Math.random))
+
 for (const run of [1, 2]) {
   const random = createRandom(7)
-  console.log(
-    `seed 7, run ${run}:`,
-    timeouts(() => random.next()),
-  )
+  const drawn = timeouts(() => random.next())
+  console.log(`seed 7, run ${run}:`, drawn)
 }

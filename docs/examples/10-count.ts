@@ -3,10 +3,12 @@ import { connectCluster } from "#10-the-system"
 
 const addresses = [8001, 8002, 8003].map((port) => ({ host: "127.0.0.1", port }))
 const client = connectCluster({ addresses, patience: 60_000 })
+
 await client.command("SET", "count", "0")
 for (let sent = 1; sent <= 1_000; sent++) {
   const reply = await client.command("INCR", "count")
   if (sent % 100 === 0) console.log(`${sent} sent:`, reply)
   await wait(30) // leaves you time to kill leaders
 }
+
 await client.close()

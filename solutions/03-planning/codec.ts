@@ -1,6 +1,5 @@
 import * as z from "zod"
 import type { Json, Packet } from "../../projects/03-planning/contract.ts"
-import { kindOf } from "./addresses.ts"
 
 /** The format version. Increment it whenever the format changes, so that a server can detect incompatible packets. */
 const version = 1
@@ -60,6 +59,12 @@ export function decodeMessage(bytes: Uint8Array): Packet {
 
   const faults = checked.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`)
   throw new Error(`invalid packet: ${faults.slice(0, maxReportedFaults).join("; ")}`)
+}
+
+/** Names the type of a JSON value that is not an object. */
+function kindOf(json: unknown): string {
+  if (json === null) return "null"
+  return Array.isArray(json) ? "a list" : `a ${typeof json}`
 }
 
 function parse(bytes: Uint8Array): unknown {

@@ -1,5 +1,5 @@
 /**
- * What project 11 adds to the rows for replicas, header `tests/10-the-system/b-replica/rows.ts` explains.
+ * What project 11 adds to the rows for replicas, which `tests/10-the-system/b-replica/rows.ts` explains.
  *
  *     leads, lease 100 | a: GET k (at 1050) (on 1) then n2 follows | a null
  *

@@ -72,8 +72,8 @@ export async function send(
 }
 
 export function encodeCommand(...words: readonly string[]): string {
-  const bulkStrings = words.map((word) => `$${word.length}\r\n${word}\r\n`)
-  return `*${words.length}\r\n${bulkStrings.join("")}`
+  const encoded = words.map((word) => `$${word.length}\r\n${word}\r\n`)
+  return `*${words.length}\r\n${encoded.join("")}`
 }
 
 /**
