@@ -1,7 +1,7 @@
 /** Every change that a `.diff` file under `tests/` describes: planted bugs, variants, steps and learners' mistakes. */
 
 import { existsSync, readFileSync } from "node:fs"
-import { join } from "node:path"
+import { join, resolve } from "node:path"
 import { filesIn } from "../lib/files.ts"
 import { skeletonOf } from "../course/skeletons.ts"
 import { folder, parseStage, type Stage } from "../course/stages.ts"
@@ -30,21 +30,22 @@ const onSkeletons = /(first-steps|smallest-core)\.diff$/
 export function allChanges(tree = root): readonly DiffChange[] {
   return filesIn("tests", tree)
     .filter((diff) => diff.endsWith(".diff"))
-    .flatMap((diff) => changesIn(tree, diff))
+    .flatMap((diff) => changesInDiff(tree, diff))
 }
 
-function changesIn(tree: string, diff: string): readonly DiffChange[] {
+/** The changes in one `.diff` file, whose path is absolute or starts at `tree`. */
+export function changesInDiff(tree: string, diff: string): readonly DiffChange[] {
   const ignoreWholeFile = () => ({ find: "", replace: "" })
-  const parsed = parseMutants(readFileSync(join(tree, diff), "utf8"), diff, ignoreWholeFile)
+  const parsed = parseMutants(readFileSync(resolve(tree, diff), "utf8"), diff, ignoreWholeFile)
 
   const isCumulative = diff === "tests/steps.diff"
   const inOrder = isCumulative ? parsed.toReversed() : parsed // steps are taken away from the last to the first
 
-  // A diff is either in a project's folder, or each of its ids begins with a project's number.
-  const projectOfFolder = /^tests\/(\d+)/.exec(diff)?.[1]
+  // If the path names no project, each id begins with a project's number.
+  const projectInPath = /^tests\/(\d+)/.exec(diff) ?? /bugs[/\\](\d+)[\w-]*\.diff$/.exec(diff)
 
   return inOrder.map(({ id, edit, line = 0 }) => {
-    const stage = parseStage(projectOfFolder ?? String(parseInt(id, 10)))
+    const stage = parseStage(projectInPath?.[1] ?? String(parseInt(id, 10)))
     const firstFile = edit[0]?.find === "" ? undefined : edit[0]?.file
     return { id, stage, diff, line, edits: editsByPath(diff, stage, edit), firstFile, isCumulative }
   })

@@ -1,17 +1,17 @@
 /**
- * `npm run carry [COMMIT]`: after a change of a solution or a skeleton, rewrites the planted bugs, variants and steps
- * so that they make the same changes in the new text. COMMIT is the one that they were written for; by default, the
- * last.
+ * `npm run carry [COMMIT [FILE…]]`: after a change of a solution or a skeleton, rewrites the planted bugs, variants and
+ * steps so that they make the same changes in the new text. COMMIT is the one that they were written for; by default,
+ * the last. With files, such as an instructor's `private/bugs/06-consensus.diff`, it rewrites only those.
  */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
-import { join } from "node:path"
+import { join, resolve } from "node:path"
 import { tryGit } from "../../lib/git.ts"
 import { memoize } from "../../lib/memoize.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { count, mark, wrap } from "../../lib/text/style.ts"
-import { allChanges, type DiffChange } from "../../verify/changes.ts"
+import { allChanges, changesInDiff, type DiffChange } from "../../verify/changes.ts"
 import { applyEdits, type Edit } from "../../suite/mutants.ts"
 import { hunksBetween } from "./hunks.ts"
 import { merge, type Versions } from "./merge.ts"
@@ -28,7 +28,11 @@ export interface Carried {
  * Rewrites the `.diff` files in a tree.
  * @param earlier  returns the text of a file for which they were written
  */
-export async function carry(tree: string, earlier: (path: string) => string): Promise<Carried> {
+export async function carry(
+  tree: string,
+  earlier: (path: string) => string,
+  changes = allChanges(tree),
+): Promise<Carried> {
   const textsOf = memoize((path: string): Texts => {
     const file = join(tree, path)
     return { before: earlier(path), after: existsSync(file) ? readFileSync(file, "utf8") : "" }
@@ -38,7 +42,7 @@ export async function carry(tree: string, earlier: (path: string) => string): Pr
   const bodies = new Map<DiffChange, readonly string[]>()
   const stuck: Carried["stuck"][number][] = []
 
-  for (const change of allChanges(tree)) {
+  for (const change of changes) {
     const { body, isAffected, problem } = await carryChange(change, textsOf, accumulated)
     if (problem !== undefined) stuck.push({ change, problem })
     else if (isAffected) bodies.set(change, body)
@@ -124,24 +128,33 @@ function tryEdits(text: string, edits: readonly Edit[]): string | undefined {
 
 /** Keeps the heading, the comments, and the empty lines that follow. */
 function replaceBody(tree: string, { diff, line }: DiffChange, body: readonly string[]): void {
-  const lines = readFileSync(join(tree, diff), "utf8").split("\n")
+  const lines = readFileSync(resolve(tree, diff), "utf8").split("\n")
   const nextHeading = lines.findIndex((text, i) => i >= line && /^[a-z0-9]/.test(text))
   const old = lines.slice(line, nextHeading === -1 ? undefined : nextHeading)
 
   const commentsAndSwaps = old.filter((text) => /^(#|<<) /.test(text))
   const emptyLines = old.filter((text) => text === "")
   lines.splice(line, old.length, ...commentsAndSwaps, ...body, ...emptyLines)
-  writeFileSync(join(tree, diff), lines.join("\n"))
+  writeFileSync(resolve(tree, diff), lines.join("\n"))
 }
 
-async function main([commit = "HEAD", ...more]: readonly string[]): Promise<number> {
-  if (more.length > 0 || tryGit(root, ["rev-parse", "--verify", `${commit}^{commit}`]) === undefined) {
-    process.stderr.write("usage: npm run carry [COMMIT]; expected the commit before your change, such as HEAD~1\n")
+async function main([commit = "HEAD", ...diffs]: readonly string[]): Promise<number> {
+  if (tryGit(root, ["rev-parse", "--verify", `${commit}^{commit}`]) === undefined) {
+    process.stderr.write(
+      "usage: npm run carry [COMMIT [FILE…]]; expected the commit before your change, such as HEAD~1\n",
+    )
     return 2
   }
 
+  const missing = diffs.find((diff) => !diff.endsWith(".diff") || !existsSync(diff))
+  if (missing !== undefined) {
+    process.stderr.write(`${missing}: expected a file of planted bugs, such as private/bugs/06-consensus.diff\n`)
+    return 2
+  }
+
+  const changes = diffs.length > 0 ? diffs.flatMap((diff) => changesInDiff(root, diff)) : allChanges()
   const readAtCommit = (path: string): string => (tryGit(root, ["show", `${commit}:${path}`]) ?? "") + "\n"
-  const { rewritten, stuck } = await carry(root, readAtCommit)
+  const { rewritten, stuck } = await carry(root, readAtCommit, changes)
 
   print(`${mark.pass} ${count(rewritten.length, "change")} rewritten.`)
   for (const { change, problem } of stuck) {
