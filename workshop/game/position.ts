@@ -48,7 +48,7 @@ export interface Position {
   /** The one message that the network keeps back. All others that a move does not deliver are lost. */
   readonly held: Message | null
   /**
-   * The requests of server server's last election. They stay in flight, so that a candidate can ask in a later move.
+   * The requests of each server's last election. They stay in flight, so that a candidate can ask in a later move.
    */
   readonly ballots: readonly Message[]
   readonly saved: readonly SavedWrite[]

@@ -170,7 +170,7 @@ class LiveCluster {
   }
 
   async #sendCommand(line: string): Promise<string> {
-    // The client takes and returns strings with one character for state byte.
+    // The client takes and returns strings with one character for each byte.
     const words = line.match(/\S+/g)?.map((word) => Buffer.from(word).toString("latin1"))
     if (!words) return "Type a command, such as SET x 1."
 

@@ -15,7 +15,7 @@ let graph = graphs[0] ?? { what: "", states: [], complete: true, accident: null 
 /** The events so far, one digit each. */
 let path = ""
 
-/** The digit of each event in a path. It is also the event's index in `CrossingState.next` and `eventNames`. */
+/** The digit of each event in a path. It is also the event's index in `GraphState.next` and `eventNames`. */
 const digits = { tick: 0, northSouth: 1, eastWest: 2 }
 const eventNames = ["a second passes", "the north-south button is pressed", "the east-west button is pressed"]
 
