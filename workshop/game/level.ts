@@ -4,9 +4,9 @@ import { parseMoves, type Tool } from "./moves.ts"
 import { playAll } from "./play.ts"
 import { newPosition, type GameRaft, type Position } from "./position.ts"
 
-/** A Raft, and where the player finds it. */
-export interface Setup {
-  /** The name in addresses and commands. It stays for good. */
+/** What a game starts with: a Raft, a first position, and the kinds of move on offer. */
+export interface GameSetup {
+  /** The name in URLs and commands. It must never change. */
   readonly id: string
   readonly title: string
   /** A name from the lab's `changedRafts`, or `solutions`. */
@@ -19,22 +19,22 @@ export interface Setup {
   readonly tools: readonly Tool[]
 }
 
-export interface Level extends Setup {
+export interface Level extends GameSetup {
   readonly flaw: string
   readonly goal: Goal
   /** The goal in this level's words. */
   readonly task: string
   /** One sentence after a win: which rule would have stopped it, and in which project one writes that rule. */
   readonly victory: string
-  /** A word or a move that is new here. */
+  /** Explains a word or a move that is new in this level. */
   readonly news?: string
   /** Each says more than the one before. After the last, a hint is the next move. */
   readonly hints: readonly string[]
   /** A shortest win, whose length is the par; `null` if this Raft cannot be broken. */
   readonly solution: string | null
-  readonly rule: Rule
+  readonly rule: TaughtRule
   /** The reasons that a player can give for "it cannot be broken". A level with these keeps its par a secret. */
-  readonly claims?: readonly Claim[]
+  readonly claims?: readonly SafetyClaim[]
   /** The export of a project that follows the rule. With this, a win can be replayed on the learner's own Raft. */
   readonly decidedIn?: { readonly project: number; readonly name: string }
   /** The part of the course that ends with this level. `chapter` is for project 11. */
@@ -42,33 +42,37 @@ export interface Level extends Setup {
 }
 
 /** What a level teaches. */
-export interface Rule {
+export interface TaughtRule {
   readonly name: string
   readonly text: string
   /** In the paper. */
   readonly section: string
 }
 
-export interface Claim {
+/** A reason that a player can give for "it cannot be broken", and the game's reply to it. */
+export interface SafetyClaim {
   readonly reason: string
   readonly isRight: boolean
   readonly reply: string
 }
 
-export interface Part {
+export interface LevelGroup {
   readonly title: string
   readonly levels: readonly Level[]
 }
 
+/** The par is the number of moves in a shortest win; `null` if the level cannot be broken. */
 export const parOf = ({ solution }: Level): number | null => (solution === null ? null : parseMoves(solution).length)
 
-export function startOf(setup: Pick<Setup, "servers" | "start">, raft: GameRaft): Position {
+/** The position in which the player makes the first move. */
+export function startOf(setup: Pick<GameSetup, "servers" | "start">, raft: GameRaft): Position {
   const empty = newPosition(raft, setup.servers)
-  return playAll(raft, empty, parseMoves(setup.start)).at(-1)?.after ?? empty
+  const opening = playAll(raft, empty, parseMoves(setup.start))
+  return opening.at(-1)?.after ?? empty
 }
 
 /** Most levels have three servers, and begin after n1 has been elected. */
-export const usual = {
+export const defaultSetup = {
   real: "solutions",
   servers: 3,
   start: "elect n1 with n2",

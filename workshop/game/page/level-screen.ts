@@ -1,37 +1,33 @@
 import type { Level } from "../level.ts"
-import type { Address } from "./address.ts"
+import type { GameAddress } from "./address.ts"
 import { LevelState } from "./level-state.ts"
 import { levelView } from "./level-view.ts"
-import type { Screen } from "./screen.ts"
+import type { GameScreen } from "./screen.ts"
 
 /** Connects a level's buttons to its state. */
-export function levelScreen(level: Level, address: Address, draw: () => void): Screen {
+export function levelScreen(level: Level, address: GameAddress, draw: () => void): GameScreen {
   const state = new LevelState(level, draw)
   const commands: Readonly<Record<string, () => Promise<void> | void>> = {
-    skip: () => state.stage.skip(),
-    undo: () => state.keep(state.moves.length - 1),
-    again: () => state.keep(0),
+    skip: () => state.animator.skip(),
+    undo: () => state.rewindTo(state.moves.length - 1),
+    again: () => state.rewindTo(0),
     hint: () => state.hint(),
-    "go-back": () =>
-      typeof state.advice === "object" && state.advice?.kind === "undo" ? state.keep(state.advice.keep) : undefined,
-    claim: () => void (state.claim = "choosing"),
-    "no-claim": () => void (state.claim = null),
+    "go-back": async () => {
+      const { advice } = state
+      if (advice !== "thinking" && advice?.kind === "undo") await state.rewindTo(advice.keep)
+    },
+    claim: () => {
+      state.claim = "choosing"
+    },
+    "no-claim": () => {
+      state.claim = null
+    },
     reveal: () => state.reveal(),
     real: () => state.replayOnReal(),
     yours: () => state.replayOnYours(),
-    share: async () => {
-      // Browsers offer the clipboard only on secure pages.
-      if ("clipboard" in navigator) {
-        await navigator.clipboard.writeText(location.href).then(
-          () => (state.isCopied = true),
-          () => undefined,
-        )
-      }
-      if (!state.isCopied) {
-        throw new Error("The link could not be copied. Copy this page's address instead: it holds the whole game.")
-      }
-    },
+    share: () => copyLink(state),
   }
+
   return {
     title: level.title,
     view: () => levelView(state),
@@ -43,13 +39,13 @@ export function levelScreen(level: Level, address: Address, draw: () => void): S
         throw error
       }
     },
-    close: () => state.stage.skip(),
+    close: () => state.animator.skip(),
     onSave: async () => {
       if (state.replay?.on === "yours") await state.replayOnYours()
     },
     clicks: {
       server: (id) => {
-        state.stage.skip()
+        state.animator.skip()
         state.chosen = id
         if (!state.isWon) state.claim = null
       },
@@ -58,5 +54,17 @@ export function levelScreen(level: Level, address: Address, draw: () => void): S
       step: (at) => state.showMove(Number(at)),
       do: (name) => commands[name]?.(),
     },
+  }
+}
+
+async function copyLink(state: LevelState): Promise<void> {
+  try {
+    await navigator.clipboard.writeText(location.href)
+    state.isCopied = true
+  } catch {
+    // Browsers offer the clipboard only on secure pages.
+    if (!state.isCopied) {
+      throw new Error("The link could not be copied. Copy this page's address instead: it holds the whole game.")
+    }
   }
 }

@@ -3,43 +3,47 @@ import { toLink } from "../../raft/scenes/scene.ts"
 import { isFramed } from "../../web/page/common.ts"
 import type { Game } from "../game.ts"
 import { parOf, type Level } from "../level.ts"
-import type { Advice } from "../next-move.ts"
-import type { Trial } from "../trial.ts"
-import type { Verdict } from "../your-raft.ts"
-import { writeAddress, type Address } from "./address.ts"
-import { ask, askServer, isSite } from "./ask.ts"
-import { note, progress } from "./progress.ts"
-import { Stage } from "./stage.ts"
+import type { MoveHint } from "../next-move.ts"
+import type { RaftTrial } from "../trial.ts"
+import type { YourRaftVerdict } from "../your-raft.ts"
+import { writeAddress, type GameAddress } from "./address.ts"
+import { query, queryServer, isSite } from "./query.ts"
+import { addToProgress, loadProgress } from "./progress.ts"
+import { StoryAnimator } from "./animator.ts"
 
 /** The winning moves on another Raft. `at` is the move that the board shows. */
-export type Replay =
-  | { readonly on: "real"; readonly trial: Trial; readonly at: number }
-  | (Verdict & { readonly on: "yours"; readonly at: number })
+export type WinReplay =
+  | { readonly on: "real"; readonly trial: RaftTrial; readonly at: number }
+  | (YourRaftVerdict & { readonly on: "yours"; readonly at: number })
 
-export const serverOf = (move: string | null): string | null => /n\d/.exec(move ?? "")?.[0] ?? null
+/** The first server that a written move names, which is the one that acts. */
+export const actingServerOf = (move: string | null): string | null => /n\d/.exec(move ?? "")?.[0] ?? null
 
 export class LevelState {
   readonly level: Level
-  readonly stage: Stage
+  readonly animator: StoryAnimator
   game: Game | null = null
+  /** The server that the player has chosen. */
   chosen: string | null = null
   /** How many of the level's hints have been given, and whether the newest is on the screen. */
   hints = { given: 0, isOpen: false }
-  advice: Advice | "thinking" | null = null
-  /** `choosing` while the reasons are on the screen; then the one that was chosen. */
+  advice: MoveHint | "thinking" | null = null
+  /** For "it cannot be broken": `choosing` while the reasons are on the screen, then the index of the chosen one. */
   claim: number | "choosing" | null = null
-  replay: Replay | null = null
+  replay: WinReplay | null = null
   /** The address of this game in the lab. */
   labLink = ""
+  /** Whether the link to this game has been copied to the clipboard. */
   isCopied = false
   /** False while the board shows a game that came with a link. */
   isOwn = true
-  challenge: Address | null = null
+  /** Somebody else's win, if the level was opened with a link to one. */
+  challenge: GameAddress | null = null
   readonly #draw: () => void
 
   constructor(level: Level, draw: () => void) {
     this.level = level
-    this.stage = new Stage(draw)
+    this.animator = new StoryAnimator(draw)
     this.#draw = draw
   }
 
@@ -48,18 +52,18 @@ export class LevelState {
   }
 
   get isWon(): boolean {
-    return (
-      Boolean(this.game?.harm) || (typeof this.claim === "number" && this.level.claims?.[this.claim]?.isRight === true)
-    )
+    if (this.game?.harm) return true
+    return typeof this.claim === "number" && this.level.claims?.[this.claim]?.isRight === true
   }
 
   /** Somebody else's win is a challenge: the level opens at its start. */
-  async open(address: Address): Promise<void> {
+  async open(address: GameAddress): Promise<void> {
     const { moves, claim, isOwn } = address
     this.isOwn = isOwn
     await this.#load([moves])
     if (claim !== null && this.level.claims?.[claim]?.isRight) this.#setClaim(claim)
     if (isOwn || !this.isWon) return
+
     const challenge = { ...address, moves: this.moves.join("; ") }
     await this.#load([])
     this.challenge = challenge
@@ -69,66 +73,84 @@ export class LevelState {
   /** Shows the challenger's win. It does not count as the player's. */
   async reveal(): Promise<void> {
     if (!this.challenge) return
+
     this.isOwn = false
     await this.#load([this.challenge.moves])
     this.#setClaim(this.challenge.claim)
   }
 
   /** On the front page, a visitor is shown the next move for as long as they follow the solution. */
-  get lead(): string | null {
-    const plan = isFramed ? (this.level.solution?.split("; ") ?? []) : []
-    return this.moves.every((move, i) => move === plan[i]) ? (plan[this.moves.length] ?? null) : null
+  get guidedMove(): string | null {
+    if (!isFramed) return null
+
+    const plan = this.level.solution?.split("; ") ?? []
+    const followsPlan = this.moves.every((move, i) => move === plan[i])
+    return followsPlan ? (plan[this.moves.length] ?? null) : null
   }
 
   async move(move: string): Promise<void> {
     if (this.isWon) return
+
     this.isOwn = true
     const game = await this.#load([...this.moves, move])
     const story = game.refused ?? game.stories.at(-1)
-    if (story) void this.stage.play(story)
+    if (story) void this.animator.play(story)
     if (!game.harm) return
-    this.#noteWin(this.moves.length <= (parOf(this.level) ?? 0))
-    if (!isSite) await askServer(this.#question("won"))
+
+    const par = parOf(this.level) ?? 0
+    this.#recordWin({ earnsStar: this.moves.length <= par })
+    if (!isSite) await queryServer(this.#question("won"))
   }
 
-  async keep(count: number): Promise<void> {
+  /** Takes back all moves but the first `count`. */
+  async rewindTo(count: number): Promise<void> {
     const { hints } = this
     await this.#load(this.moves.slice(0, Math.max(0, count)))
     this.hints = hints // somebody who starts over to follow a hint still needs it
   }
 
+  /** Shows the level's next hint or, once all have been given, searches for the next move. */
   async hint(): Promise<void> {
     const { hints, solution } = this.level
-    this.stage.skip()
+    this.animator.skip()
     this.claim = null
+
     if (this.hints.given < hints.length || solution === null) {
       this.hints = { given: Math.min(this.hints.given + 1, hints.length), isOpen: true }
       return
     }
+
     this.advice = "thinking"
     this.#draw()
-    // A search on the site blocks the page.
+    // On the site, the search blocks the page, so let the browser paint first.
     await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)))
-    this.advice = await ask(this.#question("hint")).finally(() => (this.advice = null))
+
+    try {
+      this.advice = await query(this.#question("hint"))
+    } catch (error) {
+      this.advice = null
+      throw error
+    }
+
     this.hints = { ...this.hints, isOpen: false }
-    if (this.advice.kind === "move") this.chosen = serverOf(this.advice.move) ?? this.chosen
+    if (this.advice.kind === "move") this.chosen = actingServerOf(this.advice.move) ?? this.chosen
   }
 
   giveReason(claim: number): void {
     this.isOwn = true
     this.#setClaim(claim)
-    if (this.isWon) this.#noteWin(true)
-    else note("misjudged", [this.level.id])
+    if (this.isWon) this.#recordWin({ earnsStar: true })
+    else addToProgress("misjudged", [this.level.id])
   }
 
   async replayOnReal(): Promise<void> {
-    const trial = await ask(this.#question("real"))
+    const trial = await query(this.#question("real"))
     this.replay = { on: "real", trial, at: 0 }
     this.showMove(trial.turningPoint?.at ?? 0)
   }
 
   async replayOnYours(): Promise<void> {
-    const verdict = await askServer(this.#question("yours"))
+    const verdict = await queryServer(this.#question("yours"))
     this.replay = { on: "yours", ...verdict, at: 0 }
     this.showMove(verdict.trial?.broken?.at ?? verdict.trial?.turningPoint?.at ?? 0)
   }
@@ -136,23 +158,28 @@ export class LevelState {
   showMove(at: number): void {
     const story = this.replay?.trial?.stories[at]
     if (!this.replay || !story) return
+
     this.replay = { ...this.replay, at }
-    void this.stage.play(story)
+    void this.animator.play(story)
   }
 
   async #load(moves: readonly string[]): Promise<Game> {
-    const game = await ask({ kind: "game", level: this.level.id, moves: moves.join(";") })
-    this.stage.skip()
-    const scene = await ask({
-      kind: "scene",
-      level: this.level.id,
-      moves: game.stories.map(({ move }) => move).join(";"),
-    })
+    const game = await query({ kind: "game", level: this.level.id, moves: moves.join(";") })
+    this.animator.skip()
+
+    const acceptedMoves = game.stories.map(({ move }) => move)
+    const scene = await query({ kind: "scene", level: this.level.id, moves: acceptedMoves.join(";") })
     this.labLink = `index.html#s=${await toLink(scene)}`
-    Object.assign(this, { game, advice: null, replay: null, isCopied: false, hints: { ...this.hints, isOpen: false } })
+
+    this.game = game
+    this.advice = null
+    this.replay = null
+    this.isCopied = false
+    this.hints = { ...this.hints, isOpen: false }
     this.#setClaim(null)
-    // A visitor's first tap is a move. The second teaches them to choose a server.
-    if (this.lead !== null) this.chosen = this.moves.length === 0 ? serverOf(this.lead) : null
+
+    // On the front page, the first move's server is already chosen. For later moves, the visitor learns to choose it.
+    if (this.guidedMove !== null) this.chosen = this.moves.length === 0 ? actingServerOf(this.guidedMove) : null
     return game
   }
 
@@ -162,10 +189,10 @@ export class LevelState {
     writeAddress({ screen: level.id, moves: moves.join("; "), claim: isWon ? claim : null, isOwn }, isWon)
   }
 
-  #noteWin(isBest: boolean): void {
+  #recordWin({ earnsStar }: { readonly earnsStar: boolean }): void {
     const { id } = this.level
-    note("won", [id])
-    if (isBest && !progress().misjudged.includes(id)) note("starred", [id])
+    addToProgress("won", [id])
+    if (earnsStar && !loadProgress().misjudged.includes(id)) addToProgress("starred", [id])
   }
 
   #question<Kind extends string>(kind: Kind) {

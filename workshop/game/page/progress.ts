@@ -10,32 +10,35 @@ const schema = z.object({
   misjudged: z.array(z.string()),
 })
 
-export type Progress = Readonly<z.infer<typeof schema>>
+export type PlayerProgress = Readonly<z.infer<typeof schema>>
 
-const key = "break-raft"
+const storageKey = "break-raft"
 
-let known: Progress = { hasSeenGuide: false, won: [], starred: [], misjudged: [] }
+let inMemory: PlayerProgress = { hasSeenGuide: false, won: [], starred: [], misjudged: [] }
 
-export function progress(): Progress {
+export function loadProgress(): PlayerProgress {
   try {
-    return (known = schema.parse(JSON.parse(localStorage.getItem(key) ?? "")))
+    const stored = localStorage.getItem(storageKey) ?? ""
+    inMemory = schema.parse(JSON.parse(stored))
   } catch {
-    return known
+    // Nothing valid is stored, or storage is not allowed.
+  }
+  return inMemory
+}
+
+function save(changed: PlayerProgress): void {
+  inMemory = changed
+  try {
+    localStorage.setItem(storageKey, JSON.stringify(changed))
+  } catch {
+    // Storage is full or not allowed, so the copy in memory has to do.
   }
 }
 
-function save(changed: Progress): void {
-  known = changed
-  try {
-    localStorage.setItem(key, JSON.stringify(changed))
-  } catch {
-    // `known` has it
-  }
-}
+export const markGuideSeen = (): void => save({ ...loadProgress(), hasSeenGuide: true })
 
-export const noteGuideSeen = (): void => save({ ...progress(), hasSeenGuide: true })
-
-export function note(list: "won" | "starred" | "misjudged", ids: readonly string[]): void {
-  const before = progress()
-  save({ ...before, [list]: [...new Set([...before[list], ...ids])] })
+export function addToProgress(list: "won" | "starred" | "misjudged", ids: readonly string[]): void {
+  const before = loadProgress()
+  const merged = new Set([...before[list], ...ids])
+  save({ ...before, [list]: [...merged] })
 }

@@ -1,3 +1,4 @@
+/** What the game's screens have in common: the list of levels, the guided round, a level, and the ending. */
 import { html, titleView, type Markup } from "../../web/markup.ts"
 import { show } from "../../web/page/show.ts"
 import { glossaryView } from "./words.ts"
@@ -12,7 +13,7 @@ export type Clicks = Partial<
   Record<"server" | "move" | "do" | "claim" | "step", (value: string) => Promise<void> | void>
 >
 
-export interface Screen {
+export interface GameScreen {
   readonly title: string
   readonly clicks: Clicks
   view(): View

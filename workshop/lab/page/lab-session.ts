@@ -1,7 +1,7 @@
 import { createQueue } from "../../lib/concurrency.ts"
 import type { LabData } from "../lab-files.ts"
 import { isNotable } from "../../raft/scenes/replay.ts"
-import { firstDifference, notesBefore, type Difference } from "../story.ts"
+import { firstDifference, notesBefore, type ReplayDifference } from "../story.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import {
   currentBranch,
@@ -17,13 +17,16 @@ import { fetchReplay, type FetchedReplay } from "./fetch-replay.ts"
 /** The time between automatic steps, in milliseconds. */
 const pause = 250
 
+/** In scene notation: delivers a RequestVote (`V`) or an AppendEntries (`A`), and with `+` keeps a copy. */
+const requestDelivery = /^[VA][\d.]+\+?$/
+
 const emptyReplay: FetchedReplay = { what: "", actions: [], states: [], next: "" }
 
 /** The part of a session that survives a reload. */
-export type SavedSession = Pick<Session, "scene" | "raft" | "tree">
+export type SavedSession = Pick<LabSession, "scene" | "raft" | "tree">
 
 /** The state of the page: the scene, the Raft it runs on, and the reader's actions and settings. */
-export class Session {
+export class LabSession {
   readonly data: LabData
   scene: Scene
   tree: ActionTree = createTree([])
@@ -37,7 +40,7 @@ export class Session {
    * How the replay differs from the Raft that the notes describe or, if there are no notes, from the code before the
    * last save.
    */
-  difference: Difference | null = null
+  difference: ReplayDifference | null = null
   showsFields = false
   /** The server that the reader has chosen; `null` while they follow the suggested actions. */
   chosen: string | null = null
@@ -77,53 +80,67 @@ export class Session {
   }
 
   async restore({ scene, raft, tree }: SavedSession): Promise<void> {
-    Object.assign(this, { scene, raft, tree, running: null, chosen: null, replay: emptyReplay, isWatching: true })
+    this.scene = scene
+    this.raft = raft
+    this.tree = tree
+
+    this.running = null
+    this.chosen = null
+    this.isWatching = true
+    // Notes that mention nextIndex, matchIndex or commitIndex need those fields on the screen.
     this.showsFields = scene.notes.some(({ text }) => text.includes("Index"))
+
+    this.replay = emptyReplay
     this.#baseline = emptyReplay
     await this.refresh()
   }
 
   /** Returns the current branch as a scene, without notes that describe another branch or another Raft. */
-  current(): Scene {
+  toScene(): Scene {
     const { scene, tree, raft } = this
+    const savedRaft = raft === "projects" ? scene.raft : raft
+    const notes = savedRaft === scene.raft ? scene.notes : notesBefore(scene.notes, this.difference)
+
     const actions = currentBranch(tree)
-    const described = raft === "projects" ? scene.raft : raft
-    const notes = notesBefore(scene.notes, described === scene.raft ? null : this.difference)
     const shared = commonPrefixLength(actions, scene.actions)
-    return { ...scene, raft: described, actions, notes: notes.filter(({ at }) => at <= shared) }
+    return { ...scene, raft: savedRaft, actions, notes: notes.filter(({ at }) => at <= shared) }
   }
 
   /** Adds or removes a note at the current position. From then on, all notes describe the current Raft. */
   annotate(text: string): void {
     const { at } = this
-    const { notes, ...rest } = this.current()
-    const others = notesBefore(notes, this.difference).filter((each) => each.at !== at)
+    const { notes, ...rest } = this.toScene()
+    const others = notesBefore(notes, this.difference).filter((note) => note.at !== at)
     this.scene = { ...rest, raft: this.raft, notes: text === "" ? others : [...others, { at, text }] }
+
     this.#baseline = this.replay
     this.difference = null
   }
 
   /** Performs an action. If predictions are on, a request is not delivered until the reader has predicted the reply. */
   async act(action: string): Promise<void> {
-    if (!this.isPredicting || !/^[VA][\d.]+\+?$/.test(action)) {
-      await this.change(addAction(this.tree, action))
-    } else {
+    if (this.isPredicting && requestDelivery.test(action)) {
       this.pendingAction = action
       this.draw()
+    } else {
+      await this.goTo(addAction(this.tree, action))
     }
   }
 
   /** Records a prediction and performs the action that was waiting for it. */
   async predict(yes: boolean): Promise<void> {
     this.guess = { at: this.at, yes }
-    await this.change(addAction(this.tree, this.pendingAction ?? currentBranch(this.tree)[this.tree.at] ?? ""))
+    const action = this.pendingAction ?? currentBranch(this.tree)[this.tree.at] ?? ""
+    await this.goTo(addAction(this.tree, action))
   }
 
   /** Changes the position or branch and shows the result. */
-  async change(to: Partial<ActionTree>): Promise<void> {
+  async goTo(to: Partial<ActionTree>): Promise<void> {
     this.tree = { ...this.tree, ...to }
     this.pendingAction = null
-    if (currentBranch(this.tree) === this.replay.actions) this.draw()
+
+    const isReplayed = currentBranch(this.tree) === this.replay.actions
+    if (isReplayed) this.draw()
     else await this.refresh()
   }
 
@@ -135,7 +152,9 @@ export class Session {
   async refresh(): Promise<void> {
     this.#pendingReplays++
     document.body.ariaBusy = "true"
+
     await this.#enqueue(() => this.#update())
+
     this.#pendingReplays--
     document.body.ariaBusy = String(this.#pendingReplays > 0)
     this.draw()
@@ -145,13 +164,16 @@ export class Session {
     const { scene, raft, replay: before } = this
     const replayOn = (raft: string, actions: readonly string[]): Promise<FetchedReplay> =>
       fetchReplay(raft, { servers: scene.servers, actions, seed: this.#seed }, this.data)
+
     try {
       this.replay = await replayOn(raft, currentBranch(this.tree))
       this.problem = null
     } catch (error) {
       this.problem = messageOf(error)
     }
-    if (scene.notes.length === 0 && this.replay.actions !== before.actions) {
+
+    const hasNewActions = this.replay.actions !== before.actions
+    if (scene.notes.length === 0 && hasNewActions) {
       this.#baseline = this.replay
     } else if (this.#baseline === emptyReplay) {
       this.#baseline = await replayOn(scene.raft, scene.actions).catch(() => emptyReplay)
@@ -160,40 +182,50 @@ export class Session {
   }
 
   /** Runs the same actions on another Raft and jumps to the first difference. */
-  async choose(raft: string): Promise<void> {
+  async chooseRaft(raft: string): Promise<void> {
     this.raft = raft
     await this.refresh()
-    await this.change(this.difference ? { at: this.difference.at } : {})
+    await this.goTo(this.difference ? { at: this.difference.at } : {})
   }
 
   /** Moves to a position step by step, or jumps there if called again before arriving. */
   async walk(to: number): Promise<void> {
     const skipsAnimation = this.running !== null || matchMedia("(prefers-reduced-motion: reduce)").matches
     this.running = null
+
     if (skipsAnimation) {
-      await this.change({ at: to })
+      await this.goTo({ at: to })
     } else {
-      await this.#run(false, async () => {
-        await this.change({ at: this.tree.at + 1 })
+      await this.#run({ isRandom: false }, async () => {
+        await this.goTo({ at: this.tree.at + 1 })
         return this.tree.at < to
       })
     }
   }
 
   /** Performs random actions until something interesting happens. */
-  async play(): Promise<void> {
+  async playRandomly(): Promise<void> {
     this.#seed++
-    await this.change({ at: currentBranch(this.tree).length })
-    await this.#run(true, async () => {
-      await this.change(addAction(this.tree, this.replay.next))
+    await this.goTo({ at: currentBranch(this.tree).length })
+
+    await this.#run({ isRandom: true }, async () => {
+      await this.goTo(addAction(this.tree, this.replay.next))
       return this.problem === null && !isNotable(this.replay.states)
     })
   }
 
-  /** @param step  performs one step and resolves to `true` if there are more */
-  async #run(isRandom: boolean, step: () => Promise<boolean>): Promise<void> {
-    const run = (this.running = { isRandom })
-    while (this.running === run && (await step())) await new Promise((resolve) => setTimeout(resolve, pause))
+  /**
+   * Takes steps until there are no more, or until `running` is set to something other than `run`.
+   * @param step  performs one step and resolves to `true` if there are more
+   */
+  async #run(run: { readonly isRandom: boolean }, step: () => Promise<boolean>): Promise<void> {
+    this.running = run
+    while (this.running === run) {
+      const hasMore = await step()
+      if (!hasMore) break
+      await new Promise((resolve) => setTimeout(resolve, pause))
+    }
+
     if (this.running === run) this.running = null
     this.draw()
   }

@@ -6,7 +6,7 @@ import { findScene } from "../../raft/scenes/saved-scenes.ts"
 import { newScene, type Scene } from "../../raft/scenes/scene.ts"
 import { boardView } from "../../web/board/board-view.ts"
 import { damageAt } from "../../web/board/damage.ts"
-import { columnsFor, placeOf } from "../../web/board/draw-row.ts"
+import { columnsFor, spanOf } from "../../web/board/draw-row.ts"
 import type { Row } from "../../web/board/row.ts"
 
 const scene = (raft: string, actions: string): Scene => ({ ...newScene(3), raft, actions: actions.split(" ") })

@@ -1,7 +1,7 @@
 import { get } from "node:http"
 import { text } from "node:stream/consumers"
 import { describe, expect, onTestFinished, test } from "vitest"
-import { serve, type Place } from "../../web/http-server.ts"
+import { serve, type ListenOptions } from "../../web/http-server.ts"
 
 describe("a page behind a forwarded port", () => {
   async function fetchPage(place: Place, headers: Readonly<Record<string, string>>): Promise<string> {

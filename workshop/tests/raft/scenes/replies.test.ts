@@ -44,5 +44,5 @@ test("in the course's scenes, our Raft always gives the expected answer", () => 
     .flatMap(exchangesIn)
 
   expect(all.filter(({ reply }) => !isYes(reply)).length).toBeGreaterThan(10)
-  expect(all.filter(({ request, node, reply }) => expectedAnswer(request, node)[0] !== isYes(reply))).toEqual([])
+  expect(all.filter(({ request, node, reply }) => expectedAnswer(request, node).accepts !== isYes(reply))).toEqual([])
 })
