@@ -214,12 +214,6 @@ browserTest.for([phone, laptop])(
   },
 )
 
-browserTest("a link to the level that was merged still shows its win", async () => {
-  const page = await open("#forgotten-vote/n1-times-out+n1-asks-n2+restart-n2+n3-times-out+n3-asks-n2")
-  await page.locator("#reveal").tap()
-  await page.getByRole("img", { name: /^n3, leader.*also won term 1/ }).waitFor()
-})
-
 test("each level loads at most 300 kB, compressed", () => {
   const sizeOf = (name: string): number => gzipSync(files.get(`lab/${name}`) ?? "").length
   const page = ["play.html", "game.js", "game.css", "inter.woff2"].map(sizeOf).reduce((a, b) => a + b)

@@ -6,7 +6,7 @@ import { expect, test } from "vitest"
 import { writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { carry } from "../../maintenance/carry/carry.ts"
-import { allChanges } from "../../verify/changes.ts"
+import { allChanges, changesInDiff } from "../../verify/changes.ts"
 import { applyEdits } from "../../suite/mutants.ts"
 import { SharedClone } from "../helpers/clone.ts"
 import { makeFolder } from "../helpers/folder.ts"
@@ -87,6 +87,16 @@ test("changes in one line are merged by words, and what cannot be merged is list
   expect(read(tree, diff)).toBe(
     `strict [1] a\n# why\n-${line("<= limit && n > 1")}+${line("< limit && n > 1")}${stuckOnes}`,
   )
+})
+
+test("an instructor's own bugs are carried too, from any folder", async () => {
+  const tree = makeFolder({ "solutions/06-consensus/index.ts": "const max = 5\n" })
+  const diff = "bugs/06-consensus.diff"
+  const privateFolder = makeFolder({ [diff]: "own [1] a\n-const limit = 5\n+const limit = 6\n" })
+
+  await carry(tree, () => "const limit = 5\n", changesInDiff(tree, join(privateFolder, diff)))
+
+  expect(read(privateFolder, diff)).toBe("own [1] a\n-const max = 5\n+const max = 6\n")
 })
 
 test("a hunk that has only context lines is kept, and needs a person if those lines have changed", async () => {

@@ -26,7 +26,11 @@ test("an outdated record changes no verdict, and only --record replaces it", asy
   expect(clone.read(record)).toBe(outdated)
 
   await clone.expectSuccess("verify 2 --record", "Verification passed")
-  expect(JSON.parse(clone.read(record))).toEqual({ "the-bug": expect.stringMatching(/^2a\.\d+$/) })
+
+  // Several checks catch the bug. The one that happened to be fastest is recorded.
+  const catcher = /2[a-y]\.\d+/.exec(clone.read(record))?.[0]
+  expect(JSON.parse(clone.read(record))).toEqual({ "the-bug": catcher })
+  await clone.expectSuccess("verify 2 --bug the-bug", `killed by ${catcher} `)
 })
 
 test("a damaged record is named, with a way to replace it", async () => {

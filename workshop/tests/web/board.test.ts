@@ -61,7 +61,7 @@ const withLog = (length: number, label = "A"): Row => ({
 
 test.each([1, 4, 5, 12, 13, 500])("a log of %i entries fits its row, and shows its end or its damage", (length) => {
   const columns = columnsFor([withLog(length)])
-  const { x, width } = placeOf(columns, length)
+  const { x, width } = spanOf(columns, length)
 
   expect(columns.last).toEqual(length)
   expect(width).toBeGreaterThanOrEqual(14)

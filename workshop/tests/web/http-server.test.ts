@@ -4,7 +4,7 @@ import { describe, expect, onTestFinished, test } from "vitest"
 import { serve, type ListenOptions } from "../../web/http-server.ts"
 
 describe("a page behind a forwarded port", () => {
-  async function fetchPage(place: Place, headers: Readonly<Record<string, string>>): Promise<string> {
+  async function fetchPage(place: ListenOptions, headers: Readonly<Record<string, string>>): Promise<string> {
     const after = (cleanUp: () => unknown): void => {
       onTestFinished(() => {
         cleanUp()

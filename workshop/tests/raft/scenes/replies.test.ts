@@ -33,8 +33,8 @@ test("the lab and the game give the same reason for a refusal, and the reply its
   const { request, node, reply } = exchanges.at(-1) ?? expect.fail("no request was answered")
   const why = "it is in term 2, and the message is from term 1"
 
-  expect(paraphrase(reply)[0]).toBe("No")
-  expect(expectedAnswer(request, node)[1]).toBe(`${why} (the paper's section 5.1)`)
+  expect(paraphrase(reply).text).toBe("No")
+  expect(expectedAnswer(request, node).why).toBe(`${why} (the paper's section 5.1)`)
   expect(describeRefusal(node, request)).toBe(`n2 refuses: ${why}`)
 })
 
