@@ -88,7 +88,7 @@ export class Audit {
     let isFlawTold = false
 
     for (const [i, step] of steps.entries()) {
-      // Several timeouts in a check share one beat.
+      // Several timeouts in a row share one beat.
       if (step.input.type === "electionTimeout" && steps[i + 1]?.input.type === "electionTimeout") continue
 
       const before = steps[i - 1]?.after ?? story.before

@@ -69,8 +69,7 @@ function linksIn(from: string): readonly Link[] {
   return found
 }
 
-const isRedirect = (path: string): boolean => read(path).includes("<title>Moved")
-const pages = filesIn(".", site).filter((path) => path.endsWith(".html") && path !== "404.html" && !isRedirect(path))
+const pages = filesIn(".", site).filter((path) => path.endsWith(".html") && path !== "404.html")
 
 const links = pages.flatMap(linksIn)
 
