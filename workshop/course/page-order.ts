@@ -1,4 +1,7 @@
-/** The order in which a learner who follows the spec can make checks pass. `verify/steps.ts` proves it. */
+/**
+ * The order in which a learner who follows the spec can make checks pass. `verify/steps.ts` proves it. A "step" here is
+ * a section of the spec that has rules, and a "group" is the checks whose ids begin alike, such as `4c`.
+ */
 import { groupOf } from "./core.ts"
 import type { Hint, Spec } from "./spec.ts"
 
@@ -14,8 +17,8 @@ type Rules = Pick<Spec, "rules">
 const isLong = ({ timeFactor }: OrderedCheck): boolean => timeFactor > 1
 
 /**
- * The step of the spec after which a check can pass: that of its last rule, but none before its group begins. What a
- * long check meets depends on the learner's design, so it waits until its group ends.
+ * The step after which a check can pass: the step of the last rule that it cites, but not before its group's first
+ * step. A long check may reach any of its group's code, so it waits for the group's last step.
  */
 export function stepOf({ rules }: Rules, check: OrderedCheck): number {
   const cited = rules.filter(({ number }) => check.rules.includes(number))
@@ -55,8 +58,8 @@ export function inPageOrder<C extends OrderedCheck>(spec: Rules, checks: readonl
 }
 
 /**
- * If a check needs a later step than the one in which its group begins, returns the first of `others` that comes before
- * that step.
+ * Returns a check among `others` that the learner should fix before `check`, because it belongs to an earlier step.
+ * A check in the first step of its group never waits.
  */
 export function waitsFor<C extends OrderedCheck>(
   spec: Rules,

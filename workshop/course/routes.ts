@@ -22,7 +22,10 @@ export type Route = keyof typeof orders
 
 export const routes: readonly Route[] = ["whole", "raft-first"]
 
-/** Shipped without a choice, so that git knows the file, and the learner's next commit has theirs. */
+/**
+ * The file that stores the chosen route. We ship it with only a comment, so that git already tracks it and the choice
+ * is committed with the learner's work.
+ */
 export const routeFile = {
   path: "projects/route.txt",
   shipped: "# npx workshop start --route NAME writes your choice below: whole or raft-first.\n",
@@ -55,16 +58,19 @@ export function stagesOnRoute(route = chosenRoute() ?? "whole"): readonly Stage[
   return order.flatMap((n) => stagesOf([n]))
 }
 
-/** The projects that the learner's route leaves until after the last one. No one is expected to have written them. */
+const finalProject = 11
+
+/** The projects that the learner's route puts after the final project. No one is expected to have written them. */
 export function skippedProjects(): readonly number[] {
   const order: readonly number[] = orders[chosenRoute() ?? "whole"]
-  return order.slice(order.indexOf(stages.length) + 1)
+  return order.slice(order.indexOf(finalProject) + 1)
 }
 
-/** A page to read before project 3, and before the first project on the learner's route that has a feature. */
+/** The page to read before a project, if there is one. */
 export function preparationFor(stage: Stage): { readonly path: string; readonly why: string } | undefined {
   if (stage.n === 3) return { path: "docs/learn/introduction.md", why: "this project plans the Raft that it explains" }
 
+  // Projects 5 to 7 are each written as a `Feature` (guards, handlers and rules), which needs explaining once.
   const firstWithFeature = chosenRoute() === "raft-first" ? 7 : 5
   if (stage.n !== firstWithFeature || isInAnotherLanguage(stage)) return undefined
   return { path: "docs/learn/raft-first.md", why: "it shows, by one example, how this project is written" }

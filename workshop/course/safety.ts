@@ -187,7 +187,8 @@ export type SafetyId = keyof typeof safetyChecks
 export const isSafetyId = (id: string): id is SafetyId => Object.hasOwn(safetyChecks, id)
 
 /**
- * Whether a failure shows a danger. After any other, the code is not written or does not get far enough to be judged.
+ * Whether a safety check has seen unsafe behaviour. Any other kind of failure means only that the code is not written,
+ * or does not get far enough to be judged.
  */
 export const showsDanger = (id: string, failure: { readonly kind: string } | undefined): boolean =>
   isSafetyId(id) && failure?.kind === "broken"

@@ -1,7 +1,10 @@
 /**
- * Chooses the code that each check runs. A part is the optional exports of one file. Until it is finished, its own
- * checks run it as it stands, and all other checks use ours: see ADR 27. The checks of a core or a chapter use ours
- * even after that, so that beginning something else cannot turn them red: see ADR 34.
+ * Chooses the code that each check runs. A "part" is the optional exports of one file.
+ *
+ * - A part's own checks always run the student's version of it.
+ * - While a part is unfinished, all other checks use our version: see ADR 27.
+ * - The required checks, and those of other chapters, use ours even after that, so that optional work cannot make them
+ *   fail: see ADR 34.
  */
 import { join } from "node:path"
 import { isFurther } from "../course/core.ts"
@@ -32,7 +35,8 @@ export async function bundleForChecks(
 ): Promise<Builds> {
   const { filledIn, ...usual } = await bundleProject(stage, source, outputFolder, options)
   const byCheck: Record<string, MixedBuild | Failure> = {}
-  if (source.fillIn !== stage.n) return { ...usual, byCheck }
+  const fillsInOptionalParts = source.fillIn === stage.n
+  if (!fillsInOptionalParts) return { ...usual, byCheck }
 
   const finished = await finishedParts(stage, source)
   const unfinished = filledIn.filter(({ project }) => project === stage.n)
@@ -51,8 +55,9 @@ export async function bundleForChecks(
       const neverFillIn = [...new Set(unfinishedTested.map(({ file }) => file))]
       const build = await bundle(neverFillIn, ours)
 
-      // Chapters are independent by their spec. A core and its optional parts are not, so ours may be unable to stand
-      // in.
+      // Chapters are independent by their spec. But a student's core may rely on details of their own optional parts.
+      // So if the mix with ours does not compile, the check keeps the usual build, and otherwise it may fall back to
+      // it.
       if (ours.length === 0 || readSpec(stage).isChoice) byCheck[id] = build
       else if ("module" in build) byCheck[id] = { ...build, mayNotFit: true }
     }

@@ -140,9 +140,9 @@ function readRequests(): void {
       else handle(request)
     })
     .on("close", () => {
-      // A project can close the input, and SIGKILL would look like the system's doing.
+      // A project can close the input itself. The parent would blame a SIGKILL on the machine, and not on the project.
       if (isCaged) process.kill(process.pid, "SIGALRM")
-      // See `detached` in `suite-process.ts`.
+      // A negative id means the whole process group: see `detached` in `suite-process.ts`.
       process.kill(process.platform === "win32" ? process.pid : -process.pid, "SIGKILL")
     })
 }

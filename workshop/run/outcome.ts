@@ -50,7 +50,10 @@ export function failuresOf(outcome: SuiteOutcome): readonly CheckOutcome[] {
   ]
 }
 
-/** False for a check of an optional rule in a core function: to write that function is not to begin the rule. */
+/**
+ * Whether a wrong result in this check counts against the run. It does not if the check is for an optional rule of a
+ * required function: the student had to write that function, and may never have attempted the rule.
+ */
 export function isDue({ stage, subject }: SuiteOutcome, { rules }: CheckOutcome): boolean {
   return subject === "ours" || !readSpec(stage).rules.some((rule) => rule.isInCore && rules.includes(rule.number))
 }
@@ -100,7 +103,7 @@ export function brokenRules(
   if (failure && (failure.kind === "missing" || isFromKernel(failure))) return []
 
   if (failure?.kind === "shape") {
-    // A result that has the wrong shape only in some cases is a mistake about those cases.
+    // A wrong shape that fails the whole group is about no rule. If only some cases fail, it is about their rules.
     const others = checks.filter((other) => other.id !== check.id && groupOf(other) === groupOf(check))
     if (others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "shape")) return []
   }

@@ -91,6 +91,7 @@ function suspectsOf(outcome: SuiteOutcome, check: CheckOutcome): readonly Task[]
     .toSorted((a, b) => scoreOf(b) - scoreOf(a) || a.rules.length - b.rules.length)
   if (!first) return []
 
+  // A function with the same score is a suspect too, if it implements a broken rule that the first one does not.
   const covered = (task: Task): readonly number[] => task.rules.filter((rule) => broken.includes(rule))
   const isRival = (task: Task): boolean =>
     scoreOf(task) === scoreOf(first) && covered(task).some((rule) => !first.rules.includes(rule))
@@ -112,10 +113,11 @@ export function placeToFix(outcome: SuiteOutcome, check: CheckOutcome): string {
   if (isInProjects && (kind === "load" || !isGiven(place))) return place
 
   const [task, rival] = kind === "load" ? [] : suspectsOf(outcome, check)
+  // Search the suspect's file first.
   const lines = ownLines(stage).toSorted((a, b) => Number(b.file === task?.file) - Number(a.file === task?.file))
 
   const stub = `notImplemented("${functionName}"`
-  const name = rival ? undefined : task?.name
+  const name = rival ? undefined : task?.name // with two suspects, point at neither function
   const line =
     lines.find(({ text }) => kind === "not-written" && text.includes(stub)) ??
     lines.find((line) => name !== undefined && declaredIn(line) === name) ??

@@ -9,9 +9,10 @@ import type { After } from "../lib/clean-up.ts"
  *
  * Replacing `setTimeout` would miss a socket's own timer, and is impossible in `grade`'s sandbox. A hook sees every
  * timer before it starts.
+ * @param onCheckEnd  registers clean-up
  * @returns a function that waits for the given milliseconds, in real time
  */
-export function hurryTimers(after: After, limit: number): (milliseconds: number) => Promise<void> {
+export function hurryTimers(onCheckEnd: After, limit: number): (milliseconds: number) => Promise<void> {
   let isRealTimer = false
   const hook = createHook({
     init: (_id, type, _trigger, timer) => {
@@ -19,7 +20,7 @@ export function hurryTimers(after: After, limit: number): (milliseconds: number)
       if (Number(Reflect.get(timer, "_idleTimeout")) < limit) Reflect.set(timer, "_idleTimeout", 1)
     },
   }).enable()
-  after(() => hook.disable())
+  onCheckEnd(() => hook.disable())
 
   return (milliseconds) => {
     isRealTimer = true

@@ -28,7 +28,9 @@ export interface Bug extends Variant {
   readonly breaks: readonly number[]
   /** The number of servers needed to violate a property that the lab watches, if the bug can do so. */
   readonly unsafe?: number
-  /** Why it limits a project's mark although it is not marked `unsafe`: see `verify/safety.ts`. */
+  /**
+   * Its label in `bugs.diff`, if it is not `unsafe` but must still fail a safety check, which caps a student's grade.
+   */
   readonly limitsMark?: (typeof reasonsToLimit)[number]
 }
 

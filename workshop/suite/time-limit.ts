@@ -73,11 +73,14 @@ export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
   const isShortened = limit < computing
   let result = runWithin(body, scale * limit)
 
+  // After a timeout, there are two reasons to try again. The limit was shortened because of another function…
   const wasCut = isShortened && looping.has(culprit())
   if (!result && isShortened && !wasCut) {
     interrupted.ever = true
-    result = runWithin(body, scale * computing) // this function has done nothing wrong so far
+    result = runWithin(body, scale * computing)
   }
+
+  // …or the time went into many calls that did return, so the code may be merely slow.
   if (!result && !wasCut && !isInOneCall()) {
     interrupted.ever = true
     result = runWithin(body, slowness * scale * computing)
@@ -86,6 +89,7 @@ export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
 
   if (!isTimedByParent()) {
     timeouts().loops++
+    // From the third timeout on, slow code counts as looping too.
     if (isInOneCall() || loops >= 2) looping.add(culprit())
   }
 

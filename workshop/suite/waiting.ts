@@ -78,6 +78,7 @@ export const neverAborted = (): Promise<never> => new Promise(() => undefined)
 /**
  * Waits for `promise` until a deadline. Time is counted in event loop turns, so the deadline is later on a busy
  * machine.
+ * @param aborted  ends the wait early by rejecting
  */
 export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<never>, timeFactor = 1): Promise<T> {
   const {
@@ -93,6 +94,7 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
     let waited = 0
     let silent = 0
     const start = usedTime() ?? 0
+    // During grading, the time that the parent has measured must have reached the limit too.
     const isLate = (): boolean => waited >= limit && (usedTime() ?? Infinity) - start >= limit
 
     timer = setBackgroundInterval(tick, () => {

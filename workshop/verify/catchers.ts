@@ -1,6 +1,8 @@
 /**
- * Decides which checks must catch a planted bug. A learner who passes the core is told "done", so a bug in a core rule
- * must fail the core.
+ * Decides which checks must catch a planted bug.
+ *
+ * A spec's rules are either required (the "core") or optional ("further"). A learner whose core checks pass is told
+ * "done", so it is not enough that an optional check catches a bug in a core rule.
  */
 import { furtherRules, isFurther } from "../course/core.ts"
 import { isSafetyId } from "../course/safety.ts"
@@ -12,35 +14,37 @@ export interface PlantedBug extends Bug {
   /** Whether a failure of this check shows that the suite catches the bug. */
   readonly isCatcher: (check: Pick<CheckInfo, "id" | "rules">) => boolean
   /** Describes those checks: `core check for rule 3 or 4`. */
-  readonly catcher: string
+  readonly catcherDescription: string
 }
 
-/**
- * A bug that breaks a core rule needs a core check that cites such a rule. Any other bug needs a check that cites one
- * of its rules. If the core is one chapter, the check must be in that rule's chapter. A bug may name rules of several
- * chapters, but only the chapter that contains it can catch it, because a chapter's checks run no code from the others
- * (see `cores.ts`). A safety check does not count, since it has no points to lose, except for a bug that only its
- * generated runs reach.
- */
+/** Adds to a bug which checks count as catching it. Such a check always cites a rule that the bug breaks. */
 export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "isChoice">): PlantedBug {
   const further = furtherRules(spec)
-  const core = spec.rules.filter(({ number }) => bug.breaks.includes(number) && !further.has(number))
+  const brokenCoreRules = spec.rules.filter(({ number }) => bug.breaks.includes(number) && !further.has(number))
 
-  if (core.length === 0) {
+  if (brokenCoreRules.length === 0) {
     const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) =>
       !isSafetyId(id) && rules.some((rule) => bug.breaks.includes(rule))
-    return { ...bug, isCatcher, catcher: `check for rule ${bug.breaks.join(" or ")}` }
+    return { ...bug, isCatcher, catcherDescription: `check for rule ${bug.breaks.join(" or ")}` }
   }
 
+  // A bug must cost points, and safety checks have none, so an ordinary check must catch it. The exception is a bug
+  // that shows only in the safety checks' generated scenarios. `bugs.diff` labels such a bug with this text.
   const needsSafetyCheck = bug.limitsMark === "endangers data in a rare run"
-  const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) => {
-    if (isSafetyId(id) !== needsSafetyCheck || isFurther(spec, { rules })) return false
 
-    const cited = core.filter(({ number }) => rules.includes(number))
-    return spec.isChoice ? cited.some(({ group }) => id.startsWith(`${group}.`)) : cited.length > 0
+  const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) => {
+    const isRightKind = needsSafetyCheck ? isSafetyId(id) : !isSafetyId(id)
+    if (!isRightKind) return false
+    if (isFurther(spec, { rules })) return false
+
+    const cited = brokenCoreRules.filter(({ number }) => rules.includes(number))
+    if (!spec.isChoice) return cited.length > 0
+
+    // A learner may do just one chapter, which is one group of checks. So the check must be in the rule's own group.
+    return cited.some(({ group }) => id.startsWith(`${group}.`))
   }
 
   const kind = further.size > 0 || spec.isChoice ? "core check" : "check"
-  const numbers = core.map(({ number }) => number).join(" or ")
-  return { ...bug, isCatcher, catcher: `${kind} for rule ${numbers}` }
+  const numbers = brokenCoreRules.map(({ number }) => number).join(" or ")
+  return { ...bug, isCatcher, catcherDescription: `${kind} for rule ${numbers}` }
 }

@@ -41,7 +41,7 @@ export function changesInDiff(tree: string, diff: string): readonly DiffChange[]
   const isCumulative = diff === "tests/steps.diff"
   const inOrder = isCumulative ? parsed.toReversed() : parsed // steps are taken away from the last to the first
 
-  // If the path names no project, each id begins with a project's number.
+  // The path is `tests/04-…/`, or an instructor's `bugs/04-….diff`. Otherwise each id begins with a project's number.
   const projectInPath = /^tests\/(\d+)/.exec(diff) ?? /bugs[/\\](\d+)[\w-]*\.diff$/.exec(diff)
 
   return inOrder.map(({ id, edit, line = 0 }) => {

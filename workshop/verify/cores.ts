@@ -1,6 +1,6 @@
 /**
- * Proves what a spec promises: that the core, or any one chapter, can be finished without anything else, and then stays
- * finished.
+ * Proves what a spec promises: that its required rules (the "core") can be finished without anything else, and that
+ * later work cannot make their checks fail. In project 11, each chapter is a core of its own.
  */
 import { join } from "node:path"
 import { groupOf, splitCore } from "../course/core.ts"
@@ -43,8 +43,8 @@ export function checksOfCore({ stage, chapter = "" }: Core, all: readonly CheckI
 }
 
 /**
- * A route changes only which projects are ours, so on all but the first, one check of each group shows as much as all
- * of them.
+ * The core's checks to run for a route (an order of the projects). The default route gets all of them. Another route
+ * changes only which projects are ours, and one check of each group is enough to test that.
  */
 export function checksOnRoute(core: Core & { readonly route: Route }, all: readonly CheckInfo[]): readonly CheckInfo[] {
   const checks = checksOfCore(core, all)
@@ -58,7 +58,7 @@ export function checksOnRoute(core: Core & { readonly route: Route }, all: reado
 /**
  * The code of a student who has written this core exactly as we did, and has then spoiled everything that they may go
  * on to: the other chapters, every optional part, and the projects that come later on the route. So one run covers
- * every pair of these.
+ * every combination of the core with other work.
  */
 export async function coreAmongBrokenWork(core: Core & { readonly route: Route }): Promise<CodeSource> {
   const route = stagesOnRoute(core.route)
@@ -70,6 +70,7 @@ export async function coreAmongBrokenWork(core: Core & { readonly route: Route }
     return promised.isOptional || later.includes(stage) ? "broken" : "skeleton"
   })
 
+  // None of the other work has passed its checks, so our code should stand in for all of it.
   return await withStandIns({ tree, reference: [], fillIn: core.stage.n }, core.stage, { route, passing: () => [] })
 }
 

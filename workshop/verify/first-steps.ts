@@ -45,6 +45,7 @@ export function firstStepsOf(stage: Stage): readonly FirstStep[] {
     const next = checkAfterGreen.exec(page.firstStep)?.[1]
     const group = /--check (\w+)/.exec(page.firstStep)?.[1]
 
+    // A change in the diff is named after the checks that it turns green, with commas between them.
     const step = steps.find(({ id }) => id.split(",")[0] === green[0])
     const edits = step && editsIn(() => folder("projects", stage), step.edit)
     return { page: page.path, green, next, group, edits }

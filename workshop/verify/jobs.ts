@@ -25,7 +25,7 @@ export interface BugJob {
   readonly caughtBy: string | undefined
 }
 
-/** One run of one suite. */
+/** One run of one suite. `isEarlier` marks variants of the projects that this one builds on: see `earlier.ts`. */
 export type Job = { readonly stage: Stage } & (
   | { readonly kind: "reference" | "skeleton" }
   | ({ readonly kind: "core"; readonly route: Route } & Core)

@@ -18,14 +18,17 @@ export interface Tally {
 
 export interface StageVerdict {
   readonly stage: number
+  /** The checks on our solution, which must all pass. */
   readonly reference: Tally
+  /** The checks on the starter code, which must all fail. */
   readonly skeleton: Tally
   readonly bugs: { readonly total: number; readonly killed: number; readonly survivors: readonly string[] }
   readonly variants: { readonly total: number; readonly passed: number; readonly failed: readonly string[] }
-  /** How many of the cores pass beside broken other work, counting each route. */
+  /** The runs that show that the required checks pass even if optional and later work is broken: see `cores.ts`. */
   readonly cores: Tally
-  /** How many first steps do what the spec says, and how many later steps find the checks before them green. */
+  /** The runs that show that a spec's "First step" section has the effect that it promises: see `first-steps.ts`. */
   readonly firstSteps: Tally
+  /** The runs that show that no check needs code from a later section of the spec: see `steps.ts`. */
   readonly steps: Tally
   /** One line for each problem. Empty if the suite passes verification. */
   readonly problems: readonly string[]
@@ -39,12 +42,14 @@ type Problems = readonly string[]
 class Findings {
   reference: Checks = []
   skeleton: Checks = []
-  readonly bugs: (PlantedBug & { readonly survival: string | undefined })[] = []
+  /** `survivalReason` is undefined for a bug that the suite has caught. */
+  readonly bugs: (PlantedBug & { readonly survivalReason: string | undefined })[] = []
   readonly variants: { readonly id: string; readonly failures: Problems }[] = []
   readonly cores: Problems[] = []
   readonly firstSteps: Problems[] = []
   readonly steps: Problems[] = []
   readonly safety: string[] = []
+  /** Errors in the suite's own code. */
   readonly harness: string[] = []
 
   add(job: Job, checks: Checks): void {
@@ -56,12 +61,13 @@ class Findings {
         this[job.kind] = checks
         break
       case "bug": {
-        this.bugs.push({ ...job.bug, survival: whySurvived(checks, job.bug) })
+        this.bugs.push({ ...job.bug, survivalReason: whySurvived(checks, job.bug) })
         const problem = safetyProblem(job.bug, checks)
         if (problem !== undefined) this.safety.push(problem)
         break
       }
       case "variants":
+        // A job with several variants has no failures: otherwise `prove` would have split it into one job for each.
         for (const { id } of job.variants) this.variants.push({ id, failures: failuresIn(jobName(job), checks) })
         break
       case "core":
@@ -84,7 +90,7 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVer
   }
 
   const { reference, skeleton, bugs, variants, cores, firstSteps, steps } = findings
-  const survivors = bugs.filter(({ survival }) => survival !== undefined)
+  const survivors = bugs.filter(({ survivalReason }) => survivalReason !== undefined)
   const failed = variants.filter(({ failures }) => failures.length > 0)
 
   return {
@@ -113,8 +119,8 @@ function listProblems(stage: Stage, findings: Findings): Problems {
   ]
   if (spec.firstStep === "") problems.push(`${spec.path} has no first step`)
 
-  for (const { id, survival } of bugs) {
-    if (survival !== undefined) problems.push(`${id} ${survival}`)
+  for (const { id, survivalReason } of bugs) {
+    if (survivalReason !== undefined) problems.push(`${id} ${survivalReason}`)
   }
   problems.push(...safety, ...variants.flatMap(({ failures }) => failures))
   if (bugs.length === 0) problems.push("no planted bugs: nothing shows that the suite can catch bugs")
@@ -133,6 +139,7 @@ function coreProblems({ chapter, route }: Job & { readonly kind: "core" }, check
   return [...failuresIn(name, checks), ...harnessProblems(name, checks)]
 }
 
+/** The failures that show a broken rule, unlike a syntax error or a crash, for example. */
 const convincingFailures = (checks: Checks): Checks =>
   checks.filter(({ failure }) => failure && convincing.has(failure.kind))
 
@@ -150,20 +157,18 @@ export function findCatchers(stage: Stage, results: ReadonlyMap<Job, Checks>): C
   return caughtBy
 }
 
-/**
- * Explains why a bug survived. Returns `undefined` if one of the checks that must catch it had a `convincing` failure.
- */
-export function whySurvived(checks: Checks, { isCatcher, catcher }: PlantedBug): string | undefined {
+/** Explains why a bug survived. Returns `undefined` if one of the checks that must catch it did so. */
+export function whySurvived(checks: Checks, { isCatcher, catcherDescription }: PlantedBug): string | undefined {
   const failed = convincingFailures(checks)
   if (failed.some(isCatcher)) return undefined
   if (failed.length > 0) {
-    return `survives: none of the failing checks (${failed.map(({ id }) => id).join(", ")}) is a ${catcher}`
+    return `survives: none of the failing checks (${failed.map(({ id }) => id).join(", ")}) is a ${catcherDescription}`
   }
 
   const other = checks.find(({ failure }) => failure)
-  if (!other?.failure) return `survives: no ${catcher} fails`
+  if (!other?.failure) return `survives: no ${catcherDescription} fails`
   if (other.failure.kind === "load") return `cannot be run: ${other.failure.summary}`
-  return `survives: no ${catcher} fails except ${other.id}, which is inconclusive: ${other.failure.summary}`
+  return `survives: no ${catcherDescription} fails except ${other.id}, which is inconclusive: ${other.failure.summary}`
 }
 
 export function harnessProblems(name: string, checks: Checks): readonly string[] {
@@ -181,9 +186,9 @@ function failuresIn(name: string, checks: Checks): readonly string[] {
     }
   }
 
-  return [...reasons].map(([reason, [first = "", ...others]]) => {
-    const more = others.length > 0 ? ` and ${others.length} more` : ""
-    return `${name}: ${first}${more}: ${reason}`
+  return [...reasons].map(([reason, ids]) => {
+    const more = ids.length > 1 ? ` and ${ids.length - 1} more` : ""
+    return `${name}: ${ids[0]}${more}: ${reason}`
   })
 }
 

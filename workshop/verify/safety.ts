@@ -20,8 +20,13 @@ export function safetyProblem({ id, unsafe, limitsMark }: Bug, checks: readonly 
     return `${id} endangers data, but no safety check finds that: give one a situation that shows it`
   }
 
-  if (!failed) return limitsMark && `${id} passes the safety checks: remove its line "# ${limitsMark}"`
-  if (!danger && limitsMark !== undefined) return undefined
+  if (!failed) {
+    if (limitsMark === undefined) return undefined
+    return `${id} passes the safety checks: remove its line "# ${limitsMark}"`
+  }
+
+  const isMarkedTooBroken = limitsMark !== undefined // the other labels were handled above
+  if (isMarkedTooBroken && !danger) return undefined
 
   const mark = danger ? "endangers data" : "too broken to be judged safe"
   return `${id} fails ${failed.id}, which limits the mark (${failed.failure?.summary ?? ""}): correct the check, or add "# ${mark}" to the bug`

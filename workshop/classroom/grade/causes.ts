@@ -17,7 +17,9 @@ export const firstToMend = ({ checks }: StageRecord): CheckRecord | undefined =>
 function isExplainedBy(first: CheckRecord, check: CheckRecord): boolean {
   if (check.isPrivate !== first.isPrivate) return false
   if (check.isPrivate) return check.message === first.message && check.rules.join() === first.rules.join()
-  if (first.blame?.error ?? check.blame?.error) return first.blame?.error === check.blame?.error
+
+  const isEitherAnError = Boolean(first.blame?.error ?? check.blame?.error)
+  if (isEitherAnError) return first.blame?.error === check.blame?.error
   return rulesBrokenIn(check).some((rule) => rulesBrokenIn(first).includes(rule))
 }
 

@@ -136,6 +136,7 @@ function groupByStudent(entries: ReturnType<typeof listFolder>): Class {
       continue
     }
 
+    // Collect the student's loose files in a temporary folder, since the instructor's folders must not change.
     const known = people.get(key)?.folder
     const folder = known?.startsWith(scratch) === true ? known : join(scratch, String(people.size))
     people.set(key, { student, id, folder })

@@ -58,7 +58,10 @@ export async function gradeSubmissions(
   const { submissions, stages, jobs, trusted } = options
 
   return await withCleanUp(async (after) => {
-    if (trusted.length < submissions.length) after(await limitBundler())
+    if (trusted.length < submissions.length) {
+      const liftLimit = await limitBundler()
+      after(liftLimit)
+    }
     after(() => {
       if (isInterrupted()) process.stderr.write("\ninterrupted: run the same command again to continue\n")
     })
@@ -78,6 +81,7 @@ export async function gradeSubmissions(
     const judgeFor = createJudges(options.private, options.scheme.seeds)
     const publicJudgeFor = createJudges(nothingPrivate, 0)
 
+    // Load every suite now, so that a mistake in the instructor's own checks is reported before anyone is graded.
     const trustsAll = trusted.length === submissions.length
     const all = await Promise.all(stages.map((stage) => judgeFor(trustsAll).checksOf(stage)))
     for (const stage of stages.filter((project) => options.private.checks(project).length > 0)) {

@@ -45,6 +45,7 @@ export function checkExtensions({ submissions, isPartOfClass = false }: Class, s
 
     if (!isPartOfClass) return found.length === 0 ? [`${what} has no effect: nobody has this id, email or name`] : []
 
+    // An autograder sees one submission at a time, so it cannot tell whether a name is unique in the class.
     const isByName = found.some((person) => person.student.toLowerCase() === student.toLowerCase())
     return isByName ? [`${what} also applies to anyone else with this name; use the id or the email`] : []
   })

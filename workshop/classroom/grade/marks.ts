@@ -92,7 +92,8 @@ export function markOf(stage: Stage, checks: readonly CheckRecord[], submitted: 
 
   const { core, further } = splitCore(specOf(stage.n), withoutTrivialPasses(stage, checks))
   const maxPoints = pointsOf(core)
-  const bonus = ((scheme.further / 100) * maxPoints * earned(further)) / (pointsOf(further) || 1)
+  const maxBonus = (scheme.further / 100) * maxPoints
+  const bonus = (maxBonus * earned(further)) / (pointsOf(further) || 1) // there may be no optional checks
   const limited = limitPoints(roundToHundredths(earned(core) + bonus), maxPoints, checks, scheme.unsafe)
 
   const mark = roundToHundredths((worth * limited.points * (1 - late / 100)) / (maxPoints || 1))

@@ -19,22 +19,20 @@ export function formatPerson({ student, id, email }: Person): string {
   return identifier === student ? student : `${student} (${identifier})`
 }
 
-/**
- * Compares two students by id and email. Returns `undefined` if they have neither in common, so that only the name is
- * left.
- */
-export function compareIds(a: Person, b: Person): "same" | "different" | undefined {
+/** Compares two students by id and email. The result is `unknown` unless both have an id or both have an email. */
+export function compareIds(a: Person, b: Person): "same" | "different" | "unknown" {
   const haveEmails = a.email !== null && b.email !== null
   if (haveEmails && foldCase(a.email) === foldCase(b.email)) return "same"
-  if (a.id === null || b.id === null) return haveEmails ? "different" : undefined
+  if (a.id === null || b.id === null) return haveEmails ? "different" : "unknown"
 
   // On Gradescope, students may type their own ids, so two accounts can have the same one.
-  return a.id === b.id && (!haveEmails || a.student === b.student) ? "same" : "different"
+  const areSeparateAccounts = haveEmails && a.student !== b.student
+  return a.id === b.id && !areSeparateAccounts ? "same" : "different"
 }
 
 export function isSamePerson(a: Person, b: Person): boolean {
   const byIds = compareIds(a, b)
-  return byIds === undefined ? formatPerson(a) === formatPerson(b) : byIds === "same"
+  return byIds === "unknown" ? formatPerson(a) === formatPerson(b) : byIds === "same"
 }
 
 /**

@@ -34,12 +34,15 @@ export function takeName(person: Person, taken: Set<string>): string {
 
 const haveSameName = (a: Person, b: Person): boolean => a.student.normalize() === b.student.normalize()
 
+const matchesByNameOnly = (a: Person, b: Person): boolean => compareIds(a, b) === "unknown" && haveSameName(a, b)
+
 /** The ways to recognize a student, from the most certain to the least. */
 const matchers: readonly ((person: Person, record: Person) => boolean)[] = [
   (a, b) => a.student === b.student && a.id === b.id && a.email === b.email,
   (a, b) => compareIds(a, b) === "same",
-  (a, b) => compareIds(a, b) === undefined && haveSameName(a, b),
-  (a, b) => [a, b].some(hasMoodleId) && compareIds({ ...a, id: null }, b) === undefined && haveSameName(a, b),
+  matchesByNameOnly,
+  // Moodle numbers the students anew in each assignment, so its ids cannot tell two students apart.
+  (a, b) => [a, b].some(hasMoodleId) && matchesByNameOnly({ ...a, id: null }, b),
 ]
 
 /** A record belongs to a student only if it could be nobody else's, and no other record could be theirs. */

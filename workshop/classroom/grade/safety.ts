@@ -17,7 +17,7 @@ function failedSafetyChecks(checks: readonly CheckRecord[]) {
 
 /**
  * Limits a project's points, bonus included, unless all its safety checks pass. Why one fails makes no difference.
- * Otherwise it would pay to delete unsafe code, and to write a function that passes more checks could lower the mark.
+ * If only unsafe code were limited, a student could raise their mark by deleting it.
  * @param percent  the limit, as a percentage of `maxPoints`. 100 means that there is none
  */
 export function limitPoints(
@@ -28,7 +28,7 @@ export function limitPoints(
 ): Pick<Marks, "points" | "limit"> {
   if (percent === 100 || failedSafetyChecks(checks).length === 0) return { points }
 
-  const cap = Math.floor(maxPoints * percent) / 100
+  const cap = Math.floor(maxPoints * percent) / 100 // rounded down to hundredths
   const isWorthSaying = points > cap || checks.some(({ unsafe }) => unsafe)
   if (!isWorthSaying) return { points }
 

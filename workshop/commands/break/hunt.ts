@@ -1,3 +1,7 @@
+/**
+ * `workshop hunt` runs a learner's nemesis (a function that attacks a simulated cluster) against a ticket (a Raft with
+ * a hidden bug). The ticket is won if enough runs break that Raft.
+ */
 import type { CreateNemesis } from "../../../projects/09-simulation/contract.ts"
 import { hasReference, requireSuites } from "../../course/sealed/kit-info.ts"
 import { parseStage, stages } from "../../course/stages.ts"
@@ -91,6 +95,7 @@ async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
 
   return (random) => {
     const nemesis = withErrorsAsFouls(create)(random)
+    // Anything but a function is passed on, for `withFairPlay` to report.
     return typeof nemesis === "function" ? withErrorsAsFouls(nemesis) : nemesis
   }
 }
@@ -143,6 +148,7 @@ async function attackTicketRaft(name: TicketName, contest: Contest, options: Hun
     return false
   }
 
+  // The story names the step that breaks the ticket's rule. Nothing is searched, so no steps need watching.
   const testing = await linkTesting(reference, { laws: [ticket.rule], watchedSteps: 0 })
   printHuntStory(testing, { raft }, trial.hit, { subject: undefined, on: undefined, bug: ticket.bug, servers: 3 })
 

@@ -89,6 +89,7 @@ export class RandomSearch {
     return found
   }
 
+  /** As many schedules as fit in `batchMs`, at the rate so far. */
   #batchSize(firstSeed: number): number {
     const elapsedMs = performance.now() - this.#started + 1
     const size = Math.max(1, Math.floor((batchMs * this.schedules) / elapsedMs))

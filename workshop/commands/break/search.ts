@@ -61,6 +61,7 @@ function searchWith(options: RandomOptions, chosen: Chosen, testing: TestingWith
   const { schedules, effort, never = [] } = random
   let passed = false
   if (!isFound) {
+    // An unusual cluster may lack a quorum, so it is no surprise if some situations never occur there.
     const untested = isUnusual(options.seed) ? [] : never
     passed = printNoViolation(`${random.formatProgress()}: no violation.`, untested)
   }
@@ -102,6 +103,7 @@ function findFirst(
   }
 
   function searchFor(raft: Raft, { properties }: Pick<SearchOptions, "properties">): Pick<Searched, "found"> {
+    // The second call, if no safety property broke: repeat just the schedule that broke a law.
     if (properties === testing.laws) {
       const cluster = inClusterOf({ ...chosen, raft }, servers, lawSeed)
       return testing.search({ raft: cluster.raft, servers, seed: lawSeed, schedules: 1, properties })

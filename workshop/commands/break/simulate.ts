@@ -139,6 +139,7 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
   const line = progressLine()
 
   let current = seed
+  /** The seed that first broke a law (a rule about a single step). It is run again if nothing worse is found. */
   let lawSeed = seed
   const onTime = (time: () => number) => line.show(() => `… seed ${current}: ${(time() / 1000).toFixed(0)} s simulated`)
 

@@ -80,6 +80,7 @@ function formatState(stage: Stage, started: boolean): string {
     return green(formatProgress(standing)) + on + (result.stale ? dim(" (before your last changes)") : "")
   }
 
+  // The fingerprint is empty if the results do not all come from one version of the files.
   const isPartialRun = result.fingerprint === "" && !result.isEdited
   const whyStale = isPartialRun ? " (some checks not run yet)" : " (changed since last run)"
   const stale = result.stale ? yellow(whyStale) : ""
@@ -101,7 +102,7 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   }
 
   const result = savedResult(stage)
-  // After a run of some checks, their failure is still the next thing to mend.
+  // After a run of only some checks (an empty fingerprint), their failure is still the next thing to mend.
   const isCurrent = result !== undefined && (result.fingerprint === "" ? !result.isEdited : !result.stale)
   if (!isCurrent || !result.next) return formatNextCommand(`npx workshop test ${n}`, "shows your progress")
 

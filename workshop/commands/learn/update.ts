@@ -32,6 +32,7 @@ export function update(typed: string | undefined): void {
     print(`If that is your own copy, give the course's address once: ${cyan("npx workshop update ADDRESS")}`)
   }
 
+  // `kit` was read when this command started, so it is from before the update.
   const releasedNow = stagesOf(readKit(root)?.released ?? [])
   const released = releasedNow.filter(({ n }) => !kit?.released.includes(n))
   if (released.length > 0) print(`Newly released: our solution to ${formatList(released)}, in solutions/.`)

@@ -38,7 +38,7 @@ function describeMissing(stage: Stage): readonly string[] {
   ]
 }
 
-/** In a kit without suites, no one knows which projects are done. */
+/** Warns about the imported projects that are not done. */
 function describeUnfinished(stage: Stage): readonly string[] {
   const unfinished = projectsInUse(stage).filter((project) => !isDone(project))
   if (unfinished.length === 0) return []
@@ -46,7 +46,7 @@ function describeUnfinished(stage: Stage): readonly string[] {
   const are = unfinished.length === 1 ? "is" : "are"
   const them = unfinished.length === 1 ? "it" : "them"
   const uses = `This project uses your ${formatProjects(unfinished)}`
-  if (kit?.suites === false) return [`${uses}.`]
+  if (kit?.suites === false) return [`${uses}.`] // without suites, no one knows which projects are done
 
   if (unfinished.every(wasDone)) {
     const retest = cyan(`npx workshop test ${unfinished[0]?.n ?? ""}`)

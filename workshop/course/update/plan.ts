@@ -35,8 +35,11 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
   const latest = withLanguages(repository, treeOf(repository, course))
   const history = versionsIn(repository, course)
   const committed = treeOf(repository, "HEAD")
-  const copies = [committed, stagedIn(repository), onDisk(repository, [...history.keys()])]
+  const workingFiles = onDisk(repository, [...history.keys()])
+  const copies = [committed, stagedIn(repository), workingFiles]
 
+  // The versions that are no news to this repository: those committed on its own branch, those in the course's first
+  // commit, and the skeletons that earlier updates have merged in.
   const committedHere = historyOf(repository, ["--first-parent", "HEAD", "--"])
   const firstRelease = withLanguages(repository, historyOf(repository, ["--max-parents=0", course, "--"]))
   const fetched = withLanguages(
@@ -54,8 +57,7 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
     if (localHashes.every((hash) => hash === wanted?.hash)) continue
 
     const isChanged = localHashes.some((hash) => hash !== undefined && hash !== wanted?.hash && !known.has(hash))
-    const isOnDisk = localHashes.at(-1) !== undefined
-    const isDeleted = !isOnDisk && committedHere.has(path) && !isNeeded(path)
+    const isDeleted = !workingFiles.has(path) && committedHere.has(path) && !isNeeded(path)
     if (isGenerated(path) || !(isChanged || isDeleted)) {
       changes.set(path, wanted)
       continue

@@ -42,12 +42,14 @@ export function takeUpdate(
   const plan = planUpdate(repository, course, isGenerated)
   if (plan.changes.size === 0) return plan
 
+  // For `git update-index`, mode 0 removes a path. A hash is as long as any other in this repository.
   const removal = { mode: "0", hash: "0".repeat(course.length) }
   const input = [...plan.changes].map(([path, { mode, hash } = removal]) => `${mode} ${hash}\t${path}\0`).join("")
   const stageChanges = (options: { readonly index?: string }): void => {
     git(repository, ["update-index", "-z", "--index-info"], { ...options, input })
   }
 
+  // Build the commit in a temporary index, so that it includes nothing that the student has staged.
   const tree = treeFrom(repository, (index) => {
     git(repository, ["read-tree", "HEAD"], { index })
     stageChanges({ index })
@@ -55,7 +57,7 @@ export function takeUpdate(
   const commit = commitFor(repository, tree, course)
 
   // If this is interrupted, every file is still a version from the course, so the next update finishes the job.
-  stageChanges({})
+  stageChanges({}) // now in the real index
   const written: string[] = []
   for (const [path, version] of plan.changes) {
     if (version) written.push(`${path}\0`)

@@ -39,8 +39,8 @@ export interface Chosen {
   /** For a planted bug: what to try if no violation is found. */
   readonly advice?: string
   /**
-   * Whether some seeds stand for unusual clusters. A program, a Raft with its own disk and a mixture make their own
-   * servers.
+   * Whether some seeds may start the cluster in an unusual state: see `link/unusual.ts`. That is impossible with
+   * `--program`, with a Raft that has its own `restart`, and with servers that run different code.
    */
   readonly canVary: boolean
   /** What is unusual about the cluster, if `inClusterOf` has changed it. */
@@ -69,7 +69,7 @@ export async function chooseRaft(choice: Choice): Promise<Chosen> {
   return { ...chosen, raft, unwritten, verify, canVary }
 }
 
-/** The same Raft, in the cluster that a seed stands for. */
+/** The same Raft, wrapped to start in an unusual state if the seed is one of those reserved for that. */
 export function inClusterOf<C extends Pick<Chosen, "canVary" | "unusual"> & { readonly raft: Raft }>(
   chosen: C,
   servers: number,
@@ -176,6 +176,7 @@ interface LoadedSubject extends Pick<Chosen, "raft" | "what"> {
 }
 
 async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedSubject> {
+  // On the route "Raft first", the learner's own code begins with project 4.
   const first = skippedProjects().includes(3) && !isStarted(parseStage("3")) ? 4 : 3
   const yours = on === "ours" ? "your project 7" : `your projects ${first} to 7`
   const what = { ours: "our solution", mine: yours }[name] ?? name

@@ -92,7 +92,7 @@ export class Load {
       const last = this.answered
       await pollUntil("any client to receive a reply", () => {
         if (this.#isOver) throw new Error("the clients have stopped")
-        return this.answered > last || null
+        return this.answered > last ? true : undefined
       })
     }
   }

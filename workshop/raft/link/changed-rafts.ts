@@ -49,8 +49,8 @@ const voteNotSaved: RaftChange = {
 }
 
 /**
- * The Raft of project 9's first ticket, for the scene of a hunt that is won. A list or a search would give its bug
- * away.
+ * The Raft that learners attack in project 9's first ticket. Only a scene can name it: in a list or a search, it would
+ * give away the bug that they have to find.
  */
 const ticketA: RaftChange = {
   raft: { id: "ticket-a", what: "the one in project 9's first ticket", isFull: false, isSafe: false },
@@ -79,6 +79,7 @@ function changesIn(stage: Stage): readonly RaftChange[] {
 export function findChange(id: string, among = raftStages): RaftChange {
   const known = [voteNotSaved.raft.id]
 
+  // The other projects are searched last, and only for a better error message.
   for (const stage of new Set([...among, ...stages])) {
     const changes = changesIn(stage)
     const bareId = id.replace(`${stage.n}/`, "")

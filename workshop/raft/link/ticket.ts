@@ -8,8 +8,8 @@ export const ticketNames = ["A", "B", "C"] as const
 export type TicketName = (typeof ticketNames)[number]
 
 /**
- * A Raft with a hidden bug. Until the ticket is won, nothing of this may be shown but the leads that were reached, and
- * the next.
+ * A Raft with a hidden bug, which a learner "wins" by provoking the bug in a simulation. Until then, they may see only
+ * the leads that their runs have reached, and the next one.
  */
 export interface Ticket {
   /** The id of a changed Raft: see `changed-rafts.ts`. */

@@ -33,6 +33,7 @@ export function unusualCluster(raft: Raft, servers: number, seed: number): Unusu
   return create(raft, ids, random)
 }
 
+/** The same Raft, whose servers start with these fields in place of the usual ones. */
 const beginningWith = (raft: Raft, ids: readonly ServerId[], fields: (id: ServerId) => Partial<RaftNode>): Raft => ({
   step: (node, event) => raft.step(node, event),
   initialNode: (id) => ({ ...raft.initialNode(id, ids), ...fields(id) }),
@@ -154,6 +155,7 @@ interface View {
   readonly shift: Index
 }
 
+/** Wraps a Raft: `inward` translates what it is given, and `outward` translates its results back. */
 function translated(raft: Raft, inward: View, outward: View): Raft {
   return {
     initialNode: (id, voters) => translateNode(outward, raft.initialNode(inward.name(id), voters.map(inward.name))),

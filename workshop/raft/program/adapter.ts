@@ -51,6 +51,8 @@ interface Answer {
   readonly past: CallHistory
 }
 
+const isFailure = (reply: Reply | ServerFailure): reply is ServerFailure => "kind" in reply
+
 export class Adapter {
   readonly #process: AdapterProcess
   /**
@@ -75,7 +77,7 @@ export class Adapter {
 
   /**
    * Makes a call to a server that is in the state after `before`.
-   * @param read  may throw an `AdapterError` too
+   * @param read  converts the reply. An `AdapterError` from it also counts as the adapter's fault
    * @throws AdapterError, and from then on at every call: the tools catch what a step throws, but not what a start
    *   throws
    */
@@ -109,7 +111,7 @@ export class Adapter {
       const { failure, past } = failed
       if (past.before) this.#repeat(past.before)
       const { reply } = this.#send(past.call)
-      if ("kind" in reply && reply.kind === failure.kind) return
+      if (isFailure(reply) && reply.kind === failure.kind) return
 
       const what = `is not deterministic. Once, but not after the same calls again, a server ${describeFailure(failure)}`
       throw new AdapterError(past.call, what, whyNotDeterministic)
@@ -150,7 +152,7 @@ export class Adapter {
 
     const { reply, line } = this.#send(call)
     const past = { call, reply: line.length > longestKept ? null : line, before, length: (before?.length ?? 0) + 1 }
-    if ("kind" in reply) this.#unconfirmed = { failure: reply, past }
+    if (isFailure(reply)) this.#unconfirmed = { failure: reply, past }
     else if (!reply.retire) this.#current.set(id, past)
 
     this.#cacheSize += call.length + line.length
@@ -170,7 +172,8 @@ export class Adapter {
     const line = typeof answer === "string" ? answer : ""
     const reply = typeof answer === "string" ? parseReply(call, answer) : answer
 
-    const needsNewProcess = "kind" in reply ? reply.kind !== "exception" : reply.retire
+    // A process survives an exception, but not a hang or an exit. With `retire`, it asks to be replaced.
+    const needsNewProcess = isFailure(reply) ? reply.kind !== "exception" : reply.retire
     if (needsNewProcess) {
       this.#process.stop()
       this.#current.clear()
@@ -193,6 +196,7 @@ export class Adapter {
   }
 }
 
+/** The first `longestRepeated` calls of a life. */
 function beginningOf(past: CallHistory): CallHistory {
   while (past.before && past.length > longestRepeated) past = past.before
   return past

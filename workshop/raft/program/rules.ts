@@ -1,4 +1,4 @@
-/** What a program is judged by, besides Figure 3. Each rule holds for a Raft of any design. */
+/** What a Raft behind `--program` is judged by, besides Figure 3. Each rule holds for a Raft of any design. */
 
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Always, Moment, Violation } from "../../../projects/08-testing/contract.ts"
@@ -20,7 +20,9 @@ export const failureRules: Readonly<Record<ServerFailure["kind"], string>> = {
 
 const law = (name: string, broken: Law["broken"]): Law => ({ kind: "always", of: "step", name, broken })
 
-/** A rule that is checked while a reply is read, because it needs more than two states. */
+/**
+ * A rule that needs more than two states. `program-raft.ts` checks it, and this only reads the report that it leaves.
+ */
 const reported = (name: string): Law =>
   law(name, ({ before, after }) => {
     const broken = after !== before && isProgramNode(after) ? after.report.broken : null
@@ -29,7 +31,7 @@ const reported = (name: string): Law =>
 
 const majority: Always = { kind: "always", of: "state", name: majorityFirst, broken: earlyCommit }
 
-/** After a broken law, a search goes on to look for harm. A broken property is harm enough. */
+/** A search stops at a broken property. After a broken law, it goes on to see whether a property breaks too. */
 export const rules: Laws = {
   laws: [
     reported(votesStay),
@@ -67,7 +69,7 @@ export function wrongSnapshotTerm(before: ProgramNode, after: ProgramNode): Viol
   if (index === before.snapshotIndex && snapshotTerm === before.snapshotTerm) return null
 
   const term = log.entries[index - 1]?.term
-  if (term === undefined || (snapshotTerm ?? term) === term) return null
+  if (term === undefined || snapshotTerm === null || snapshotTerm === term) return null
 
   const what = `${id}'s log begins after entry ${index} of term ${snapshotTerm}, but the committed entry ${index} is from term ${term}`
   return { property: snapshotsAreCommitted, what }
@@ -127,7 +129,10 @@ function wrongEntriesAfterSnapshot(before: RaftNode, after: RaftNode): string | 
   return null
 }
 
-/** A restart, which sets `lastApplied` to 0, may lose entries that a majority has without this server. */
+/**
+ * Finds an applied entry that has left the log. A restart, which shows as a lower `lastApplied`, is exempt: it may lose
+ * entries that a majority has without this server.
+ */
 function lostEntry(before: RaftNode, { id, log, lastApplied }: RaftNode): string | null {
   if (log === before.log || lastApplied < before.lastApplied) return null
   const at = before.log.entries

@@ -11,7 +11,7 @@ import { commonPrefixLength } from "./action-tree.ts"
 
 /** What one action changed. */
 export interface Frame {
-  /** False if the action is impossible because no such message is in flight, or see `isPossible`. */
+  /** False if no such message is in flight, or if a Raft behind `--program` does not allow the action. */
   readonly possible: boolean
   /** The new state of the server that acted. */
   readonly after: RaftNode | null
@@ -110,7 +110,7 @@ export class SceneReplayer {
   }
 
   play(servers: number, actions: readonly string[]): readonly Frame[] {
-    // A program is judged by all that its run has shown, which must not include steps that were taken back.
+    // A Raft behind `--program` is judged by the history of its whole run, so undoing an action needs a new cluster.
     const goesBack = commonPrefixLength(actions, this.#actions) < this.#actions.length
     if (servers !== this.#servers || (goesBack && this.world(0).nodes.some(isProgramNode))) {
       this.#worlds = [this.#tools.begin(this.#raft, servers)]
@@ -170,7 +170,8 @@ export class SceneReplayer {
 
   /**
    * The highest index committed before a read arrived.
-   * @param now  the current action, for a read that no `g` has sent
+   * @param read  its number. Read N is sent by the scene's Nth action that starts with `g`
+   * @param now  the current action, which counts as the arrival if there is no such action
    */
   #committedBefore(read: number, now: number): number {
     const actions = this.#actions.slice(0, now + 1)

@@ -102,6 +102,7 @@ export const longRunEvery = 40
  * @param isOneOfMany  whether this is `--until-failure`, which varies what was not asked for
  */
 export function planRun(asked: SimulationRequest, seed: number, isOneOfMany: boolean): RunPlan {
+  // One seed in every `longRunEvery` is a long run, and the others are hunts.
   const isHunt = isOneOfMany && seed % longRunEvery !== longRunEvery / 2
   const faults = asked.faults ?? (isHunt ? "nemesis" : "some")
   if (faults !== "nemesis") return { faults, servers: asked.servers ?? usualServers, seconds: asked.seconds ?? 30 }

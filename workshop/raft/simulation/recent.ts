@@ -33,7 +33,7 @@ function recentPart(moment: Moment): Moment {
 
   // One old entry stays. If two logs agree on it, they were already found to agree on all before it (Log Matching).
   const old = Math.min(countUnchanged(before, after), before.commitIndex, before.lastApplied) - 1
-  if (!(old > 0)) return moment
+  if (!(old > 0)) return moment // also for NaN, which a faulty Raft can cause
 
   const { leaders, committed, applied } = history
   return {

@@ -1,4 +1,7 @@
-/** Makes one run of `simulate`, and says what is wrong with it. */
+/**
+ * Makes one run of `simulate`, and says what is wrong with it. A run is either a "hunt", which is short and has a
+ * nemesis that chooses the faults, or a "long run" with random faults.
+ */
 
 import { createHash } from "node:crypto"
 import type { Property, Raft } from "../../../projects/08-testing/contract.ts"
@@ -115,7 +118,7 @@ function longRun(
     node: raft,
     network: rates.network,
     faults: faultsOf(simulation, rates, duration, servers, seed),
-    ...(notLive !== null && { recovery: duration }),
+    ...(notLive !== null && { recovery: duration }), // a deadline for recovery that the run never passes
     onTrace: (line) => {
       if (lines.length % linesPerTimeReport === 0) onTime?.(() => parseEvent(line).at)
       lines.push(line)

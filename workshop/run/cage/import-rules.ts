@@ -14,8 +14,8 @@ import { isAvailable, isZod, refuse } from "./fence.ts"
 import { isTooLarge, limits, sourcesBelow, whyNotRead } from "./graded-files.ts"
 
 /**
- * The student's projects in a build of `stage` that match a predicate. It is tested first: usually none matches, which
- * saves reading what they import.
+ * The student's projects that a build of `stage` contains, and for which `matches` is true. `matches` is tested first,
+ * since it is usually false and `buildsOn` has to read files.
  */
 function projectsThat(
   matches: (project: Stage) => boolean,

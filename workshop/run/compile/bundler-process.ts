@@ -26,7 +26,10 @@ export async function limitBundler(): Promise<() => void> {
   return () => setLimit("unlimited")
 }
 
-/** Waits for a build. If the bundler dies, or the result is `null`, the build fails as it would for a syntax error. */
+/**
+ * Waits for a build. If the bundler dies, or the result is `null` (a limit was exceeded), the build fails as it would
+ * for a syntax error, and the next build gets a new bundler.
+ */
 export async function orRestart<T>(build: Promise<T | null>): Promise<T> {
   const built = await build.catch(nullIfDied)
   if (built !== null) return built
@@ -37,8 +40,8 @@ export async function orRestart<T>(build: Promise<T | null>): Promise<T> {
 }
 
 /**
- * Like `orRestart`, but also gives up at a limit. An exception in one of our plugins is rethrown, so that it is not
- * blamed on the code.
+ * Like `withCrashRecovery`, but also gives up at a limit. An exception in one of our plugins is rethrown, so that it is
+ * not blamed on the code.
  */
 export async function withinLimits<T>(build: Promise<T>): Promise<T> {
   const done = new AbortController()

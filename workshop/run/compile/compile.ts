@@ -30,7 +30,7 @@ export interface CompileOptions extends esbuild.BuildOptions {
   /** Whether to limit the bundler's time and memory, as a submission requires. */
   readonly hasLimits?: boolean
   /** Plugins that see every import first, and may refuse it. */
-  readonly rules?: readonly esbuild.Plugin[]
+  readonly guardPlugins?: readonly esbuild.Plugin[]
 }
 
 export interface Compiled extends esbuild.BuildResult<{ write: false; metafile: true }> {
@@ -49,7 +49,7 @@ const enqueue = createQueue()
  * @throws esbuild's BuildFailure: see `toLoadFailure`
  */
 export function compile(source: CodeSource, options: CompileOptions): Promise<Compiled> {
-  const { rules = [], plugins = [], formatPath = JSON.stringify, hasLimits = false, ...rest } = options
+  const { guardPlugins = [], plugins = [], formatPath = JSON.stringify, hasLimits = false, ...rest } = options
 
   return enqueue(async () => {
     const { build } = await import("esbuild") // most processes that import this module bundle nothing
@@ -58,7 +58,7 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
       ...bundleDefaults,
       ...rest,
       absWorkingDir: source.tree,
-      plugins: [...rules, imports.plugin, readFilesPlugin(source, formatPath), ...plugins],
+      plugins: [...guardPlugins, imports.plugin, readFilesPlugin(source, formatPath), ...plugins],
       metafile: true,
       write: false,
     })
@@ -69,7 +69,7 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
       throw error
     })
 
-    saveOutlines()
+    saveOutlines() // `imports` has parsed source files to find their exports; cache that on disk for the next command
     return { ...built, filledIn: imports.filledIn(built.metafile) }
   })
 }
@@ -79,7 +79,10 @@ export const firstErrorOf = (error: unknown): esbuild.Message | undefined =>
 
 /** If a syntax error comes from a bracket further up, moves the error there. */
 async function pointToBracket({ tree, edits }: CodeSource, error: esbuild.Message | undefined): Promise<void> {
-  if (!error?.location || error.pluginName !== "") return
+  if (!error?.location) return
+
+  const isFromPlugin = error.pluginName !== "" // syntax errors come from esbuild itself
+  if (isFromPlugin) return
 
   const { file, line } = error.location
   const text = new StudentFiles(tree, edits).text(join(tree, file))

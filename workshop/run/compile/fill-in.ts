@@ -25,18 +25,21 @@ export function mayFillIn({ fillIn, neverFillIn = [], tree }: CodeSource, stage:
   if (fillIn === undefined || solutionFile(stage, promised.file) === undefined) return false
   if (fillIn === "all") return true
 
+  // From here on, `fillIn` is the number of the project under test.
+
   // In another language, project 10 is only the server. The suite needs a client to talk to it.
   if (stage.n === 10 && promised.file === "client.ts" && isInAnotherLanguage(stage, tree)) return true
   if (fillIn === stage.n) return promised.isOptional && !neverFillIn.includes(promised.file)
 
   // With our Raft at hand, project 8's checks could find every planted bug by comparing the two.
-  if (fillIn === 8 && (stage.n > 4 || promised.name === "appendEntries")) return false
+  const isRaftLogic = stage.n > 4 || promised.name === "appendEntries"
+  if (fillIn === 8 && isRaftLogic) return false
   return stage.n < fillIn
 }
 
 /**
- * The exports to replace. If that is all the code in a file, its constants and error classes go too, since our code
- * relies on ours.
+ * The student's exports to replace with ours. If all the functions in a file are replaced, so are its constants and
+ * error classes, since our functions rely on our versions of those.
  */
 export function toReplace(source: CodeSource, stage: Stage, attempts: readonly Attempt[]): readonly Attempt[] {
   const isHeldBack = ({ file, isOptional }: Attempt): boolean =>
@@ -47,6 +50,7 @@ export function toReplace(source: CodeSource, stage: Stage, attempts: readonly A
   return attempts.filter((attempt) => {
     if (attempt.stubs.length > 0) return isReplaced(attempt)
 
+    // An export without stubs in the skeleton is a constant or an error class.
     const code = attempts.filter(({ file, stubs }) => file === attempt.file && stubs.length > 0)
     return code.length > 0 && code.every(isReplaced) && !isInAnotherLanguage(stage, source.tree)
   })

@@ -177,7 +177,8 @@ export class Imports {
   }
 
   /**
-   * An import between two of our files leads to the student's code, unless it needs more than the skeleton promises.
+   * Resolves an import between two of our files. It leads to the student's versions of `names`, unless one of them is
+   * not in the skeleton, so that only our file has it.
    */
   async #resolveFromOurs(target: ProjectFile, names: readonly string[]): Promise<OnResolveResult> {
     const { stage, file } = target

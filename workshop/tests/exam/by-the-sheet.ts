@@ -1,6 +1,7 @@
 /**
- * Plays moves as a student would, from the sheet of moves and a flaw's text alone. There are no messages, batches or
- * nextIndex here. If the replay always agrees with this, a right answer does not depend on those.
+ * An independent model of the exam's moves. It knows only what a student is told: the printed sheet that explains each
+ * move, and the description of the bug (the "flaw") in the question's Raft. It has no messages, batches or nextIndex.
+ * Answers are marked by running them on a real Raft. If that always agrees with this model, the sheet says enough.
  */
 import type { Entry } from "../../../projects/03-planning/contract.ts"
 import type { Move } from "../../game/moves.ts"
@@ -25,10 +26,11 @@ export class Sheet {
   /** The commands that a leader has committed. */
   readonly saved: Set<unknown>
   readonly #flaw: string
+  /** A message that the network has kept back, until the move `deliver`. */
   #held: Position["held"]
   #writes: number
 
-  /** Takes from the position only what the paper shows, and the name of the next write. */
+  /** Takes from the position only what the exam question shows, and the name of the next write. */
   constructor(flaw: string, { nodes, held, saved, writes }: Position) {
     this.servers = nodes.map(({ id, role, currentTerm, votedFor, log, matchIndex }) => {
       return { id, role, term: currentTerm, votedFor, log: log.entries, votes: new Set(), confirmed: { ...matchIndex } }
@@ -77,8 +79,9 @@ export class Sheet {
         if (this.#flaw === "unsaved-vote") server.votedFor = null
         return true
 
-      default:
-        return true
+      case "grow":
+      case "read":
+        return true // only the game has these moves, so they are not modelled
     }
   }
 
@@ -165,7 +168,9 @@ export class Sheet {
 
     const neededCopies = this.#flaw === "two-copies" ? 2 : majority
     const last = leader.log.findLastIndex((entry, i) => {
-      const copies = 1 + Object.values(leader.confirmed).filter((confirmed) => confirmed > i).length
+      const entryIndex = i + 1
+      const followerCopies = Object.values(leader.confirmed).filter((confirmed) => confirmed >= entryIndex).length
+      const copies = followerCopies + 1 // with the leader's own
       const mayCountCopies = entry.term === term || this.#flaw === "old-entry"
       return copies >= neededCopies && mayCountCopies
     })

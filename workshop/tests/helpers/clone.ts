@@ -22,7 +22,7 @@ export class Repository {
   /** @param path  the repository's folder. Our packages are linked into it */
   constructor(path: string) {
     this.path = path
-    // Windows allows these without privileges.
+    // Unlike a symbolic link, a junction needs no privileges on Windows.
     symlinkSync(join(root, "node_modules"), join(path, "node_modules"), "junction")
   }
 
@@ -172,7 +172,7 @@ export class Clone extends SharedClone {
 }
 
 /**
- * A clone whose commands run in this process, with light suites (see `SessionOptions`), at less than half the cost.
+ * A clone whose commands run in this process, with fewer seeds and no type check, at less than half the cost.
  * They must run one at a time, and paths must be absolute.
  */
 export class LightClone extends Clone {

@@ -6,6 +6,7 @@ import { root } from "../../lib/root.ts"
 import { saved } from "../../raft/scenes/saved-scenes.ts"
 import { makeFolder } from "./folder.ts"
 
+// Commands save counterexamples as scenes. In a test that imports this file, they must not replace the learner's.
 saved.folder = makeFolder()
 
 export interface CommandResult {
@@ -44,7 +45,7 @@ export async function capture(run: () => Promise<void>): Promise<CommandResult> 
     return { code: Number(process.exitCode), out: out(), err: err() }
   } finally {
     process.exitCode = savedExitCode
-    console.log = log // `test` silences it
+    console.log = log // `workshop test` silences it while it searches for a counterexample
     vi.restoreAllMocks()
   }
 }

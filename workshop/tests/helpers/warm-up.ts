@@ -13,7 +13,8 @@ export async function setup(): Promise<void> {
   bypassPythonWrapper()
   if (!process.env.HOME) process.env.GOCACHE ??= makeTree("go") // Go needs a cache or a home folder
 
-  // Every `Clone` copies these bundles, and would otherwise build them for itself.
+  // Bundle the command, which any run of it does, and the suites. Every `Clone` copies these bundles, and would
+  // otherwise build them for itself.
   execFileSync(process.execPath, ["workshop/bin/workshop.js", "--version"], { cwd: root })
   for (const stage of stages) await bundleSuite(stage)
 }

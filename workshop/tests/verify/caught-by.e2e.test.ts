@@ -7,7 +7,8 @@ const clone = new SharedClone()
 const record = "tests/02-traffic-light/caught-by.json"
 
 // One bug and no variants, since `npm run check` verifies them all.
-const [firstBug = ""] = clone.read("tests/02-traffic-light/bugs.diff").split(/^(?=[a-z])/m)
+const startOfBug = /^(?=[a-z])/m // only a bug's heading, which begins with its id, has a letter in the first column
+const [firstBug = ""] = clone.read("tests/02-traffic-light/bugs.diff").split(startOfBug)
 clone.write("tests/02-traffic-light/bugs.diff", firstBug.replace(/^\S+/, "the-bug"))
 clone.write("tests/02-traffic-light/variants.diff", "")
 
@@ -19,7 +20,8 @@ test("the recorded check is tried first", async () => {
 })
 
 test("an outdated record changes no verdict, and only --record replaces it", async () => {
-  const outdated = JSON.stringify({ "the-bug": "2z.1", "a-removed-bug": "2a.1" })
+  const removedCheck = "2z.1"
+  const outdated = JSON.stringify({ "the-bug": removedCheck, "a-removed-bug": "2a.1" })
   clone.write(record, outdated)
 
   await clone.expectSuccess("verify 2", "Verification passed")
@@ -28,7 +30,8 @@ test("an outdated record changes no verdict, and only --record replaces it", asy
   await clone.expectSuccess("verify 2 --record", "Verification passed")
 
   // Several checks catch the bug. The one that happened to be fastest is recorded.
-  const catcher = /2[a-y]\.\d+/.exec(clone.read(record))?.[0]
+  const catcher = /2[a-z]\.\d+/.exec(clone.read(record))?.[0]
+  expect(catcher).not.toBe(removedCheck)
   expect(JSON.parse(clone.read(record))).toEqual({ "the-bug": catcher })
   await clone.expectSuccess("verify 2 --bug the-bug", `killed by ${catcher} `)
 })

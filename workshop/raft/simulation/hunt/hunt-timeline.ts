@@ -31,7 +31,10 @@ export function formatHunt(run: Shown, maxRows = Infinity): string {
   return formatTable(servers, rows, from, to)
 }
 
-/** The violation; or, if the cluster did not recover, the last attack that never ends; or else the last lead. */
+/**
+ * The time that matters most: that of the violation; or, if the cluster did not recover, of the last attack that never
+ * ends. Without a violation, it is that of the last "lead" reached: a milestone on the way to the hidden bug.
+ */
 function momentOf({ violation, happenings, reached = [] }: Shown): Millis {
   if (!violation) return reached.at(-1)?.at.now ?? 0
   if (!isAboutProgress(violation)) return violation.at
@@ -77,7 +80,10 @@ function cellOf(
   return formatCell(summary, current)
 }
 
-/** @returns `undefined` if it is not worth a row */
+/**
+ * @param isWanted  whether even a routine event gets a row
+ * @returns `undefined` if it is not worth a row
+ */
 function describe(happening: Happening, isWanted: boolean): string | undefined {
   switch (happening.type) {
     case "step": {

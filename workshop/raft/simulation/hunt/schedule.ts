@@ -17,6 +17,7 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
   const servers = run[0]?.nodes.length ?? 1
   const needed = withoutIdleSteps(run)
 
+  // A message may arrive several times. Until its last arrival, a copy has to stay in flight.
   const lastArrival = new Map<RaftEvent, Happening>()
   for (const happening of needed) {
     if (happening.type === "step") lastArrival.set(happening.seen.event, happening)

@@ -9,7 +9,7 @@ import type { Happening, Hunted, Hunting } from "../../../../projects/09-simulat
 import { Foul, withFairPlay } from "./fair-play.ts"
 import type { Lead, Ticket } from "../../link/ticket.ts"
 
-/** Rules 61 to 63. The best nemeses that strike at random were lucky in about one run of ten: see ADR 40. */
+/** Project 9, rules 61 to 63. The best nemeses that strike at random won about one run in ten: see ADR 40. */
 export const runsPerTrial = 20
 export const runsToWin = 8
 
@@ -40,6 +40,7 @@ export function runOnce({ hunting, ticket, raft, nemesis }: Contest, seed: numbe
   return { ...hunted, seed, reached }
 }
 
+/** A summary of one nemesis's runs with successive seeds. */
 export interface Trial {
   readonly runs: number
   /** The seeds of those that broke the Raft. */
