@@ -27,11 +27,11 @@ export function isFurther(spec: Pick<Spec, "rules">, { rules }: Pick<Checked, "r
  * the core.
  */
 export function splitCore<C extends Checked>(
-  spec: Pick<Spec, "rules" | "isChoice">,
+  spec: Pick<Spec, "rules" | "hasChapters">,
   checks: readonly C[],
 ): CoreAndFurther<C> {
   const candidates = checks.filter((check) => !isFurther(spec, check))
-  const chapter = spec.isChoice ? chapterWithBestPassRate(candidates) : undefined
+  const chapter = spec.hasChapters ? chapterWithBestPassRate(candidates) : undefined
   const core = new Set(chapter === undefined ? candidates : candidates.filter((check) => groupOf(check) === chapter))
   return { core: [...core], further: checks.filter((check) => !core.has(check)) }
 }
@@ -42,12 +42,12 @@ export const groupOf = ({ id }: Pick<Checked, "id">): string => id.slice(0, id.i
 function chapterWithBestPassRate(checks: readonly Checked[]): string | undefined {
   const share = (chapter: string): number => {
     const inChapter = checks.filter((check) => groupOf(check) === chapter)
-    return passedOf(inChapter) / inChapter.length
+    return countPassed(inChapter) / inChapter.length
   }
   return [...new Set(checks.map(groupOf))].toSorted((a, b) => share(b) - share(a))[0]
 }
 
-export const passedOf = (checks: readonly Checked[]): number => checks.filter(({ passed }) => passed).length
+export const countPassed = (checks: readonly Checked[]): number => checks.filter(({ passed }) => passed).length
 
 export const pointsOf = (checks: readonly { readonly points: number }[]): number =>
   checks.reduce((sum, { points }) => sum + points, 0)
@@ -57,7 +57,7 @@ export const isComplete = (checks: readonly Checked[]): boolean =>
 
 /** `core done · further 14 of 60`, or `12 of 40 checks` if nothing is optional. */
 export function formatProgress({ core, further }: CoreAndFurther<Checked>): string {
-  const share = (checks: readonly Checked[]): string => `${passedOf(checks)} of ${checks.length}`
+  const share = (checks: readonly Checked[]): string => `${countPassed(checks)} of ${checks.length}`
   if (further.length === 0) return isComplete(core) ? "done" : `${share(core)} checks`
   if (isComplete([...core, ...further])) return "done, including the further checks"
 

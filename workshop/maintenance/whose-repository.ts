@@ -1,8 +1,8 @@
 /** Tells GitHub's workflows whether a learner works in this repository: see `.github/workflows/whose.yml`. */
 import { chosenRoute } from "../course/routes.ts"
-import { isForWriting, unrecorded } from "../course/skeletons.ts"
+import { isForWriting, findUnrecorded } from "../course/skeletons.ts"
 import { root } from "../lib/root.ts"
 
-const { corrections, work } = unrecorded(root)
+const { corrections, work } = findUnrecorded(root)
 const isLearners = chosenRoute() !== undefined || [...corrections, ...work].some(isForWriting)
 process.stdout.write(`ours=${String(!isLearners)}\n`)

@@ -33,10 +33,10 @@ export async function bundleForChecks(
   outputFolder: string,
   options: BundleOptions,
 ): Promise<Builds> {
-  const { filledIn, ...usual } = await bundleProject(stage, source, outputFolder, options)
+  const { filledIn, ...usualBuild } = await bundleProject(stage, source, outputFolder, options)
   const byCheck: Record<string, MixedBuild | Failure> = {}
   const fillsInOptionalParts = source.fillIn === stage.n
-  if (!fillsInOptionalParts) return { ...usual, byCheck }
+  if (!fillsInOptionalParts) return { ...usualBuild, byCheck }
 
   const finished = await finishedParts(stage, source)
   const unfinished = filledIn.filter(({ project }) => project === stage.n)
@@ -47,23 +47,23 @@ export async function bundleForChecks(
     const tested = parts.filter((part) => part.rules.some((rule) => rules.includes(rule)))
     const unfinishedTested = unfinished.filter(({ file }) => tested.some((part) => part.file === file))
     const untouched = unfinishedTested.filter(({ isUntouched }) => isUntouched)
-    const ours = partsKeptOut(stage, parts, tested, rules).filter((file) => finished.includes(file))
+    const filesFromOurs = partsKeptOut(stage, parts, tested, rules).filter((file) => finished.includes(file))
 
     if (untouched.length > 0) {
       byCheck[id] = notWritten(stage, untouched, rules)
-    } else if (unfinishedTested.length > 0 || ours.length > 0) {
+    } else if (unfinishedTested.length > 0 || filesFromOurs.length > 0) {
       const neverFillIn = [...new Set(unfinishedTested.map(({ file }) => file))]
-      const build = await bundle(neverFillIn, ours)
+      const build = await bundle(neverFillIn, filesFromOurs)
 
       // Chapters are independent by their spec. But a student's core may rely on details of their own optional parts.
       // So if the mix with ours does not compile, the check keeps the usual build, and otherwise it may fall back to
       // it.
-      if (ours.length === 0 || readSpec(stage).isChoice) byCheck[id] = build
+      if (filesFromOurs.length === 0 || readSpec(stage).hasChapters) byCheck[id] = build
       else if ("module" in build) byCheck[id] = { ...build, mayNotFit: true }
     }
   }
 
-  return { ...usual, byCheck }
+  return { ...usualBuild, byCheck }
 }
 
 /**
@@ -73,12 +73,12 @@ export async function bundleForChecks(
 function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: string, options: BundleOptions) {
   const builds = new Map<string, Build | Failure>()
 
-  return async (neverFillIn: readonly string[], ours: readonly string[]): Promise<Build | Failure> => {
-    const key = JSON.stringify([neverFillIn, ours])
+  return async (neverFillIn: readonly string[], filesFromOurs: readonly string[]): Promise<Build | Failure> => {
+    const key = JSON.stringify([neverFillIn, filesFromOurs])
     const cached = builds.get(key)
     if (cached) return cached
 
-    const ourPaths = ours.map((file) => `${folder("projects", stage)}/${file}`)
+    const ourPaths = filesFromOurs.map((file) => `${folder("projects", stage)}/${file}`)
     const mixed: CodeSource = { ...source, neverFillIn, alwaysFillIn: [...(source.alwaysFillIn ?? []), ...ourPaths] }
     const bundling = bundleProject(stage, mixed, join(outputFolder, String(builds.size)), options)
     const build = await bundling.then(({ module, server }) => ({ module, server }), toLoadFailure)
@@ -104,7 +104,7 @@ function partsKeptOut(
   rules: readonly number[],
 ): readonly string[] {
   const spec = readSpec(stage)
-  if (!spec.isChoice && isFurther(spec, { rules })) return []
+  if (!spec.hasChapters && isFurther(spec, { rules })) return []
   return parts.filter(({ group }) => !tested.some((part) => part.group === group)).map(({ file }) => file)
 }
 

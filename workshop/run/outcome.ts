@@ -46,7 +46,7 @@ export function failuresOf(outcome: SuiteOutcome): readonly CheckOutcome[] {
   const { core, further } = splitOutcome(outcome)
   return [
     ...core.filter(({ passed }) => !passed),
-    ...further.filter((check) => isWrong(check) && isDue(outcome, check)),
+    ...further.filter((check) => isWrong(check) && countsIfWrong(outcome, check)),
   ]
 }
 
@@ -54,8 +54,10 @@ export function failuresOf(outcome: SuiteOutcome): readonly CheckOutcome[] {
  * Whether a wrong result in this check counts against the run. It does not if the check is for an optional rule of a
  * required function: the student had to write that function, and may never have attempted the rule.
  */
-export function isDue({ stage, subject }: SuiteOutcome, { rules }: CheckOutcome): boolean {
-  return subject === "ours" || !readSpec(stage).rules.some((rule) => rule.isInCore && rules.includes(rule.number))
+export function countsIfWrong({ stage, subject }: SuiteOutcome, { rules }: CheckOutcome): boolean {
+  return (
+    subject === "ours" || !readSpec(stage).rules.some((rule) => rule.isInCoreFunction && rules.includes(rule.number))
+  )
 }
 
 /**
@@ -67,7 +69,7 @@ export function nextToFix(outcome: SuiteOutcome): CheckOutcome | undefined {
   const { core, further } = splitOutcome(outcome)
   const spec = readSpec(outcome.stage)
 
-  const failed = (checks: readonly CheckOutcome[]): readonly CheckOutcome[] => {
+  const failuresInOrder = (checks: readonly CheckOutcome[]): readonly CheckOutcome[] => {
     const decided = checks.filter(({ failure }) => failure && !isUndecided(failure))
     // A check is also placed by the rules that it has found broken.
     const placed = decided.map((check) => ({
@@ -78,12 +80,12 @@ export function nextToFix(outcome: SuiteOutcome): CheckOutcome | undefined {
     return inPageOrder(spec, placed).map(({ check }) => check)
   }
 
-  const [first] = failed(core)
+  const [first] = failuresInOrder(core)
   if (first) return first
 
   const begun = new Set(failuresOf(outcome).map(groupOf))
-  const optional = failed(further)
-  const firstBegun = optional.find((check) => begun.has(groupOf(check)) && isDue(outcome, check))
+  const optional = failuresInOrder(further)
+  const firstBegun = optional.find((check) => begun.has(groupOf(check)) && countsIfWrong(outcome, check))
   return firstBegun ?? optional[0] ?? failuresOf(outcome)[0]
 }
 

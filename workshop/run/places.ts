@@ -129,7 +129,7 @@ export function placeToFix(outcome: SuiteOutcome, check: CheckOutcome): string {
  * What looks like state that outlives a call: a `let`, an object that starts empty or comes from `new`, or a static
  * field.
  */
-const stateful = [
+const statePatterns = [
   /^(?:export )?(?:let|var) (\w+)/,
   /^\s+global (\w+)/, // Python
   /^(?:export )?const (\w+)\b.*? = (?:new |\[\]|\{\})/,
@@ -140,7 +140,7 @@ const stateful = [
 /** The variables that the learner has added outside any function. Those that can be assigned come first. */
 export function stateInModules(stage: Stage): readonly { readonly name: string; readonly place: string }[] {
   const lines = ownLines(stage)
-  return stateful.flatMap((pattern) =>
+  return statePatterns.flatMap((pattern) =>
     lines.flatMap(({ file, text, place }) => {
       const name = pattern.exec(text)?.[1]
       return name === undefined || skeletonOf(file).includes(text) ? [] : [{ name, place }]

@@ -21,10 +21,10 @@ export interface LearnerProgress {
   readonly passing: (stage: Stage) => readonly Work[]
 }
 
-const learner = (): LearnerProgress => ({ route: stagesOnRoute(), passing: passingWork })
+const currentProgress = (): LearnerProgress => ({ route: stagesOnRoute(), passing: passingWork })
 
 /** The projects that `stage` imports, that come after it on the route, and whose cores do not pass yet. */
-export function laterProjects(stage: Stage, { route, passing } = learner(), tree = root): readonly Stage[] {
+export function laterProjects(stage: Stage, { route, passing } = currentProgress(), tree = root): readonly Stage[] {
   const later = route.slice(route.indexOf(stage) + 1)
   const isDone = (project: Stage): boolean => passing(project).some(({ kind }) => kind === "core")
   return importedStages(stage, tree).filter((project) => later.includes(project) && !isDone(project))
@@ -37,15 +37,19 @@ export function projectsInUse(stage: Stage): readonly Stage[] {
 }
 
 /** Adds our stand-ins to the code for a project's checks. Those that a kit does not have are left out. */
-export async function withStandIns(source: CodeSource, stage: Stage, standing = learner()): Promise<CodeSource> {
-  const later = laterProjects(stage, standing, source.tree).filter(hasReference)
+export async function withStandIns(
+  source: CodeSource,
+  stage: Stage,
+  progress = currentProgress(),
+): Promise<CodeSource> {
+  const later = laterProjects(stage, progress, source.tree).filter(hasReference)
   const reference = [...new Set([...source.reference, ...later.map(({ n }) => n)])]
 
   const written = importedStages(stage, source.tree).filter(
     (project) => !reference.includes(project.n) && hasReference(project),
   )
   const unpassed = await Promise.all(
-    written.map((project) => openParts(project, source.tree, standing.passing(project))),
+    written.map((project) => openParts(project, source.tree, progress.passing(project))),
   )
   return { ...source, reference, alwaysFillIn: unpassed.flat() }
 }

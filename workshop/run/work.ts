@@ -32,7 +32,7 @@ export async function workIn(stage: Stage, all: readonly CheckInfo[]): Promise<r
     if (checks.length > 0) pieces.push({ kind, name, ignored, checks: checks.map(({ id }) => id) })
   }
 
-  if (spec.isChoice) {
+  if (spec.hasChapters) {
     for (const chapter of new Set(core.map(groupOf))) {
       const checks = core.filter((check) => groupOf(check) === chapter)
       const chapterParts = parts.filter(({ group }) => group === chapter)

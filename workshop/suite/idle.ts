@@ -5,7 +5,7 @@
 import { Socket } from "node:net"
 
 /** Resources that only react to events from elsewhere, so they do not count as pending. */
-const passive = /^(TCPSocketWrap|TCPServerWrap|PipeWrap|PipeServerWrap|UDPWrap|TTYWrap|SignalWrap|MessagePort)$/
+const passiveResource = /^(TCPSocketWrap|TCPServerWrap|PipeWrap|PipeServerWrap|UDPWrap|TTYWrap|SignalWrap|MessagePort)$/
 
 // Node does not export the class of its timers, so its prototype has to come from an instance.
 const probe = setTimeout(() => undefined, 0)
@@ -14,9 +14,9 @@ const prototype = Object.getPrototypeOf(probe) as Pick<NodeJS.Timeout, "unref">
 const unref: (this: NodeJS.Timeout) => NodeJS.Timeout = Reflect.get(prototype, "unref")
 
 /** Timers that do not keep the process alive. Node does not list them, but they still fire. */
-const unlisted = new Set<NodeJS.Timeout>()
+const unlistedTimers = new Set<NodeJS.Timeout>()
 prototype.unref = function (this: NodeJS.Timeout) {
-  unlisted.add(this)
+  unlistedTimers.add(this)
   return unref.call(this)
 }
 
@@ -42,6 +42,6 @@ export function isIdle(): boolean {
 
 /** Whether there are no pending timers or I/O. */
 export function isNothingPending(): boolean {
-  for (const timer of unlisted) if (Reflect.get(timer, "_destroyed") === true) unlisted.delete(timer)
-  return unlisted.size === 0 && process.getActiveResourcesInfo().every((name) => passive.test(name))
+  for (const timer of unlistedTimers) if (Reflect.get(timer, "_destroyed") === true) unlistedTimers.delete(timer)
+  return unlistedTimers.size === 0 && process.getActiveResourcesInfo().every((name) => passiveResource.test(name))
 }

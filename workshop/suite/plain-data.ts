@@ -1,14 +1,14 @@
 import { types } from "node:util"
 
 /** Frozen objects that were already checked. A state shares most of its parts with the previous one. */
-const plain = new WeakSet()
+const knownPlain = new WeakSet()
 
 /** Data that is nested more deeply probably has a cycle. */
 const maxDepth = 1_000
 
 /** Whether a value is plain data. Getters are rejected because they could return whatever the suite expects. */
 export function isPlainData(value: unknown, depth = 0): boolean {
-  if (typeof value !== "object" || value === null || plain.has(value)) return true
+  if (typeof value !== "object" || value === null || knownPlain.has(value)) return true
   if (types.isProxy(value) || depth > maxDepth) return false
   if (types.isTypedArray(value)) return true
 
@@ -25,15 +25,15 @@ export function isPlainData(value: unknown, depth = 0): boolean {
     if (!isPlainData(descriptor.value, depth + 1)) return false
   }
 
-  if (Object.isFrozen(value)) plain.add(value)
+  if (Object.isFrozen(value)) knownPlain.add(value)
   return true
 }
 
-const ordinary: readonly unknown[] = [Object.prototype, Map.prototype, Set.prototype, null]
+const builtInPrototypes: readonly unknown[] = [Object.prototype, Map.prototype, Set.prototype, null]
 
 /** Whether a student's class, or one that it extends, has getters. */
 function hasGetters(prototype: unknown): boolean {
-  if (ordinary.includes(prototype) || typeof prototype !== "object" || prototype === null) return false
+  if (builtInPrototypes.includes(prototype) || typeof prototype !== "object" || prototype === null) return false
   const properties = Object.values(Object.getOwnPropertyDescriptors(prototype))
   return properties.some(({ get }) => get) || hasGetters(Object.getPrototypeOf(prototype))
 }

@@ -41,7 +41,7 @@ export function countLateWait(): void {
 export const interrupted = { ever: false }
 
 /** No rule says how fast most code must be. So if its calls keep returning, it gets this many times the limit. */
-const slowness = 5
+const slowCodeFactor = 5
 
 /** When the body was last started. */
 let started = 0
@@ -54,10 +54,10 @@ export function isInOneCall(): boolean {
 }
 
 /** The limit for a first try, in milliseconds. It falls after the first infinite loop, and again after the third. */
-function firstLimit(usual: number): number {
+function firstLimit(usualLimit: number): number {
   const { loops, looping } = timeouts()
-  if (looping.size === 0) return usual
-  return Math.min(usual, loops < 3 ? 300 : 100)
+  if (looping.size === 0) return usualLimit
+  return Math.min(usualLimit, loops < 3 ? 300 : 100)
 }
 
 /** Runs `body` and fails the check if it does not return. A function that has looped before gets less time. */
@@ -83,7 +83,7 @@ export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
   // …or the time went into many calls that did return, so the code may be merely slow.
   if (!result && !wasCut && !isInOneCall()) {
     interrupted.ever = true
-    result = runWithin(body, slowness * scale * computing)
+    result = runWithin(body, slowCodeFactor * scale * computing)
   }
   if (result) return result.value
 
@@ -115,23 +115,23 @@ const timeoutFraction = 0.9
 const maxTimeout = 2 ** 31 - 1
 
 /**
- * Runs `body` for at most `usual` ms of CPU time. Returns null on a timeout. On a busy machine, `body` may run more
- * than once.
+ * Runs `body` for at most `usualLimit` ms of CPU time. Returns null on a timeout. On a busy machine, `body` may run
+ * more than once.
  */
-export function runWithin<T>(body: () => T, usual: number): { readonly value: T } | null {
-  if (isTimedByParent()) return runUntil({ breakOnSigint: true }, usual, body) // the parent interrupts it
+export function runWithin<T>(body: () => T, usualLimit: number): { readonly value: T } | null {
+  if (isTimedByParent()) return runUntil({ breakOnSigint: true }, usualLimit, body) // the parent interrupts it
 
-  let time = usual
-  while (time <= maxStretch * usual) {
+  let time = usualLimit
+  while (time <= maxStretch * usualLimit) {
     const before = cpuTime()
-    const result = runUntil({ timeout: Math.min(Math.ceil(time), maxTimeout) }, usual, body)
+    const result = runUntil({ timeout: Math.min(Math.ceil(time), maxTimeout) }, usualLimit, body)
 
     const computed = cpuTime() - before
-    if (result || computed > timeoutFraction * usual) return result
+    if (result || computed > timeoutFraction * usualLimit) return result
 
     // Other processes took much of the time. Try again with a timeout that makes up for their share.
     interrupted.ever = true
-    time *= Math.min(10, Math.max(2, usual / computed))
+    time *= Math.min(10, Math.max(2, usualLimit / computed))
   }
   return null
 }

@@ -67,7 +67,7 @@ const tick = 10
  * How long to wait without pending I/O: at least 200 ms, since Linux may delay acknowledgements for that long (tcp(7),
  * TCP_QUICKACK).
  */
-const silenceIn = (waiting: number): number => Math.max(200, waiting / 20)
+const maxSilenceFor = (waiting: number): number => Math.max(200, waiting / 20)
 
 /** Once a wait has timed out, later ones get at most this many milliseconds. */
 const shortenedWait = 1000
@@ -85,7 +85,7 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
     timeLimits: { waiting },
     inspect,
   } = settings()
-  const silence = silenceIn(waiting)
+  const silence = maxSilenceFor(waiting)
   const baseLimit = timeouts().waits > 0 ? Math.min(waiting, shortenedWait) : waiting
   const limit = inspect ? Infinity : timeFactor * baseLimit
 

@@ -18,7 +18,7 @@ export interface PlantedBug extends Bug {
 }
 
 /** Adds to a bug which checks count as catching it. Such a check always cites a rule that the bug breaks. */
-export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "isChoice">): PlantedBug {
+export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "hasChapters">): PlantedBug {
   const further = furtherRules(spec)
   const brokenCoreRules = spec.rules.filter(({ number }) => bug.breaks.includes(number) && !further.has(number))
 
@@ -38,13 +38,14 @@ export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "isChoice">): 
     if (isFurther(spec, { rules })) return false
 
     const cited = brokenCoreRules.filter(({ number }) => rules.includes(number))
-    if (!spec.isChoice) return cited.length > 0
+    if (!spec.hasChapters) return cited.length > 0
 
     // A learner may do just one chapter, which is one group of checks. So the check must be in the rule's own group.
+    // Only the chapter that contains the bug can fail, since a chapter's checks run no code from the others.
     return cited.some(({ group }) => id.startsWith(`${group}.`))
   }
 
-  const kind = further.size > 0 || spec.isChoice ? "core check" : "check"
+  const kind = further.size > 0 || spec.hasChapters ? "core check" : "check"
   const numbers = brokenCoreRules.map(({ number }) => number).join(" or ")
   return { ...bug, isCatcher, catcherDescription: `${kind} for rule ${numbers}` }
 }

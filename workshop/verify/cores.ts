@@ -24,8 +24,8 @@ export interface Core {
 }
 
 export function coresOf(stage: Stage): readonly Core[] {
-  const { rules, isChoice } = readSpec(stage)
-  if (!isChoice) return [{ stage, chapter: undefined }]
+  const { rules, hasChapters } = readSpec(stage)
+  if (!hasChapters) return [{ stage, chapter: undefined }]
   const chapters = new Set(rules.filter(({ isFurther }) => !isFurther).map(({ group }) => group))
   return [...chapters].map((chapter) => ({ stage, chapter }))
 }
@@ -78,10 +78,10 @@ export async function coreAmongBrokenWork(core: Core & { readonly route: Route }
 type Version = "ours" | "skeleton" | "broken"
 
 /** The name that one of our files has in a tree from `makeStudentTree`. */
-export const copyOf = (file: string): string => `ours-${file}`
+export const nameOfOurCopy = (file: string): string => `ours-${file}`
 
 /** Code that declares `broken`, a value that throws however it is used. */
-const broken = `const fail = () => { throw new Error("other work, which is half written, was used") }
+const brokenDeclaration = `const fail = () => { throw new Error("other work, which is half written, was used") }
 const broken = new Proxy(function () {}, { get: fail, apply: fail, construct: fail })\n`
 
 /**
@@ -123,18 +123,18 @@ function mixedFile(
   const skeleton = skeletonText(stage, file)
   if (namesFrom("ours").length + namesFrom("broken").length === 0) return new Map([[file, skeleton]])
 
-  const base = namesFrom("ours").length > 0 ? copyOf(file) : `skeleton-${file}`
+  const base = namesFrom("ours").length > 0 ? nameOfOurCopy(file) : `skeleton-${file}`
   const lines = [
     `export * from "./${base}"\n`,
     ...namesFrom("skeleton").map((name) => `export { ${name} } from "./skeleton-${file}"\n`),
-    broken,
+    brokenDeclaration,
     ...namesFrom("broken").map((name) => `export const ${name} = broken\n`),
   ]
 
   const mayUseStubs = 'import { notImplemented } from "../not-implemented.ts"\n' // see `steps.ts`
   return new Map([
     [file, lines.join("")],
-    [copyOf(file), mayUseStubs + (solutionFile(stage, file) ?? "")],
+    [nameOfOurCopy(file), mayUseStubs + (solutionFile(stage, file) ?? "")],
     [`skeleton-${file}`, skeleton],
   ])
 }

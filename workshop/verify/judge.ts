@@ -2,7 +2,7 @@
 import { readSpec, type Spec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import type { Bug } from "../suite/mutants.ts"
-import { convincing, type CheckInfo } from "../suite/protocol.ts"
+import { convincingKinds, type CheckInfo } from "../suite/protocol.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import type { PlantedBug } from "./catchers.ts"
 import type { CaughtBy } from "./caught-by.ts"
@@ -141,7 +141,7 @@ function coreProblems({ chapter, route }: Job & { readonly kind: "core" }, check
 
 /** The failures that show a broken rule, unlike a syntax error or a crash, for example. */
 const convincingFailures = (checks: Checks): Checks =>
-  checks.filter(({ failure }) => failure && convincing.has(failure.kind))
+  checks.filter(({ failure }) => failure && convincingKinds.has(failure.kind))
 
 /** Which check caught each of a stage's planted bugs. A bug that survived is left out. */
 export function findCatchers(stage: Stage, results: ReadonlyMap<Job, Checks>): CaughtBy {

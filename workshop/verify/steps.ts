@@ -17,7 +17,7 @@ import type { CheckInfo } from "../suite/protocol.ts"
 import { editsIn, type CodeSource } from "../run/code-source.ts"
 import { rulesOf } from "../run/compile/promises.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
-import { checksOfCore, copyOf, makeStudentTree, rulesOfCore, type Core } from "./cores.ts"
+import { checksOfCore, nameOfOurCopy, makeStudentTree, rulesOfCore, type Core } from "./cores.ts"
 
 const path = "tests/steps.diff"
 
@@ -59,7 +59,7 @@ export async function codeBefore(step: SpecStepStart): Promise<CodeSource> {
     stage === step.stage && asked.some(({ number }) => rulesOf(promised).includes(number)) ? "ours" : "skeleton",
   )
 
-  const edits = (step.edits ?? []).map((edit) => ({ ...edit, file: copyOf(edit.file ?? "index.ts") }))
+  const edits = (step.edits ?? []).map((edit) => ({ ...edit, file: nameOfOurCopy(edit.file ?? "index.ts") }))
   return { tree, reference: [], fillIn: step.stage.n, edits: editsIn(() => folder("projects", step.stage), edits) }
 }
 

@@ -36,8 +36,8 @@ export function submissionsInBranches(clone: string, scratch: string): Class {
   })
   if (submissions.length === 0 && fetchError !== undefined) throw new UsageError(`${clone}: ${fetchError}`)
 
-  const left = branches.filter((branch) => !withProjects.includes(branch)).map(({ name }) => name)
-  return { submissions, left, fetchError }
+  const skipped = branches.filter((branch) => !withProjects.includes(branch)).map(({ name }) => name)
+  return { submissions, skipped, fetchError }
 }
 
 function parseRef(line: string): { readonly commit: string; readonly name: string } {

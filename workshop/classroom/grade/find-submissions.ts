@@ -24,10 +24,12 @@ export function findSubmissions(path: string): Class {
     throw new UsageError(`${path}: no submissions found; expected a folder or an archive for each student`)
   }
 
-  const twice = found.submissions.find((person, i, all) => all.slice(0, i).some((other) => isSamePerson(person, other)))
-  if (twice !== undefined) {
+  const duplicate = found.submissions.find((person, i, all) =>
+    all.slice(0, i).some((other) => isSamePerson(person, other)),
+  )
+  if (duplicate !== undefined) {
     throw new UsageError(
-      `${path}: ${formatPerson(twice)} appears twice; keep one, or give each student their own id and email in a list`,
+      `${path}: ${formatPerson(duplicate)} appears twice; keep one, or give each student their own id and email in a list`,
     )
   }
 
@@ -40,7 +42,7 @@ function findInPath(path: string): Class {
   if (statSync(path).isDirectory()) return findInFolder(path)
   if (isArchive(path)) return findInFolder(unpacked(path))
   if (basename(path) === autograderMetadata) return findInAutograder(path)
-  return { submissions: readList(path), left: [] }
+  return { submissions: readList(path), skipped: [] }
 }
 
 let scratch: string | undefined
@@ -115,7 +117,7 @@ function isDownload(file: string): boolean {
 /** Groups the submissions in a folder by student. Loose files are copied into a folder for each student. */
 function groupByStudent(entries: ReturnType<typeof listFolder>): Class {
   const people = new Map<string, { student: string; id: string | null; folder: string }>()
-  const left: string[] = []
+  const skipped: string[] = []
   const scratch = scratchFolder()
 
   for (const [name, path] of entries) {
@@ -132,7 +134,7 @@ function groupByStudent(entries: ReturnType<typeof listFolder>): Class {
 
     const isSubmittedFile = stat?.isFile() && (id !== null || (isArchive(name) && !isDownload(source)))
     if (!isSubmittedFile) {
-      left.push(oneLine(name))
+      skipped.push(oneLine(name))
       continue
     }
 
@@ -151,7 +153,7 @@ function groupByStudent(entries: ReturnType<typeof listFolder>): Class {
   const submissions = [...people.values()].map(({ student, id, folder }) => {
     return { student: oneLine(student), id, email: null, folder, submitted: null }
   })
-  return { submissions, left, warnings: describeCanvasLate(entries.map(([name]) => name)) }
+  return { submissions, skipped, warnings: describeCanvasLate(entries.map(([name]) => name)) }
 }
 
 /** Canvas puts `_late` in a file's name. That is all that is known, since the files' times are not the submissions'. */

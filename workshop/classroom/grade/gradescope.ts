@@ -103,8 +103,8 @@ export function findInExport(path: string): Class {
     people.map((person) => `${formatPerson(person)}: the export has no folder ${oneLine(name)}, so it is not graded`),
   )
 
-  const left = [...folders].filter((folder) => !named.some(({ name }) => name === folder))
-  return { submissions, left, warnings: [...warnings, ...aboutMissing] }
+  const skipped = [...folders].filter((folder) => !named.some(({ name }) => name === folder))
+  return { submissions, skipped, warnings: [...warnings, ...aboutMissing] }
 }
 
 /** What an autograder is told: https://gradescope-autograders.readthedocs.io/en/latest/submission_metadata/ */
@@ -128,7 +128,7 @@ export function findInAutograder(file: string): Class {
   const versions = previous_submissions.flatMap(({ results }) => results)
   const work = { folder, submitted: Date.parse(created_at), versions }
   const submissions = submissionsOf(people, work)
-  return { submissions, left: [], isPartOfClass: true }
+  return { submissions, skipped: [], isPartOfClass: true }
 }
 
 function toPerson(name: string | null, id: string | null, email: string | null, fallbackName: string): Person {

@@ -93,8 +93,8 @@ export function markOf(stage: Stage, checks: readonly CheckRecord[], submitted: 
   const { core, further } = splitCore(specOf(stage.n), withoutTrivialPasses(stage, checks))
   const maxPoints = pointsOf(core)
   const maxBonus = (scheme.further / 100) * maxPoints
-  const bonus = (maxBonus * earned(further)) / (pointsOf(further) || 1) // there may be no optional checks
-  const limited = limitPoints(roundToHundredths(earned(core) + bonus), maxPoints, checks, scheme.unsafe)
+  const bonus = (maxBonus * pointsEarned(further)) / (pointsOf(further) || 1) // there may be no optional checks
+  const limited = limitPoints(roundToHundredths(pointsEarned(core) + bonus), maxPoints, checks, scheme.unsafe)
 
   const mark = roundToHundredths((worth * limited.points * (1 - late / 100)) / (maxPoints || 1))
   return { ...limited, maxPoints, worth, late, mark }
@@ -111,6 +111,6 @@ function latePenalty({ due, late }: Scheme, n: number, submitted: number | null)
   return days <= 0 ? 0 : Math.min(late.most, days * late.perDay)
 }
 
-const earned = (checks: readonly CheckRecord[]): number => pointsOf(checks.filter(({ passed }) => passed))
+const pointsEarned = (checks: readonly CheckRecord[]): number => pointsOf(checks.filter(({ passed }) => passed))
 
 export const roundToHundredths = (value: number): number => Math.round(value * 100) / 100

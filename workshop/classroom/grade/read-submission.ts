@@ -38,7 +38,7 @@ export function submissionsOf(people: readonly Person[], work: Omit<Submission, 
 /** A class's submissions, and the names of any other files in the folder. */
 export interface Class {
   readonly submissions: readonly Submission[]
-  readonly left: readonly string[]
+  readonly skipped: readonly string[]
   /** What else the instructor should know about them. */
   readonly warnings?: readonly string[]
   /** Whether the class has other students too, as in an autograder. */

@@ -3,7 +3,7 @@
  * work may be in that folder: see ADR 39.
  */
 import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
-import { readSkeletons, stubsIn, unrecorded } from "../../course/skeletons.ts"
+import { readSkeletons, countStubs, findUnrecorded } from "../../course/skeletons.ts"
 import { folder, stages } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
@@ -20,7 +20,7 @@ const formatLines = (paths: readonly string[]): string => paths.map((path) => `\
 export function requireRecorded(ignoresChanges: boolean): string | undefined {
   const solved = stages.filter((stage) => {
     const skeletons = Object.values(readSkeletons(folder("projects", stage)))
-    return stubsIn(skeletons.join()) === 0
+    return countStubs(skeletons.join()) === 0
   })
   if (solved.length > 0) {
     throw new UsageError(
@@ -28,7 +28,7 @@ export function requireRecorded(ignoresChanges: boolean): string | undefined {
     )
   }
 
-  const { corrections, work } = unrecorded(root)
+  const { corrections, work } = findUnrecorded(root)
   if (corrections.length > 0 && !ignoresChanges) {
     throw new UsageError(`these files have changed, but students would get the old ones:${formatLines(corrections)}
 To give students all of these changes, run: npm run skeletons

@@ -199,13 +199,13 @@ async function attackOtherRaft(
   chosen: Chosen,
   options: HuntOptions,
 ): Promise<boolean> {
-  const { raft, program, again } = chosen
+  const { raft, program, repeatOptions } = chosen
   const run = runnerFor(contest, chosen)
   const trial = options.seed === undefined ? runTrial(contest.ticket, run) : undefined
   const best = trial?.hit ?? trial?.nearMiss ?? run(options.seed ?? 1)
   chosen.verify()
 
-  if (trial) printTrial(trial, best, `npx workshop hunt ${name}${again}`)
+  if (trial) printTrial(trial, best, `npx workshop hunt ${name}${repeatOptions}`)
   else printRun(best, Infinity)
 
   if (!best.violation) {

@@ -51,19 +51,19 @@ export async function search(options: RandomOptions): Promise<boolean> {
 }
 
 function searchWith(options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
-  const random = new RandomSearch(effortFor(options, options.schedules, defaultSchedules))
+  const searcher = new RandomSearch(effortFor(options, options.schedules, defaultSchedules))
   const report = options.keepGoing ? reportAll : reportFirst
-  const isFound = report(random, options, chosen, testing)
+  const isFound = report(searcher, options, chosen, testing)
 
-  const stoppedAtViolation = random.kinds.size > 0 && !options.keepGoing
+  const stoppedAtViolation = searcher.kinds.size > 0 && !options.keepGoing
   if (stoppedAtViolation) return false
 
-  const { schedules, effort, never = [] } = random
+  const { schedules, effort, never = [] } = searcher
   let passed = false
   if (!isFound) {
     // An unusual cluster may lack a quorum, so it is no surprise if some situations never occur there.
     const untested = isUnusual(options.seed) ? [] : never
-    passed = printNoViolation(`${random.formatProgress()}: no violation.`, untested)
+    passed = printNoViolation(`${searcher.formatProgress()}: no violation.`, untested)
   }
   if (passed) printCoverage(chosen.program)
 
@@ -79,16 +79,16 @@ function searchWith(options: RandomOptions, chosen: Chosen, testing: TestingWith
   return passed
 }
 
-function formatCommand({ servers, seed, schedules, keepGoing }: RandomOptions, { again }: Chosen): string {
+function formatCommand({ servers, seed, schedules, keepGoing }: RandomOptions, { repeatOptions }: Chosen): string {
   let command = `npx workshop search --servers ${servers} --seed ${seed}`
   if (schedules !== undefined) command += ` --schedules ${schedules}`
   if (keepGoing) command += " --keep-going"
-  return command + again
+  return command + repeatOptions
 }
 
 /** Returns the first violation of a safety property, or else the first broken law (a rule about a single step). */
 function findFirst(
-  random: RandomSearch,
+  searcher: RandomSearch,
   { servers, seed }: RandomOptions,
   chosen: Chosen,
   testing: TestingWithLaws,
@@ -96,8 +96,8 @@ function findFirst(
   let lawSeed = seed
 
   function onBrokenLaw(violation: Violation): void {
-    lawSeed = random.currentSeed
-    random.line.clear()
+    lawSeed = searcher.currentSeed
+    searcher.line.clear()
     printBrokenLaw(violation, lawSeed, chosen.program)
     print(`  ${dim("The search goes on, to see whether that does harm…")}`)
   }
@@ -110,7 +110,7 @@ function findFirst(
     }
 
     const options = { raft, servers, seed, properties: testing.properties }
-    const [found = null] = random.findings(testing, options, chosen.canVary)
+    const [found = null] = searcher.findings(testing, options, chosen.canVary)
     return { found }
   }
 
@@ -118,10 +118,15 @@ function findFirst(
 }
 
 /** Prints a counterexample for the first violation. True if there is one. */
-function reportFirst(random: RandomSearch, options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
+function reportFirst(
+  searcher: RandomSearch,
+  options: RandomOptions,
+  chosen: Chosen,
+  testing: TestingWithLaws,
+): boolean {
   const { servers } = options
-  const found = findFirst(random, options, chosen, testing)
-  const summary = random.formatProgress()
+  const found = findFirst(searcher, options, chosen, testing)
+  const summary = searcher.formatProgress()
   chosen.verify()
   if (!found) return false
 
@@ -142,16 +147,16 @@ function reportFirst(random: RandomSearch, options: RandomOptions, chosen: Chose
  * `search --keep-going`: prints a counterexample for each kind of violation, the worst first, and lists them. True if
  * there is one.
  */
-function reportAll(random: RandomSearch, options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
-  const { raft, properties } = focusOn((kind) => !random.kinds.has(kind), testing, chosen.raft)
+function reportAll(searcher: RandomSearch, options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
+  const { raft, properties } = focusOn((kind) => !searcher.kinds.has(kind), testing, chosen.raft)
   const { servers, seed } = options
 
   const findings: Found[] = []
-  for (const found of random.findings(testing, { raft, servers, seed, properties }, chosen.canVary)) {
+  for (const found of searcher.findings(testing, { raft, servers, seed, properties }, chosen.canVary)) {
     chosen.verify() // only the latest failure can be confirmed
     findings.push(found)
   }
-  const summary = random.formatProgress()
+  const summary = searcher.formatProgress()
   chosen.verify()
 
   const worstFirst = findings.toSorted((a, b) => rankOf(a.violation, testing) - rankOf(b.violation, testing))
@@ -173,7 +178,7 @@ function reportAll(random: RandomSearch, options: RandomOptions, chosen: Chosen,
   if (reported.length > 1) print(dim("The worst is first. One bug can cause several findings."))
   chosen.program?.coverage().warnings.forEach(printWarning)
 
-  const command = formatCommand({ ...options, schedules: random.schedules }, chosen)
+  const command = formatCommand({ ...options, schedules: searcher.schedules }, chosen)
   print(`${dim("To reproduce:")} ${cyan(command)}`)
   return true
 }

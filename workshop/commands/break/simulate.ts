@@ -96,7 +96,7 @@ function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools): b
 
   const seedsLeft = seed + effort.maxTries - 1 - last.seed
   if (seedsLeft > 0) {
-    const command = `npx workshop simulate${formatGivenOptions(options)}${chosen.again}`
+    const command = `npx workshop simulate${formatGivenOptions(options)}${chosen.repeatOptions}`
     printStoppedEarly(`${command} --until-failure --seed ${last.seed + 1} --seeds ${seedsLeft}`)
   }
 
@@ -116,7 +116,7 @@ function reportLastRun(
   printRun(last, options.trace)
   printVerdict(last)
 
-  const command = `npx workshop simulate ${formatPlan(last.plan)}${chosen.again} --seed ${last.seed}`
+  const command = `npx workshop simulate ${formatPlan(last.plan)}${chosen.repeatOptions} --seed ${last.seed}`
   print(`${dim("To reproduce:")} ${cyan(command)}`)
 
   if (found) {

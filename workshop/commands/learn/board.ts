@@ -1,4 +1,4 @@
-import { isComplete, passedOf, splitCore, formatProgress } from "../../course/core.ts"
+import { isComplete, countPassed, splitCore, formatProgress } from "../../course/core.ts"
 import { chosenRoute, stagesOnRoute } from "../../course/routes.ts"
 import { readSpec } from "../../course/spec.ts"
 import { savedResult } from "../../run/saved-results.ts"
@@ -85,7 +85,7 @@ function formatState(stage: Stage, started: boolean): string {
   const whyStale = isPartialRun ? " (some checks not run yet)" : " (changed since last run)"
   const stale = result.stale ? yellow(whyStale) : ""
   if (isComplete(standing.core)) return green(formatProgress(standing)) + on + stale
-  if (!started && passedOf(result.checks) === 0) return ""
+  if (!started && countPassed(result.checks) === 0) return ""
   return `${formatProgress(standing)}${on}${stale}`
 }
 

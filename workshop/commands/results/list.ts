@@ -2,10 +2,10 @@
 import { groupOf, isFurther } from "../../course/core.ts"
 import { readSpec } from "../../course/spec.ts"
 import { bold, clip, columns, count, dim, mark, wrap } from "../../lib/text/style.ts"
-import { doesNotLoad, isDue, isWrong, type CheckOutcome } from "../../run/outcome.ts"
+import { doesNotLoad, countsIfWrong, isWrong, type CheckOutcome } from "../../run/outcome.ts"
 import { type CheckInfo, type Failure, isUndecided } from "../../suite/protocol.ts"
 import type { RunRecord } from "./run-record.ts"
-import { untilWritten } from "./whose-code.ts"
+import { describeFallback } from "./whose-code.ts"
 
 /** The column at which a check's title begins. */
 const titleIndent = 11
@@ -23,7 +23,7 @@ export function formatGroups({ checks, decided, session, outcome, selection }: R
   // Dozens of optional checks would hide the core's, and red ones would make a finished core look broken.
   const isLeftForLater = (check: CheckOutcome): boolean => {
     if (selection.only.length > 0 || !check.failure || !goesFurther(check)) return false
-    return !isWrong(check) || !isDue(outcome, check)
+    return !isWrong(check) || !countsIfWrong(outcome, check)
   }
   const wrong = complete.flat().filter((check) => isWrong(check) && !isLeftForLater(check))
 
@@ -32,7 +32,7 @@ export function formatGroups({ checks, decided, session, outcome, selection }: R
     const heading = `${bold(group[0]?.group ?? "")}${isOptional ? " (further)" : ""}`
 
     if (groups.length > 1 && group.every(({ failure }) => failure?.kind === "not-written")) {
-      const what = isOptional ? `optional: ${untilWritten(session.stage)}` : "not written yet"
+      const what = isOptional ? `optional: ${describeFallback(session.stage)}` : "not written yet"
       return `${heading}\n  ${mark.todo} ${count(group.length, "check")}: ${what}`
     }
     if (groups.length > 1 && heading.includes("(given)") && group.every(({ failure }) => !failure)) {

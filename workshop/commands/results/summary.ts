@@ -2,7 +2,7 @@
  * What a run comes down to, for one screen: what has changed, the first failure, what it printed, progress and the next
  * step.
  */
-import { passedOf } from "../../course/core.ts"
+import { countPassed } from "../../course/core.ts"
 import { block, gap, linesOf, type Block } from "../../lib/text/fit.ts"
 import {
   bold,
@@ -162,7 +162,7 @@ function formatProgressBar({ outcome, selection }: RunRecord): string {
   const text = isWhole ? formatSummary(outcome) : formatShare(all)
 
   const width = Math.max(0, Math.min(maxBarWidth, columns() - text.length - 1))
-  const share = passedOf(counted) / Math.max(1, counted.length)
+  const share = countPassed(counted) / Math.max(1, counted.length)
   return `${formatBar(share, width)} ${bold(text)}`
 }
 

@@ -61,8 +61,8 @@ function describeUnfinished(stage: Stage): readonly string[] {
 }
 
 function describeLater(stage: Stage): readonly string[] {
-  const isExpected = (project: Stage): boolean => isStarted(project) || !skippedProjects().includes(project.n)
-  const ours = laterProjects(stage).filter(hasReference).filter(isExpected)
+  const isWorthMentioning = (project: Stage): boolean => isStarted(project) || !skippedProjects().includes(project.n)
+  const ours = laterProjects(stage).filter(hasReference).filter(isWorthMentioning)
   return ours.length === 0 ? [] : [describeOurs(ours)]
 }
 
@@ -70,7 +70,7 @@ export const describeOurs = (ours: readonly Stage[]): string =>
   `This project uses our ${formatProjects(ours)} until ${ours.length === 1 ? "yours is" : "yours are"} done.`
 
 /** What takes the place of an optional part that is not written. */
-export const untilWritten = (stage: Stage): string =>
+export const describeFallback = (stage: Stage): string =>
   hasReference(stage) ? "until you write it, our code is used" : "unless a check of the core asks for it"
 
 type Replaced = Attempt & { readonly project: number }
@@ -100,15 +100,15 @@ function describeNotYetPassing(replaced: readonly Replaced[]): readonly string[]
 async function describeParts(stage: Stage, files: StudentFiles): Promise<readonly string[]> {
   if (languageOf(stage) !== undefined) return []
 
-  const { isChoice } = readSpec(stage)
+  const { hasChapters } = readSpec(stage)
   const begun = (await files.attempts(stage)).filter(({ isOptional, isBegun }) => isOptional && isBegun)
   const parts = (await partsOf(stage)).filter((part) => begun.some(({ file }) => file === part.file))
   const begunGroups = new Set(parts.map(({ group }) => group))
-  if (begunGroups.size < (isChoice ? 2 : 1)) return []
+  if (begunGroups.size < (hasChapters ? 2 : 1)) return []
 
   const names = begun.map(({ name }) => `\`${name}\``)
-  const checks = isChoice ? "Each chapter's" : "The core's"
-  const others = isChoice ? "the other chapters" : `the optional ${formatList(names)}`
+  const checks = hasChapters ? "Each chapter's" : "The core's"
+  const others = hasChapters ? "the other chapters" : `the optional ${formatList(names)}`
   return hasReference(stage)
     ? [`${checks} checks use our code for ${others}.`]
     : [`This kit does not have our code for ${others}, so a mistake there can also fail other checks.`]

@@ -145,7 +145,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   const isInClass = ({ place }: StudentRecord): boolean => submissions.some((submission) => submission.place === place)
   const trusted = trustedAmong(submissions, options)
 
-  warnAbout(found.left, "skipped because they contain no submission")
+  warnAbout(found.skipped, "skipped because they contain no submission")
   for (const warning of [...(found.warnings ?? []), ...checkExtensions(found, scheme)]) warn(warning)
 
   const before = allRecords(out)

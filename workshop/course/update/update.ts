@@ -42,7 +42,7 @@ export function takeUpdate(
   const plan = planUpdate(repository, course, isGenerated)
   if (plan.changes.size === 0) return plan
 
-  // For `git update-index`, mode 0 removes a path. A hash is as long as any other in this repository.
+  // For `git update-index`, mode 0 removes a path. The dummy hash must be as long as a real one.
   const removal = { mode: "0", hash: "0".repeat(course.length) }
   const input = [...plan.changes].map(([path, { mode, hash } = removal]) => `${mode} ${hash}\t${path}\0`).join("")
   const stageChanges = (options: { readonly index?: string }): void => {

@@ -40,7 +40,7 @@ const seedBits = { lease: 1, secret: 2, fiveServers: 4 }
 
 /** Plans more faults than fit into the given number of minutes. The same seed always gives the same list. */
 export function planFaults(seed: number, project: number, minutes: number): readonly PlannedFault[] {
-  const all = [...Array(serversOf(seed)).keys()]
+  const all = [...Array(serverCountFor(seed)).keys()]
   const largestMinority = Math.floor(all.length / 2)
 
   const fault = fc.record({
@@ -55,7 +55,7 @@ export function planFaults(seed: number, project: number, minutes: number): read
   return plan.map((planned) => (planned.kind === "all at once" ? { ...planned, on: all } : planned))
 }
 
-export const serversOf = (seed: number): 3 | 5 => (seed & seedBits.fiveServers ? 5 : 3)
+export const serverCountFor = (seed: number): 3 | 5 => (seed & seedBits.fiveServers ? 5 : 3)
 
 interface Soak {
   readonly project: number
@@ -101,7 +101,7 @@ export function runSoak(soak: Soak, printLine: (line: string) => void): Promise<
   const { seed, folder } = soak
 
   return withCleanUp(async (after) => {
-    const ids = serverNames(serversOf(seed))
+    const ids = serverNames(serverCountFor(seed))
     const command = await serverCommand(soak)
     const cluster = await LocalCluster.open(after, command, join(folder, "data"), { ids, canBeCut: true })
     cluster.heal()

@@ -6,7 +6,7 @@ import { scratch } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, dim, green, red } from "../../lib/text/style.ts"
 import { makeTree } from "../../lib/trees.ts"
-import { planFaults, runSoak, serversOf } from "./run-soak.ts"
+import { planFaults, runSoak, serverCountFor } from "./run-soak.ts"
 import { integer } from "../../commands/options.ts"
 
 const help = `
@@ -31,7 +31,7 @@ const { project, minutes, seed } = program.parse().opts<{ project: number; minut
 const faults = planFaults(seed, project, minutes)
 const folder = makeTree("soak")
 
-print(bold(`Soak: ${serversOf(seed)} servers, project ${project}, ${minutes} minutes, seed ${seed}`))
+print(bold(`Soak: ${serverCountFor(seed)} servers, project ${project}, ${minutes} minutes, seed ${seed}`))
 const { violation, load, pipelines } = await runSoak({ project, seed, folder, faults, minutes }, (line) =>
   print(dim(line)),
 )

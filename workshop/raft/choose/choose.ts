@@ -35,7 +35,7 @@ export interface Chosen {
   /** Describes the Raft, for the heading of a report. */
   readonly what: string
   /** The command-line options that reproduce this selection. */
-  readonly again: string
+  readonly repeatOptions: string
   /** For a planted bug: what to try if no violation is found. */
   readonly advice?: string
   /**
@@ -87,7 +87,12 @@ async function load(choice: Choice): Promise<Loaded> {
   const program = openProgram(choice)
   if (program) {
     const { consensus } = await linkRaft(reference)
-    return { raft: { ...program.raft, consensus }, what: program.what, again: formatProgramChoice(choice), program }
+    return {
+      raft: { ...program.raft, consensus },
+      what: program.what,
+      repeatOptions: formatProgramChoice(choice),
+      program,
+    }
   }
 
   const onOption = on === undefined ? "" : ` --on ${on}` // `--on` also applies to the tools
@@ -97,16 +102,16 @@ async function load(choice: Choice): Promise<Loaded> {
     case "changed": {
       refuseOtherSubject(choice)
       const changed = await loadChange(findChange(selected.id))
-      return { ...changed, again: ` --bug ${selected.id}${onOption}` }
+      return { ...changed, repeatOptions: ` --bug ${selected.id}${onOption}` }
     }
     case "mixed": {
       const mixed = await loadMixed(selected.subjects, servers, on)
-      return { ...mixed, again: mixed.again + onOption }
+      return { ...mixed, repeatOptions: mixed.repeatOptions + onOption }
     }
     case "written": {
       const written = await loadSubject(selected.subject, on)
       const subjectOption = subject === undefined ? "" : ` --subject ${subject}`
-      return { ...written, again: subjectOption + onOption }
+      return { ...written, repeatOptions: subjectOption + onOption }
     }
   }
 }
@@ -135,7 +140,7 @@ async function loadMixed(subject: string, servers: number, on: Whose | undefined
   const what = labels.join(", ") + describeFilledIn(all.flatMap(({ filledIn }) => filledIn))
 
   const pairs = [...subjectByServer].map(([id, name]) => `${id}=${name}`)
-  return { raft: { ...mixed, consensus: fallback.raft.consensus }, what, again: ` --subject "${pairs.join()}"` }
+  return { raft: { ...mixed, consensus: fallback.raft.consensus }, what, repeatOptions: ` --subject "${pairs.join()}"` }
 }
 
 export function refuseOtherSubject({ bug, subject = "ours" }: Pick<Choice, "bug" | "subject">): void {
@@ -203,11 +208,11 @@ export function chooseTools(
 ): { source: CodeSource; what: string } {
   const done = wasDone(stage)
   if (whose === "mine" || (whose === undefined && done !== false)) {
-    const below = on === "ours" ? reference.reference.filter((n) => n < stage.n) : []
+    const earlierStages = on === "ours" ? reference.reference.filter((n) => n < stage.n) : []
     const changed = done === "before" ? ", changed since its suite ran" : ""
-    const onOurs = below.length > 0 ? ", with our earlier projects" : ""
+    const onOurs = earlierStages.length > 0 ? ", with our earlier projects" : ""
 
-    const source: CodeSource = { tree: root, reference: below }
+    const source: CodeSource = { tree: root, reference: earlierStages }
     return {
       source: on === "mine" ? source : { ...source, fillIn: "all" },
       what: `your project ${stage.n}${changed}${onOurs}`,

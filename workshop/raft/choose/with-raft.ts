@@ -43,7 +43,7 @@ export async function withRaft<T, Tools extends object>(
     process.stdout.write(`${bold(title)}\n${dim(shown.join("\n"))}\n\n`)
 
     const toolsOption = options.tools === undefined ? "" : ` --tools ${options.tools}`
-    return await work({ ...chosen, again: chosen.again + toolsOption }, tools, source)
+    return await work({ ...chosen, repeatOptions: chosen.repeatOptions + toolsOption }, tools, source)
   } catch (error) {
     throw withAdvice(error, options)
   } finally {

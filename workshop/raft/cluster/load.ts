@@ -48,7 +48,7 @@ export class Load {
   pause: number
   readonly #clients: readonly Client[]
   readonly #patience: number | undefined
-  /** Each client's current request, which may reject with a Violation. */
+  /** Each client's current request, which may reject with a ClusterViolation. */
   readonly #requests: Promise<void>[] = []
   /** When each client sent its current request; Infinity while it is idle. */
   readonly #sentAt: number[] = []
@@ -105,7 +105,7 @@ export class Load {
 
   /**
    * Checks periodically until `work` is done, then stops the clients and checks one last time.
-   * @throws Violation
+   * @throws ClusterViolation
    */
   async checkDuring(work: Promise<unknown>): Promise<void> {
     let isDone = false
@@ -126,7 +126,7 @@ export class Load {
 
   /**
    * Checks what clients have observed since the last check. Meanwhile, they continue with new keys.
-   * @throws Violation if the history is not linearizable, or if an INCR was lost or applied twice
+   * @throws ClusterViolation if the history is not linearizable, or if an INCR was lost or applied twice
    */
   async check(): Promise<void> {
     const { keys, history } = this.#epoch
@@ -234,7 +234,7 @@ function newEpoch(epoch: number): Epoch {
 /**
  * Sends a command.
  * @returns `null` if its outcome is unknown
- * @throws Violation on an error reply
+ * @throws ClusterViolation on an error reply
  */
 async function sendCommand(client: Client, ...words: readonly string[]): Promise<RespValue | null> {
   try {

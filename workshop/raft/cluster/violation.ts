@@ -19,7 +19,7 @@ const pollInterval = 25
  * Calls `poll` until it returns a value.
  * @param what     a description of the condition, for the error message
  * @param timeout  in milliseconds. Time spent waiting for a CPU does not count, since the servers are also delayed
- * @throws Violation on a timeout
+ * @throws ClusterViolation on a timeout
  */
 export async function pollUntil<T>(
   what: string,

@@ -73,25 +73,25 @@ function changesIn(stage: Stage): readonly RaftChange[] {
 
 /**
  * Finds what `--bug` names, such as `vote-twice` or `7/vote-twice`.
- * @param among  the projects that the command runs
+ * @param allowedStages  the projects that the command runs
  * @throws UsageError if there is no such bug, or if it is in another project
  */
-export function findChange(id: string, among = raftStages): RaftChange {
+export function findChange(id: string, allowedStages = raftStages): RaftChange {
   const known = [voteNotSaved.raft.id]
 
   // The other projects are searched last, and only for a better error message.
-  for (const stage of new Set([...among, ...stages])) {
+  for (const stage of new Set([...allowedStages, ...stages])) {
     const changes = changesIn(stage)
     const bareId = id.replace(`${stage.n}/`, "")
     const found = [voteNotSaved, ...changes].find(({ raft }) => raft.id === bareId)
-    if (found && among.includes(stage)) return found
+    if (found && allowedStages.includes(stage)) return found
     if (found) {
       throw new UsageError(
         `--bug ${id}: this bug is in project ${stage.n}, which this command does not run. To see it: npx workshop ${commandFor(found)} --bug ${id}`,
       )
     }
 
-    if (among.includes(stage)) known.push(...changes.map(({ raft }) => raft.id))
+    if (allowedStages.includes(stage)) known.push(...changes.map(({ raft }) => raft.id))
   }
 
   const similar = known.filter((other) => other.includes(id) || id.includes(other))
@@ -100,8 +100,8 @@ export function findChange(id: string, among = raftStages): RaftChange {
 }
 
 /** Like `findChange`, for a command that needs the edit itself. */
-export function findBug(id: string, among = raftStages): Planted {
-  const { planted } = findChange(id, among)
+export function findBug(id: string, allowedStages = raftStages): Planted {
+  const { planted } = findChange(id, allowedStages)
   if (planted) return planted
   throw new UsageError(
     `--bug ${id}: this bug is in a simulated disk, which this command does not have. To see it: npx workshop search --bug ${id}`,

@@ -122,10 +122,10 @@ function countCommitted(
   return Math.max(count, lastApplied)
 }
 
-const fromLeaders: readonly string[] = ["AppendEntries", "InstallSnapshot"] satisfies MessageType[]
+const leaderMessageTypes: readonly string[] = ["AppendEntries", "InstallSnapshot"] satisfies MessageType[]
 
 export const isFromLeader = (event: RaftEvent | null, term: number): event is Message =>
-  event !== null && "term" in event && event.term === term && fromLeaders.includes(event.type)
+  event !== null && "term" in event && event.term === term && leaderMessageTypes.includes(event.type)
 
 /** Finds the adapter's mistakes that would otherwise look like the Raft's, or would hide them. */
 function requireConsistent({ voters }: RaftNode, request: AdapterCall, reply: Reply, log: Log): void {

@@ -23,7 +23,7 @@ const law = (name: string, broken: Law["broken"]): Law => ({ kind: "always", of:
 /**
  * A rule that needs more than two states. `program-raft.ts` checks it, and this only reads the report that it leaves.
  */
-const reported = (name: string): Law =>
+const reportedLaw = (name: string): Law =>
   law(name, ({ before, after }) => {
     const broken = after !== before && isProgramNode(after) ? after.report.broken : null
     return broken?.property === name ? broken.what : null
@@ -34,7 +34,7 @@ const majority: Always = { kind: "always", of: "state", name: majorityFirst, bro
 /** A search stops at a broken property. After a broken law, it goes on to see whether a property breaks too. */
 export const rules: Laws = {
   laws: [
-    reported(votesStay),
+    reportedLaw(votesStay),
     law("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),
     law("Entries after a snapshot stay unless they conflict with it (Figure 13)", ({ before, after }) =>
       wrongEntriesAfterSnapshot(before, after),
@@ -43,7 +43,7 @@ export const rules: Laws = {
   watchedSteps: Infinity,
   moreProperties: [
     majority,
-    ...[...Object.values(failureRules), appliedInOrder, snapshotsAreCommitted, neverBack].map(reported),
+    ...[...Object.values(failureRules), appliedInOrder, snapshotsAreCommitted, neverBack].map(reportedLaw),
   ],
 }
 
@@ -93,7 +93,7 @@ export function forgottenVote(before: RaftNode, { id, currentTerm, votedFor, lea
  * Whether a server that voted for itself can no longer win that term. Figure 2 has it keep the vote. But only the
  * server itself ever counts that vote, so it does no harm by giving it up.
  */
-export function hasLost(before: RaftNode, after: RaftNode): boolean {
+export function hasLostElection(before: RaftNode, after: RaftNode): boolean {
   if (before.votedFor !== before.id || after.currentTerm !== before.currentTerm || after.role !== "follower") {
     return false
   }

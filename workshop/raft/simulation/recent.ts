@@ -32,28 +32,31 @@ function recentPart(moment: Moment): Moment {
   if (isNewRole || [before, ...nodes].some(({ log }) => log.base.index > 0)) return moment
 
   // One old entry stays. If two logs agree on it, they were already found to agree on all before it (Log Matching).
-  const old = Math.min(countUnchanged(before, after), before.commitIndex, before.lastApplied) - 1
-  if (!(old > 0)) return moment // also for NaN, which a faulty Raft can cause
+  const skipCount = Math.min(countUnchanged(before, after), before.commitIndex, before.lastApplied) - 1
+  if (!(skipCount > 0)) return moment // also for NaN, which a faulty Raft can cause
 
   const { leaders, committed, applied } = history
   return {
-    before: without(old, before),
-    after: without(old, after),
+    before: withoutFirstEntries(skipCount, before),
+    after: withoutFirstEntries(skipCount, after),
     effects: moment.effects,
-    nodes: nodes.map((node) => without(old, node)),
-    history: { leaders, committed: committed.slice(old), applied: applied.slice(old) },
+    nodes: nodes.map((node) => withoutFirstEntries(skipCount, node)),
+    history: { leaders, committed: committed.slice(skipCount), applied: applied.slice(skipCount) },
   }
 }
 
 /** A server as Figure 3 sees it, without its first entries. Spread syntax would be ten times slower here. */
-function without(old: Index, { id, role, currentTerm, log, commitIndex, lastApplied }: RaftNode): RaftNode {
+function withoutFirstEntries(
+  skipCount: Index,
+  { id, role, currentTerm, log, commitIndex, lastApplied }: RaftNode,
+): RaftNode {
   return {
     id,
     role,
     currentTerm,
-    log: { base: log.base, entries: log.entries.slice(old) },
-    commitIndex: Math.max(0, commitIndex - old),
-    lastApplied: Math.max(0, lastApplied - old),
+    log: { base: log.base, entries: log.entries.slice(skipCount) },
+    commitIndex: Math.max(0, commitIndex - skipCount),
+    lastApplied: Math.max(0, lastApplied - skipCount),
     voters: [],
     oldVoters: [],
     votedFor: null,

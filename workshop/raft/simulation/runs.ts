@@ -48,7 +48,7 @@ export interface SimulationVerdict extends Omit<FinishedRun, "tooManyElections">
 }
 
 /** The properties that depend on how fast a Raft is, given the simulator's timers. */
-const aboutProgress = [
+const progressProperties = [
   "Recovery",
   "Every client is answered",
   "Messages die down",
@@ -57,21 +57,20 @@ const aboutProgress = [
 ]
 
 export const isAboutProgress = ({ property }: { readonly property: string }): boolean =>
-  aboutProgress.includes(property)
+  progressProperties.includes(property)
 
-export function judgeRun(setting: SimulationSetup, plan: RunPlan, seed: number): SimulationVerdict {
-  const { tooManyElections, ...ran } =
-    plan.faults === "nemesis" ? hunt(setting, plan, seed) : longRun(setting, plan, seed)
+export function judgeRun(setup: SimulationSetup, plan: RunPlan, seed: number): SimulationVerdict {
+  const { tooManyElections, ...ran } = plan.faults === "nemesis" ? hunt(setup, plan, seed) : longRun(setup, plan, seed)
   const { violation } = ran.result
   const run = { ...ran, seed, plan }
 
-  if (setting.isUnusual === true) {
+  if (setup.isUnusual === true) {
     const result = { ...ran.result, violation: violation && isAboutProgress(violation) ? null : violation }
     const isIdle = result.violation === null && result.statistics.operations.answered === 0
     return { ...run, result, wrong: isIdle ? [] : problemsOf(result), slow: null, notLive: "the cluster is unusual" }
   }
 
-  if (!setting.isProgram) {
+  if (!setup.isProgram) {
     const wrong = problemsOf(ran.result)
     return { ...run, wrong: wrong.length === 0 && tooManyElections ? [tooManyElections] : wrong, slow: null }
   }

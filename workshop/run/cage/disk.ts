@@ -27,7 +27,7 @@ const withTwoPaths = /^(rename|link|copyFile|cp)/
  * The functions that a project does not get. Names with a capital are classes, such as ReadStream, which take paths
  * too.
  */
-const withheld = /^(glob|openAsBlob|symlink|_|[A-Z])/
+const withheldNames = /^(glob|openAsBlob|symlink|_|[A-Z])/
 
 /**
  * A restricted `node:fs` for the project. Its functions accept only the paths that `isAllowed` does. They look up the
@@ -71,7 +71,7 @@ export function confinedFs(isAllowed: IsAllowed, original: object = fs): Readonl
   })
 
   for (const [key, value] of Object.entries(original)) {
-    if (withheld.test(key)) continue
+    if (withheldNames.test(key)) continue
 
     if (typeof value === "function") disk[key] = confine(key)
     else if (key === "promises") disk[key] = confinedFs(isAllowed, fs.promises)

@@ -6,7 +6,7 @@ import { spawnSync } from "node:child_process"
 import { setTimeout as wait } from "node:timers/promises"
 import type { BuildFailure } from "esbuild"
 import { samplingInterval } from "../time/processes.ts"
-import { between, Stopwatch } from "../time/stopwatch.ts"
+import { timesBetween, Stopwatch } from "../time/stopwatch.ts"
 
 /** CPU time in milliseconds, and memory in MiB. */
 const limits = { computed: 15_000, memory: 1024 }
@@ -30,7 +30,7 @@ export async function limitBundler(): Promise<() => void> {
  * Waits for a build. If the bundler dies, or the result is `null` (a limit was exceeded), the build fails as it would
  * for a syntax error, and the next build gets a new bundler.
  */
-export async function orRestart<T>(build: Promise<T | null>): Promise<T> {
+export async function withCrashRecovery<T>(build: Promise<T | null>): Promise<T> {
   const built = await build.catch(nullIfDied)
   if (built !== null) return built
 
@@ -46,7 +46,7 @@ export async function orRestart<T>(build: Promise<T | null>): Promise<T> {
 export async function withinLimits<T>(build: Promise<T>): Promise<T> {
   const done = new AbortController()
   try {
-    return await orRestart(Promise.race([build, limitExceeded(done.signal)]))
+    return await withCrashRecovery(Promise.race([build, limitExceeded(done.signal)]))
   } catch (error) {
     const thrown: unknown = (error as Partial<BuildFailure>).errors?.[0]?.detail
     throw thrown instanceof Error ? thrown : error
@@ -75,6 +75,6 @@ async function limitExceeded(signal: AbortSignal): Promise<null> {
   const start = await sample()
   for (;;) {
     const now = await sample()
-    if (between(start, now).computed > limits.computed || now.memory > limits.memory) return null
+    if (timesBetween(start, now).computed > limits.computed || now.memory > limits.memory) return null
   }
 }

@@ -5,7 +5,7 @@ import { join } from "node:path"
 import type * as esbuild from "esbuild"
 import { createQueue } from "../../lib/concurrency.ts"
 import type { CodeSource } from "../code-source.ts"
-import { orRestart, withinLimits } from "./bundler-process.ts"
+import { withCrashRecovery, withinLimits } from "./bundler-process.ts"
 import type { FilledIn } from "./fill-in.ts"
 import { Imports } from "./imports.ts"
 import { saveOutlines } from "./outline-cache.ts"
@@ -63,7 +63,7 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
       write: false,
     })
 
-    const supervised = hasLimits ? withinLimits(building) : orRestart(building)
+    const supervised = hasLimits ? withinLimits(building) : withCrashRecovery(building)
     const built = await supervised.catch(async (error: unknown) => {
       await pointToBracket(source, firstErrorOf(error))
       throw error

@@ -42,17 +42,17 @@ export function mayFillIn({ fillIn, neverFillIn = [], tree }: CodeSource, stage:
  * error classes, since our functions rely on our versions of those.
  */
 export function toReplace(source: CodeSource, stage: Stage, attempts: readonly Attempt[]): readonly Attempt[] {
-  const isHeldBack = ({ file, isOptional }: Attempt): boolean =>
+  const isAlwaysFilledIn = ({ file, isOptional }: Attempt): boolean =>
     isOptional && source.alwaysFillIn?.includes(`${folder("projects", stage)}/${file}`) === true
   const isReplaced = (attempt: Attempt): boolean =>
-    (attempt.state !== "finished" || isHeldBack(attempt)) && mayFillIn(source, stage, attempt)
+    (attempt.state !== "finished" || isAlwaysFilledIn(attempt)) && mayFillIn(source, stage, attempt)
 
   return attempts.filter((attempt) => {
     if (attempt.stubs.length > 0) return isReplaced(attempt)
 
     // An export without stubs in the skeleton is a constant or an error class.
-    const code = attempts.filter(({ file, stubs }) => file === attempt.file && stubs.length > 0)
-    return code.length > 0 && code.every(isReplaced) && !isInAnotherLanguage(stage, source.tree)
+    const functions = attempts.filter(({ file, stubs }) => file === attempt.file && stubs.length > 0)
+    return functions.length > 0 && functions.every(isReplaced) && !isInAnotherLanguage(stage, source.tree)
   })
 }
 

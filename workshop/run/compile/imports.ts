@@ -105,7 +105,7 @@ export class Imports {
   async #resolveProject({ path, importer }: OnResolveArgs): Promise<OnResolveResult> {
     const stage = stages.find(({ name }) => path === `#${name}`)
     if (!stage) return refuse(`unknown project "${path}": use its folder name, such as "#04-the-log"`)
-    if (this.#source.reference.includes(stage.n)) return ours({ stage, file: "index.ts" })
+    if (this.#source.reference.includes(stage.n)) return resolveToOurs({ stage, file: "index.ts" })
 
     const index = this.#files.pathOf(stage, "index.ts")
     const { fillIn } = this.#source
@@ -131,7 +131,9 @@ export class Imports {
     const isImporterOurs = projectFileAt(importer, root, "solutions") !== undefined
     if (isImporterOurs) {
       if (!solution) return { path: join(this.#source.tree, relative(root, target)) } // a given file
-      if (this.#source.fillIn === undefined || this.#source.reference.includes(solution.stage.n)) return ours(solution)
+      if (this.#source.fillIn === undefined || this.#source.reference.includes(solution.stage.n)) {
+        return resolveToOurs(solution)
+      }
       return await this.#resolveFromOurs(solution, await this.#namesImported(importer, path))
     }
 
@@ -185,12 +187,12 @@ export class Imports {
     const all = await this.#files.attempts(stage)
     const attempts = all.filter((attempt) => attempt.file === file && names.includes(attempt.name))
     const areAllPromised = names.every((name) => attempts.some((attempt) => attempt.name === name))
-    if (attempts.length === 0 || !areAllPromised) return ours(target)
+    if (attempts.length === 0 || !areAllPromised) return resolveToOurs(target)
 
     const lines = attempts.map(async (attempt): Promise<Reexport> => {
       if (attempt.state !== "missing") {
         const { path, name } = attempt.at
-        return { what: renamed(name, attempt.name), from: (await this.#facadeFor(path)) ?? { path } }
+        return { what: formatSpecifier(name, attempt.name), from: (await this.#facadeFor(path)) ?? { path } }
       }
       if (attempt.stubs.length === 0 || mayFillIn(this.#source, stage, attempt)) {
         return this.#reexportOurs(stage, attempt, attempt.name)
@@ -213,7 +215,7 @@ export class Imports {
 
   #reexportOurs(stage: Stage, attempt: Attempt, as: string): Reexport {
     this.#taken.set(attempt, stage)
-    return { what: renamed(attempt.name, as), from: ours({ stage, file: attempt.file }) }
+    return { what: formatSpecifier(attempt.name, as), from: resolveToOurs({ stage, file: attempt.file }) }
   }
 
   #addFacade(name: string, lines: readonly Reexport[]): OnResolveResult {
@@ -222,11 +224,11 @@ export class Imports {
   }
 }
 
-const renamed = (name: string, as: string): string => `{ ${JSON.stringify(name)} as ${JSON.stringify(as)} }`
+const formatSpecifier = (name: string, as: string): string => `{ ${JSON.stringify(name)} as ${JSON.stringify(as)} }`
 
 /** In a kit, this file may not exist on disk: `read-files.ts` provides its text. */
 const ourPath = ({ stage, file }: ProjectFile): string => join(root, folder("solutions", stage), file)
 
-const ours = (file: ProjectFile): OnResolveResult => ({ path: ourPath(file), sideEffects: false })
+const resolveToOurs = (file: ProjectFile): OnResolveResult => ({ path: ourPath(file), sideEffects: false })
 
 const refuse = (text: string): OnResolveResult => ({ errors: [{ text }] })

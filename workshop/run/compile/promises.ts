@@ -46,6 +46,6 @@ export const skeletonText = (stage: Stage, file: string): string => skeletonOf(`
 export const rulesOf = ({ stubs }: Pick<Promised, "stubs">): readonly number[] => stubs.flatMap(({ rules }) => rules)
 
 export function optionalRules(stage: Stage): ReadonlySet<number> {
-  const { rules, isChoice } = readSpec(stage)
-  return new Set(rules.filter(({ isFurther }) => isChoice || isFurther).map(({ number }) => number))
+  const { rules, hasChapters } = readSpec(stage)
+  return new Set(rules.filter(({ isFurther }) => hasChapters || isFurther).map(({ number }) => number))
 }

@@ -23,7 +23,7 @@ export interface Sample extends Times {
 const noTime: Times = { computed: 0, used: 0, stalled: 0 }
 
 /** The time that passed between two samples, rounded down. */
-export const between = (from: Times, to: Sample): Times => ({
+export const timesBetween = (from: Times, to: Sample): Times => ({
   computed: to.computed - from.computed - to.precision,
   used: to.used - from.used - to.precision,
   stalled: to.stalled - from.stalled,

@@ -3,7 +3,7 @@
  */
 import { setImmediate as turn } from "node:timers/promises"
 import { samplingInterval } from "./processes.ts"
-import { between, isStarved, Stopwatch, type Sample, type Times } from "./stopwatch.ts"
+import { timesBetween, isStarved, Stopwatch, type Sample, type Times } from "./stopwatch.ts"
 
 /** A result that cannot be used for a mark, for a reason that is not the submission's fault. */
 export class NotGraded extends Error {
@@ -74,7 +74,7 @@ export class Watchdog {
       onSample?.(sample)
 
       this.#start ??= sample
-      const alarm = this.#alarmFor(between(this.#start, sample), limit, onSample !== undefined)
+      const alarm = this.#alarmFor(timesBetween(this.#start, sample), limit, onSample !== undefined)
       if (alarm === "too slow") this.#hasInterrupted = true
       if (alarm !== undefined) onAlarm(alarm)
     }

@@ -20,12 +20,12 @@ const readProject4 = (folder: string) => readSubmission({ folder }, parseStages(
  * @returns each student with the project files they submitted
  */
 const findProjects = (path: string) => {
-  const { submissions, left } = findSubmissions(path)
+  const { submissions, skipped } = findSubmissions(path)
   const projects = submissions.map((submission) => [
     formatPerson(submission),
     ...readProject4(submission.folder).files.keys(),
   ])
-  return { projects, left }
+  return { projects, skipped }
 }
 
 const zip = (files: Readonly<Record<string, string | Buffer>>) => {
@@ -173,13 +173,13 @@ test.skipIf(process.platform !== "linux")(
     mkdirSync(folder, { recursive: true })
     writeFileSync(Buffer.concat([folder, Buffer.from("index.ts")]), "")
 
-    const { projects, left } = findProjects(all)
+    const { projects, skipped } = findProjects(all)
 
     expect(projects).toEqual([
       ["Al (Participant 1)", index],
       ["Müller", index],
     ])
-    expect(left).toEqual(["self"])
+    expect(skipped).toEqual(["self"])
   },
 )
 
@@ -196,7 +196,7 @@ test("Canvas: all students' files in one folder", () => {
       ["lovelaceada (17)", index],
       ["stokesben (18)", index],
     ],
-    left: ["readme.txt"],
+    skipped: ["readme.txt"],
   })
 })
 
@@ -228,7 +228,7 @@ test("an instructor's own folder: links and Unix archives; other files are repor
 
   expect(findProjects(all)).toEqual({
     projects: [["\\u001b[2Jeve"], ["ada", index], ["ben", index], ["broken"]],
-    left: ["notes.txt"],
+    skipped: ["notes.txt"],
   })
 
   const remarks = findSubmissions(all).submissions.map(

@@ -6,7 +6,7 @@ import { readFileSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { writeFiles } from "../../lib/files.ts"
-import { readSkeletons, recordSkeletons, unrecorded } from "../../course/skeletons.ts"
+import { readSkeletons, recordSkeletons, findUnrecorded } from "../../course/skeletons.ts"
 import { root } from "../../lib/root.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
@@ -33,7 +33,7 @@ test("new, renamed and deleted files are corrections; a solution is recorded onl
     `${six}/serve.ts`,
     `${six}/service.ts`,
   ]
-  expect(unrecorded(tree)).toEqual({ corrections, work })
+  expect(findUnrecorded(tree)).toEqual({ corrections, work })
 
   const recorded = (...named: readonly string[]): string => {
     recordSkeletons(tree, named)

@@ -55,7 +55,7 @@ describe("specs", () => {
 
     expect(parseRules([...page, "", "Not a rule."].join("\n"))).toMatchObject([
       { number: 7, text: "Name. a b", finePrint: "c d", isFurther: false },
-      { number: 2, text: "Other. _Further_ (in your `f`): e", finePrint: "", isFurther: true, isInCore: true },
+      { number: 2, text: "Other. _Further_ (in your `f`): e", finePrint: "", isFurther: true, isInCoreFunction: true },
     ])
   })
 
@@ -85,16 +85,16 @@ test("a check is in the core if all of its rules are; if students can choose a c
     { id: "1b.2", passed: true, rules: [2, 3] },
   ]
 
-  const whole = splitCore({ rules, isChoice: false }, checks)
+  const whole = splitCore({ rules, hasChapters: false }, checks)
   expect(whole.core.map(({ id }) => id)).toEqual(["1a.1", "1b.1"])
   expect(formatProgress(whole)).toBe("core 1 of 2 checks · further 1 of 1")
 
-  const chosen = splitCore({ rules, isChoice: true }, checks)
+  const chosen = splitCore({ rules, hasChapters: true }, checks)
   expect(chosen.core.map(({ id }) => id)).toEqual(["1b.1"])
   expect(formatProgress(chosen)).toBe("core done · further 1 of 2")
 })
 
-test.each(stages.filter((stage) => !readSpec(stage).isChoice))(
+test.each(stages.filter((stage) => !readSpec(stage).hasChapters))(
   "project $n: each optional rule is listed by a function in the skeleton",
   async (stage) => {
     const further = readSpec(stage).rules.filter(({ isFurther }) => isFurther)

@@ -20,6 +20,6 @@ export const makeRule = (number: number, { isFurther = false } = {}) => ({
   path: "README.md",
   line: 1,
   isFurther,
-  isInCore: false,
+  isInCoreFunction: false,
   isGiven: false,
 })

@@ -3,11 +3,11 @@ import { stripVTControlCharacters } from "node:util"
 import { expect, vi } from "vitest"
 import { main } from "../../commands/main.ts"
 import { root } from "../../lib/root.ts"
-import { saved } from "../../raft/scenes/saved-scenes.ts"
+import { sceneStorage } from "../../raft/scenes/saved-scenes.ts"
 import { makeFolder } from "./folder.ts"
 
 // Commands save counterexamples as scenes. In a test that imports this file, they must not replace the learner's.
-saved.folder = makeFolder()
+sceneStorage.folder = makeFolder()
 
 export interface CommandResult {
   readonly code: number | null

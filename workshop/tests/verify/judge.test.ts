@@ -14,7 +14,7 @@ const bug: Bug = { id: "b", what: "", why: "", breaks: [3], edit: [] }
 
 describe("verify", () => {
   test("a planted bug counts as caught only if a failing check covers a rule that the bug breaks", () => {
-    const planted = withCatchers(bug, { rules: [makeRule(2), makeRule(3)], isChoice: false })
+    const planted = withCatchers(bug, { rules: [makeRule(2), makeRule(3)], hasChapters: false })
     const why = (check: { rules: readonly number[]; failure?: Failure }) =>
       whySurvived(makeResults({ id: "4a.1", ...check }), planted)
 
@@ -25,7 +25,7 @@ describe("verify", () => {
   })
 
   test("a bug in a core rule must fail a core check that cites such a rule", () => {
-    const spec = { rules: [makeRule(2), makeRule(3), makeRule(4, { isFurther: true })], isChoice: false }
+    const spec = { rules: [makeRule(2), makeRule(3), makeRule(4, { isFurther: true })], hasChapters: false }
 
     function why({ breaks, cited }: { breaks: readonly number[]; cited: readonly number[] }) {
       const checks = makeResults({ id: "4a.1", rules: cited, failure: broken })
@@ -40,7 +40,7 @@ describe("verify", () => {
   })
 
   test("if the core is one chapter, a bug must fail a check in the chapter of its rule", () => {
-    const planted = withCatchers(bug, { rules: [{ ...makeRule(3), group: "11b" }], isChoice: true })
+    const planted = withCatchers(bug, { rules: [{ ...makeRule(3), group: "11b" }], hasChapters: true })
 
     expect(whySurvived(makeResults({ id: "11b.1", rules: [3], failure: broken }), planted)).toBeUndefined()
     expect(whySurvived(makeResults({ id: "11c.1", rules: [3], failure: broken }), planted)).toMatch(

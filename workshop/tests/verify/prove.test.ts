@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
 import { reference } from "../../run/code-source.ts"
-import { hunt } from "../../verify/prove.ts"
+import { runPlantedBug } from "../../verify/prove.ts"
 import { usualOptions } from "../../suite/protocol.ts"
 
 test.each([
@@ -11,13 +11,13 @@ test.each([
   const check = { id: "1a.1", title: "", group: "", rules: [1], ...usualOptions }
 
   // Under the usual time limits, the bug is late. On a busy machine, our solution is late too.
-  const runSuite: Parameters<typeof hunt>[0] = (source, options) => {
+  const runSuite: Parameters<typeof runPlantedBug>[0] = (source, options) => {
     const hasUsualLimits = options?.config?.timeLimits === undefined
     const isLate = hasUsualLimits && (isBusy || source === bug)
     return Promise.resolve([{ ...check, failure: isLate ? { kind: "late", summary: "" } : undefined }])
   }
 
-  const [found] = await hunt(runSuite, bug, {})
+  const [found] = await runPlantedBug(runSuite, bug, {})
 
   expect(found?.failure?.kind).toBe(kind)
 })

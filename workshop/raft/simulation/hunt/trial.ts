@@ -121,7 +121,7 @@ export function judgeTicket(ticket: Ticket, run: (seed: number) => TicketRun, ex
 }
 
 /** A run's attacks and their times, as a string that can be compared. */
-function attacksOf({ happenings }: TicketRun): string {
+function attackSignature({ happenings }: TicketRun): string {
   const steps = happenings.filter((happening) => happening.type === "step")
   const attacked = steps.filter(({ attacks }) => attacks.length > 0)
   return JSON.stringify(attacked.map(({ now, attacks }) => ({ now, attacks })))
@@ -129,7 +129,7 @@ function attacksOf({ happenings }: TicketRun): string {
 
 /** @throws Foul */
 function requireRepeatable(first: TicketRun, again: TicketRun): void {
-  if (attacksOf(first) === attacksOf(again)) return
+  if (attackSignature(first) === attackSignature(again)) return
   throw new Foul(
     `it made different attacks in two runs with seed ${first.seed}. Use \`random\`, not \`Math.random\`, and keep its memory inside the function that creates it`,
   )
