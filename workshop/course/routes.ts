@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { writeAtomically } from "../lib/files.ts"
 import { isInAnotherLanguage } from "./project-files.ts"
-import { stages, stagesOf, type Stage } from "./stages.ts"
+import { stagesOf, type Stage } from "./stages.ts"
 import { root, scratch } from "../lib/root.ts"
 import { UsageError } from "../lib/usage-error.ts"
 
