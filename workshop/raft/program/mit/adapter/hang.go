@@ -1,6 +1,7 @@
 package main
 
-// Deciding that a method hangs, and saying why: first the line that blocks and the lock that it holds, then who waits.
+// Deciding that a method hangs, and saying why: first the line that blocks and the lock that it holds, then the
+// goroutines that wait for that lock.
 
 import (
 	"cmp"
@@ -17,8 +18,8 @@ import (
 	"workshop.local/adapter/hooks/sync"
 )
 
-// patience is how long a method that should return at once may take, on the server's clock.
-const patience = 10 * time.Second
+// hangTimeout is how long a method that should return at once may take, on the server's clock.
+const hangTimeout = 10 * time.Second
 
 // An invocation is a call of one of the Raft's methods that has not returned. The zero value stands for none.
 type invocation struct {
@@ -27,43 +28,54 @@ type invocation struct {
 }
 
 func (i *invocation) run(method string, f func()) {
-	*i = invocation{method, runtime.WorkshopGoroutine()}
+	*i = invocation{method: method, goroutine: runtime.WorkshopGoroutine()}
 	f()
 	*i = invocation{}
 }
 
 func (i *invocation) isRunning() bool { return i.method != "" }
 
-// await moves the clock until the method has returned or a goroutine is held back. If neither happens, the server hangs.
+// await moves the clock until the method has returned or a goroutine is held back. If neither happens, the server
+// fails with a hang.
 func (s *server) await(i *invocation) {
 	isOver := func() bool { return !i.isRunning() || s.held != nil }
-	// It may only be in line behind many Calls, and it is our choice that each takes a second to fail.
-	isOverWithoutCalls := func() bool {
+	if s.waitUntil(hangTimeout, isOver) {
+		return
+	}
+
+	// The method may only be queued behind many Calls. That each takes a second to fail is our choice, and not the
+	// Raft's fault, so try again with Calls that fail at once.
+	failCallsAndCheck := func() bool {
 		if !isOver() {
 			s.failCalls()
 			synctest.Wait()
 		}
 		return isOver()
 	}
-	if !s.waitUntil(patience, isOver) && !s.waitUntil(callTimeout, isOverWithoutCalls) && s.failure == nil {
-		s.hang(*i)
+	if s.waitUntil(callTimeout, failCallsAndCheck) {
+		return
+	}
+
+	if s.failure == nil {
+		s.reportHang(*i)
 	}
 }
 
-func (s *server) hang(i invocation) {
+func (s *server) reportHang(i invocation) {
 	all := blockedGoroutines()
-	causes := s.holders(all, i.goroutine)
+	causes := s.lockHolders(all, i.goroutine)
 	if len(causes) == 0 { // a Raft may have channels in place of locks
-		for _, id := range slices.Sorted(maps.Keys(all)) {
-			if g := all[id]; id != i.goroutine && (g.does == sends || g.does == loops) {
-				causes = append(causes, cause{g, fmt.Sprintf("a goroutine %s at %s", g.does, g.place)})
-			}
-		}
+		causes = sendersAndLoops(all, i.goroutine)
 	}
-	own := all[i.goroutine]
-	causes = append(causes, cause{own, fmt.Sprintf("%s has not returned after %v: it %s at %s", i.method, patience, own.does, own.place)})
+
+	caller := all[i.goroutine]
+	text := fmt.Sprintf("%s has not returned after %v: it %s at %s",
+		i.method, hangTimeout, caller.activity, caller.place)
+	causes = append(causes, cause{blocked: caller, text: text})
+	causes = slices.Compact(causes)
+
 	what := causes[0].text
-	for _, c := range slices.Compact(causes)[1:] {
+	for _, c := range causes[1:] {
 		what += ". " + strings.ToUpper(c.text[:1]) + c.text[1:]
 	}
 	if s.serviceCall.isRunning() {
@@ -72,91 +84,153 @@ func (s *server) hang(i invocation) {
 	s.fail("hang", what, causes[0].place)
 }
 
+// A cause is a goroutine that takes part in a hang, and a sentence about it.
 type cause struct {
 	blocked
 	text string
 }
 
-// holders describes the goroutines whose locks are in the way. Those that only wait for another lock come last.
-func (s *server) holders(all map[uint64]blocked, caller uint64) []cause {
+// sendersAndLoops describes the goroutines, other than the caller, that are stuck in a send or in a loop.
+func sendersAndLoops(all map[uint64]blocked, caller uint64) (causes []cause) {
+	for _, id := range slices.Sorted(maps.Keys(all)) {
+		g := all[id]
+		if id != caller && (g.activity == sending || g.activity == looping) {
+			text := fmt.Sprintf("a goroutine %s at %s", g.activity, g.place)
+			causes = append(causes, cause{blocked: g, text: text})
+		}
+	}
+	return causes
+}
+
+// lockHolders describes the goroutines whose locks are in the way. Those that only wait for another lock come last.
+func (s *server) lockHolders(all map[uint64]blocked, caller uint64) []cause {
 	var first, last []cause
 	for _, lock := range s.locks {
 		holders, waiters := sync.Sites(lock)
-		var places []string
-		for _, site := range waiters {
-			places = append(places, placeOf(site))
-		}
-		waiting := ""
-		if slices.Sort(places); len(places) > 0 {
-			waiting = ". Goroutines wait for that lock at " + strings.Join(slices.Compact(places), ", ")
-		}
 		for _, site := range holders {
+			if len(waiters) == 0 && site.Goroutine != caller {
+				continue
+			}
+
+			lockText := describeLock(site, waiters)
 			g, isAlive := all[site.Goroutine]
-			held := "the lock taken at " + placeOf(site) + waiting
-			c := cause{g, fmt.Sprintf("a goroutine %s at %s, and holds %s", g.does, g.place, held)}
-			switch {
-			case waiting == "" && site.Goroutine != caller:
-			case !isAlive:
-				first = append(first, cause{blocked{place: placeOf(site)}, "a function has returned without releasing " + held})
-			case g.does == locks:
-				last = append(last, c)
-			default:
-				first = append(first, c)
+			if !isAlive {
+				text := "a function has returned without releasing " + lockText
+				first = append(first, cause{blocked: blocked{place: placeOf(site)}, text: text})
+				continue
+			}
+
+			text := fmt.Sprintf("a goroutine %s at %s, and holds %s", g.activity, g.place, lockText)
+			if g.activity == locking {
+				last = append(last, cause{blocked: g, text: text})
+			} else {
+				first = append(first, cause{blocked: g, text: text})
 			}
 		}
 	}
 	return append(first, last...)
 }
 
+func describeLock(holder sync.Site, waiters []sync.Site) string {
+	text := "the lock taken at " + placeOf(holder)
+	if len(waiters) == 0 {
+		return text
+	}
+
+	var places []string
+	for _, site := range waiters {
+		places = append(places, placeOf(site))
+	}
+	slices.Sort(places)
+	return text + ". Goroutines wait for that lock at " + strings.Join(slices.Compact(places), ", ")
+}
+
 func placeOf(site sync.Site) string { return cmp.Or(site.Place, placeIn(site.Stack[:])) }
 
 // blocked says what a goroutine does at the innermost line of the Raft's own code.
-type blocked struct{ does, place string }
+type blocked struct{ activity, place string }
 
-const sends, loops, locks = "is blocked sending on a channel", "does not leave the loop", "waits for a lock"
+const (
+	sending = "is blocked sending on a channel"
+	looping = "does not leave the loop"
+	locking = "waits for a lock"
+)
 
-// The first sign that occurs in a goroutine's stack trace says what it does.
-var activities = []struct{ sign, does string }{
-	{"sync.(*RWMutex).lock(", locks},
-	{"main.(*server).loop(", loops},
-	{"main.(*server).call(", "waits for a Call"},
-	{"[chan send", sends},
-	{"[chan receive", "is blocked receiving from a channel"},
-	{"[select", "is blocked in a select"},
-	{"[sleep", "sleeps"},
-	{"", "waits"},
+// The first of these markers that a goroutine's stack trace contains says what the goroutine does.
+var activities = []struct{ marker, activity string }{
+	{marker: "sync.(*RWMutex).lock(", activity: locking},
+	{marker: "main.(*server).loop(", activity: looping},
+	{marker: "main.(*server).call(", activity: "waits for a Call"},
+	{marker: "[chan send", activity: sending},
+	{marker: "[chan receive", activity: "is blocked receiving from a channel"},
+	{marker: "[select", activity: "is blocked in a select"},
+	{marker: "[sleep", activity: "sleeps"},
 }
 
 var (
 	traceHeader = regexp.MustCompile(`^goroutine (\d+) .*synctest bubble (\d+)`)
-	traceLine   = regexp.MustCompile(`\n\t(.+):(\d+)`)
+	traceLine   = regexp.MustCompile(`\n\t(.+):(\d+)`) // a frame's file and line
 )
 
 // blockedGoroutines returns the running server's goroutines that are in the Raft's code, by their ids.
 func blockedGoroutines() map[uint64]blocked {
-	var text []byte
-	for size := 1 << 20; len(text) == cap(text); size *= 4 {
-		text = make([]byte, size)
-		text = text[:runtime.Stack(text, true)]
-	}
-	all, bubble := map[uint64]blocked{}, string(traceHeader.FindSubmatch(text)[2]) // the first trace is our own
-	for trace := range strings.SplitSeq(string(text), "\n\n") {
-		header := traceHeader.FindStringSubmatch(trace)
-		if header == nil || header[2] != bubble {
+	traces := allStackTraces()
+	_, serverBubble := parseTraceHeader(traces[0])
+
+	all := map[uint64]blocked{}
+	for _, trace := range traces {
+		id, bubble := parseTraceHeader(trace)
+		if bubble != serverBubble {
 			continue
 		}
-		var g blocked
-		for _, line := range traceLine.FindAllStringSubmatch(trace, -1) {
-			g.place = cmp.Or(g.place, placeInRaft(line[1], line[2]))
-		}
-		for _, activity := range activities {
-			if strings.Contains(trace, activity.sign) {
-				g.does = cmp.Or(g.does, activity.does)
-			}
-		}
-		if id, _ := strconv.ParseUint(header[1], 10, 64); g.place != "" {
-			all[id] = g
+
+		place := placeInTrace(trace)
+		if place != "" {
+			all[id] = blocked{activity: activityInTrace(trace), place: place}
 		}
 	}
 	return all
+}
+
+// allStackTraces returns a trace for each goroutine of the process, beginning with the calling one.
+func allStackTraces() []string {
+	for size := mebibyte; ; size *= 4 {
+		buffer := make([]byte, size)
+		length := runtime.Stack(buffer, true)
+		if length < size {
+			return strings.Split(string(buffer[:length]), "\n\n")
+		}
+	}
+}
+
+// parseTraceHeader returns zero values for a goroutine that is in no synctest bubble.
+func parseTraceHeader(trace string) (goroutine uint64, bubble string) {
+	match := traceHeader.FindStringSubmatch(trace)
+	if match == nil {
+		return 0, ""
+	}
+
+	goroutine, _ = strconv.ParseUint(match[1], 10, 64)
+	return goroutine, match[2]
+}
+
+// placeInTrace returns the innermost line of the Raft's own code in a stack trace, or "".
+func placeInTrace(trace string) string {
+	for _, match := range traceLine.FindAllStringSubmatch(trace, -1) {
+		file, line := match[1], match[2]
+		place := placeInRaft(file, line)
+		if place != "" {
+			return place
+		}
+	}
+	return ""
+}
+
+func activityInTrace(trace string) string {
+	for _, candidate := range activities {
+		if strings.Contains(trace, candidate.marker) {
+			return candidate.activity
+		}
+	}
+	return "waits"
 }

@@ -1,8 +1,8 @@
 package main
 
-// Finds the fields with the log, the commit index and the vote. A field must have had the right values in the rehearsal, so
-// its name alone is never enough if the values speak against it. Names decide between fields with the same values, and
-// where the Raft failed before the rehearsal could tell.
+// Finds the fields with the log, the commit index and the vote. A field must have had the right values in the rehearsal
+// (see rehearsal.go), so its name alone is never enough if the values speak against it. Names decide between fields
+// with the same values, and where the Raft failed before the rehearsal could tell.
 
 import (
 	"errors"
@@ -13,50 +13,97 @@ import (
 	"strings"
 )
 
-// A role is something that a field can be, and a key of --fields.
-type role struct {
-	key, what string
-	// The first pattern is for the usual names, which need no evidence. The others only decide a tie.
-	names []string
-	// What "none" gives up, if it is allowed.
-	without string
+// A fieldRole is something that a field of the Raft can stand for.
+type fieldRole struct {
+	key         string // in --fields
+	what        string // for error messages
+	usualNames  string // a pattern for the names that need no proof
+	likelyNames string // a pattern for the names that only decide a tie
+	without     string // what is not tested with "none", or "" if that is not allowed
 }
 
 var (
-	logRole    = role{"log", "the log, a slice of entries", []string{`(logs?|entries)\[\]\.(commands?|cmd)$`, `log|entries`}, ""}
-	termRole   = role{"term", "the term in an entry of the log", []string{`\[\]\.term$`, `term`}, ""}
-	commitRole = role{"commit", "the commit index", []string{`(^|\.)commit(t?ed)?_?(index|idx)?$`, `commit`}, ""}
-	voteRole   = role{"vote", "the vote, a server's number", []string{`(^|\.)voted?_?(for|to)$`, `vot`}, "votes"}
-	firstRole  = role{"first", "where the log begins after a snapshot", []string{`\[\]\.(log)?index$|lastincluded?index$`, `include|snap`}, "snapshots"}
+	logRole = fieldRole{
+		key:         "log",
+		what:        "the log, a slice of entries",
+		usualNames:  `(logs?|entries)\[\]\.(commands?|cmd)$`,
+		likelyNames: `log|entries`,
+	}
+
+	termRole = fieldRole{
+		key:         "term",
+		what:        "the term in an entry of the log",
+		usualNames:  `\[\]\.term$`,
+		likelyNames: `term`,
+	}
+
+	commitRole = fieldRole{
+		key:         "commit",
+		what:        "the commit index",
+		usualNames:  `(^|\.)commit(t?ed)?_?(index|idx)?$`,
+		likelyNames: `commit`,
+	}
+
+	voteRole = fieldRole{
+		key:         "vote",
+		what:        "the vote, a server's number",
+		usualNames:  `(^|\.)voted?_?(for|to)$`,
+		likelyNames: `vot`,
+		without:     "votes",
+	}
+
+	firstRole = fieldRole{
+		key:         "first",
+		what:        "where the log begins after a snapshot",
+		usualNames:  `\[\]\.(log)?index$|lastincluded?index$`,
+		likelyNames: `include|snap`,
+		without:     "snapshots",
+	}
 )
 
 type recognizer struct {
 	*rehearsal
-	named map[string]string
+	named map[string]string // the names given with --fields, by their keys
 	errs  []error
 }
 
-// recognize returns an error for the Raft's author. named is the value of --fields.
-func recognize(done *rehearsal, named string) (*fields, error) {
+// recognize finds the fields for all roles. Its error is worded for the Raft's author.
+func recognize(done *rehearsal, fieldsOption string) (*fields, error) {
 	if len(done.samples) == 0 {
 		return nil, fmt.Errorf("a new server does not start: %s", done.trouble)
 	}
-	r := &recognizer{rehearsal: done, named: map[string]string{}}
-	for pair := range strings.SplitSeq(named, ",") {
-		key, name, _ := strings.Cut(pair, "=")
-		r.named[key] = strings.TrimPrefix(name, "rf.")
-	}
+
+	r := &recognizer{rehearsal: done, named: parseFieldsOption(fieldsOption)}
 	f := &fields{trouble: r.trouble}
-	if f.commands = r.log(); r.errs == nil {
-		f.firstOfNewLog = 1 - len(r.samples[0].values[f.commands.name])
-		f.hidesEntries = r.countInLog(f)
-		f.terms, f.vote, f.first = r.term(f.commands.name), r.vote(), r.first(f)
-		f.last, f.snapshotTerms = r.last(f.commands.name), r.snapshotTerms(f)
-		f.commit, f.commitIsPosition = r.commit(f)
+	f.commands = r.findLog()
+	if len(r.errs) > 0 {
+		return f, errors.Join(r.errs...)
 	}
+
+	log := f.commands.name
+	f.firstOfNewLog = 1 - len(r.samples[0].values[log]) // the first sample is of a new server
+	f.hidesEntries = r.convertToLogIndexes(f)
+
+	f.terms = r.findTerm(log)
+	f.vote = r.findVote()
+	f.first = r.findFirst(f)
+	f.last = r.findLast(log)
+	f.snapshotTerms = r.findSnapshotTerms(f)
+	f.commit, f.commitIsPosition = r.findCommit(f)
 	return f, errors.Join(r.errs...)
 }
 
+// parseFieldsOption parses the value of --fields, such as "log=entries,commit=rf.state.done".
+func parseFieldsOption(option string) map[string]string {
+	named := map[string]string{}
+	for pair := range strings.SplitSeq(option, ",") {
+		key, name, _ := strings.Cut(pair, "=")
+		named[key] = strings.TrimPrefix(name, "rf.")
+	}
+	return named
+}
+
+// sliceOf returns "log" for "log[].Term".
 func sliceOf(name string) string {
 	slice, _, _ := strings.Cut(name, "[]")
 	return slice
@@ -68,44 +115,65 @@ func every(samples []sample, holds func(sample) bool) bool {
 	return !slices.ContainsFunc(samples, func(s sample) bool { return !holds(s) })
 }
 
-func where(names []string, holds func(string) bool) []string {
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !holds(name) })
+func filter[T any](items []T, keep func(T) bool) (kept []T) {
+	for _, item := range items {
+		if keep(item) {
+			kept = append(kept, item)
+		}
+	}
+	return kept
 }
 
-func matches(pattern string) func(string) bool {
+// A fieldTest reports something about the field with this name.
+type fieldTest func(name string) bool
+
+func matches(pattern string) fieldTest {
 	return regexp.MustCompile("(?i)" + pattern).MatchString
 }
 
-// choose returns the one field for a role. fits says that no value speaks against a field, and isProved that its values
-// leave no doubt. Each of the preferences narrows the choice, unless it would leave nothing.
-func (r *recognizer) choose(role role, fits, isProved func(name string) bool, preferences ...func(string) bool) field {
-	all, isUsual := slices.Sorted(maps.Keys(r.sources)), matches(role.names[0])
-	left := where(all, func(name string) bool { return fits(name) && (isUsual(name) || isProved(name)) })
-	if named := r.named[role.key]; named != "" {
-		left = where(all, func(name string) bool {
-			return (name == named || role.key == "log" && sliceOf(name) == named) && fits(name)
+// choose returns the one field for a role, or records an error. fits says that no value speaks against a field, and
+// isProved that its values leave no doubt. The preferences decide between several such fields.
+func (r *recognizer) choose(role fieldRole, fits, isProved fieldTest, preferences ...fieldTest) field {
+	all := slices.Sorted(maps.Keys(r.sources))
+	isUsual := matches(role.usualNames)
+	named := r.named[role.key]
+
+	candidates := filter(all, fits)
+	if named == "" {
+		candidates = filter(candidates, func(name string) bool { return isUsual(name) || isProved(name) })
+	} else {
+		candidates = filter(candidates, func(name string) bool {
+			return name == named || (role.key == "log" && sliceOf(name) == named)
 		})
-		if preferences = append(preferences, isProved); len(left) == 0 {
-			r.errs = append(r.errs, fmt.Errorf("--fields %s=%s: the Raft has no such field, or in a short run its values did not fit %s", role.key, named, role.what))
+		if len(candidates) == 0 {
+			const format = "--fields %s=%s: the Raft has no such field, or in a short run its values did not fit %s"
+			r.errs = append(r.errs, fmt.Errorf(format, role.key, named, role.what))
 			return field{}
 		}
+		preferences = append(preferences, isProved)
 	}
-	for _, pattern := range role.names {
-		preferences = append(preferences, matches(pattern))
-	}
-	for _, isPreferred := range preferences {
-		if preferred := where(left, isPreferred); len(preferred) > 0 {
-			left = preferred
-		}
-	}
-	if len(left) != 1 {
-		r.errs = append(r.errs, r.explain(role, left, where(all, isUsual)))
+
+	preferences = append(preferences, isUsual, matches(role.likelyNames))
+	candidates = narrow(candidates, preferences)
+	if len(candidates) != 1 {
+		r.errs = append(r.errs, r.unrecognizedError(role, candidates, filter(all, isUsual)))
 		return field{}
 	}
-	return field{name: left[0], source: r.sources[left[0]]}
+	return field{name: candidates[0], source: r.sources[candidates[0]]}
 }
 
-func (r *recognizer) explain(role role, tied, usual []string) error {
+// narrow filters the names by each preference in turn, but skips a preference that would leave none.
+func narrow(names []string, preferences []fieldTest) []string {
+	for _, isPreferred := range preferences {
+		preferred := filter(names, isPreferred)
+		if len(preferred) > 0 {
+			names = preferred
+		}
+	}
+	return names
+}
+
+func (r *recognizer) unrecognizedError(role fieldRole, tied, usual []string) error {
 	why := "no field has the values that were expected in a short run"
 	switch {
 	case len(tied) > 1:
@@ -115,12 +183,14 @@ func (r *recognizer) explain(role role, tied, usual []string) error {
 	case len(usual) > 0:
 		why = fmt.Sprintf("%s does not have the values that were expected in a short run", usual[0])
 	}
+
 	advice := fmt.Sprintf("Name it with --fields %s=NAME", role.key)
-	if len(tied) == 0 && r.trouble != "" { // it may be unfinished, and not have the field yet
+	if len(tied) == 0 && r.trouble != "" { // the Raft may be unfinished, and not have the field yet
 		advice = fmt.Sprintf("If the Raft already has such a field, name it with --fields %s=NAME", role.key)
 	}
 	if role.without != "" {
 		advice += fmt.Sprintf(", or test without %s: --fields %s=none", role.without, role.key)
 	}
+
 	return fmt.Errorf("cannot recognize %s: %s. %s", role.what, why, advice)
 }

@@ -1,8 +1,8 @@
 package main
 
-// Before the first call, the adapter runs a cluster of three through a few easy situations, in which it knows what the log,
-// the commit index and the vote must be. recognize.go then looks for the fields that had these values. The rehearsal gives
-// no verdict: if the Raft fails, it just ends early.
+// The rehearsal: before the first call, the adapter runs a cluster of three through a few easy situations, in which it
+// knows what the log, the commit index and the vote must be. recognize.go then looks for the fields that had these
+// values. The rehearsal gives no verdict: if the Raft fails, it just ends early.
 
 import (
 	"fmt"
@@ -20,54 +20,59 @@ type sample struct {
 	commands     int // how many the service has
 	server       int
 	snapshotTerm int // of the last command in its saved snapshot, or 0
-	asker        int // for the moment "asked"
+	candidate    int // who requested the vote, if the moment is voteRequested
 }
 
+// A moment is the situation of a server when a sample is taken.
 type moment int
 
 const (
-	started     moment = iota
-	asked              // it has just handled a request for its vote
-	proposed           // it is the leader, and has an entry that is not committed
-	settled            // it has applied all of its log
-	recovered          // the same, after it has installed a snapshot or restarted. Its commit index may lag.
-	overwritten        // the same, after a new leader has replaced several of its entries by fewer
+	started       moment = iota
+	voteRequested        // the server has just handled a request for its vote
+	proposed             // the server is the leader, and has an entry that is not committed
+	settled              // the server has applied all of its log
+	recovered            // like settled, after an installed snapshot or a restart. The commit index may lag.
+	overwritten          // like settled, after a new leader has replaced several entries by fewer
 )
 
 type rehearsal struct {
 	t             *testing.T
 	servers       []*server
-	cutOff        int
-	delivered     int
+	cutOff        int // the server that is disconnected, or nobody
+	delivered     int // the number of messages so far
 	sources       map[string]source
 	samples       []sample
 	terms         map[command]int // of the commands, as Start returned them
-	firstSnapshot int             // its index, or 0
-	trouble       string          // why it ended early
+	firstSnapshot int             // the index of the first snapshot, or 0
+	trouble       string          // why the rehearsal ended early, or ""
 }
 
-var three = []string{"n1", "n2", "n3"}
+var rehearsalIDs = []string{"n1", "n2", "n3"}
 
-// rehearsed returns the commands that are proposed, from number 0 on.
-func rehearsed(number int) command { return command(fmt.Sprint("rehearsed", number)) }
+// rehearsalCommand returns the command that is proposed after this number of others.
+func rehearsalCommand(number int) command { return command(fmt.Sprint("rehearsed", number)) }
 
-// rehearse calls mayBegin before each of its steps, with the number of those before it.
-func rehearse(t *testing.T, mayBegin func(step int) bool) *rehearsal {
+// rehearse runs the rehearsal. Before each step, it calls beginStep with the step's number, counted from 0, and stops
+// if that returns false.
+func rehearse(t *testing.T, beginStep func(step int) bool) *rehearsal {
 	r := &rehearsal{t: t, cutOff: nobody, sources: map[string]source{}, terms: map[command]int{}}
-	for _, id := range three {
-		r.servers = append(r.servers, newServer(t, id, three, disk{}))
+	for _, id := range rehearsalIDs {
+		r.servers = append(r.servers, newServer(t, id, rehearsalIDs, disk{}))
 	}
 	if r.hasFailed() {
 		return r
 	}
-	r.sample(r.servers[0], started)
-	for i, step := range []func() bool{
+	r.takeSample(r.servers[0], started)
+
+	// Each step reports whether it has succeeded.
+	steps := []func() bool{
 		r.commit, r.commit, r.commit,
 		r.changeLeader, r.changeLeader,
 		r.planSnapshots, r.snapshot, r.commit, r.commit, r.snapshot, r.commit,
 		r.installSnapshot, r.restart, r.overwrite,
-	} {
-		if !mayBegin(i) {
+	}
+	for i, step := range steps {
+		if !beginStep(i) {
 			r.trouble = "the program crashed or got stuck"
 		}
 		if r.trouble != "" || !step() {
@@ -101,29 +106,35 @@ func (r *rehearsal) snapshot() bool {
 	return r.settle(settled)
 }
 
+// installSnapshot lets a follower fall so far behind that it needs the leader's snapshot.
 func (r *rehearsal) installSnapshot() bool {
-	r.cutOff = (r.leader().me + 1) % len(three)
+	r.cutOff = r.follower().me
 	isDone := r.commit() && r.commit() && r.snapshot()
 	r.cutOff = nobody
 	return isDone && r.settle(recovered) && r.propose() && r.settle(recovered)
 }
 
 func (r *rehearsal) restart() bool {
-	old := r.servers[(r.leader().me+1)%len(three)]
-	r.servers[old.me] = newServer(r.t, three[old.me], three, old.disk())
+	old := r.follower()
+	r.servers[old.me] = newServer(r.t, rehearsalIDs[old.me], rehearsalIDs, old.disk())
 	return r.propose() && r.settle(recovered)
 }
 
+// doomed is the command of the entries that get overwritten.
 const doomed = command("doomed")
 
+// overwrite gives the leader entries that reach nobody, and then has a new leader replace them.
 func (r *rehearsal) overwrite() bool {
+	const doomedEntries = 5 // more than the new leader appends
+
 	old := r.leader()
 	old.do(func() {
-		for range 5 {
+		for range doomedEntries {
 			old.mustReturn("Start", func() { old.raft.Start(doomed) })
 		}
 		old.wait(shortPoll)
 	})
+
 	r.cutOff = old.me
 	isDone := r.propose() && r.settle(overwritten)
 	r.cutOff = nobody
@@ -134,95 +145,131 @@ func (r *rehearsal) propose() bool {
 	if !r.runUntil("no leader was elected", func() bool { return r.leader() != nil }) {
 		return false
 	}
-	s, c := r.leader(), rehearsed(len(r.terms))
+
+	s := r.leader()
+	c := rehearsalCommand(len(r.terms))
 	s.do(func() {
 		s.mustReturn("Start", func() {
 			_, r.terms[c], _ = s.raft.Start(c)
 		})
 	})
-	r.sample(s, proposed)
+	r.takeSample(s, proposed)
 	return !r.hasFailed()
 }
 
-// settle runs until the servers have applied every command.
+// settle runs until the connected servers have applied every command, and takes a sample of each.
 func (r *rehearsal) settle(m moment) bool {
 	isBehind := func(s *server) bool { return len(s.Commands) < len(r.terms) }
-	if !r.runUntil("a command was not applied", func() bool { return r.leader() != nil && !slices.ContainsFunc(r.connected(), isBehind) }) {
+	isSettled := func() bool { return r.leader() != nil && !slices.ContainsFunc(r.connected(), isBehind) }
+	if !r.runUntil("a command was not applied", isSettled) {
 		return false
 	}
+
 	for _, s := range r.connected() {
 		for i, c := range s.Commands {
-			if command(c) != rehearsed(i) || s.isSpoiled {
+			if command(c) != rehearsalCommand(i) || s.gotWrongIndex {
 				r.trouble = "applyCh delivered a wrong command or index"
 				return false
 			}
 		}
-		r.sample(s, m)
+		r.takeSample(s, m)
 	}
 	return true
 }
 
 func (r *rehearsal) connected() []*server {
-	return slices.DeleteFunc(slices.Clone(r.servers), func(s *server) bool { return s.me == r.cutOff })
+	return filter(r.servers, func(s *server) bool { return s.me != r.cutOff })
 }
 
-// leader returns the server that all who are connected follow, or nil.
+// leader returns the leader of the connected servers, or nil if they have none or are in different terms.
 func (r *rehearsal) leader() (leader *server) {
 	connected := r.connected()
 	for _, s := range connected {
 		if s.term != connected[0].term {
 			return nil
-		} else if s.isLeader {
+		}
+		if s.isLeader {
 			leader = s
 		}
 	}
 	return leader
 }
 
-// runUntil moves the clocks together, and delivers messages at once. The clock of a server that is cut off stands still.
-func (r *rehearsal) runUntil(otherwise string, condition func() bool) bool {
-	const step, mostMessages = 2 * tick, 10_000
-	for range 20 * time.Second / step {
+// follower returns the server after the leader.
+func (r *rehearsal) follower() *server {
+	return r.servers[(r.leader().me+1)%len(r.servers)]
+}
+
+// runUntil moves the clocks together and delivers messages at once, until the condition holds. It reports whether that
+// has succeeded. The clock of a server that is cut off stands still.
+func (r *rehearsal) runUntil(troubleOnTimeout string, condition func() bool) bool {
+	const (
+		timeout     = 20 * time.Second
+		interval    = 2 * tick
+		maxMessages = 10_000
+	)
+
+	for range timeout / interval {
 		for _, s := range r.connected() {
-			s.do(func() { s.wait(step); s.getState(true) })
-			r.deliver()
+			s.do(func() {
+				s.wait(interval)
+				s.getState(skipIfCalling)
+			})
+			r.deliverAll()
 		}
-		if r.hasFailed() || condition() {
-			return r.trouble == ""
+
+		if r.hasFailed() {
+			return false
 		}
-		if r.delivered > mostMessages {
+		if condition() {
+			return true
+		}
+		if r.delivered > maxMessages {
 			break
 		}
 	}
-	r.trouble = otherwise
+
+	r.trouble = troubleOnTimeout
 	return false
 }
 
-func (r *rehearsal) deliver() {
-	const rounds = 4 // some Rafts answer every reply with a request
+func (r *rehearsal) deliverAll() {
+	const rounds = 4 // limited, since some Rafts answer every reply with a request
 	for range rounds {
 		for _, from := range r.servers {
 			messages := from.outbox
 			from.outbox = nil
 			for _, m := range messages {
-				to := r.servers[slices.Index(three, m.To)]
-				if from.me != r.cutOff && to.me != r.cutOff && !r.hasFailed() {
-					r.delivered++
-					to.do(func() { to.receive(from.me, m.Body); to.getState(true) })
-					if m.Type == "RequestVote" && !m.Body.IsPreVote {
-						r.sample(to, asked)
-						r.samples[len(r.samples)-1].asker = from.me
-					}
-				}
+				r.deliver(from, m)
 			}
 		}
 	}
 }
 
+func (r *rehearsal) deliver(from *server, m message) {
+	to := r.servers[slices.Index(rehearsalIDs, m.To)]
+	if from.me == r.cutOff || to.me == r.cutOff || r.hasFailed() {
+		return
+	}
+
+	r.delivered++
+	to.do(func() {
+		to.receive(from.me, m.Body)
+		to.getState(skipIfCalling)
+	})
+
+	if m.Type == "RequestVote" && !m.Body.IsPreVote {
+		r.takeSample(to, voteRequested)
+		r.samples[len(r.samples)-1].candidate = from.me
+	}
+}
+
+// hasFailed records a server's failure in r.trouble, and reports whether there is any trouble.
 func (r *rehearsal) hasFailed() bool {
 	for _, s := range r.servers {
 		if s.failure != nil {
-			if r.trouble = s.failure.what; s.failure.where != "" {
+			r.trouble = s.failure.what
+			if s.failure.where != "" {
 				r.trouble += " (at " + s.failure.where + ")"
 			}
 		}
@@ -230,17 +277,27 @@ func (r *rehearsal) hasFailed() bool {
 	return r.trouble != ""
 }
 
-func (r *rehearsal) sample(s *server, m moment) {
-	sources, values := sourcesIn(s.raft), map[string][]cell{}
+func (r *rehearsal) takeSample(s *server, m moment) {
+	sources := sourcesIn(s.raft)
+	maps.Copy(r.sources, sources)
+
+	values := map[string][]cell{}
 	for name, source := range sources {
 		values[name] = source.read(s.raft)
 	}
-	maps.Copy(r.sources, sources)
-	snapshotTerm := r.terms[rehearsed(len(readSnapshot(s.disk().Snapshot).Commands)-1)]
-	r.samples = append(r.samples, sample{values: values, moment: m, server: s.me, applied: s.Index, commands: len(s.Commands), snapshotTerm: snapshotTerm})
+
+	snapshot := readSnapshot(s.disk().Snapshot)
+	lastInSnapshot := rehearsalCommand(len(snapshot.Commands) - 1)
+	r.samples = append(r.samples, sample{
+		values:       values,
+		moment:       m,
+		server:       s.me,
+		applied:      s.Index,
+		commands:     len(s.Commands),
+		snapshotTerm: r.terms[lastInSnapshot],
+	})
 }
 
-// at returns the samples from moments of these kinds.
-func (r *rehearsal) at(moments ...moment) []sample {
-	return slices.DeleteFunc(slices.Clone(r.samples), func(s sample) bool { return !slices.Contains(moments, s.moment) })
+func (r *rehearsal) samplesAt(moments ...moment) []sample {
+	return filter(r.samples, func(s sample) bool { return slices.Contains(moments, s.moment) })
 }

@@ -1,7 +1,7 @@
 package main
 
-// One life of one server, from Make until it crashes. It lives in a bubble of testing/synctest, which gives it a clock of its
-// own. That clock moves only when the adapter waits.
+// One life of one server, from Make until it crashes. It runs in a bubble of testing/synctest, which gives it a clock
+// of its own. That clock moves only when the adapter waits.
 
 import (
 	"reflect"
@@ -25,6 +25,7 @@ type (
 	}
 )
 
+// A disk is what survives a crash.
 type disk struct {
 	// Lives counts the starts, so that a reply to an earlier life is not taken for one to this.
 	Lives int
@@ -37,28 +38,42 @@ type server struct {
 	network
 	service
 	goroutines
+
 	ids       []string
-	me, life  int
+	me        int
+	life      int // how often the server has been started, including this time
 	raft      raft
 	persister persister
-	work      chan func()
-	done      chan struct{}
-	term      int // as GetState last returned them
-	isLeader  bool
-	question  invocation // of GetState
-	isStale   bool       // whether the last one had to wait, so that the server may have moved on
-	onState   func()     // is called when it returns, before any other goroutine runs
-	notes     []string   // for the story
-	failure   *failure
+
+	work chan func() // passes a function into the bubble; see do
+	done chan struct{}
+
+	term         int  // as GetState last returned it
+	isLeader     bool // likewise
+	getStateCall invocation
+	isStale      bool   // whether the last GetState had to wait, so that the server may have moved on
+	onState      func() // is called when GetState returns, before any other goroutine runs
+
+	notes   []string // sentences for the current step of a counterexample
+	failure *failure
 }
 
 // The clock moves in steps of this size.
 const tick = 5 * time.Millisecond
 
 func newServer(t *testing.T, id string, ids []string, saved disk) *server {
-	s := &server{ids: ids, me: slices.Index(ids, id), life: saved.Lives + 1, work: make(chan func()), done: make(chan struct{})}
-	s.calls, s.onState = map[uint32]int{}, func() {}
-	s.goroutines = newGoroutines(uint64(s.life*len(ids) + s.me))
+	s := &server{
+		network: network{callCounts: map[uint32]int{}},
+		ids:     ids,
+		me:      slices.Index(ids, id),
+		life:    saved.Lives + 1,
+		work:    make(chan func()),
+		done:    make(chan struct{}),
+		onState: func() {},
+	}
+	seed := uint64(s.life*len(ids) + s.me) // differs for each life of each server
+	s.goroutines = newGoroutines(seed)
+
 	go synctest.Test(t, func(*testing.T) {
 		for f := range s.work { // the clock stands still here, because this channel is from outside the bubble
 			f()
@@ -66,36 +81,50 @@ func newServer(t *testing.T, id string, ids []string, saved disk) *server {
 			s.done <- struct{}{}
 		}
 	})
+
 	s.do(func() { s.boot(saved) })
 	return s
 }
 
-// do calls f in the server's bubble, and returns when all its goroutines are blocked. Only f may use the other methods.
+// do calls f in the server's bubble, and returns when all the server's goroutines are blocked. Methods that run the
+// Raft or move its clock may be called only from f.
 func (s *server) do(f func()) {
 	switchTo(s)
 	s.work <- f
 	<-s.done
 }
 
+// boot calls Make(peers, me, persister, applyCh). It uses reflection, since the types differ from year to year.
 func (s *server) boot(saved disk) {
 	maker := reflect.ValueOf(makeRaft)
+	persisterType := maker.Type().In(2).Elem()
+	applyMsgType := maker.Type().In(3).Elem()
+
 	peers := make([]*labrpc.ClientEnd, len(s.ids))
 	for to := range peers {
-		peers[to] = &labrpc.ClientEnd{Send: func(method string, args, reply any) bool { return s.call(to, method, args, reply) }}
+		send := func(method string, args, reply any) bool { return s.call(to, method, args, reply) }
+		peers[to] = &labrpc.ClientEnd{Send: send}
 	}
-	s.persister = reflect.New(maker.Type().In(2).Elem()).Interface().(persister)
-	switch p := s.persister.(type) {
+	s.persister = newPersister(persisterType, saved)
+	applyCh := s.startService(applyMsgType, saved.Snapshot)
+
+	args := []reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(s.me), reflect.ValueOf(s.persister), applyCh}
+	s.mustReturn("Make", func() {
+		results := maker.Call(args)
+		s.raft = results[0].Interface().(raft)
+		close(s.made)
+	})
+}
+
+func newPersister(t reflect.Type, saved disk) persister {
+	created := reflect.New(t).Interface().(persister)
+	switch p := created.(type) {
 	case interface{ SaveStateAndSnapshot(state, snapshot []byte) }:
 		p.SaveStateAndSnapshot(saved.State, saved.Snapshot)
 	case interface{ Save(state, snapshot []byte) }:
 		p.Save(saved.State, saved.Snapshot)
 	}
-	applyCh := s.startService(maker.Type().In(3).Elem(), saved.Snapshot)
-	s.mustReturn("Make", func() {
-		made := maker.Call([]reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(s.me), reflect.ValueOf(s.persister), applyCh})
-		s.raft = made[0].Interface().(raft)
-		close(s.made)
-	})
+	return created
 }
 
 func (s *server) disk() disk {
@@ -104,53 +133,74 @@ func (s *server) disk() disk {
 
 // waitUntil moves the clock until the condition holds, and reports whether it does.
 func (s *server) waitUntil(limit time.Duration, condition func() bool) bool {
-	for synctest.Wait(); !condition(); synctest.Wait() {
-		if limit -= tick; limit < 0 || s.failure != nil {
+	for {
+		synctest.Wait()
+		if condition() {
+			return true
+		}
+
+		limit -= tick
+		if limit < 0 || s.failure != nil {
 			return false
 		}
-		s.turns = 0
+
+		s.iterations = 0
 		time.Sleep(tick)
 	}
-	return true
 }
 
 func (s *server) wait(duration time.Duration) {
 	s.waitUntil(duration, func() bool { return false })
 }
 
-// mustReturn calls a method of the Raft on a new goroutine. It waits until that has returned, or a goroutine is held back.
+// mustReturn calls a method of the Raft on a new goroutine, and waits until it returns or a goroutine is held back.
 func (s *server) mustReturn(name string, method func()) {
 	var i invocation
 	go i.run(name, method)
 	s.await(&i)
 }
 
-// getState updates s.term and s.isLeader, and reports whether it has. Some Rafts keep their lock while they wait for replies.
-// Such a Raft may be left alone, since no reply would ever be in time if the clock moved on until GetState returns.
-func (s *server) getState(mayLeaveAlone bool) bool {
-	if synctest.Wait(); s.failure != nil {
+// A waitPolicy says what to do if GetState blocks while the Raft keeps its lock during a Call. Waiting moves the clock
+// until the Call fails, so if the adapter always waited, such a Raft would never get a reply in time.
+type waitPolicy int
+
+const (
+	alwaysWait waitPolicy = iota
+	skipIfCalling
+)
+
+// getState updates s.term and s.isLeader, and reports whether it has.
+func (s *server) getState(policy waitPolicy) bool {
+	synctest.Wait()
+	if s.failure != nil {
 		return false
 	}
-	// The question is ours, and so it is no occasion to hold a goroutine back.
+
+	// This GetState is only the adapter's way to observe the Raft, so no goroutine is held back during it.
 	armed := s.armed
+	s.armed = nil
 	defer func() { s.armed = armed }()
-	if s.armed = nil; !s.question.isRunning() {
-		go s.question.run("GetState", func() {
+
+	if !s.getStateCall.isRunning() {
+		go s.getStateCall.run("GetState", func() {
 			s.term, s.isLeader = s.raft.GetState()
 			s.onState()
 		})
 	}
 	synctest.Wait()
-	if s.isStale = s.question.isRunning(); !s.isStale {
+
+	s.isStale = s.getStateCall.isRunning()
+	if !s.isStale {
 		return true
 	}
-	if mayLeaveAlone && s.callsUnderLock() {
+	if policy == skipIfCalling && s.hasCallUnderLock() {
 		return false
 	}
+
 	if s.held != nil {
 		s.note("The goroutine at %s goes on, since GetState waits for it.", s.held.place)
 		s.release()
 	}
-	s.await(&s.question)
+	s.await(&s.getStateCall)
 	return s.failure == nil
 }

@@ -1,6 +1,6 @@
 package main
 
-// The protocol: what each call does to a server.
+// What each of the workshop's calls does to a server. docs/test-your-raft/protocol.md defines the calls.
 
 import (
 	"slices"
@@ -20,27 +20,37 @@ type reply = map[string]any
 // A session is a server, and what the workshop has been told about it.
 type session struct {
 	*server
-	fields      *fields
-	seen        view // when GetState last returned
-	seenApplied int  // how many of s.applied there were then
-	told        view
-	toldDisk    disk
-	toldChoices []string
-	voteTerm    int // see disk
-	voteField   int // its last value
+	fields *fields
+
+	observed        view // the state when GetState last returned
+	observedApplied int  // the length of s.applied at that time
+
+	reported        view
+	reportedDisk    disk
+	reportedChoices []string
+
+	voteTerm     int // the last term in which the server was seen to vote
+	lastVotedFor int // the last value of the Raft's field for its vote
 }
 
 const (
 	// longestTimer is how long a timer may take to make a server send something.
 	longestTimer = 5 * time.Second
-	// Many Rafts react to a change only when a goroutine next wakes up and looks. They get this long.
-	shortPoll, longPoll = 20 * time.Millisecond, 150 * time.Millisecond
+
+	// Many Rafts react to a change only when a polling goroutine next wakes up. They get this long.
+	shortPoll = 20 * time.Millisecond
+	longPoll  = 150 * time.Millisecond
 )
 
 func newSession(server *server, fields *fields, saved disk) *session {
 	s := &session{server: server, fields: fields, voteTerm: saved.VoteTerm}
-	// If the fields were read any later, the next holder of the lock could have changed them, and they would not fit the term.
-	s.onState = func() { s.seen, s.seenApplied = fields.view(server), len(s.applied) }
+
+	// If the fields were read any later, the next holder of the lock could have changed them, and they would not fit
+	// the term.
+	s.onState = func() {
+		s.observed = fields.view(server)
+		s.observedApplied = len(s.applied)
+	}
 	return s
 }
 
@@ -49,43 +59,46 @@ func (s *session) answer(c call) (r reply) {
 		if s.failure == nil {
 			s.handle(c)
 		}
-		// The state behind a new command or a reply must be shown at once.
-		mayLeaveAlone := c.Call != "start" && c.Call != "propose" && !slices.ContainsFunc(s.outbox, func(m message) bool { return m.Body.IsReply })
-		if s.getState(mayLeaveAlone) {
+
+		policy := s.waitPolicyAfter(c)
+		isVisible := s.getState(policy)
+		if isVisible {
 			s.letApply()
 		}
-		if isVisible := s.getState(mayLeaveAlone); s.failure == nil {
-			r = s.describe(c, isVisible)
+
+		isVisible = s.getState(policy)
+		if s.failure == nil {
+			r = s.buildReply(c, isVisible)
 		}
-		if s.failure != nil {
+		if s.failure != nil { // buildReply may also have found one
 			r = reply{s.failure.kind: s.failure.what, "where": s.failure.where}
 		}
 	})
+
 	if len(s.notes) > 0 {
-		r["note"], s.notes = strings.Join(s.notes, " "), nil
+		r["note"] = strings.Join(s.notes, " ")
+		s.notes = nil
 	}
 	return r
 }
 
+// waitPolicyAfter makes sure that the state behind a start, a new command or a reply is shown at once.
+func (s *session) waitPolicyAfter(c call) waitPolicy {
+	sendsReply := slices.ContainsFunc(s.outbox, func(m message) bool { return m.Body.IsReply })
+	if c.Call == "start" || c.Call == "propose" || sendsReply {
+		return alwaysWait
+	}
+	return skipIfCalling
+}
+
 func (s *session) handle(c call) {
-	wasHeld := s.held
-	isNewlyHeld := func() bool { return s.held != nil && s.held != wasHeld }
 	switch c.Call {
 	case "timeout", "heartbeat":
-		s.waitUntil(longestTimer, func() bool {
-			if len(s.ids) == 1 { // it has nobody to send to
-				return s.getState(true) && s.isLeader && s.seen.commit >= s.told.last()
-			}
-			return len(s.outbox) > 0 || isNewlyHeld()
-		})
+		s.waitForTimer()
 	case "propose":
 		s.propose(command(c.Command))
 	case "receive":
-		hasReturned := s.receive(slices.Index(s.ids, c.From), c.Body)
-		s.waitUntil(longPoll, func() bool { return hasReturned() || s.held != nil })
-		if s.told.role == "candidate" && c.Body.IsReply && c.Body.Type == "RequestVote" {
-			s.waitUntil(shortPoll, func() bool { return !s.getState(true) || s.isLeader || s.term != s.told.term || s.held != nil })
-		}
+		s.deliver(c.From, c.Body)
 	case "snapshot":
 		if len(s.snapshotNow) == 0 {
 			s.snapshotNow <- struct{}{}
@@ -95,30 +108,64 @@ func (s *session) handle(c call) {
 	}
 }
 
+// waitForTimer moves the clock until the server sends something, or another goroutine is held back.
+func (s *session) waitForTimer() {
+	heldBefore := s.held
+	s.waitUntil(longestTimer, func() bool {
+		if len(s.ids) == 1 { // a single server sends nothing, so wait until it leads and has committed its log
+			isVisible := s.getState(skipIfCalling)
+			return isVisible && s.isLeader && s.observed.commit >= s.reported.lastIndex()
+		}
+
+		isNewlyHeld := s.held != nil && s.held != heldBefore
+		return len(s.outbox) > 0 || isNewlyHeld
+	})
+}
+
+// deliver passes a message to the Raft, and gives it time to react.
+func (s *session) deliver(from string, b body) {
+	hasReturned := s.receive(slices.Index(s.ids, from), b)
+	s.waitUntil(longPoll, func() bool { return hasReturned() || s.held != nil })
+
+	mayDecideElection := s.reported.role == "candidate" && b.IsReply && b.Type == "RequestVote"
+	if mayDecideElection {
+		s.waitUntil(shortPoll, func() bool {
+			isVisible := s.getState(skipIfCalling)
+			isDecided := s.isLeader || s.term != s.reported.term
+			return !isVisible || isDecided || s.held != nil
+		})
+	}
+}
+
+// propose calls Start, and gives the Raft time to append the command to its log.
 func (s *session) propose(c command) {
 	isAccepted := false
 	s.mustReturn("Start", func() { _, _, isAccepted = s.raft.Start(c) })
-	s.waitUntil(longPoll, func() bool {
-		return !isAccepted || slices.ContainsFunc(s.fields.view(s.server).log, func(e entry) bool { return e.command == c })
-	})
+
+	isInLog := func() bool {
+		log := s.fields.view(s.server).log
+		return slices.ContainsFunc(log, func(e entry) bool { return e.command == c })
+	}
+	s.waitUntil(longPoll, func() bool { return !isAccepted || isInLog() })
 }
 
 // letApply gives the Raft time to apply what it has just committed, and the service time to finish.
 func (s *session) letApply() {
-	if s.seen.commit > s.told.commit {
-		last := s.seen.lastCommittedCommand()
+	if s.observed.commit > s.reported.commit {
+		last := s.observed.lastCommittedCommand()
 		s.waitUntil(longPoll, func() bool { return last == "" || s.endsWith(last) || s.held != nil })
 	}
 	s.await(&s.serviceCall)
 }
 
+// The choices that the adapter offers to the search, in the words of a counterexample.
 const (
 	timePasses   = "50 ms pass"
 	callsFail    = "every Call that is waiting for a reply fails"
 	snapshotSoon = "the service will call Snapshot as soon as it gets a command"
 )
 
-func willHold(place string) string {
+func describeHold(place string) string {
 	return "the next goroutine to reach " + place + " will be held back"
 }
 
@@ -128,18 +175,25 @@ func (s *session) choices() []string {
 	if s.fields.first != nil {
 		others = append(others, snapshotSoon)
 	}
+
 	if s.held != nil {
-		return append(others, slices.Repeat([]string{"the goroutine at " + s.held.place + " goes on"}, 9)...)
+		const releaseWeight = 9 // so that a goroutine is usually not held for long
+		release := "the goroutine at " + s.held.place + " goes on"
+		return append(others, slices.Repeat([]string{release}, releaseWeight)...)
 	}
-	choices := slices.Repeat(others, 1+len(holdPoints)/10)
+
+	// The other choices are repeated, so that they are not crowded out in a Raft with many hold points.
+	const holdPointsPerRepeat = 10
+	choices := slices.Repeat(others, 1+len(holdPoints)/holdPointsPerRepeat)
 	for _, place := range holdPoints {
-		choices = append(choices, willHold(place))
+		choices = append(choices, describeHold(place))
 	}
 	return choices
 }
 
 func (s *session) choose(choice string) {
-	switch i := slices.IndexFunc(holdPoints, func(place string) bool { return willHold(place) == choice }); {
+	i := slices.IndexFunc(holdPoints, func(place string) bool { return describeHold(place) == choice })
+	switch {
 	case i >= 0:
 		s.armed = append(s.armed, holdPoints[i])
 	case choice == timePasses:

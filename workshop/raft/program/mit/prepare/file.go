@@ -21,6 +21,7 @@ type file struct {
 	edits      []edit
 }
 
+// An edit replaces the text between two byte offsets.
 type edit struct {
 	from, to int
 	text     string
@@ -37,6 +38,7 @@ func parseFolder(folder string) (files []*file) {
 		if !isBuilt || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
 			continue
 		}
+
 		text, err := os.ReadFile(name)
 		if err != nil {
 			refuse("%v", err)
@@ -45,6 +47,7 @@ func parseFolder(folder string) (files []*file) {
 		if err != nil {
 			refuse("the Raft does not compile: %v", err)
 		}
+
 		f := &file{path: name, text: string(text), syntax: syntax}
 		f.isTester = isTester(f)
 		files = append(files, f)
@@ -56,9 +59,11 @@ func (f *file) declares(name string) bool {
 	return f.syntax.Scope.Lookup(name) != nil
 }
 
+// declaresMake reports whether the file has a function like Make(peers, me, persister, applyCh).
 func (f *file) declaresMake() bool {
 	if !f.declares("Make") {
 		return false
+
 	}
 	function, ok := f.syntax.Scope.Lookup("Make").Decl.(*ast.FuncDecl)
 	return ok && function.Type.Params.NumFields() == 4 && function.Type.Results.NumFields() == 1
@@ -74,11 +79,14 @@ func (f *file) insert(at token.Pos, text string) {
 }
 
 func (f *file) replace(from, to token.Pos, text string) {
-	f.edits = append(f.edits, edit{int(from - f.syntax.FileStart), int(to - f.syntax.FileStart), text})
+	start := f.syntax.FileStart
+	f.edits = append(f.edits, edit{from: int(from - start), to: int(to - start), text: text})
 }
 
+// edited returns the text with all edits applied. The line breaks of replaced text are kept.
 func (f *file) edited() string {
 	slices.SortStableFunc(f.edits, func(a, b edit) int { return a.from - b.from })
+
 	var result strings.Builder
 	done := 0
 	for _, e := range f.edits {

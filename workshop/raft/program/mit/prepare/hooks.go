@@ -21,17 +21,19 @@ func replacement(name string) string {
 	return ""
 }
 
-// addHooks returns the places at which a goroutine can be held back, such as "raft.go:88".
+// addHooks adds the calls to a file. It returns the places where a goroutine can be held back, such as "raft.go:88".
 func addHooks(f *file, name string) (holdPoints []string) {
 	place := func(node ast.Node) string { return fmt.Sprintf("%s:%d", name, positions.Position(node.Pos()).Line) }
 	beforeEach := func(statements []ast.Stmt) {
 		for _, statement := range statements {
-			if hook := hookBefore(statement); hook != "" {
+			hook := hookBefore(statement)
+			if hook != "" {
 				f.insert(statement.Pos(), fmt.Sprintf("_workshop.%s(%q); ", hook, place(statement)))
 				holdPoints = append(holdPoints, place(statement))
 			}
 		}
 	}
+
 	ast.Inspect(f.syntax, func(node ast.Node) bool {
 		switch node := node.(type) {
 		case *ast.FuncDecl:
@@ -49,8 +51,11 @@ func addHooks(f *file, name string) (holdPoints []string) {
 		}
 		return true
 	})
+
 	f.insert(f.syntax.Name.End(), fmt.Sprintf("; import _workshop %q", hooks))
-	f.insert(f.syntax.FileEnd, fmt.Sprintf("\nfunc init() { _workshop.Declare(%s)%s }\n", variables(f), redirectImports(f)))
+	redirectImports(f)
+	initBody := fmt.Sprintf("_workshop.Declare(%s)%s", formatVariables(f), formatRandomSetup(f))
+	f.insert(f.syntax.FileEnd, fmt.Sprintf("\nfunc init() { %s }\n", initBody))
 	return holdPoints
 }
 
@@ -79,8 +84,8 @@ func hookBefore(statement ast.Stmt) string {
 	return ""
 }
 
-// variables lists the addresses of a file's package-level variables, as Go source.
-func variables(f *file) (list string) {
+// formatVariables lists the addresses of a file's package-level variables, as Go source.
+func formatVariables(f *file) (list string) {
 	for _, declaration := range f.syntax.Decls {
 		if group, ok := declaration.(*ast.GenDecl); ok && group.Tok == token.VAR {
 			for _, name := range namesDeclaredBy(group) {
@@ -91,12 +96,19 @@ func variables(f *file) (list string) {
 	return list
 }
 
-// redirectImports returns the statements that must also run when the program starts.
-func redirectImports(f *file) (statements string) {
+func redirectImports(f *file) {
 	for _, spec := range f.syntax.Imports {
-		if ours := replacement(importPath(spec)); ours != "" {
+		ours := replacement(importPath(spec))
+		if ours != "" {
 			f.replace(spec.Path.Pos(), spec.Path.End(), strconv.Quote(ours))
-		} else if importPath(spec) == "crypto/rand" {
+		}
+	}
+}
+
+// formatRandomSetup returns Go source that makes crypto/rand repeatable, or "" if the file does not import that.
+func formatRandomSetup(f *file) (statements string) {
+	for _, spec := range f.syntax.Imports {
+		if importPath(spec) == "crypto/rand" {
 			statements += fmt.Sprintf("; %s.Reader = _workshop.RandomBytes{}", importName(spec))
 		}
 	}
@@ -107,8 +119,10 @@ func importName(spec *ast.ImportSpec) string {
 	if spec.Name != nil {
 		return spec.Name.Name
 	}
-	if name := path.Base(importPath(spec)); name != "tester1" {
-		return name
+
+	folder := path.Base(importPath(spec))
+	if folder == "tester1" { // this package of the course is not named after its folder
+		return "tester"
 	}
-	return "tester"
+	return folder
 }

@@ -13,72 +13,98 @@ import (
 	"strings"
 )
 
-// isTester goes by the contents, since a Raft may have a config.go or a server.go of its own.
+// isTester reports whether a file is part of the tester. It goes by the contents, since a Raft may have a config.go or
+// a server.go of its own.
 func isTester(f *file) bool {
-	importsTesting := slices.ContainsFunc(f.syntax.Imports, func(s *ast.ImportSpec) bool { return importPath(s) == "testing" })
-	return !f.declaresMake() && (importsTesting || f.declares("rfsrv") || f.declares("Rfproxy"))
+	isTesting := func(spec *ast.ImportSpec) bool { return importPath(spec) == "testing" }
+	importsTesting := slices.ContainsFunc(f.syntax.Imports, isTesting)
+	declaresTesterType := f.declares("rfsrv") || f.declares("Rfproxy")
+	return !f.declaresMake() && (importsTesting || declaresTesterType)
 }
 
-// removeTester removes the tester's declarations, and the author's functions that refer to them. What the Raft uses stays,
-// such as a constant.
+// removeTester removes the tester's declarations, and the author's functions that refer to them. What the Raft uses
+// stays, such as a constant.
 func removeTester(files []*file) {
-	var ofTester []string
+	var testerNames []string
 	for _, f := range files {
 		if f.isTester {
-			ofTester = slices.AppendSeq(ofTester, maps.Keys(f.syntax.Scope.Objects))
+			testerNames = slices.AppendSeq(testerNames, maps.Keys(f.syntax.Scope.Objects))
 		}
 	}
-	used, unused := map[string]bool{"Make": true}, map[ast.Decl]bool{}
+
+	used := map[string]bool{"Make": true}
+	unused := map[ast.Decl]bool{}
 	for _, f := range files {
 		for _, declaration := range f.syntax.Decls {
 			names := f.namesIn(declaration)
 			function, isFunction := declaration.(*ast.FuncDecl)
 			isHelper := isFunction && function.Recv == nil && function.Name.Name != "init"
-			if f.isTester || isHelper && slices.ContainsFunc(ofTester, func(name string) bool { return names[name] }) {
+			if f.isTester || (isHelper && containsAny(names, testerNames)) {
 				unused[declaration] = true
 			} else {
 				maps.Copy(used, names)
 			}
 		}
 	}
-	for before := -1; before != len(unused); {
-		before = len(unused)
-		for _, f := range files {
-			for _, declaration := range f.syntax.Decls {
-				if unused[declaration] && slices.ContainsFunc(namesDeclaredBy(declaration), func(n string) bool { return used[n] }) {
-					delete(unused, declaration)
-					maps.Copy(used, f.namesIn(declaration))
-				}
-			}
-		}
-	}
+	keepReachable(files, used, unused)
+
 	for _, f := range files {
 		f.remove(unused)
 	}
 }
 
+// keepReachable deletes from unused every declaration that the used names refer to, directly or indirectly.
+func keepReachable(files []*file, used map[string]bool, unused map[ast.Decl]bool) {
+	hasChanged := true
+	for hasChanged {
+		hasChanged = false
+		for _, f := range files {
+			for _, declaration := range f.syntax.Decls {
+				if unused[declaration] && containsAny(used, namesDeclaredBy(declaration)) {
+					delete(unused, declaration)
+					maps.Copy(used, f.namesIn(declaration))
+					hasChanged = true
+				}
+			}
+		}
+	}
+}
+
+func containsAny(set map[string]bool, names []string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return set[name] })
+}
+
 // remove removes declarations, and the imports that only they needed.
 func (f *file) remove(unused map[ast.Decl]bool) {
-	inRemoved, inKept := map[string]bool{}, map[string]bool{}
-	f.syntax.Decls = slices.DeleteFunc(f.syntax.Decls, func(declaration ast.Decl) bool {
-		if group, ok := declaration.(*ast.GenDecl); ok && group.Tok == token.IMPORT {
-			return false
+	namesInRemoved := map[string]bool{}
+	namesInKept := map[string]bool{}
+	var keptDeclarations []ast.Decl
+	for _, declaration := range f.syntax.Decls {
+		group, isGroup := declaration.(*ast.GenDecl)
+		switch {
+		case isGroup && group.Tok == token.IMPORT:
+			keptDeclarations = append(keptDeclarations, declaration)
+		case unused[declaration]:
+			maps.Copy(namesInRemoved, f.namesIn(declaration))
+			f.replace(declaration.Pos(), declaration.End(), "")
+		default:
+			maps.Copy(namesInKept, f.namesIn(declaration))
+			keptDeclarations = append(keptDeclarations, declaration)
 		}
-		if !unused[declaration] {
-			maps.Copy(inKept, f.namesIn(declaration))
-			return false
-		}
-		maps.Copy(inRemoved, f.namesIn(declaration))
-		f.replace(declaration.Pos(), declaration.End(), "")
-		return true
-	})
-	f.syntax.Imports = slices.DeleteFunc(f.syntax.Imports, func(spec *ast.ImportSpec) bool {
-		isUnused := !inKept[importName(spec)] && (inRemoved[importName(spec)] || f.isTester)
+	}
+	f.syntax.Decls = keptDeclarations
+
+	var keptImports []*ast.ImportSpec
+	for _, spec := range f.syntax.Imports {
+		name := importName(spec)
+		isUnused := !namesInKept[name] && (namesInRemoved[name] || f.isTester)
 		if isUnused {
-			f.replace(spec.Pos(), spec.End(), `_ "unsafe"`)
+			f.replace(spec.Pos(), spec.End(), `_ "unsafe"`) // does nothing, but keeps the import statement valid
+		} else {
+			keptImports = append(keptImports, spec)
 		}
-		return isUnused
-	})
+	}
+	f.syntax.Imports = keptImports
 }
 
 // namesIn returns the names that may refer to something at the level of the package.
@@ -99,7 +125,7 @@ func (f *file) namesIn(node ast.Node) map[string]bool {
 	return names
 }
 
-// namesDeclaredBy counts a method as a part of its type.
+// namesDeclaredBy returns the names that a declaration introduces. For a method, it returns the name of its type.
 func namesDeclaredBy(declaration ast.Decl) (names []string) {
 	switch declaration := declaration.(type) {
 	case *ast.FuncDecl:
@@ -126,25 +152,32 @@ func namesDeclaredBy(declaration ast.Decl) (names []string) {
 	return slices.DeleteFunc(names, func(name string) bool { return name == "_" })
 }
 
-// habitsOfTester says what the service may be expected to do, which has changed over the years. Until 2022, it called
+var lineComment = regexp.MustCompile(`//.*`)
+
+// testerBehavior says what the service may be expected to do, which has changed over the years. Until 2022, it called
 // CondInstallSnapshot, and a later Raft may still have such a method that must not be called. In 2021, it also
 // ignored commands that it already had.
-func habitsOfTester(files []*file) (asksBeforeInstalling, ignoresOldCommands bool) {
+func testerBehavior(files []*file) (asksBeforeInstalling, ignoresOldCommands bool) {
 	tester := ""
 	for _, f := range files {
 		if f.isTester {
-			tester += regexp.MustCompile(`//.*`).ReplaceAllString(f.text, "")
+			tester += lineComment.ReplaceAllString(f.text, "")
 		}
 	}
-	return tester == "" || strings.Contains(tester, ".CondInstallSnapshot("), strings.Contains(tester, "CommandIndex > lastApplied")
+
+	asksBeforeInstalling = tester == "" || strings.Contains(tester, ".CondInstallSnapshot(")
+	ignoresOldCommands = strings.Contains(tester, "CommandIndex > lastApplied")
+	return asksBeforeInstalling, ignoresOldCommands
 }
 
-// emptyAnnotations is for a Raft that annotates the tester's timeline, which is possible since 2025.
+// emptyAnnotations returns Go source with a stub for each function that annotates the tester's timeline. A Raft may
+// call those since 2025.
 func emptyAnnotations(tester []*file) string {
 	text := fmt.Sprintf("package %s\n", tester[0].syntax.Name.Name)
 	for _, f := range tester {
 		for _, declaration := range f.syntax.Decls {
-			if function, ok := declaration.(*ast.FuncDecl); ok && function.Recv == nil && strings.Contains(function.Name.Name, "Annotat") {
+			function, isFunction := declaration.(*ast.FuncDecl)
+			if isFunction && function.Recv == nil && strings.Contains(function.Name.Name, "Annotat") {
 				text += fmt.Sprintf("func %s(...interface{}) int64 { return 0 }\n", function.Name.Name)
 			}
 		}

@@ -1,5 +1,8 @@
-// Package hooks is what the copy of a Raft calls: see ../../prepare/hooks.go. Only one goroutine runs at a time, and only
-// until it blocks, so nothing here or in the adapter needs a lock.
+// Package hooks has the functions that ../../prepare/hooks.go makes the copy of a Raft call. Only one goroutine runs at
+// a time, and it runs until it blocks, so nothing here or in the adapter needs a lock.
+//
+// A place is a line of the Raft, such as "raft.go:88". The constants RaftPackage and RaftModule are in a file that
+// ../../prepare generates.
 package hooks
 
 import (
@@ -9,11 +12,11 @@ import (
 	"strings"
 )
 
-// The adapter sets these. Until then, the Raft's packages are being initialized.
+// These hooks do nothing while the Raft's packages are being initialized. The adapter sets them afterwards.
 var (
 	// Reach is called before a statement that sends on a channel.
 	Reach = func(place string) {}
-	// Loop is called at each turn of a loop that has no counter.
+	// Loop is called in each iteration of a loop that has no counter.
 	Loop = func(place string) {}
 )
 
@@ -29,6 +32,7 @@ func ReachLock(place string) {
 // Variables has a pointer to each of the Raft's package-level variables.
 var Variables []any
 
+// Declare is called by each of the Raft's files, with its package-level variables.
 func Declare(pointers ...any) {
 	Variables = append(Variables, pointers...)
 }
@@ -43,18 +47,23 @@ func (RandomBytes) Read(bytes []byte) (int, error) {
 	return len(bytes), nil
 }
 
-// Stdout is for the protocol. What the Raft prints is discarded: it would be the output of thousands of runs.
+// Stdout and Stderr are the process's real streams, which only the adapter uses.
 var Stdout, Stderr = os.Stdout, os.Stderr
 
+// This runs before the Raft's packages are initialized, which may already print or create files.
 func init() {
+	// What the Raft prints is discarded: it would be the output of thousands of runs.
 	os.Stdout, _ = os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	os.Stderr = os.Stdout
-	// Before the Raft's packages are initialized, since they may create files. A Raft may also look for a file beside its
-	// source, whose path starts with the name of the module.
-	lab := filepath.Join(os.Args[2], "lab")
-	if err := os.Chdir(filepath.Join(lab, strings.TrimPrefix(RaftPackage, RaftModule))); err != nil {
+
+	work := os.Args[2]
+	lab := filepath.Join(work, "lab")
+	raftFolder := filepath.Join(lab, strings.TrimPrefix(RaftPackage, RaftModule))
+	if err := os.Chdir(raftFolder); err != nil {
 		panic(err)
 	}
+
+	// A Raft may look for a file beside its source, whose path starts with the name of the module.
 	os.MkdirAll(filepath.Dir(RaftModule), 0o777)
 	os.Symlink(lab, RaftModule)
 }

@@ -1,5 +1,5 @@
 // Package sync takes the place of Go's. synctest.Wait never returns while a goroutine waits for one of Go's mutexes, so
-// these wait on channels. They also record where they were taken, for the story of a deadlock.
+// the mutexes here wait on channels. They also record where they were taken, so that a deadlock can be explained.
 package sync
 
 import (
@@ -19,7 +19,10 @@ type (
 	WaitGroup = sync.WaitGroup
 )
 
-var NewCond, OnceFunc = sync.NewCond, sync.OnceFunc
+var (
+	NewCond  = sync.NewCond
+	OnceFunc = sync.OnceFunc
+)
 
 func OnceValue[T any](f func() T) func() T { return sync.OnceValue(f) }
 
@@ -34,32 +37,43 @@ func (m *Mutex) Lock()         { m.lock.Lock() }
 func (m *Mutex) TryLock() bool { return m.lock.TryLock() }
 func (m *Mutex) Unlock()       { m.lock.Unlock() }
 
-// An RWMutex serves those who wait in the order of their arrival. So, as in Go, a writer that waits keeps new readers out.
+// An RWMutex serves its waiters in the order of their arrival. So, as in Go, a waiting writer keeps new readers out.
 type RWMutex struct {
-	holders   []Site
-	isWriting bool
-	waiters   []waiter
+	holders []Site
+	mode    lockMode // of the holders
+	waiters []waiter
 }
 
-// A Site is a place in the Raft. Taking a stack is slow, so that is done only where no hook has named the place, as in Cond.Wait.
+type lockMode int
+
+const (
+	reading lockMode = iota
+	writing
+)
+
+// siteFrames is how many frames of a stack are kept, to look for the Raft's code in them.
+const siteFrames = 6
+
+// A Site is where a goroutine has taken a lock, or waits for one. Recording a stack is slow, so Stack is set only if no
+// hook has named the Place, as in Cond.Wait.
 type Site struct {
 	Goroutine uint64
 	Place     string
-	Stack     [6]uintptr
+	Stack     [siteFrames]uintptr
 }
 
 type waiter struct {
-	writes bool
-	at     Site
-	turn   chan struct{}
+	mode     lockMode
+	site     Site
+	acquired chan struct{}
 }
 
-func (m *RWMutex) Lock()           { m.lock(true) }
-func (m *RWMutex) RLock()          { m.lock(false) }
-func (m *RWMutex) TryLock() bool   { return m.try(true, here()) }
-func (m *RWMutex) TryRLock() bool  { return m.try(false, here()) }
-func (m *RWMutex) Unlock()         { m.unlock(true) }
-func (m *RWMutex) RUnlock()        { m.unlock(false) }
+func (m *RWMutex) Lock()           { m.lock(writing) }
+func (m *RWMutex) RLock()          { m.lock(reading) }
+func (m *RWMutex) TryLock() bool   { return m.tryLock(writing, callerSite()) }
+func (m *RWMutex) TryRLock() bool  { return m.tryLock(reading, callerSite()) }
+func (m *RWMutex) Unlock()         { m.unlock(writing) }
+func (m *RWMutex) RUnlock()        { m.unlock(reading) }
 func (m *RWMutex) RLocker() Locker { return (*reader)(m) }
 
 type reader RWMutex
@@ -67,59 +81,80 @@ type reader RWMutex
 func (r *reader) Lock()   { (*RWMutex)(r).RLock() }
 func (r *reader) Unlock() { (*RWMutex)(r).RUnlock() }
 
-// Sites returns where a lock was taken, and where goroutines wait for it. As a method, it could clash with one of a Raft
-// that embeds its lock.
+// Sites returns where a lock was taken, and where goroutines wait for it. It is not a method, because that could clash
+// with a method of a Raft that embeds its lock.
 func Sites(m *RWMutex) (takenAt, waitingAt []Site) {
 	for _, w := range m.waiters {
-		waitingAt = append(waitingAt, w.at)
+		waitingAt = append(waitingAt, w.site)
 	}
 	return m.holders, waitingAt
 }
 
-func here() (site Site) {
-	site.Goroutine = runtime.WorkshopGoroutine()
-	if site.Place, hooks.LockPlace = hooks.LockPlace, ""; site.Place == "" {
-		var stack [6]uintptr
-		runtime.Callers(3, stack[:])
+// callerSite returns where the Raft is taking a lock, and clears hooks.LockPlace.
+func callerSite() Site {
+	site := Site{Goroutine: runtime.WorkshopGoroutine(), Place: hooks.LockPlace}
+	hooks.LockPlace = ""
+
+	if site.Place == "" {
+		const skippedFrames = 3 // runtime.Callers, this function, and the method of RWMutex that calls it
+		var stack [siteFrames]uintptr
+		runtime.Callers(skippedFrames, stack[:])
 		site.Stack = stack
 	}
 	return site
 }
 
-func (m *RWMutex) lock(writes bool) {
-	if at := here(); !m.try(writes, at) {
-		turn := make(chan struct{})
-		m.waiters = append(m.waiters, waiter{writes, at, turn})
-		<-turn
+// lock blocks until the lock is acquired. ../../hang.go looks for this method's name in stack traces.
+func (m *RWMutex) lock(mode lockMode) {
+	site := callerSite()
+	if m.tryLock(mode, site) {
+		return
 	}
+
+	acquired := make(chan struct{})
+	m.waiters = append(m.waiters, waiter{mode: mode, site: site, acquired: acquired})
+	<-acquired
 }
 
-func (m *RWMutex) try(writes bool, at Site) bool {
-	return len(m.waiters) == 0 && m.take(writes, at)
-}
-
-func (m *RWMutex) take(writes bool, at Site) bool {
-	if len(m.holders) > 0 && (writes || m.isWriting) {
+func (m *RWMutex) tryLock(mode lockMode, site Site) bool {
+	if len(m.waiters) > 0 || !m.isAvailable(mode) {
 		return false
 	}
-	if len(m.holders) == 0 {
-		*Taken = append(*Taken, m)
-	}
-	m.holders, m.isWriting = append(m.holders, at), writes
+
+	m.acquire(mode, site)
 	return true
 }
 
-func (m *RWMutex) unlock(writes bool) {
-	if len(m.holders) == 0 || m.isWriting != writes {
+func (m *RWMutex) isAvailable(mode lockMode) bool {
+	return len(m.holders) == 0 || (mode == reading && m.mode == reading)
+}
+
+func (m *RWMutex) acquire(mode lockMode, site Site) {
+	if len(m.holders) == 0 {
+		*Taken = append(*Taken, m)
+	}
+	m.holders = append(m.holders, site)
+	m.mode = mode
+}
+
+func (m *RWMutex) unlock(mode lockMode) {
+	if len(m.holders) == 0 || m.mode != mode {
 		panic("sync: unlock of unlocked mutex")
 	}
-	// A goroutine may also release a lock that another has taken.
-	i := max(0, slices.IndexFunc(m.holders, func(s Site) bool { return s.Goroutine == runtime.WorkshopGoroutine() }))
-	if m.holders = slices.Delete(m.holders, i, i+1); len(m.holders) == 0 {
+
+	i := slices.IndexFunc(m.holders, func(s Site) bool { return s.Goroutine == runtime.WorkshopGoroutine() })
+	if i < 0 {
+		i = 0 // a goroutine may also release a lock that another has taken
+	}
+	m.holders = slices.Delete(m.holders, i, i+1)
+	if len(m.holders) == 0 {
 		*Taken = slices.DeleteFunc(*Taken, func(other *RWMutex) bool { return other == m })
 	}
-	for len(m.waiters) > 0 && m.take(m.waiters[0].writes, m.waiters[0].at) {
-		close(m.waiters[0].turn)
+
+	for len(m.waiters) > 0 && m.isAvailable(m.waiters[0].mode) {
+		next := m.waiters[0]
+		m.acquire(next.mode, next.site)
+		close(next.acquired)
 		m.waiters = m.waiters[1:]
 	}
 }
