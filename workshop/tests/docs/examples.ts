@@ -1,9 +1,10 @@
+/** Finds the commands that the documents mark for running, and runs them. */
 import { spawn } from "node:child_process"
 import { closeSync, openSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { Document } from "../../../docs/.vitepress/markdown.ts"
 import { makeTree } from "../../lib/trees.ts"
-import { environment, toEnd } from "../helpers/clone.ts"
+import { childEnvironment, runToEnd } from "../helpers/clone.ts"
 import { wordsOf } from "./shell.ts"
 
 /** A command in a document, and the output shown for it. If none is shown, any output is accepted. */
@@ -11,30 +12,38 @@ export interface Example {
   /** `docs/learn/working.md:27` */
   readonly location: string
   readonly command: string
-  readonly prints: string
+  readonly shown: string
   readonly code: number
   /** The learner has finished projects 3 to 7, with this planted bug. */
   readonly bug: string | undefined
 }
+
+const runMarker = /^run(?<onOurs> on ours)?(?: with (?<bug>[\w-]+))?(?<fails>, exit code 1)?$/
 
 /**
  * Returns the blocks marked `<!-- run -->`, `<!-- run on ours -->` (with our solutions in place of the
  * skeletons) or `<!-- run with BUG -->`. For a command that finds a problem, each ends in `, exit code 1`.
  */
 export function examplesIn({ path, fences }: Document): readonly Example[] {
-  return fences.flatMap(({ line, comment = "", lines }) => {
-    if (!comment.startsWith("run")) return []
+  const marked = fences.filter(({ comment }) => comment?.startsWith("run"))
+
+  return marked.map(({ line, comment = "", lines }) => {
     const location = `${path}:${line}`
-    const [isKnown, onOurs, bug, fails] = /^run( on ours)?(?: with ([\w-]+))?(, exit code 1)?$/.exec(comment) ?? []
-    const text = lines.map((each) => each.text).join("\n")
-    const [typed, command = ""] = /^\$ (.*)/.exec(text) ?? []
-    if (isKnown === undefined || typed === undefined) {
+    const marker = runMarker.exec(comment)?.groups
+    const block = lines.map(({ text }) => text).join("\n")
+    const [promptLine, command = ""] = /^\$ (.*)/.exec(block) ?? []
+
+    if (marker === undefined || promptLine === undefined) {
       throw new Error(`${location}: <!-- ${comment} --> is misspelled, or the block below it does not start with "$ "`)
     }
-    const code = fails === undefined ? 0 : 1
-    return [
-      { location, command: onOurs ? withSolutions(command) : command, prints: text.slice(typed.length), code, bug },
-    ]
+
+    return {
+      location,
+      command: marker.onOurs ? withSolutions(command) : command,
+      shown: block.slice(promptLine.length),
+      code: marker.fails ? 1 : 0,
+      bug: marker.bug,
+    }
   })
 }
 
@@ -53,42 +62,57 @@ const programs: Readonly<Record<string, string>> = {
  * Runs a command in a repository.
  * @returns its exit code and its output
  */
-export async function run(
+export async function runExample(
   command: string,
   cwd: string,
 ): Promise<{ readonly code: number | null; readonly printed: string }> {
   const [runner, name = "", ...args] = wordsOf(command === "npm start" ? "npx workshop" : command)
   const program = runner === "npx" ? programs[name] : undefined
+
   if (program === undefined) {
     throw new Error(`cannot run ${command}: expected npx and one of ${Object.keys(programs).join(", ")}`)
   }
+
   const file = join(makeTree("example"), "output.txt") // one file for both streams keeps their lines in order
   const output = openSync(file, "a")
+
   const child = spawn(process.execPath, [program, ...args], {
     cwd,
-    env: environment(),
+    env: childEnvironment(),
     stdio: ["ignore", output, output],
   })
+
   closeSync(output)
-  const { code } = await toEnd(child)
-  return { code, printed: readFileSync(file, "utf8").replace(/^… .*\n/gm, "") } // progress lines depend on the machine
+  const { code } = await runToEnd(child)
+
+  const progressLines = /^… .*\n/gm // these depend on the machine
+  return { code, printed: readFileSync(file, "utf8").replace(progressLines, "") }
 }
 
 /**
  * Returns a pattern for the output shown in a document. `…` matches any text or, on a line of its own, any number of
  * lines.
  */
-export function patternOf(prints: string): RegExp {
-  const text = comparable(prints).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")
-  return new RegExp(`^${text.replace(/\n…(?=\n|$)/g, "(\n.*)*").replaceAll("…", ".*")}$`)
+export function patternOf(shown: string): RegExp {
+  const escaped = normalizeOutput(shown).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")
+  const omittedLines = /\n…(?=\n|$)/g
+  const pattern = escaped.replace(omittedLines, "(\n.*)*").replaceAll("…", ".*")
+
+  return new RegExp(`^${pattern}$`)
 }
 
 /**
  * Removes the parts of the output that may vary: empty lines, trailing spaces, and durations such as `1.2 s` or
  * `2 minutes`.
  */
-export function comparable(text: string): string {
-  const lines = text.split("\n").map((line) => line.trimEnd())
-  const timeless = lines.map((line) => line.replace(/\d+(?:[.,]\d+)*(?= ?(?:ms|s|seconds?|minutes?)\b)/g, "0"))
-  return timeless.flatMap((line) => (line === "" ? [] : ["\n", line])).join("")
+export function normalizeOutput(text: string): string {
+  const duration = /\d+(?:[.,]\d+)*(?= ?(?:ms|s|seconds?|minutes?)\b)/g
+
+  return text
+    .replace(duration, "0")
+    .split("\n")
+    .map((line) => line.trimEnd())
+    .filter((line) => line !== "")
+    .map((line) => `\n${line}`)
+    .join("")
 }

@@ -1,3 +1,6 @@
+/**
+ * Servers that are new, have moved, or are started on the wrong folder, next to a cluster that has acknowledged writes.
+ */
 import { renameSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
@@ -7,23 +10,20 @@ import { pollUntil } from "../../raft/cluster/violation.ts"
 import { backUp, hideFiles, rejoin, setMembers, stop } from "../../maintenance/soak/recipes.ts"
 import {
   afterTest,
-  ask,
+  sendToLeader,
   catchUp,
   expectAllWrites,
   followRecipe,
   makeLeader,
   programOf,
-  refusal,
+  expectRefusal,
   startCluster,
   waitForLine,
-  write,
+  waitUntil,
+  writeKeys,
 } from "./operator.ts"
 
-/**
- * Servers that are new, have moved, or are started on the wrong folder, next to a cluster that has acknowledged writes.
- */
-
-const long = { timeout: 600_000 }
+const longTimeout = { timeout: 600_000 }
 
 /** Rewrites the cluster file. The servers that are running belong to the old object, and have not read it. */
 function withPorts(old: LocalCluster, ports: readonly Ports[]): LocalCluster {
@@ -49,9 +49,12 @@ async function restart(
 /**
  * Waits until a server has asked another for its vote five times, or some server leads. The cluster needs `canBeCut`.
  */
-async function letCampaign(cluster: LocalCluster, from: string, to: string): Promise<void> {
+async function waitForCampaign(cluster: LocalCluster, from: string, to: string): Promise<void> {
   let asked = 0
-  cluster.connection(from, to).onData = (bytes) => (asked += Number(bytes.includes("PreVote")))
+  cluster.connection(from, to).onData = (bytes) => {
+    if (bytes.includes("PreVote")) asked++
+  }
+
   await pollUntil(`${from} to ask ${to} five times`, async () => asked >= 5 || (await cluster.currentLeader()))
 }
 
@@ -59,112 +62,149 @@ async function openCluster(): Promise<LocalCluster> {
   return await LocalCluster.open(afterTest, await programOf(11), makeTree("operator-data"), { canBeCut: true })
 }
 
-test("a wiped server that is started with --new does not vote for one that has never met it", long, async () => {
+test("a wiped server that is started with --new does not vote for one that has never met it", longTimeout, async () => {
   const cluster = await openCluster()
   for (const id of ["n1", "n2"]) cluster.start(id, ["--new", "--voters", "n1,n2"])
   await cluster.leader(["n1", "n2"])
-  cluster.connection("n2", "n3").isCut = cluster.connection("n3", "n2").isCut = true
+
+  // n3 joins without ever reaching n2.
+  cluster.connection("n2", "n3").isCut = true
+  cluster.connection("n3", "n2").isCut = true
   cluster.start("n3", ["--join"])
-  await pollUntil("n2 to know that n3 is a voter", async () => {
+
+  await waitUntil("n2 to know that n3 is a voter", async () => {
     await makeLeader(cluster, "n1")
-    if ((await cluster.console("n1", "members")) === "n1, n2") await cluster.console("n1", "members", ...cluster.ids)
-    return (await cluster.console("n2", "members")) === "n1, n2, n3" || null
+    const knownToN1 = await cluster.console("n1", "members")
+    if (knownToN1 === "n1, n2") await cluster.console("n1", "members", ...cluster.ids)
+
+    const knownToN2 = await cluster.console("n2", "members")
+    return knownToN2 === "n1, n2, n3"
   })
+
+  // Only n1 and n3 get the writes.
   await stop(cluster, "n2")
-  await write(cluster)
+  await writeKeys(cluster)
   for (const id of ["n1", "n3"]) await stop(cluster, id)
+
+  // n3 loses its folder, and n2 asks for its vote.
   hideFiles(cluster, "n3")
   cluster.isolate([])
   cluster.start("n3", ["--new"])
   await cluster.ready("n3")
   cluster.start("n2")
-  await letCampaign(cluster, "n2", "n3")
+  await waitForCampaign(cluster, "n2", "n3")
+
   cluster.start("n1")
   await expectAllWrites(cluster)
 })
 
-test("a server that is started on its former folder does not elect a log without the later writes", long, async () => {
-  const cluster = await openCluster()
-  cluster.heal()
-  await cluster.leader()
-  for (const id of cluster.ids) await catchUp(cluster, id)
-  await stop(cluster, "n3")
-  const n3 = join(cluster.options.folder, "n3")
-  const former = join(cluster.options.folder, "former")
-  renameSync(n3, former)
-  await rejoin(cluster, ["n3"])
-  await makeLeader(cluster, "n3")
-  await stop(cluster, "n2")
-  await rejoin(cluster, ["n2"])
-  await catchUp(cluster, "n1")
-  await stop(cluster, "n2")
-  await write(cluster)
-  for (const id of ["n1", "n3"]) await stop(cluster, id)
-  const bringBack = hideFiles(cluster, "n3")
-  renameSync(former, n3)
-  cluster.start("n3")
-  await cluster.ready("n3")
-  cluster.start("n2")
-  await letCampaign(cluster, "n2", "n3")
-  await stop(cluster, "n3")
-  renameSync(n3, former)
-  bringBack()
-  cluster.start("n3")
-  await expectAllWrites(cluster)
-})
+test(
+  "a server that is started on its former folder does not elect a log without the later writes",
+  longTimeout,
+  async () => {
+    const cluster = await openCluster()
+    cluster.heal()
+    await cluster.leader()
+    for (const id of cluster.ids) await catchUp(cluster, id)
 
-test("the folder of a trial restore is refused, and stops nobody if the operator insists", long, async () => {
+    // n3 and then n2 move to new folders. n3's former folder is kept.
+    await stop(cluster, "n3")
+    const n3 = join(cluster.options.folder, "n3")
+    const former = join(cluster.options.folder, "former")
+    renameSync(n3, former)
+    await rejoin(cluster, ["n3"])
+    await makeLeader(cluster, "n3")
+    await stop(cluster, "n2")
+    await rejoin(cluster, ["n2"])
+    await catchUp(cluster, "n1")
+
+    // Only n1 and n3 get the writes.
+    await stop(cluster, "n2")
+    await writeKeys(cluster)
+    for (const id of ["n1", "n3"]) await stop(cluster, id)
+
+    // n3 is started on its former folder, and n2 asks for its vote.
+    const bringBack = hideFiles(cluster, "n3")
+    renameSync(former, n3)
+    cluster.start("n3")
+    await cluster.ready("n3")
+    cluster.start("n2")
+    await waitForCampaign(cluster, "n2", "n3")
+
+    // n3 returns to its current folder.
+    await stop(cluster, "n3")
+    renameSync(n3, former)
+    bringBack()
+    cluster.start("n3")
+
+    await expectAllWrites(cluster)
+  },
+)
+
+test("the folder of a trial restore is refused, and stops nobody if the operator insists", longTimeout, async () => {
   const cluster = await startCluster(11)
-  await write(cluster)
+  await writeKeys(cluster)
   await catchUp(cluster, "n3")
   const file = join(cluster.options.folder, "store.backup")
   await stop(cluster, "n3")
+
   const trial = withPorts(cluster, await Promise.all(cluster.ids.map(freePorts)))
   await backUp(trial, "n3", file) // a backup works at any address
   hideFiles(cluster, "n3")
   trial.start("n3", ["--restore", file])
   await stop(trial, "n3")
-  expect(await refusal(cluster, "n3")).toContain("may be from another cluster")
+
+  expect(await expectRefusal(cluster, "n3")).toContain("may be from another cluster")
+
   cluster.start("n3", ["--moved"])
   for (const id of cluster.ids) await waitForLine(cluster, id, "are from different clusters")
   await stop(cluster, "n3")
+
   await expectAllWrites(cluster)
 })
 
-test("a folder that has moved refuses a change of either of its new addresses", long, async () => {
-  const old = await startCluster(11, 1)
-  await write(old)
+test("a folder that has moved refuses a change of either of its new addresses", longTimeout, async () => {
+  const old = await startCluster(11, { voters: 1 })
+  await writeKeys(old)
   await stop(old, "n1")
+
   const own = await freePorts()
   const other = await freePorts()
   const cluster = withPorts(old, [own])
   cluster.start("n1", ["--moved"])
+
   await expectAllWrites(cluster)
+
   await stop(cluster, "n1")
   for (const change of [{ raft: other.raft }, { client: other.client }]) {
-    expect(await refusal(withPorts(old, [{ ...own, ...change }]), "n1")).toContain("start it once with --moved")
+    expect(await expectRefusal(withPorts(old, [{ ...own, ...change }]), "n1")).toContain("start it once with --moved")
   }
 })
 
 test(
   "a server changes its address and another is added: the cluster survives the loss of its leader",
-  long,
+  longTimeout,
   async () => {
     const old = await startCluster(11)
-    await write(old)
+    await writeKeys(old)
     const three = withPorts(old, old.options.ports.with(2, await freePorts()))
+
     await followRecipe(three, "Changing an address", async () => {
       await restart(["n3"], old, three, "--moved")
       await restart(["n1", "n2"], old, three)
     })
+
     await makeLeader(three, "n3")
     const cluster = withPorts(three, [...three.options.ports, await freePorts()])
-    expect((await ask(three, ["RAFT", "members", ...cluster.ids]))[0]).toContain("restart every server")
+    const [reply] = await sendToLeader(three, ["RAFT", "members", ...cluster.ids])
+    expect(reply).toContain("restart every server")
+
     await followRecipe(cluster, "Adding a server", async () => {
       await restart(three.ids, three, cluster)
       cluster.start("n4", ["--join"])
       await setMembers(cluster, cluster.ids)
     })
+
     await catchUp(cluster, "n4")
     await stop(cluster, await pollUntil("a leader", () => cluster.currentLeader()))
     await expectAllWrites(cluster)

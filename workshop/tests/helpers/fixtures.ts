@@ -1,3 +1,4 @@
+/** A quick grader for tests, and a check for programs that a test needs. */
 import { spawnSync } from "node:child_process"
 import { onTestFinished } from "vitest"
 import { nothingPrivate } from "../../classroom/grade/private.ts"
@@ -21,7 +22,7 @@ export function makeJudge(options: Partial<JudgeOptions> = {}): SubmissionJudge 
 }
 
 /** Returns a function that selects the checks with the given ids. */
-export function only(...ids: readonly string[]): (all: readonly CheckInfo[]) => readonly CheckInfo[] {
+export function onlyChecks(...ids: readonly string[]): (all: readonly CheckInfo[]) => readonly CheckInfo[] {
   return (all) => all.filter(({ id }) => ids.includes(id))
 }
 
