@@ -13,7 +13,7 @@ export interface Stepped {
   )[]
 }
 
-/** A property of a single step of one server. Its name says where the rule comes from. */
+/** A property of a single step of one server. `broken` describes the violation, or returns null if there is none. */
 export interface Law extends Always {
   broken(step: Stepped): string | null
 }
@@ -73,7 +73,11 @@ export const laws: readonly Law[] = [
       last = index
     }
 
-    if ((after.lastApplied === last && last <= after.commitIndex) || hasRestarted(after)) return null
+    if (hasRestarted(after)) return null // a restart resets lastApplied
+
+    const isRecorded = after.lastApplied === last
+    const isCommitted = last <= after.commitIndex
+    if (isRecorded && isCommitted) return null
     return (
       `${after.id} applied up to ${String(last)}, ` +
       `with lastApplied ${String(after.lastApplied)} and commitIndex ${String(after.commitIndex)}`

@@ -15,6 +15,7 @@ import { lastIndex } from "./log.ts"
 import type { ExtendedRaft } from "../../projects/08-testing/given/extensions.ts"
 import { attempt, begin } from "./world.ts"
 
+/** Runs random schedules, one for each seed from `seed` on, until one of them violates a property. */
 export function search({
   raft,
   servers,
@@ -24,6 +25,7 @@ export function search({
   properties = figure3,
   onProgress,
 }: SearchOptions): Searched {
+  // The names of the `sometimes` properties that have not come true yet.
   const awaited = new Set(properties.filter(({ kind }) => kind === "sometimes").map(({ name }) => name))
   let schedules = 0
   let actions = 0
@@ -102,11 +104,11 @@ interface Weather {
 /** Half of the schedules are restless, and the others slow. In one of ten, a server is also absent for a while. */
 function weatherOf(next: Random): Weather {
   const luck = next()
-  return luck < 0.5 ? restless(next) : { ...slow(next), absence: luck < 0.9 ? 0 : 10 }
+  return luck < 0.5 ? restlessWeather(next) : { ...slow(next), absence: luck < 0.9 ? 0 : 10 }
 }
 
 /** Leaders change often. Most messages arrive, but they are delayed, sometimes until a later term. */
-function restless(next: Random): Weather {
+function restlessWeather(next: Random): Weather {
   const lost = pick([0, 0, 10], next)
   return {
     timeout: pick([4, 8], next),
@@ -169,6 +171,7 @@ function choose({ nodes, inFlight }: World, weather: Weather, next: Random, coun
   if (isAway(nodes, weather, message)) return { type: "drop", message }
 
   const lost = message.type === "AppendEntries" ? weather.entriesLost : weather.lost
+  // The lowest `lost` percent of the rolls become negative. The next `duplicate` percent make a copy.
   const luck = next() * 100 - lost
   if (luck < 0) return { type: "drop", message }
   if (luck < weather.duplicate) return { type: "duplicate", message }
@@ -176,11 +179,11 @@ function choose({ nodes, inFlight }: World, weather: Weather, next: Random, coun
 }
 
 /** Commonly used commands. Clients repeat commands, even committed ones, and some distinct commands look alike. */
-const usual: readonly Json[] = ["x", "5", 5, null, "", ["x"], "long ".repeat(20)]
+const commonCommands: readonly Json[] = ["x", "5", 5, null, "", ["x"], "long ".repeat(20)]
 
 /** Every other command is unique, so that entries from different leaders differ. */
 function commandFor(count: number): Json {
-  return count % 2 === 0 ? `c${String(count)}` : (usual[count % usual.length] ?? null)
+  return count % 2 === 0 ? `c${String(count)}` : (commonCommands[count % commonCommands.length] ?? null)
 }
 
 const maxRedraws = 3

@@ -13,14 +13,14 @@ export function nextCheckpoint<C>(options: ReplicaOptions, replica: FullReplica<
   const { node, checkpoint, service } = replica
   const { compactAt } = options
   const appliedInLog = node.lastApplied - node.log.base.index
-  const stays = fewestKept(options)
+  const entriesKept = fewestKept(options)
 
   if (node.lastApplied === checkpoint.index) return checkpoint
-  if (appliedInLog <= compactAt - stays) return { index: node.lastApplied, machine: service.machine }
+  if (appliedInLog <= compactAt - entriesKept) return { index: node.lastApplied, machine: service.machine }
 
   // After many entries at once, the checkpoint is so old that too many entries would stay.
   const isTooOld = appliedInLog >= compactAt && node.lastApplied - checkpoint.index > compactAt / 2
-  return isTooOld ? replayed(options, replica, node.lastApplied - stays) : checkpoint
+  return isTooOld ? replayed(options, replica, node.lastApplied - entriesKept) : checkpoint
 }
 
 /** The number of applied entries that a compaction must leave in the log. */

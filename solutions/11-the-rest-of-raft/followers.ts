@@ -18,6 +18,8 @@ export function trackFollowers<C>(replica: FullReplica<C>, event: FullEvent): Fu
 
   // A server that can send but not receive keeps asking for votes, so only a reply shows that it hears the leader.
   if (!event.type.endsWith("Response")) return replica
+
+  // Time is counted in heartbeats: `heardAt` has the value of `beats` at each follower's latest reply.
   const heard = heardAt[event.from] === beats ? replica : { ...replica, heardAt: { ...heardAt, [event.from]: beats } }
 
   const isRefusal = event.type === "AppendEntriesResponse" && !event.success && event.term === node.currentTerm

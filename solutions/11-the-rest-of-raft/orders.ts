@@ -30,10 +30,10 @@ export function decide<C>(options: ReplicaOptions, replica: FullReplica<C>, pend
 
   // A message that arrives before the next heartbeat may have been sent long before the order.
   const responds = (server: ServerId): boolean => server === node.id || isHeardSince(replica, server, since + 1)
-  // A new server gets no vote until it has caught up (rule 21). One that caught up for an earlier change would get it
-  // at once.
-  const isAwaited = (server: ServerId): boolean => !node.voters.includes(server) && !node.matchIndex[server]
-  const counts = (server: ServerId): boolean => responds(server) || isAwaited(server)
+  // A new server need not respond yet, since it gets no vote until it has caught up (rule 21). But one with a
+  // matchIndex, from an earlier change, could get its vote at once, so it must respond.
+  const mustCatchUpFirst = (server: ServerId): boolean => !node.voters.includes(server) && !node.matchIndex[server]
+  const counts = (server: ServerId): boolean => responds(server) || mustCatchUpFirst(server)
 
   const needed = order.type === "transferLeadership" ? [order.to] : order.voters
   if (!isQuorum({ ...node, voters: needed, oldVoters: [] }, counts)) {

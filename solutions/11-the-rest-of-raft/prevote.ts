@@ -55,8 +55,8 @@ export const prevote: Part<PreVoteEvent> = {
     checkQuorum: (node, { type }) => {
       if (type !== "electionTimeout" || node.role !== "leader") return undefined
 
-      const answers = isQuorum(node, (server) => server === node.id || node.active.includes(server))
-      return answers ? { set: { active: [] } } : { stop: true, set: { role: "follower", leader: null } }
+      const hasMajority = isQuorum(node, (server) => server === node.id || node.active.includes(server))
+      return hasMajority ? { set: { active: [] } } : { stop: true, set: { role: "follower", leader: null } }
     },
   },
   handlers: {
@@ -136,6 +136,7 @@ function hearLeader(node: FullNode): Change<FullNode, FullEffect> | undefined {
   return { set: { heard: true, preVote: { term: 0, granted: [] } } }
 }
 
+/** `active` lists the servers that have replied to this leader since its last election timeout. */
 function markActive({ role, active }: FullNode, { from }: ToLeader): Change<FullNode, FullEffect> | undefined {
   return role !== "leader" || active.includes(from) ? undefined : { set: { active: [...active, from] } }
 }

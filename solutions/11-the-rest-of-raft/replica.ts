@@ -73,6 +73,7 @@ interface Requests<C> {
   readonly requests: RequestInput<C>[]
 }
 
+/** An input that is handled on its own. An order is an operator's request: see `orders.ts`. */
 type Single<C> =
   Exclude<FullInput<C>, RequestInput<C>> | { readonly type: "order"; readonly client: C; readonly order: Order }
 
@@ -165,6 +166,7 @@ function startRead<C>(
   replica: FullReplica<C>,
   requests: readonly RequestInput<C>[],
 ): FullHandled<C> {
+  // `asked` counts the reads given to Raft, so it also serves as this read's number.
   const asked = replica.asked + 1
   const reads = { ...replica.reads, [asked]: requests }
   const now = requests.every((each) => each.now !== undefined) ? requests.at(-1)?.now : undefined

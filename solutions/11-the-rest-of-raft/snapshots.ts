@@ -48,7 +48,8 @@ export const snapshots: Part<SnapshotEvent> = {
       if (!isUnderWay(node, installing, answer.lastIncludedIndex)) return undefined
       if (answer.installed) return installed(node, answer.from, answer.lastIncludedIndex)
 
-      // A probe travels behind its part. So if its reply says that the part is missing, the part was lost (rule 76).
+      // A probe is an empty part, sent with each heartbeat and numbered like the last real part (`sent`). It travels
+      // behind that part, so if its reply says that the part is missing, the part was lost (rule 76).
       const isNews =
         answer.probe === undefined ? answer.received !== installing.offset : answer.probe === installing.sent
       if (!isNews) return undefined
@@ -57,9 +58,9 @@ export const snapshots: Part<SnapshotEvent> = {
 
     /** Asks whether the current part has arrived. To send it again would fill a slow link with copies (rule 76). */
     heartbeatTimeout: (node) => {
-      const again = Object.entries(node.installing).filter(([peer]) => needsSnapshot(node, peer))
-      return node.role === "leader" && again.length > 0
-        ? { effects: again.map(([peer, installing]) => probe(node, peer, installing)) }
+      const receivers = Object.entries(node.installing).filter(([peer]) => needsSnapshot(node, peer))
+      return node.role === "leader" && receivers.length > 0
+        ? { effects: receivers.map(([peer, installing]) => probe(node, peer, installing)) }
         : undefined
     },
   },

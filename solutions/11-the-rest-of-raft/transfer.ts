@@ -34,7 +34,7 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
       if (node.role === "leader") return undefined
 
       const { set, effects = [] } = campaign(node)
-      return { ...(set && { set }), effects: effects.map(flagged) }
+      return { ...(set && { set }), effects: effects.map(withTransferFlag) }
     },
 
     /** The successor has not taken over in time and might never take over, so this server remains the leader. */
@@ -51,6 +51,7 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
       if (matchIndex[transfer.to] !== lastIndex(log)) return undefined
 
       const message = { type: "TimeoutNow", from: id, to: transfer.to, term: currentTerm } as const
+      // `told` prevents a second TimeoutNow. `toldIn` outlasts the transfer: `reads.ts` uses no lease in that term.
       return { set: { transfer: { ...transfer, told: true }, toldIn: currentTerm }, effects: [send(message)] }
     },
 
@@ -68,7 +69,7 @@ function whyNot(node: FullNode, to: ServerId): string | undefined {
   return node.transfer === null ? undefined : `leadership is already being transferred to ${node.transfer.to}`
 }
 
-function flagged(effect: FullEffect): FullEffect {
+function withTransferFlag(effect: FullEffect): FullEffect {
   return effect.type === "send" && effect.message.type === "RequestVote"
     ? send({ ...effect.message, leadershipTransfer: true })
     : effect

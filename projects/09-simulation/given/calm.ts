@@ -8,8 +8,8 @@ import { Broken } from "./broken.ts"
 const maxMessages = 10_000
 
 /**
- * Given. Checks that servers stop sending messages when there are no external events (project 5). Otherwise a run might
- * never end.
+ * Given. Detects message storms. A cluster must calm down, that is, stop sending messages when there are no external
+ * events (project 5). Otherwise a run might never end.
  */
 export class CalmJudge {
   #inFlight = 0

@@ -83,7 +83,8 @@ export class Client {
 
     const { read, write, cas } = workload.mix
     const dice = random.next() * (read + write + cas)
-    if (dice < read) return { id: "read", type: "read", key } // real workloads also repeat identical commands
+    // All reads share one id, so that the log has identical commands, as it does under a real workload.
+    if (dice < read) return { id: "read", type: "read", key }
     if (dice < read + write) return { id, type: "write", key, value: id }
     return { id, type: "cas", key, expected: this.#seen.get(key) ?? null, value: id }
   }

@@ -34,6 +34,7 @@ export class Arena {
     const mask = table.length - 1
     const hash = hashOf(row)
 
+    // Linear probing. A slot starts at an even position, and `mask` wraps around, as the length is a power of two.
     let place = (hash << 1) & mask
     for (let known = at(table, place + 1); known !== 0; known = at(table, place + 1)) {
       // Different rows may have the same hash, so compare the rows as well.

@@ -1,3 +1,5 @@
+// `space.ts` explains rows and transitions. In this file, a `number` parameter is the number of a transition.
+
 import type { Moment, Property, Violation } from "../../../projects/08-testing/contract.ts"
 import { inspect } from "../properties.ts"
 import { at } from "./arena.ts"
@@ -15,6 +17,7 @@ export class Judge {
     this.#awaited = new Set(properties.filter(({ kind }) => kind === "sometimes"))
   }
 
+  /** The names of the `sometimes` properties that never came true, not even in a step that changed nothing. */
   get never(): readonly string[] {
     return [...this.#awaited].filter((each) => !this.#space.idle.has(each)).map(({ name }) => name)
   }

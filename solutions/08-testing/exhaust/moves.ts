@@ -45,6 +45,7 @@ export class SingleActions implements Moves {
       }
     }
 
+    // A row ends with the messages in flight. It stores each id plus one, so that 0 can mark an empty place.
     for (let place = this.#space.inFlight; place < row.length && at(row, place) !== 0; place++) {
       if (this.#expandMessage(row, place, visitor)) return true
     }

@@ -1,3 +1,5 @@
+// `space.ts` explains rows and transitions. The boolean that a method returns says whether the visitor wants to stop.
+
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { at } from "./arena.ts"
@@ -42,6 +44,7 @@ export class Rounds implements Moves {
     return subsets(others).some((reached) => this.#round(row, server, transition, reached, visitor))
   }
 
+  /** Takes the transition `first`, then delivers the messages that follow from it, among `server` and `reached`. */
   #round(row: Int32Array, server: number, first: number, reached: readonly number[], visitor: Visitor): boolean {
     const space = this.#space
     const { action, sent } = space.transition(first)
@@ -59,7 +62,7 @@ export class Rounds implements Moves {
 
       const message = space.messages.value(id)
       const receiver = space.receivers[id] ?? none
-      if (!participants.has(receiver) || !belongs(message, action)) continue
+      if (!participants.has(receiver) || !belongsToRound(message, action)) continue
 
       const transition = space.delivery(at(this.#next, receiver), id)
       this.#actions.push({ type: "deliver", message })
@@ -76,7 +79,7 @@ export class Rounds implements Moves {
 }
 
 /** An election ends when the votes are counted; the new leader's heartbeats form a separate round. */
-function belongs({ type }: Message, action: string): boolean {
+function belongsToRound({ type }: Message, action: string): boolean {
   return action !== "timeout" || type === "RequestVote" || type === "RequestVoteResponse"
 }
 

@@ -37,7 +37,7 @@ export const none = -1
  */
 export class Space {
   readonly ids: readonly ServerId[]
-  /** Positions in a row; see `begin`. */
+  /** Positions in a row, which is the state of a whole cluster as an array of numbers. `begin` has the layout. */
   readonly history: number
   readonly crashes: number
   readonly inFlight: number

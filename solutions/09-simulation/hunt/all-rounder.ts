@@ -1,7 +1,8 @@
 /**
- * A nemesis that knows no bug. Each run draws a few habits, such as "crash every server that has just voted", and keeps
- * to them. Most bugs need the same rare thing to happen several times, and a run that does a little of everything
- * seldom repeats anything. This is swarm testing (Groce and others, 2012: https://doi.org/10.1145/2338965.2336763).
+ * A nemesis (a function that sees every step, and returns attacks) that is not aimed at any particular bug. Each run
+ * draws a few habits, such as "crash every server that has just voted", and keeps to them. Most bugs need the same rare
+ * thing to happen several times, and a run that does a little of everything seldom repeats anything. This is swarm
+ * testing (Groce and others, 2012: https://doi.org/10.1145/2338965.2336763).
  */
 
 import type { Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"

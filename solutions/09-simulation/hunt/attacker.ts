@@ -100,6 +100,7 @@ export class Attacker {
 /** Later than the end of any hunt. A trace is JSON, which has no `Infinity`. */
 const never: Millis = 3_600_000
 
+/** Attacks end by `attackTime`. But a crash or a fast clock that asks for longer than that is permanent. */
 function endOf(attack: ServerAttack, now: Millis): Millis {
   const isForGood = attack.for > attackTime && attack.kind !== "isolate"
   return isForGood ? never : Math.min(now + attack.for, attackTime)

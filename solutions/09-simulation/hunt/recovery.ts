@@ -9,10 +9,10 @@ import type { Clients } from "../clients.ts"
 import type { Cluster, Parts } from "../simulated-cluster.ts"
 
 /**
- * How long replication may take. A correct leader may go back one entry with each heartbeat and then send one with
- * each, and a hunt has fewer than a hundred entries.
+ * How long replication may take. The slowest correct leader needs two heartbeats for each entry: one to move nextIndex
+ * back past it, and one to send it. This is enough for a hunt's log, which has fewer than a hundred entries.
  */
-const catchUp: Millis = 15_000
+const catchUpTime: Millis = 15_000
 
 /** How long no server may change its term, for the leader to count as stable. Longer than any election timeout. */
 const stableTime: Millis = 320
@@ -20,7 +20,7 @@ const stableTime: Millis = 320
 /** How far the clock advances before a condition is tested again. */
 const pollInterval: Millis = 20
 
-const although = "although a majority is up and connected"
+const despiteHealthyMajority = "although a majority is up and connected"
 
 /**
  * Runs the clock until the cluster is well again.
@@ -37,7 +37,7 @@ function awaitLeader(parts: Parts): void {
   const since = parts.clock.now
   const { recovery } = parts.settings
   if (happensWithin(parts, recovery, () => parts.tally.hadLeaderSince(since))) return
-  throw new Broken("Recovery", `no leader for ${String(recovery)} ms, ${although}`)
+  throw new Broken("Recovery", `no leader for ${String(recovery)} ms, ${despiteHealthyMajority}`)
 }
 
 /** One client after another sends a single request. After the reply all is quiet, which is when some bugs show. */
@@ -45,16 +45,17 @@ function awaitReply(parts: Parts, clients: Clients): void {
   let isAnswered = false
   let requests = 0
   const sendRequest = (): void => {
-    const once: Workload = {
+    const singleRequest: Workload = {
       clients: 1,
       keys: 1,
       mix: { read: 1, write: 1, cas: 0 },
       think: { kind: "constant", ms: 1 },
       patience: 1_000,
+      // The first request is sent after 1 ms of `think`, just in time. A second one would be too late.
       until: parts.clock.now + 1,
     }
     requests++
-    clients.start(`late${String(requests)}`, once, {
+    clients.start(`late${String(requests)}`, singleRequest, {
       answered: () => {
         isAnswered = true
       },
@@ -63,8 +64,8 @@ function awaitReply(parts: Parts, clients: Clients): void {
   }
 
   sendRequest()
-  if (happensWithin(parts, catchUp, () => isAnswered)) return
-  throw new Broken("Every client is answered", `no reply for ${String(catchUp)} ms, ${although}`)
+  if (happensWithin(parts, catchUpTime, () => isAnswered)) return
+  throw new Broken("Every client is answered", `no reply for ${String(catchUpTime)} ms, ${despiteHealthyMajority}`)
 }
 
 function awaitStableLeader(parts: Parts, { servers }: Cluster): void {
@@ -82,7 +83,10 @@ function awaitStableLeader(parts: Parts, { servers }: Cluster): void {
   }
 
   if (happensWithin(parts, settings.recovery, hasLasted)) return
-  throw new Broken("A leader stays", `one election followed another for ${String(settings.recovery)} ms, ${although}`)
+  throw new Broken(
+    "A leader stays",
+    `one election followed another for ${String(settings.recovery)} ms, ${despiteHealthyMajority}`,
+  )
 }
 
 /**
@@ -95,7 +99,7 @@ function awaitFollowers(parts: Parts, { servers }: Cluster): void {
     const leader = up.find(
       ({ role, currentTerm }) => role === "leader" && up.every((each) => each.currentTerm <= currentTerm),
     )
-    if (!leader) return undefined
+    if (!leader) return undefined // there is no commitIndex to lag behind; elections were judged above
 
     const late = up.find(({ lastApplied }) => lastApplied < leader.commitIndex)
     if (!late) return undefined
@@ -106,10 +110,10 @@ function awaitFollowers(parts: Parts, { servers }: Cluster): void {
     )
   }
 
-  if (happensWithin(parts, catchUp, () => findLag() === undefined)) return
+  if (happensWithin(parts, catchUpTime, () => findLag() === undefined)) return
   throw new Broken(
     "Every server catches up",
-    `after ${String(catchUp)} ms, ${findLag() ?? ""}, although both are up and connected`,
+    `after ${String(catchUpTime)} ms, ${findLag() ?? ""}, although both are up and connected`,
   )
 }
 

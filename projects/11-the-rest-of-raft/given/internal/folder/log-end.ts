@@ -24,7 +24,7 @@ export function noteEnd(where: string, saved: Saved): void {
 }
 
 /**
- * Removes the note, if there is one, because the log is about to change.
+ * Compares the log's end with the note, if there is one. Then removes the note, because the log is about to change.
  * @throws Error if the log ends elsewhere
  */
 export function requireEnd(where: string, saved: Saved): void {

@@ -1,3 +1,5 @@
+// `names.ts` explains how a server's name (`n3`) differs from a member's id (`n3@5f0c2a91`).
+
 import type { Cluster, ServerId } from "../../../../03-planning/contract.ts"
 import type { FullNode } from "../../../contract.ts"
 import type { Gate, Stamp, Stamped } from "./gate.ts"
@@ -18,7 +20,7 @@ interface DirectoryOptions {
  */
 export class Directory {
   readonly #options: DirectoryOptions
-  /** The stamp of the last packet from each name. */
+  /** For each name, the stamp of its last packet, which has the sender's id and cluster. */
   readonly #heard = new Map<string, Stamp>()
   readonly #reported = new Set<string>()
   #addresses: Cluster = {}

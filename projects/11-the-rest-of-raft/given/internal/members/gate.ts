@@ -1,3 +1,5 @@
+// `names.ts` explains how a server's name (`n3`) differs from a member's id (`n3@5f0c2a91`).
+
 import type { ServerId } from "../../../../03-planning/contract.ts"
 import type { Addressed } from "../../../../10-the-system/contract.ts"
 import type { FullMessage } from "../../../contract.ts"
@@ -54,7 +56,7 @@ export class Gate {
   send(message: FullMessage): void {
     const from = nameOf(message.from)
     const to = nameOf(message.to)
-    if (to === from) return // the member that this one replaces is not running
+    if (to === from) return // the receiver is an earlier member with this server's name, so it cannot be running
 
     const stamp = { cluster: this.#identity.cluster, from: message.from, to: message.to }
     this.#options.send({ stamp, ...message, from, to }) // several times faster than with the spread first

@@ -1,3 +1,6 @@
+// An operator calls a server by its *name*, such as `n3`. Raft knows *members*, such as `n3@5f0c2a91`: a server that
+// starts on a new folder keeps its name, but is a new member. The *voters* are the members in the configuration.
+
 import type { ConsoleCommands, ServerId } from "../../../../03-planning/contract.ts"
 import type { Request, RespValue } from "../../../../10-the-system/contract.ts"
 import type { FullNode } from "../../../contract.ts"
@@ -15,16 +18,16 @@ export interface Operated {
  * something.
  */
 export function fullCommands(engine: Operated, directory: Directory): ConsoleCommands {
-  const order = (what: string, ...words: readonly string[]): Promise<string> | string => {
-    const unknown = words.find((word) => directory.find(word) === undefined)
+  const sendOrder = (subcommand: string, ...servers: readonly string[]): Promise<string> | string => {
+    const unknown = servers.find((server) => directory.find(server) === undefined)
     if (unknown !== undefined) return `refused: ${describeUnknown(unknown, engine.node, directory)}`
 
-    const members = words.flatMap((word) => directory.find(word) ?? [])
+    const members = servers.flatMap((server) => directory.find(server) ?? [])
     // Only one member can run under a name, so a second one would be a voter that is always down.
     const twice = repeatedIn(members.map(nameOf))
     if (twice !== undefined) return `refused: ${twice} is listed twice. List each server once`
 
-    const args = [what, ...members]
+    const args = [subcommand, ...members]
     return new Promise((resolve) => {
       engine.request({ type: "plain", command: { name: "RAFT", args } }, (reply) => {
         resolve(formatReply(reply))
@@ -36,12 +39,12 @@ export function fullCommands(engine: Operated, directory: Directory): ConsoleCom
     members: {
       usage: "members [<server>...]",
       help: "list the voters, or replace them with the given servers (send this to the leader)",
-      run: (voters) => (voters.length === 0 ? formatMembers(engine.node, directory) : order("members", ...voters)),
+      run: (voters) => (voters.length === 0 ? formatMembers(engine.node, directory) : sendOrder("members", ...voters)),
     },
     transfer: {
       usage: "transfer <server>",
       help: "make another server the leader (send this to the leader)",
-      run: (to) => (to.length === 1 ? order("transfer", ...to) : "refused: name one server, as in: transfer n2"),
+      run: (to) => (to.length === 1 ? sendOrder("transfer", ...to) : "refused: name one server, as in: transfer n2"),
     },
     snapshot: {
       usage: "snapshot",
@@ -80,11 +83,13 @@ function formatMembers(node: FullNode, directory: Directory): string {
   if (voters.length === 0) return "this server knows of no voters yet"
 
   const wanted = change?.voters ?? voters
+  // The member that now runs under a voter's name may be another one than the voter.
   const running = wanted.flatMap((voter) => directory.find(nameOf(voter)) ?? [])
   const successors = running.filter((id) => !wanted.includes(id))
 
-  const among = [...voters, ...oldVoters, ...wanted, ...successors]
-  const list = (members: readonly ServerId[]): string => members.map((id) => formatMember(id, among)).join(", ")
+  // A member is shown by its name, unless another of these has the same name.
+  const allMembers = [...voters, ...oldVoters, ...wanted, ...successors]
+  const list = (members: readonly ServerId[]): string => members.map((id) => formatMember(id, allMembers)).join(", ")
   const notes = successors.map((id) => `${nameOf(id)} now runs on another folder, as ${id}`)
   return [formatConfiguration(node, list), ...notes].join("; ")
 }
