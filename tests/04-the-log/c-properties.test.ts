@@ -11,7 +11,7 @@ import {
   formatCall,
   formatLog,
   logOf,
-  quick,
+  sampledProject,
   sameLog,
   sameObject,
   unnatural,
@@ -107,7 +107,7 @@ function requireMerged({ log: before, prevIndex, prevTerm, sent }: Case): void {
   const after = merged ?? before.entries
   const isUnchanged = areEqual(after, before.entries)
 
-  const { success, log } = quick.appendEntries(before, prevIndex, prevTerm, sent)
+  const { success, log } = sampledProject.appendEntries(before, prevIndex, prevTerm, sent)
   const hasBase = log.base.index === before.base.index && log.base.term === before.base.term
   const isLogRight = isUnchanged ? log === before : hasBase && areEqual(log.entries, after)
   const shouldSucceed = merged !== null
@@ -126,23 +126,27 @@ function requireRead(log: Log): void {
   const end = base.index + entries.length
   const last = entries.at(-1)?.term ?? base.term
   const scenario = `a log with ${formatLog(log)}`
-  same([quick.lastIndex(log), quick.lastTerm(log)], [end, last], `${scenario}: lastIndex and lastTerm`)
+  same(
+    [sampledProject.lastIndex(log), sampledProject.lastTerm(log)],
+    [end, last],
+    `${scenario}: lastIndex and lastTerm`,
+  )
 
   const edges = [base.index - 1, base.index, base.index + 1, end, end + 1].filter((index) => index >= 0)
   for (const index of edges) {
     const offset = index - base.index - 1
     const term = index === base.index ? base.term : (entries[offset]?.term ?? null)
-    same(quick.termAt(log, index), term, `${scenario}: termAt ${index}`)
+    same(sampledProject.termAt(log, index), term, `${scenario}: termAt ${index}`)
     if (index <= base.index) continue
 
     for (const max of [0, 1, 3, 2 ** 31, 2 ** 32]) {
       const expected = entries.slice(offset, offset + max)
-      matches(quick.entriesFrom(log, index, max), expected, `${scenario}: entriesFrom ${index}, max ${max}`)
+      matches(sampledProject.entriesFrom(log, index, max), expected, `${scenario}: entriesFrom ${index}, max ${max}`)
     }
   }
 
   matches(
-    quick.appendNewCommand(log, last + 1, "x"),
+    sampledProject.appendNewCommand(log, last + 1, "x"),
     { base, entries: [...entries, { term: last + 1, command: "x" }] },
     `${scenario}: appendNewCommand, term ${last + 1}`,
   )
@@ -208,7 +212,7 @@ group("4g", "Properties of every log and every message", () => {
     forCases("unchanged", ({ log, prevIndex, prevTerm, sent }) => {
       const copies = sent.map(({ term }, i) => ({ term, command: i === 0 ? "another" : i }))
       sameObject(
-        quick.appendEntries(log, prevIndex, prevTerm, copies).log,
+        sampledProject.appendEntries(log, prevIndex, prevTerm, copies).log,
         log,
         `${formatCall(log, prevIndex, prevTerm, sent)}, with different commands`,
       )
@@ -237,11 +241,16 @@ group("4g", "Properties of every log and every message", () => {
         const last = entries.at(-1)?.term ?? base.term
         const scenario = `a log with ${formatLog(log)}`
         for (const index of [base.index, end + 2]) {
-          refuses(() => quick.entriesFrom(log, index), "RangeError", ["index"], `${scenario}: entriesFrom ${index}`)
+          refuses(
+            () => sampledProject.entriesFrom(log, index),
+            "RangeError",
+            ["index"],
+            `${scenario}: entriesFrom ${index}`,
+          )
         }
         for (const older of [last - 1, Math.min(0, last - 1)]) {
           refuses(
-            () => quick.appendNewCommand(log, older, "x"),
+            () => sampledProject.appendNewCommand(log, older, "x"),
             "RangeError",
             ["term"],
             `${scenario}: appendNewCommand with term ${older}`,
@@ -284,7 +293,7 @@ group("4g", "Properties of every log and every message", () => {
       for (const at of [0, 1, 2, 150, 298, 299]) {
         for (const { log, prevIndex, prevTerm } of situations) {
           const sent = entries(prevIndex + 1, terms.with(at, wrong))
-          const call = () => quick.appendEntries(log, prevIndex, prevTerm, sent)
+          const call = () => sampledProject.appendEntries(log, prevIndex, prevTerm, sent)
           const scenario = `prevIndex ${prevIndex}, 300 entries; entry number ${at + 1} has term ${wrong}`
           refuses(call, "RangeError", ["entries"], scenario)
         }
@@ -295,21 +304,21 @@ group("4g", "Properties of every log and every message", () => {
   check("4g.8", [1, 2, 3, 4, 12, 13, 14], "the functions handle long logs and messages", { timeFactor: 10 }, () => {
     const long = { base: { index: 0, term: 0 }, entries: Array<Entry>(150_000).fill({ term: 1, command: "x" }) }
     const scenario = "a log with 150,000 entries in term 1"
-    same(quick.lastIndex(long), 150_000, `${scenario}: lastIndex`)
-    same(quick.lastTerm(long), 1, `${scenario}: lastTerm`)
-    same(quick.termAt(long, 150_000), 1, `${scenario}: termAt the last index`)
-    same(quick.entriesFrom(long, 1).length, 150_000, `${scenario}: the number of entries from index 1 on`)
+    same(sampledProject.lastIndex(long), 150_000, `${scenario}: lastIndex`)
+    same(sampledProject.lastTerm(long), 1, `${scenario}: lastTerm`)
+    same(sampledProject.termAt(long, 150_000), 1, `${scenario}: termAt the last index`)
+    same(sampledProject.entriesFrom(long, 1).length, 150_000, `${scenario}: the number of entries from index 1 on`)
 
-    const longer = quick.appendNewCommand(long, 2, "new")
+    const longer = sampledProject.appendNewCommand(long, 2, "new")
     same(longer.entries.length, 150_001, `${scenario}, after appending a command: the number of entries`)
 
-    const { log } = quick.appendEntries(long, 150_000, 1, entries(150_001, [2, 2]))
+    const { log } = sampledProject.appendEntries(long, 150_000, 1, entries(150_001, [2, 2]))
     same(log.entries.length, 150_002, `${scenario} receives two more from the leader: the number of entries`)
 
-    const late = quick.appendEntries(long, 0, 0, long.entries.slice(0, 12_000))
+    const late = sampledProject.appendEntries(long, 0, 0, long.entries.slice(0, 12_000))
     same(late.log.entries.length, 150_000, `${scenario} receives the first 12,000 again: the number of entries`)
 
-    const cut = quick.appendEntries(long, 10, 1, entries(11, [2]))
+    const cut = sampledProject.appendEntries(long, 10, 1, entries(11, [2]))
     same(cut.log.entries.length, 11, `${scenario} receives a conflicting entry at index 11: the number of entries`)
 
     for (const example of sample(cases, { period: 499, offset: 0 })) requireMerged(stretched(example, 500))
@@ -319,7 +328,7 @@ group("4g", "Properties of every log and every message", () => {
       // The log is built here, since on a full stack V8 would have no room to compile `logOf`.
       const before = logOf(1, ...Array<number>(there).fill(3), 4)
       onFullStack(() => {
-        const { success, log } = quick.appendEntries(before, 1, 1, newEntries)
+        const { success, log } = sampledProject.appendEntries(before, 1, 1, newEntries)
         const what = `12,000 term 3 entries, of which the log already has ${there}: success, and the number of entries`
         same([success, log.entries.length], [true, 12_001], what)
       })

@@ -35,8 +35,8 @@ const shapes = {
   appendEntries: returns(z.object({ success: z.boolean(), log })),
 }
 
-/** For checks that make many thousands of calls. */
-export const quick = subject<Project>(shapes, "sampled")
+/** For checks that make many thousands of calls: only some results are compared with their shapes. */
+export const sampledProject = subject<Project>(shapes, "sampled")
 
 /** Calls each function again with unfrozen copies of its arguments and checks that the copies are not modified. */
 export const project: Project = intercept(subject<Project>(shapes), (call, args, name) => {

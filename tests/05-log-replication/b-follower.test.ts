@@ -1,7 +1,7 @@
 // The notation of the rows is explained in `tests/raft/rows.ts`.
 import { check, group } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
-import { quick, rows } from "./project.ts"
+import { sampledProject, rows } from "./project.ts"
 
 group("5d", "What a follower does", () => {
   rows(`
@@ -55,7 +55,7 @@ group("5d", "What a follower does", () => {
   `)
 
   check("5d.13", [10, 11], "in random states and roles, a step for an AppendEntries follows every rule", () => {
-    tryAnyStep(quick, { firstSeed: 5400, seedCount: 300, only: "AppendEntries" })
+    tryAnyStep(sampledProject, { firstSeed: 5400, seedCount: 300, only: "AppendEntries" })
   })
 })
 

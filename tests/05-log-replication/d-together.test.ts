@@ -6,7 +6,7 @@ import { makeLogsEqual, oddCommands, runLongPartition } from "../raft/schedule.t
 import { Cluster } from "../raft/stepped-cluster.ts"
 import { figure7, logPairs } from "../raft/two-logs.ts"
 import { Random } from "../../workshop/lib/random.ts"
-import { clusterLedByN1, project, quick } from "./project.ts"
+import { clusterLedByN1, project, sampledProject } from "./project.ts"
 
 const { leader: leaderTerms, ...followers } = figure7
 
@@ -28,7 +28,9 @@ function clusterOf(logs: readonly (readonly number[])[], currentTerm: number): C
 
 /** Logs that a leader and a follower in the same cluster could have. */
 function randomLogs(seed: number): readonly (readonly number[])[] {
-  return fc.sample(logPairs, { seed, numRuns: 1 }).flatMap(({ theirs, mine }) => [theirs, mine])
+  return fc
+    .sample(logPairs, { seed, numRuns: 1 })
+    .flatMap(({ leaderTerms, followerTerms }) => [leaderTerms, followerTerms])
 }
 
 /** Drops, duplicates and reorders messages while the leader keeps sending heartbeats and receiving proposals. */
@@ -114,7 +116,7 @@ group("5g", "The whole cluster", () => {
   check("5g.18", [14], "entries that do not fit in one message are sent in the next one", () => {
     const voters = servers(2)
     const log = logOf(...Array.from({ length: 1_500 }, () => 1))
-    const cluster = new Cluster(quick, [
+    const cluster = new Cluster(sampledProject, [
       leader("n1", { voters, log, nextIndex: { n2: 1 }, matchIndex: { n2: 0 } }),
       server("n2", { voters, currentTerm: 1 }),
     ])
@@ -146,7 +148,7 @@ group("5g", "The whole cluster", () => {
   })
 
   check("5g.20", [3, 21], "a follower catches up after missing 2,000 terms of commands", { timeFactor: 5 }, () => {
-    runLongPartition(quick, "suite")
+    runLongPartition(sampledProject, "suite")
   })
 
   check("5g.11", [8, 21], "lost entries are sent again", () => {
@@ -232,8 +234,8 @@ group("5g", "The whole cluster", () => {
 
       const node = cluster.node(message.to)
       const again = JSON.parse(JSON.stringify(node)) as typeof node
-      const direct = quick.step(node, message)
-      const copied = quick.step(again, message)
+      const direct = sampledProject.step(node, message)
+      const copied = sampledProject.step(again, message)
 
       const scenario = `${cluster.story(3)}\nafter ${message.type}, on a server restored from JSON`
       same(JSON.stringify(copied.state), JSON.stringify(direct.state), `${scenario}: the state`)

@@ -8,7 +8,7 @@ import { Cluster, type Stepper } from "../raft/stepped-cluster.ts"
 import { eventOf, serverOf } from "../raft/notation.ts"
 import { formatStep } from "../raft/format.ts"
 import { makeLogsEqual } from "../raft/schedule.ts"
-import { project, quick, rows } from "./project.ts"
+import { project, sampledProject, rows } from "./project.ts"
 
 const activeLeader = "leader, log 1 5 5, commitIndex 1, nextIndex n2=3"
 const formerLeader = "log 1 1 2, nextIndex n2=2, matchIndex n2=1"
@@ -90,7 +90,7 @@ group("5h", "Corner cases", () => {
     const log = logOf(1, 1, 2, 3, 3)
     const leading = leader("n1", { currentTerm: 3, log, commitIndex: 4, lastApplied: 4, matchIndex: { n3: 5 } })
     const followers = [server("n2", { currentTerm: 3 }), server("n3", { currentTerm: 3, log })]
-    makeLogsEqual(new Cluster(quick, [leading, ...followers]))
+    makeLogsEqual(new Cluster(sampledProject, [leading, ...followers]))
   })
 
   check("5h.18", [5, 8, 10, 11, 21], "entries are replicated even if their commands are null, empty or equal", () => {
@@ -98,7 +98,7 @@ group("5h", "Corner cases", () => {
       const log = withCommand(logOf(1, 1, 2), command)
       const followers = [server("n2", { currentTerm: 2 }), server("n3", { currentTerm: 2, log })]
       try {
-        makeLogsEqual(new Cluster(quick, [leader("n1", { currentTerm: 2, log }), ...followers]))
+        makeLogsEqual(new Cluster(sampledProject, [leader("n1", { currentTerm: 2, log }), ...followers]))
       } catch (failure) {
         rethrow(failure, `the command of each of the leader's first three entries is ${show(command)}`)
       }
@@ -126,12 +126,12 @@ group("5h", "Corner cases", () => {
     [3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18],
     "in any state, a server handles any event as the rules say",
     () => {
-      tryAnyStep(quick, { firstSeed: 5800, seedCount: 600 })
+      tryAnyStep(sampledProject, { firstSeed: 5800, seedCount: 600 })
     },
   )
 
   check("5h.16", [20], "the same call always gives the same result, and the state is plain JSON", () => {
-    const stepper: Stepper = quick
+    const stepper: Stepper = sampledProject
     const calls: { node: RaftNode; event: RaftEvent; expected: string }[] = []
 
     const checkPlain = (node: RaftNode, what: string) => {

@@ -11,12 +11,12 @@ export const project = subject<Project>(shapes)
 
 export const rows = rowsOn(project)
 
-/** For random schedules, which take many steps. */
-export const quick = subject<Project>(shapes, "sampled")
+/** Like `project`, but faster, for random schedules: only some results are compared with their shapes. */
+export const sampledProject = subject<Project>(shapes, "sampled")
 
 /** A cluster in which the suite has made n1 the leader. */
 export function clusterLedByN1(nodes: readonly RaftNode[]): Cluster {
-  const cluster = new Cluster(quick, nodes)
+  const cluster = new Cluster(sampledProject, nodes)
   const node = cluster.node("n1")
   const { set = {}, effects = [] } = project.lead(node)
   cluster.replaceState("n1", "is made leader", { ...node, ...set }, effects)

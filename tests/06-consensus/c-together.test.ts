@@ -3,13 +3,13 @@ import { leader, logOf, server, servers } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"
 import { Cluster } from "../raft/stepped-cluster.ts"
 import { formatSizes, makeLeader, runLongPartition, runSchedule, runSchedules } from "../raft/schedule.ts"
-import { quick } from "./project.ts"
+import { sampledProject } from "./project.ts"
 
 /** A new cluster led by n1. */
 function clusterLedByN1(n: number): Cluster {
   const voters = servers(n)
   const followers = voters.slice(1).map((id) => server(id, { voters, currentTerm: 1 }))
-  return new Cluster(quick, [leader("n1", { voters }), ...followers])
+  return new Cluster(sampledProject, [leader("n1", { voters }), ...followers])
 }
 
 /** Five servers with entry 1 committed everywhere, as at the start of Figure 8. */
@@ -18,14 +18,15 @@ function figure8(): Cluster {
   const nodes = voters.map((id) =>
     server(id, { voters, currentTerm: 1, log: logOf(1), commitIndex: 1, lastApplied: 1 }),
   )
-  return new Cluster(quick, nodes, "suite")
+  const termsHandledBy = "suite" // the learner's code handles terms only from project 7 on
+  return new Cluster(sampledProject, nodes, termsHandledBy)
 }
 
 /** Makes the leader send four heartbeats while the given servers are cut off from the rest. */
 function replicateAmong(cluster: Cluster, leaderId: string, ids: readonly string[]): void {
   cluster.cut(...ids)
   cluster.beat(leaderId, 4)
-  cluster.cut()
+  cluster.heal()
 }
 
 /** Checks that each server has committed and applied the entries up to `index`, and no others. */
@@ -83,6 +84,7 @@ group("6d", "The whole cluster", () => {
     cluster.cut("n4", "n5")
     cluster.propose("n1", "with three of five")
     cluster.settleOrFail()
+    // Unlike `beat`, `heartbeat` delivers nothing, so all four are in flight together.
     for (let round = 0; round < 4; round++) cluster.heartbeat("n1")
     cluster.settleOrFail()
     same(cluster.node("n1").commitIndex, 1, `a command with n4 and n5 cut off\n${cluster.format()}\nn1's commitIndex`)
@@ -96,7 +98,7 @@ group("6d", "The whole cluster", () => {
       `n1 receives another command while it can reach only n2\n${cluster.format()}\nn1's commitIndex`,
     )
 
-    cluster.cut()
+    cluster.heal()
     cluster.beat("n1")
     requireAppliedUpTo(cluster, 2, "the network heals")
   })
@@ -141,8 +143,9 @@ group("6d", "The whole cluster", () => {
   )
 
   check("6d.13", [1, 8], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
-    forSeeds(6500, 6, (seed) => {
-      runSchedule(quick, { seed, servers: 3, steps: 120, elections: "suite", checkRules: true })
+    const seeds = { first: 6500, count: 6 }
+    forSeeds(seeds.first, seeds.count, (seed) => {
+      runSchedule(sampledProject, { seed, servers: 3, steps: 120, elections: "suite", checkRules: true })
     })
   })
 
@@ -152,7 +155,7 @@ group("6d", "The whole cluster", () => {
     "a server cut off for 2,000 terms receives and commits all commands",
     { timeFactor: 5 },
     () => {
-      const cluster = runLongPartition(quick, "suite")
+      const cluster = runLongPartition(sampledProject, "suite")
       cluster.beat("n1", 2)
       requireAppliedUpTo(
         cluster,
@@ -171,7 +174,7 @@ group("6d", "The whole cluster", () => {
   for (const { id, sizes } of schedules) {
     const title = `random events in clusters of ${formatSizes(sizes)}, with appointed leaders: all servers agree, and everything is eventually committed`
     check(id, [7, 11], title, { timeFactor: 5 }, () => {
-      runSchedules(quick, { sizes, seeds: 12, steps: 200, elections: "suite" })
+      runSchedules(sampledProject, { sizes, seeds: 12, steps: 200, elections: "suite" })
     })
   }
 })

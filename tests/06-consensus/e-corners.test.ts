@@ -5,7 +5,7 @@ import type { Stepper } from "../raft/stepped-cluster.ts"
 import { blankCommands, logOf, server, withCommand } from "../raft/build.ts"
 import { eventOf, serverOf } from "../raft/notation.ts"
 import { formatStep } from "../raft/format.ts"
-import { project, quick, rows } from "./project.ts"
+import { project, sampledProject, rows } from "./project.ts"
 
 const stepper: Stepper = project
 
@@ -33,8 +33,9 @@ group("6f", "Corner cases in commitment", () => {
       const node = server("n1", { currentTerm: 5, log: logOf(...Array<number>(count).fill(5)) })
       const message = `AppendEntries, prevLog ${count}/5, leaderCommit ${count}`
 
-      const sampled: Stepper = quick
-      // `quick` examines the shape of its first result, which is slow for a long log. So begin with an empty log.
+      const sampled: Stepper = sampledProject
+      // `sampledProject` examines the shape of its first result, which is slow for a long log. So begin with an empty
+      // log.
       sampled.step(server("n1"), { type: "heartbeatTimeout" })
       const { state, effects } = sampled.step(node, eventOf(message, node))
 
@@ -87,7 +88,7 @@ group("6f", "Corner cases in commitment", () => {
   )
 
   check("6f.7", [1, 2, 3, 4, 5, 6, 7, 8, 9], "in any state, a server commits and applies as the rules say", () => {
-    tryAnyStep(quick, { firstSeed: 6800, seedCount: 300 })
+    tryAnyStep(sampledProject, { firstSeed: 6800, seedCount: 300 })
   })
 
   rows(`

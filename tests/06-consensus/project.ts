@@ -22,5 +22,5 @@ export const project = subject<Project>(shapes)
 export const rows = rowsOn(project)
 export const row = rowOn(project)
 
-/** For random schedules, which take many steps. */
-export const quick = subject<Project>(shapes, "sampled")
+/** Like `project`, but faster, for random schedules: only some results are compared with their shapes. */
+export const sampledProject = subject<Project>(shapes, "sampled")

@@ -3,12 +3,12 @@ import { commands, logOf, server, servers } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"
 import { Cluster } from "../raft/stepped-cluster.ts"
 import { formatSizes, runLongPartition, runSchedule, runSchedules } from "../raft/schedule.ts"
-import { elect, quick } from "./project.ts"
+import { elect, sampledProject } from "./project.ts"
 
 function newCluster(n: number): Cluster {
   const voters = servers(n)
   const nodes = voters.map((id) => server(id, { voters }))
-  return new Cluster(quick, nodes)
+  return new Cluster(sampledProject, nodes)
 }
 
 /** Checks that all servers follow `leader` and have committed the `expected` commands and nothing else. */
@@ -87,7 +87,7 @@ group("7g", "The whole cluster", () => {
     cluster.beat("n2", 3)
     same(commands(cluster.node("n1")), ["kept", "lost"], `n1 is cut off\n${cluster.format()}\nn1's commands`)
 
-    cluster.cut()
+    cluster.heal()
     cluster.beat("n1", 1)
     cluster.beat("n2", 8)
     requireAllFollow(cluster, "n2", ["kept", "instead"], "the network heals")
@@ -102,7 +102,7 @@ group("7g", "The whole cluster", () => {
 
     for (let times = 0; times < 5; times++) cluster.timeout("n3")
     cluster.settleOrFail()
-    cluster.cut()
+    cluster.heal()
     cluster.timeout("n3")
     cluster.settleOrFail()
 
@@ -163,7 +163,7 @@ group("7g", "The whole cluster", () => {
     }
     cluster.beat("n5", 4)
 
-    cluster.cut()
+    cluster.heal()
     const winner = cluster.leader()?.id ?? "n2"
     if (cluster.leader() === undefined) elect(cluster, winner, 6)
     cluster.propose(winner, "after all that")
@@ -175,7 +175,7 @@ group("7g", "The whole cluster", () => {
 
   check("7g.12", [24], "a follower with a conflicting log receives the newly elected leader's log", () => {
     const voters = servers(3)
-    const cluster = new Cluster(quick, [
+    const cluster = new Cluster(sampledProject, [
       server("n1", { voters, currentTerm: 6, log: logOf(1, 1, 1, 5) }),
       server("n2", { voters, currentTerm: 6, log: logOf(1, 1, 2, 2, 2, 2) }),
       server("n3", { voters, currentTerm: 6, log: logOf(1) }),
@@ -190,8 +190,9 @@ group("7g", "The whole cluster", () => {
   })
 
   check("7g.19", [15, 17], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
-    forSeeds(7500, 12, (seed) => {
-      runSchedule(quick, { seed, servers: 3, steps: 120, elections: "project", checkRules: true })
+    const seeds = { first: 7500, count: 12 }
+    forSeeds(seeds.first, seeds.count, (seed) => {
+      runSchedule(sampledProject, { seed, servers: 3, steps: 120, elections: "project", checkRules: true })
     })
   })
 
@@ -201,7 +202,7 @@ group("7g", "The whole cluster", () => {
     "a server cut off for 2,000 terms receives and commits all commands",
     { timeFactor: 5 },
     () => {
-      const cluster = runLongPartition(quick, "project")
+      const cluster = runLongPartition(sampledProject, "project")
       cluster.beat("n1", 2)
       requireAllCommitted(cluster)
     },
@@ -219,7 +220,7 @@ group("7g", "The whole cluster", () => {
   for (const { id, sizes, seeds, steps } of schedules) {
     const title = `random events in clusters of ${formatSizes(sizes)}: every step is safe, and the cluster recovers`
     check(id, [5, 23, 24], title, { timeFactor: 5 }, () => {
-      runSchedules(quick, { sizes, seeds, steps, elections: "project" })
+      runSchedules(sampledProject, { sizes, seeds, steps, elections: "project" })
     })
   }
 })

@@ -5,7 +5,7 @@ import type { Message } from "../../projects/03-planning/contract.ts"
 import { rejected } from "../raft/build.ts"
 import { serverOf } from "../raft/notation.ts"
 import { formatNode } from "../raft/format.ts"
-import { handledWithElection, project, quick, row, rows } from "./project.ts"
+import { handledWithElection, project, sampledProject, row, rows } from "./project.ts"
 
 /** A follower that voted for n2 and follows it. The messages also come from n2. */
 const follower = "log 1 2 3, votedFor n2, leader n2"
@@ -75,7 +75,7 @@ group("7h", "Corner cases", () => {
     [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 14, 15, 16, 17, 18, 19, 20, 21, 22],
     "in any state, a server handles any event as the rules say",
     () => {
-      tryAnyStep(quick, { firstSeed: 7800, seedCount: 600 })
+      tryAnyStep(sampledProject, { firstSeed: 7800, seedCount: 600 })
     },
   )
 

@@ -1,5 +1,6 @@
 /**
- * The shorthand for moments and histories, which are built without any of the student's code. For example,
+ * The shorthand for moments and histories, which are built without any of the student's code. A *moment* is what a
+ * property judges: one server's step, all servers' states after it, and the history so far. For example,
  *
  *     momentOf({
  *       before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2) })],

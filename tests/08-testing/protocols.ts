@@ -10,6 +10,8 @@ export interface Protocol {
 }
 
 const protocol = (what: string, raft: Raft): Protocol => ({ what, raft })
+
+/** For a protocol with a parameter, which its description calls n. */
 const withNumber = (what: string, make: (n: number) => Raft) => (n: number) => protocol(`${what}; n is ${n}`, make(n))
 
 /** Tiny protocols that a search explores in place of Raft, and our Raft. */

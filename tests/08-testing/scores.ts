@@ -20,11 +20,11 @@ export interface MutantRaft {
   readonly stage: number
   readonly id: string
   readonly what: string
-  /** Linked on first use, because there are hundreds of them. */
+  /** Bundled and loaded ("linked") on first use, because there are hundreds of them. */
   readonly raft: () => Promise<RaftUnderTest>
 }
 
-export const referenceRaft = once(() => linkRaft(reference))
+export const referenceRaft = linkOnce(() => linkRaft(reference))
 const mutants = raftMutants()
 
 /** Correct Rafts that differ from ours. */
@@ -32,7 +32,7 @@ export const correctVariants: readonly (MutantRaft & { readonly why: string })[]
   ({ stage, variants }) =>
     variants.map((variant) => {
       const { id, what, why } = variant
-      return { stage: stage.n, id, what, why, raft: once(() => linkMutant(stage, variant)) }
+      return { stage: stage.n, id, what, why, raft: linkOnce(() => linkMutant(stage, variant)) }
     }),
 )
 
@@ -40,12 +40,12 @@ export const correctVariants: readonly (MutantRaft & { readonly why: string })[]
  * Rafts that each combine several variants. A check that passes on such a Raft most likely also passes on each variant
  * in it. Trying these first cuts the running time to a third.
  */
-const mixed = mixtures().map((mixture) => ({ ...mixture, raft: once(() => linkMixture(mixture)) }))
+const mixedRafts = mixtures().map((mixture) => ({ ...mixture, raft: linkOnce(() => linkMixture(mixture)) }))
 const mixtureResults = perProject(() => new Map<string, Promise<Alarm | null>>())
 
 /** The first of the student's checks that throws on the given correct Raft. */
 export async function findFalseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
-  const mixture = mixed.find(({ choices }) => choices.includes(`${mutant.stage}/${mutant.id}`))
+  const mixture = mixedRafts.find(({ choices }) => choices.includes(`${mutant.stage}/${mutant.id}`))
   if (mixture) {
     const known = mixtureResults()
     const tried = known.get(mixture.name) ?? runChecksOn(mixture)
@@ -152,10 +152,11 @@ export const instructorBugs: readonly MutantRaft[] = privateBugs().map(({ stage,
 
 function planted(stage: Stage, bug: Bug): MutantRaft {
   const { id, what } = bug
-  return { stage: stage.n, id, what, raft: once(() => linkMutant(stage, bug)) }
+  return { stage: stage.n, id, what, raft: linkOnce(() => linkMutant(stage, bug)) }
 }
 
-function once(link: () => Promise<RaftUnderTest>): MutantRaft["raft"] {
+/** Links a Raft only once. Each of its steps tells the watchdog that the check has not hung. */
+function linkOnce(link: () => Promise<RaftUnderTest>): MutantRaft["raft"] {
   let linked: Promise<RaftUnderTest> | undefined
   return () => {
     linked ??= link().then((raft) => deepFreeze(watched(raft, keepAlive)))

@@ -1,4 +1,4 @@
-/** Checks what a property says about one moment. */
+/** Checks what a property says about one moment: a server's step, and the cluster's state after it. */
 import { holds, same } from "#suite"
 import type { Moment } from "../../projects/08-testing/contract.ts"
 import { formatMoment } from "./format.ts"

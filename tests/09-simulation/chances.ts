@@ -30,7 +30,7 @@ export function requireUniform(numbers: readonly number[], from: number, to: num
   requireEvenCounts(clamped, buckets, scenario, (i) => `eighth ${i + 1} of ${from} to ${to}`)
 }
 
-/** Fails unless every value is a key of `parts`, and each occurs about as often as expected. */
+/** Fails unless each value occurs about as often as expected. `parts` maps every allowed value to its probability. */
 export function requireFrequencies(
   values: readonly number[],
   parts: Readonly<Record<number, number>>,

@@ -1,5 +1,6 @@
 /**
- * SPOILERS. Nemeses that are written differently from those of the solution, and must win too: see
+ * SPOILERS. A nemesis sees every step of a simulation, and returns attacks, in order to reproduce a bug report in
+ * `tickets.ts`. These are written differently from the solution's, and must succeed too: see
  * `workshop/tests/raft/simulation/hunt.e2e.test.ts`.
  */
 
@@ -9,7 +10,7 @@ import type { Attack } from "../../projects/09-simulation/given/attack.ts"
 import type { TicketName } from "../../workshop/raft/link/ticket.ts"
 
 /**
- * Loses messages instead of delaying them: a candidate reaches only n3, and only the votes that it grants get through.
+ * Loses all messages but the vote requests to n3 and the votes that are granted. A server restarts as soon as it votes.
  */
 const onlyTheThird: CreateNemesis =
   () =>
@@ -78,7 +79,10 @@ const repair: CreateNemesis = () => {
   }
 }
 
-/** Shields the second leader that fails from the first one's messages, and hurries no clock. */
+/**
+ * Crashes a leader when it gets its first entry or commits. Loses the entries of a leader's own term, and every
+ * AppendEntries to the second leader that crashed with its first entry, so that this entry survives.
+ */
 const shielded: CreateNemesis = () => {
   const failed: ServerId[] = []
   return ({ before, after, sent }) => {

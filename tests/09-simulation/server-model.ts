@@ -19,8 +19,10 @@ export const talkers: Protocol = {
 export const timing = { heartbeat: 100, election: 71.3, disk: 43.07, latency: 19.011, duration: 450 }
 
 type Timer = "heartbeatTimeout" | "electionTimeout"
+/** A "note", the tiny protocol's only message, travels as a RequestVoteResponse. */
 type Event = Timer | "RequestVoteResponse"
 
+/** Predicts what n1 of `talkers` does. The constructor plays the whole run, and the public fields are the result. */
 export class ServerModel {
   /**
    * When each of n1's steps is finished, and n1's term afterwards. Every save adds 1 to it, unless a crash loses that
@@ -42,6 +44,7 @@ export class ServerModel {
   /** @param faults  faults of n1, in which every `extra` is a constant and every cut is a partition */
   constructor(faults: readonly Fault[]) {
     this.#faults = faults
+    // n2 has four heartbeats within `timing.duration`.
     const notes = [1, 2, 3, 4].flatMap((beat) => this.#arrival(beat * timing.heartbeat))
     const faultEdges = faults.flatMap((fault) => [fault.at, fault.at + fault.for])
 

@@ -6,7 +6,10 @@ import type { RaftNode } from "../../projects/03-planning/contract.ts"
 export { step } from "#07-leader-election"
 export { initialNode }
 
-/** If a leader also forgot its own vote, crashing leaders at random would be enough to win. */
+/**
+ * Forgets a vote for another server. A vote for itself is kept: otherwise, crashing leaders at random would be enough
+ * to reproduce the ticket (a bug report: see `tickets.ts`).
+ */
 export function restart({ id, voters, currentTerm, votedFor, log }: RaftNode): RaftNode {
   return { ...initialNode(id, voters), currentTerm, votedFor: votedFor === id ? id : null, log }
 }

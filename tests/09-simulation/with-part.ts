@@ -9,9 +9,9 @@ const parts = {
 }
 
 /**
- * Defines a check of the core, which runs our `timers.ts` and `disk.ts`, and the same check for a learner's own version
- * of one of them.
- * @param further  that part, and the id of its check
+ * Defines the same check twice: in the core (the required part of the project), where it runs with our `timers.ts` and
+ * `disk.ts`, and as optional further work, with the learner's own version of one of them.
+ * @param further  which of the two that is, and the id of the second check
  */
 export function checkWithPart(
   id: string,

@@ -1,3 +1,4 @@
+/** Project 11's code under test, and the shapes that its exports and their results must have at run time. */
 import { anything, objectWith, returns, subject } from "#suite"
 import * as z from "zod"
 import type { Chapter, FullStep, Limits, Project } from "../../projects/11-the-rest-of-raft/contract.ts"
@@ -18,16 +19,20 @@ const typedObjects = z.array(z.object({ type: z.string() }))
 const replica = z.object({ node })
 const anyFunction = returns(anything)
 
+/** A "sampled" function is called so often that only some of its results are compared with the shape. */
+const stepFunction = returns(z.object({ state: node, effects: typedObjects }), "sampled")
+
 export const project = subject<Project>({
   startNode: returns(node),
   firstSaved: returns(saved),
-  stepWith: returns(returns(z.object({ state: node, effects: typedObjects }), "sampled")),
+  stepWith: returns(stepFunction),
   chapters: z.array(z.string()),
   openStorage: returns(objectWith("storage", { saved, save: anyFunction, close: anyFunction })),
   openFolder: returns(
     objectWith(
       "folder",
       { list: returns(z.array(z.string())), read: returns(byteArray), close: anyFunction },
+      // The project's own storage calls these methods, so their errors must reach it, and not become check failures.
       { keepsErrors: true },
     ),
   ),
@@ -45,5 +50,9 @@ export const generousLimits: Limits = { maxState: 10_000_000, maxKeys: 10_000 }
 /** The step function from projects 4 to 7, with the given chapters (default: all). */
 export function stepWith(chapters: readonly Chapter[] = project.chapters, lease: number | null = null): FullStep {
   const step = project.stepWith(chapters, lease)
-  return chapters.includes("membership") || chapters.includes("reads") ? step : withoutOwnEntry(step)
+
+  // A new leader may append a blank entry, which would shift the indexes that checks expect. So the entry is taken out
+  // again, unless a chapter needs it: these two wait until an entry from the leader's term is committed.
+  const needsOwnEntry = chapters.includes("membership") || chapters.includes("reads")
+  return needsOwnEntry ? step : withoutOwnEntry(step)
 }

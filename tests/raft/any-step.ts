@@ -46,8 +46,8 @@ export function requireFigure2(before: RaftNode, event: RaftEvent, after: RaftNo
 }
 
 /**
- * Whether a check may give this event to this server. Only project 5's rules say what a whole step does if a term has
- * two leaders.
+ * Whether a check may give this event to this server: only if that can happen among correct servers. The exception is a
+ * second leader in one term, for which project 5's spec has rules.
  */
 function isFair(server: RaftNode, event: RaftEvent): boolean {
   const why = whyImpossible(server, event)
@@ -94,6 +94,7 @@ export function tryAnyStep(project: Stepper, { firstSeed, seedCount, only }: Any
     const { server, events } = someSituation(next)
     if (hasWorkLeft(server) || (server.role === "candidate" && !hasElections)) return
 
+    // Shift all indexes and terms, so that large numbers are tested too.
     const offsets = boundaryOffsets[seed % boundaryOffsets.length] ?? boundaryOffsets[0]
     const node = withOffsets(server, offsets)
     const possible = selectEvents(server, events, only).map((event) => withOffsets(event, offsets))

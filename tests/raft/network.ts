@@ -26,6 +26,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
 
   protected abstract describe(node: Node): string
   protected abstract handleMessage(message: Message): void
+  /** Fires a server's heartbeat timer. Unlike `beat`, this delivers no messages. */
   abstract heartbeat(id: ServerId): unknown
 
   /** Adds a server in its initial state. */
@@ -137,6 +138,10 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   cut(...servers: readonly ServerId[]): void {
     this.note(() => (servers.length === 0 ? "the network heals" : `${servers.join(", ")} cut off from the rest`))
     this.#cutOff = servers
+  }
+
+  heal(): void {
+    this.cut()
   }
 
   /** Delivers messages in order until none are in flight. Returns false if the servers do not stop sending. */

@@ -18,7 +18,7 @@ export interface Schedule {
   readonly servers: number
   readonly steps: number
   readonly elections: Elections
-  /** Whether to check every few steps that the rules have settled. */
+  /** Whether to check every few steps that running the features' `rules` again changes nothing. */
   readonly checkRules?: boolean
 }
 
@@ -91,8 +91,8 @@ export function runSchedules(project: Stepper, { sizes, seeds, steps, elections 
 export const formatSizes = (sizes: readonly number[]): string => new Intl.ListFormat("en-GB").format(sizes.map(String))
 
 /**
- * The state of a long-running cluster, used to test that Raft still works after a thousand terms and entries. A project
- * written in another language receives the whole log with each call, so it is given a shorter log.
+ * The state of a long-running cluster, used to test that Raft still works after a thousand terms and entries. A run
+ * with less random testing than usual (`thoroughness` below 1) gets a shorter log, to save time.
  */
 export function longHistory(fullLength = 1_100) {
   const length = settings().thoroughness < 1 ? 98 : fullLength
@@ -122,7 +122,7 @@ export function runLongPartition(project: Stepper, elections: Elections): Cluste
     cluster.beat(id, 1)
   }
 
-  cluster.cut()
+  cluster.heal()
   makeLogsEqual(cluster)
   return cluster
 }
@@ -155,7 +155,7 @@ export const someCommand = (random: Random, step: number): Json =>
   random.chance(0.5) ? `command ${step}` : random.pick(oddCommands)
 
 /** A kind of event. `chance` is the percentage of events that are of this kind. */
-export interface Kind {
+export interface EventKind {
   readonly chance: number
   readonly happen: (step: number) => unknown
 }
@@ -165,7 +165,11 @@ export interface Kind {
  * are cut off, and events of the given kinds happen. Each schedule has its own probabilities, since different mixes
  * reveal different bugs.
  */
-export function randomEventRunner(cluster: AnyCluster, random: Random, kinds: readonly Kind[]): (step: number) => void {
+export function randomEventRunner(
+  cluster: AnyCluster,
+  random: Random,
+  kinds: readonly EventKind[],
+): (step: number) => void {
   const loss = random.pick([0.02, 0.1, 0.25])
   const disorder = random.pick([0.1, 0.4])
 
@@ -179,7 +183,7 @@ export function randomEventRunner(cluster: AnyCluster, random: Random, kinds: re
     cluster.cut(...cutOff)
   }
 
-  const all: readonly Kind[] = [
+  const all: readonly EventKind[] = [
     ...kinds,
     { chance: random.pick([2, 8]), happen: duplicate },
     { chance: random.pick([5, 10]), happen: () => cluster.heartbeat(random.pick(leadersOf(cluster))) },
@@ -204,7 +208,7 @@ export function randomEventRunner(cluster: AnyCluster, random: Random, kinds: re
 }
 
 /** Picks a kind of event by its percentage. The percentages add up to less than 100, so it may pick none. */
-function pickKind(kinds: readonly Kind[], random: Random): Kind | undefined {
+function pickKind(kinds: readonly EventKind[], random: Random): EventKind | undefined {
   let roll = random.below(100)
   for (const kind of kinds) {
     roll -= kind.chance
@@ -260,7 +264,7 @@ export function recover(
   isDone: (leader: RaftNode) => boolean,
   expected: string,
 ): void {
-  cluster.cut()
+  cluster.heal()
   cluster.loseAll()
 
   for (let round = 0; round < timeoutsPerServer * cluster.ids.length; round++) {

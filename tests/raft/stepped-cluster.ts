@@ -9,9 +9,8 @@ import { differing, formatActed, formatEvent, formatNode } from "./format.ts"
 export type { Stepper }
 
 /**
- * A cluster for projects 5 to 7. `History` checks its properties after every step. Unlike project 11's clusters, it
- * also compares every step with Figure 2, which the chapters depart from, and it can handle terms for a project that
- * does not yet.
+ * A cluster for projects 5 to 7. After every step, `History` checks Raft's safety properties, and the step is compared
+ * with Figure 2. (Project 11 departs from Figure 2, and has its own clusters.)
  */
 export class Cluster extends Network<RaftNode, Message> {
   readonly #project: Stepper

@@ -18,7 +18,7 @@ function rising(from: Term, steps: readonly number[]): readonly Term[] {
 export const logs = increments.map((steps) => rising(1, steps))
 
 /**
- * The logs of a follower (`mine`) and a leader (`theirs`), and an AppendEntries with some of the leader's entries, in
+ * The logs of a follower and a leader, and an AppendEntries with some of the leader's entries, in
  * the notation of `rows.ts`. `fits` is true if the follower has the entry before the new ones.
  */
 export const logPairs = fc
@@ -27,19 +27,24 @@ export const logPairs = fc
     // After the shared entries, the logs have no term in common (Election Safety): one has even terms, the other odd.
     const both = rising(1, shared)
     const top = (both.at(-1) ?? 1) + 1
-    const theirs = [...both, ...rising(top, leaderOnly).map((term) => 2 * term)]
-    const mine = [...both, ...rising(top, followerOnly).map((term) => 2 * term + 1)]
+    const leaderTerms = [...both, ...rising(top, leaderOnly).map((term) => 2 * term)]
+    const followerTerms = [...both, ...rising(top, followerOnly).map((term) => 2 * term + 1)]
 
-    const index = Math.min(prev, theirs.length)
-    const term = theirs[index - 1] ?? 0
-    const newEntries = theirs.slice(index, index + count)
+    const index = Math.min(prev, leaderTerms.length)
+    const term = leaderTerms[index - 1] ?? 0
+    const newEntries = leaderTerms.slice(index, index + count)
     const message = `AppendEntries, prevLog ${index}/${term}, entries ${newEntries.join(" ")}`
-    const fits = index === 0 || mine[index - 1] === term
-    return { mine, theirs, message, fits, lastNew: index + newEntries.length }
+    const fits = index === 0 || followerTerms[index - 1] === term
+    return { followerTerms, leaderTerms, message, fits, lastNew: index + newEntries.length }
   })
 
-export const formatLogs = ({ mine, theirs }: Record<"mine" | "theirs", readonly Term[]>): string =>
-  `a follower with terms ${String(mine)}, a leader with ${String(theirs)}`
+export interface LogPair {
+  readonly followerTerms: readonly Term[]
+  readonly leaderTerms: readonly Term[]
+}
+
+export const formatLogs = ({ followerTerms, leaderTerms }: LogPair): string =>
+  `a follower with terms ${String(followerTerms)}, a leader with ${String(leaderTerms)}`
 
 /** Figure 7: the logs of a new leader and its possible followers. */
 export const figure7 = {

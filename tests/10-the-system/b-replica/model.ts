@@ -3,7 +3,7 @@ import type { Effect, Index, RaftEvent, RaftNode, Term } from "../../../projects
 import type { Handled, Input, Output, Replica, RespValue } from "../../../projects/10-the-system/contract.ts"
 import { brokenRule, figure2, lastIndex } from "../../raft/reference.ts"
 import { formatEvent, formatNode } from "../../raft/format.ts"
-import { addresses, Machine, project, sampled } from "../project.ts"
+import { addresses, Machine, project, sampledProject } from "../project.ts"
 import { formatReply, jsonOf } from "./rows.ts"
 
 /**
@@ -21,7 +21,7 @@ export class ModelledReplica {
 
   handle(input: Input<string>): readonly Output<string>[] {
     const before = this.replica.node
-    const handled = sampled.handle(addresses, this.replica, input)
+    const handled = sampledProject.handle(addresses, this.replica, input)
     const { replica, outputs } = handled
     this.replica = replica
 
@@ -86,6 +86,7 @@ interface DueReply {
   readonly reply: RespValue
 }
 
+/** Replies are compared by `formatReply`, which ignores an error's explanation. So "why" stands for any. */
 const errorReply = (client: string, value: string): DueReply => ({ client, reply: { type: "error", value } })
 
 export const repliesIn = (outputs: readonly Output<string>[]): readonly string[] =>
@@ -134,6 +135,7 @@ function requireStep(
 ): void {
   const event: RaftEvent = input.type === "request" ? { type: "propose", command: jsonOf(input.request) } : input
   const effects: Effect[] = outputs.filter((output) => output.type === "send" || output.type === "resetElectionTimer")
+  // A replica does not output Raft's answer to a proposal, so supply the one that the rules of Figure 2 look for.
   if (event.type === "propose") {
     effects.push(
       before.role === "leader"
@@ -144,7 +146,7 @@ function requireStep(
 
   const brokenRuleFrom = (node: RaftNode) => brokenRule(figure2, node, event, after, effects)
   let broken = brokenRuleFrom(before)
-  // Rule 50 is optional, so a refusal may reach `step` with either matchIndex.
+  // A replica may reset matchIndex to 0 before Raft sees a refusal (rule 50), so try that state too.
   if (broken !== null && event.type === "AppendEntriesResponse" && !event.success) {
     broken = brokenRuleFrom({ ...before, matchIndex: { ...before.matchIndex, [event.from]: 0 } })
   }

@@ -7,7 +7,7 @@ import { sent, sentOf, server, servers } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { formatNode } from "../../raft/format.ts"
 import { serverOf } from "../../raft/notation.ts"
-import { addresses, once, open, plain, project, sampled } from "../project.ts"
+import { addresses, once, open, plain, project, sampledProject } from "../project.ts"
 import { formatInput, ModelledReplica, repliesIn, requireSave, serviceOf } from "./model.ts"
 import { parseInput } from "./rows.ts"
 
@@ -201,7 +201,7 @@ class Batch {
   }
 
   add(input: Input<string>): void {
-    const { replica, outputs } = sampled.handle(addresses, this.replica, input)
+    const { replica, outputs } = sampledProject.handle(addresses, this.replica, input)
     this.inputs.push(input)
     this.replica = replica
     this.outputs.push(...outputs)

@@ -25,7 +25,10 @@ export function performAction(watched: WatchedEngine, action: Exclude<Action, "r
   watched.request(`slow${n}`)
 }
 
-/** Tries each sequence on an engine of its own, followed by `resume`. The engines share the turns of the event loop. */
+/**
+ * Tries each sequence on an engine of its own, followed by `resume`. The engines share the turns of the event loop.
+ * `settle` makes the assertions.
+ */
 export async function trySequences(after: After, all: readonly (readonly Action[])[]): Promise<void> {
   let runs = all.map((actions) => ({
     watched: new WatchedEngine(after),

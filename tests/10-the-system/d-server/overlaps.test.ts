@@ -57,7 +57,7 @@ const beforeGivingUp: Situation = async (after, interrupt) => {
   return watched
 }
 
-/** Interrupts every situation, resumes the engines, and gives each another input. */
+/** Interrupts every situation, resumes the engines, and gives each another input. `settle` makes the assertions. */
 async function interruptAll(after: After, interrupt: (watched: WatchedEngine) => void): Promise<WatchedEngine[]> {
   const engines: WatchedEngine[] = []
   for (const situation of [betweenOutputs, betweenBatches, whileBusy, beforeGivingUp]) {
@@ -105,6 +105,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
       const scenario = `40 requests are answered, 40 wait for a reply${isPaused ? "; pause" : ""}; 40 are queued; close; 40 more arrive`
       const left = timers() - before
+      // A leak would leave at least 40 timers. A few may belong to other code.
       holds(left < 20, scenario, "every waiting request's `deadline` to be cleared", `${left} more timers than before`)
     }
   })

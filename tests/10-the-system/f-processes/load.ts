@@ -1,7 +1,7 @@
 import type { After } from "#suite"
 import type { Address } from "../../../projects/10-the-system/contract.ts"
 import { Load, type Connect } from "../../../workshop/raft/cluster/load.ts"
-import { eventually } from "./processes.ts"
+import { awaitOrFail } from "./processes.ts"
 import { project } from "../project.ts"
 
 /** The pause between a client's commands, in milliseconds: about as long as a command takes. */
@@ -14,7 +14,10 @@ const usualPause = 50
 export class SuiteLoad {
   readonly #load: Load
 
-  /** @param connect  creates the clients (default: the student's `connectCluster`) */
+  /**
+   * @param after  registers clean-up for the end of the check
+   * @param connect  creates the clients (default: the student's `connectCluster`)
+   */
   constructor(
     after: After,
     addresses: readonly Address[],
@@ -26,13 +29,13 @@ export class SuiteLoad {
   /** Waits until the clients have received `more` additional replies. */
   async waitForReplies(more: number): Promise<void> {
     this.#load.pause = 0
-    await eventually(`${more} more replies`, this.#load.progress(more))
+    await awaitOrFail(`${more} more replies`, this.#load.progress(more))
     this.#load.pause = usualPause
   }
 
   /** Stops the clients, then checks that their history is linearizable and that no INCR was lost or applied twice. */
   async stopAndCheck(scenario: string): Promise<void> {
-    await eventually("the clients to receive their last replies", this.#load.stop(), scenario)
-    await eventually("the clients' results to be checked", this.#load.check(), scenario)
+    await awaitOrFail("the clients to receive their last replies", this.#load.stop(), scenario)
+    await awaitOrFail("the clients' results to be checked", this.#load.check(), scenario)
   }
 }

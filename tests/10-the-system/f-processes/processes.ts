@@ -31,12 +31,12 @@ export async function startProcesses(after: After, options?: Options): Promise<L
 /** Starts servers and waits until they respond. */
 export async function start(cluster: LocalCluster, ids: readonly string[], ...flags: readonly string[]): Promise<void> {
   for (const id of ids) cluster.start(id, flags)
-  await eventually(`${ids.join(", ")} to respond`, Promise.all(ids.map((id) => cluster.ready(id))))
+  await awaitOrFail(`${ids.join(", ")} to respond`, Promise.all(ids.map((id) => cluster.ready(id))))
 }
 
 /** Waits until the given servers agree on a leader, and returns it. */
 export function leaderOf(cluster: LocalCluster, among = cluster.ids): Promise<string> {
-  return eventually(`a leader among ${among.join(", ")}`, cluster.leader(among))
+  return awaitOrFail(`a leader among ${among.join(", ")}`, cluster.leader(among))
 }
 
 /** Fails if a server's output has the error of a skeleton. */
@@ -46,7 +46,7 @@ export function requireWritten(lines: readonly string[]): void {
 }
 
 /** Waits for a promise. A `ClusterViolation` becomes a check failure. */
-export async function eventually<T>(what: string, promise: Promise<T>, scenario?: string): Promise<T> {
+export async function awaitOrFail<T>(what: string, promise: Promise<T>, scenario?: string): Promise<T> {
   try {
     return await awaiting(what, promise)
   } catch (error) {

@@ -2,7 +2,7 @@ import { check, group, holds, same, show, type After } from "#suite"
 import type { LocalCluster } from "../../../workshop/raft/cluster/local-cluster.ts"
 import { pollFor } from "../sockets/cluster.ts"
 import { SuiteLoad } from "./load.ts"
-import { eventually, leaderOf, prepare, requireWritten, start, startProcesses } from "./processes.ts"
+import { awaitOrFail, leaderOf, prepare, requireWritten, start, startProcesses } from "./processes.ts"
 import { request, Wire } from "../sockets/resp.ts"
 
 group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms: true }, () => {
@@ -12,7 +12,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     same(write.reply, "+OK\r\n", "three processes; SET k v at the leader")
 
     for (const id of cluster.ids) cluster.stop(id)
-    const codes = await eventually("all three to exit", Promise.all(cluster.ids.map((id) => cluster.exited(id))))
+    const codes = await awaitOrFail("all three to exit", Promise.all(cluster.ids.map((id) => cluster.exited(id))))
     same(codes, [0, 0, 0], "the exit codes after `quit` is typed into all three servers")
 
     await start(cluster, cluster.ids)
@@ -25,7 +25,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     await start(cluster, ["n2"], "--new") // a program that never starts must not pass
 
     cluster.start("n1", ["--id", "n9"]) // the last --id takes precedence
-    const code = await eventually("the server to exit", cluster.exited("n1"))
+    const code = await awaitOrFail("the server to exit", cluster.exited("n1"))
     requireWritten(cluster.linesOf("n1"))
 
     const output = cluster.linesOf("n1").join("\n")

@@ -2,12 +2,14 @@
 // The notation of `schedules` is explained in `../clusters/schedule.ts`.
 import { check, forAll, group, holds } from "#suite"
 import type { Term } from "../../../projects/03-planning/contract.ts"
-import { formatLogs, logPairs } from "../../raft/two-logs.ts"
+import { formatLogs, logPairs, type LogPair } from "../../raft/two-logs.ts"
 import { rowsWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"
 import { countRefusals } from "./refusals.ts"
 
 group("11b", "Fast backtracking", () => {
+  // `success false, conflict 3/2` is a refusal. In 11b.1 to 11b.8, n1 must send it; from 11b.9 on, n1 receives it.
+  // `unchanged leader` means unchanged except for `leader`, and a bare `nextIndex` means that it is empty.
   rowsWith(["backtracking"])(`
     11b.1 [7] a refusal reports the term at \`prevLogIndex\` and where that term starts
       log 1 1 2 2 2 3 | AppendEntries, prevLog 5/4 | success false, conflict 3/2
@@ -97,7 +99,7 @@ group("11b", "Fast backtracking", () => {
       log 1 1 | success false, conflict 1/null | effects none, nextIndex
   `)
 
-  // Project 5 may send a message of its own after a refusal. With chapter 7, it sends none.
+  // Project 5 may send a message of its own after a refusal. With "flow", it sends none, so messages can be counted.
   rowsWith(["backtracking", "flow"])(`
     11b.24 [9] this chapter adds no second message to an attempt
       log 1 1 2 2 4 4 4 4, elected
@@ -157,9 +159,9 @@ group("11b", "Fast backtracking", () => {
   })
 
   check("11b.17", [7, 9], "a follower refuses at most once for each term in its log, plus once more", () => {
-    const requireFewRefusals = ({ mine: follower, theirs: leader }: Record<"mine" | "theirs", readonly Term[]>) => {
-      const limit = new Set(follower).size + 1
-      const count = countRefusals(leader, follower)
+    const requireFewRefusals = ({ leaderTerms, followerTerms }: LogPair) => {
+      const limit = new Set(followerTerms).size + 1
+      const count = countRefusals(leaderTerms, followerTerms)
       holds(count <= limit, "refusals before the first success", `at most ${limit} refusals`, String(count))
     }
     forAll(logPairs, requireFewRefusals, formatLogs, 150)

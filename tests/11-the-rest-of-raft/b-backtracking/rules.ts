@@ -12,7 +12,7 @@ export function checkBacktracking(step: FullStepped): void {
   const isCurrent = event.type === "AppendEntriesResponse" && event.term === before.currentTerm
   if (!isCurrent || !event.conflict || before.role !== "leader") return
 
-  // With chapter 7, a leader may ignore any other refusal as stale.
+  // With chapter 7 (flow), a leader may ignore a refusal as stale, unless it answers the latest attempt.
   const refusesLatestAttempt =
     event.refusedIndex === undefined || event.refusedIndex + 1 === before.nextIndex[event.from]
   if (refusesLatestAttempt) checkAttempt(step, event.from, event.conflict)
@@ -43,6 +43,7 @@ function checkAttempt({ before, effects }: FullStepped, peer: ServerId, { term, 
   const { id, log, nextIndex, matchIndex } = before
   const lastPosition = log.entries.findLastIndex((entry) => entry.term === term)
   const hasTerm = lastPosition >= 0 || term === log.base.term
+  // If no entry has the term, the position is -1, and this is the log's base.
   const lastOfTerm = log.base.index + lastPosition + 1
   const start = hasTerm ? lastOfTerm + 1 : index
 

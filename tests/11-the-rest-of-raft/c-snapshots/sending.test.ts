@@ -185,7 +185,7 @@ group("11c", "Catching up from a snapshot", () => {
     for (const command of ["a", "b", "c"]) cluster.propose("n1", command)
     cluster.beat("n1", 3)
     cluster.compact("n1")
-    cluster.cut()
+    cluster.heal()
 
     let count = 0
     for (let beats = 0; beats < 60 && cluster.node("n3").snapshot.lastIncludedIndex === 0; beats++) {

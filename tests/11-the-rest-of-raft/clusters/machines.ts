@@ -164,7 +164,7 @@ export function uniqueText(name: string, length: number): string {
   return lastText.text
 }
 
-/** A cache for `textOf`, because consecutive checks often need the same long text. */
+/** A cache for `uniqueText`, because consecutive checks often need the same long text. */
 let lastText = { name: "", text: "" }
 
 function newText(name: string, length: number): string {

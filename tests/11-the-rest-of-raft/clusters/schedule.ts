@@ -5,7 +5,7 @@ import { servers } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { natural, phrasesOf, valuesByName } from "../../raft/notation.ts"
 import { checksOf, withCells } from "../../raft/rows.ts"
-import { randomEventRunner, leadersOf, longHistory, recover, someCommand, type Kind } from "../../raft/schedule.ts"
+import { randomEventRunner, leadersOf, longHistory, recover, someCommand, type EventKind } from "../../raft/schedule.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { FullCluster, timeOutFirst } from "./full-cluster.ts"
 import { configurationUpTo } from "../rows/configurations.ts"
@@ -72,7 +72,7 @@ export function runFullSchedule(schedule: FullSchedule): void {
     snapshotLength,
   })
 
-  const next = randomEventRunner(cluster, random, kindsOf(cluster, random, new Set(chapters)))
+  const next = randomEventRunner(cluster, random, eventKindsFor(cluster, random, new Set(chapters)))
   for (let step = 0; step < steps; step++) next(step)
 
   recover(
@@ -93,9 +93,8 @@ function savedAtStart(
 }
 
 /**
- * The servers' saved states after many terms and commands. The last server was down the whole time. Without chapter 2,
- * it refuses one message for each entry. With thousands of entries, correct code would then come close to the time
- * limit.
+ * The servers' saved states after many terms and commands. The last server was down the whole time. Without fast
+ * backtracking, it refuses one message for each entry, so the log is then shorter, to stay within the time limit.
  */
 function savedAfterLongHistory(
   voters: readonly ServerId[],
@@ -107,9 +106,10 @@ function savedAfterLongHistory(
 }
 
 /** The possible actions: commands, elections, and the actions that the included chapters add. */
-function kindsOf(cluster: FullCluster, random: Random, has: ReadonlySet<Chapter>): readonly Kind[] {
+function eventKindsFor(cluster: FullCluster, random: Random, included: ReadonlySet<Chapter>): readonly EventKind[] {
+  // A `chance` is a percentage of all events. Each schedule picks one of the listed values.
   const ifIncluded = (chapter: Chapter, ...choices: readonly number[]): number =>
-    has.has(chapter) ? random.pick(choices) : 0
+    included.has(chapter) ? random.pick(choices) : 0
   const anyServer = () => random.pick(cluster.ids)
   const leader = () => random.pick(leadersOf(cluster))
 
@@ -170,9 +170,10 @@ function completesWork(cluster: FullCluster, id: ServerId, chapters: readonly Ch
       maxRounds++
     }
 
-    // The leader may be about to leave the cluster, so that another must be elected. A transfer may also still be
-    // pending.
+    // A leader that has left the cluster steps down, and another must be elected.
     if (cluster.node(id).role !== "leader") return false
+
+    // A leader refuses proposals during a transfer, which an election timeout ends.
     if (round === 0 && !acceptsProposal(cluster, id)) cluster.handle(id, { type: "electionTimeout" })
     cluster.beat(id, 1)
 

@@ -43,8 +43,8 @@ export class SlowLinks {
   /** In characters a second. */
   speed = 10_000_000
   /**
-   * The further delay of each copy of a message that arrives, in milliseconds: none if it is lost, two if it is
-   * duplicated.
+   * Decides a message's fate. Returns one extra delay, in milliseconds, for each copy that arrives: `[]` loses the
+   * message, and `[0, 1]` duplicates it.
    */
   copies: (message: FullMessage) => readonly number[] = () => [0]
   readonly #clock = createClock()
@@ -103,6 +103,7 @@ export class SlowLinks {
   /**
    * Fails unless `isDone` holds in about the time that the link needs, and the server is sent at most twice what it
    * lacks, plus one batch.
+   * @param lacks  how many characters the server lacks
    */
   requireCatchUp(id: ServerId, lacks: number, scenario: string, isDone: () => boolean): void {
     const link = this.#linkTo(id)

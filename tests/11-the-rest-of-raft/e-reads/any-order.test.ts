@@ -5,11 +5,17 @@ import { ReadsModel } from "./model.ts"
 import { checkOverlaps } from "../rows/overlaps.ts"
 import { rowWith } from "../rows/rows.ts"
 import { clusterWithLeader } from "../rows/starts.ts"
+import type { FullCluster } from "../clusters/full-cluster.ts"
 import { runWalks, type Bystander } from "../walks/walk.ts"
 
+/** In milliseconds. It has a fraction because a real lease, the result of a division, may have one. */
+const fractionalLease = 62.5
+
 interface ModelOptions {
+  /** The number of walks. A walk is a sequence of random events on one server. */
   readonly count: number
   readonly lease?: number | null
+  /** Other chapters, whose events are mixed in and must make no difference. */
   readonly meanwhile?: readonly Bystander[]
 }
 
@@ -26,25 +32,34 @@ function compareWithModel(chapters: readonly Chapter[], { count, lease = null, m
   })
 }
 
+function clusterWithWaitingReads(count: number): FullCluster {
+  const cluster = clusterWithLeader(["reads"])
+  for (let i = 0; i < count; i++) cluster.read("n1")
+  return cluster
+}
+
+function requireResults(cluster: FullCluster, count: number, result: string, cause: string): void {
+  const results = [...cluster.machines.readResults.values()].filter((got) => got === result)
+  same(results.length, count, `n1 leads and receives ${count} reads; then ${cause}: how many are ${result}`)
+}
+
 group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   check("11e.45", [32, 34], "more than a thousand reads can wait, and each gets its result", () => {
-    for (const result of ["readable", "notReadable"]) {
-      const cluster = clusterWithLeader(["reads"])
-      const count = result === "readable" ? 1_100 : 300
-      for (let i = 0; i < count; i++) cluster.read("n1")
-      if (result === "readable") cluster.beat("n1", 3)
-      else cluster.handle("n1", { type: "Confirm", from: "n2", to: "n1", term: 2, round: 1 })
+    const healthy = clusterWithWaitingReads(1_100)
+    healthy.beat("n1", 3)
+    requireResults(healthy, 1_100, "readable", "all messages arrive, for three heartbeats")
 
-      const results = [...cluster.machines.readResults.values()].filter((got) => got === result)
-      const then = result === "readable" ? "all messages arrive, for three heartbeats" : "n1 steps down"
-      same(results.length, count, `n1 leads and receives ${count} reads; then ${then}: how many are ${result}`)
-    }
+    const deposed = clusterWithWaitingReads(300)
+    deposed.handle("n1", { type: "Confirm", from: "n2", to: "n1", term: 2, round: 1 })
+    requireResults(deposed, 300, "notReadable", "n1 steps down")
   })
 
   check("11e.46", [31, 33], "a round may take many heartbeats, and a leader may need many rounds", () => {
     const row = rowWith(["reads"])
     row(`leads 3, voters n1 n2 n3 | read then 120x heartbeatTimeout then lose | waiting 1
       | heartbeatTimeout | Confirm to n2 n3 round #1 | ConfirmResponse | answered 1`)
+
+    // Late replies to rounds 45 and 1 must not confirm round 301. In a counter of one byte, 301 would equal 45.
     row(`leads 3, voters n1 n2 n3 | 300x: lose then read then ConfirmResponse | answered 1 300
       | lose then read then ConfirmResponse, round #45 then ConfirmResponse, round #1 | waiting 301`)
   })
@@ -55,8 +70,8 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   })
 
   check("11e.48", [29, 30, 31, 32, 33, 34, 35], "random events, with leases", () => {
-    compareWithModel(["reads"], { count: 25, lease: 62.5 })
-    compareWithModel(["reads", "membership", "prevote", "transfer"], { count: 30, lease: 62.5 })
+    compareWithModel(["reads"], { count: 25, lease: fractionalLease })
+    compareWithModel(["reads", "membership", "prevote", "transfer"], { count: 30, lease: fractionalLease })
   })
 
   check("11e.52", [29, 30, 31, 32, 33, 34], "random events, while snapshots are sent and received", () => {
@@ -64,6 +79,8 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   })
 
   check("11e.53", [29, 30, 31, 32, 33, 34], "anything else may begin or end during a round", () => {
+    // Interleaves a round of Confirms with a snapshot, a transfer and so on. The model judges every step. After each
+    // stage, it also requires that a round has started if a read needs one.
     checkOverlaps("round", (walk) => {
       const model = new ReadsModel(walk, null)
       return () => model.requireRound()

@@ -11,15 +11,18 @@ interface WaitingRead extends Read {
   needs: "the next round" | "this round" | "no round"
 }
 
+/** One exchange of Confirm messages, with which a leader learns that a majority still follows it. */
 interface Round {
   readonly number: number
   readonly confirmedBy: Set<ServerId>
 }
 
+/** Whether an entry from the server's current term is committed. */
 const hasOwnCommit = ({ log, commitIndex, currentTerm }: FullNode): boolean => termAt(log, commitIndex) === currentTerm
 
 const isAlone = (node: FullNode): boolean => isMajority(node, new Set([node.id]))
 
+/** Gives n1 random events (a *walk*: see `../walks/walk.ts`), and judges each of its steps. */
 export class ReadsModel {
   readonly #walk: Walk
   readonly #lease: number | null
@@ -48,6 +51,7 @@ export class ReadsModel {
     const isLeader = role === "leader"
     const deliver = (text: string) => () => walk.handle(text)
 
+    // n9 is in no configuration, so its replies must not count.
     const voter = random.pick([...peersOf(walk.node), "n9"])
     const round = (random.chance(0.8) ? this.#rounds.at(-1) : random.pick([1, ...this.#rounds])) ?? 1
     const matchIndex = lastIndex(log) - random.pick([0, 0, 0, 1])
@@ -123,6 +127,7 @@ export class ReadsModel {
     if (event.type === "Confirm") this.#requireReply(step, event)
     if (event.type === "read") {
       const isServed = effects.some((effect) => effect.type === "readable" && effect.read === event.read)
+      // Where the lease may or may not have ended, take n1's own reaction as the answer.
       const isLeased = this.#isLeased(event.now) && (isServed || !this.#isLeaseOptional()) && !isAlone(before)
       this.#waiting.push({ ...event, needs: isLeased ? "no round" : "the next round" })
     }
@@ -191,6 +196,7 @@ export class ReadsModel {
     for (const waiting of confirmed) waiting.needs = "no round"
     this.#round = null
 
+    // A lease counts from the time of the round's first read.
     const began = confirmed[0]?.now
     this.#leaseMayHaveEnded = began === undefined
     if (began !== undefined && this.#lease !== null) this.#leaseEnd = began + this.#lease

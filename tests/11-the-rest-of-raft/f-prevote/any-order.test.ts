@@ -7,6 +7,10 @@ import { checkOverlaps } from "../rows/overlaps.ts"
 import { rowWith } from "../rows/rows.ts"
 import { runWalks, type Bystander } from "../walks/walk.ts"
 
+/**
+ * Gives one server `count` sequences of random events ("walks"), while models compare each step with the spec.
+ * @param meanwhile  other chapters, whose events are mixed in and must make no difference
+ */
 function compareWithModel(chapters: readonly Chapter[], count: number, meanwhile: readonly Bystander[] = []): void {
   runWalks({
     chapters,
@@ -37,6 +41,7 @@ group("11f", "Events in any order", { timeFactor: 3 }, () => {
     rowWith(["prevote", "reads"])(row)
   })
 
+  // `checkOverlaps` interleaves the named activity with a snapshot, a read and so on. The model judges every step.
   check("11f.70", [36, 37, 38, 39, 40, 41], "anything else may begin or end between two election timeouts", () => {
     checkOverlaps("checkQuorum", (walk): undefined => {
       walk.models.push(new PreVoteModel(walk))

@@ -1,4 +1,7 @@
-/** Models of chapter 6 for walks (see `../walks/walk.ts`). They see only n1's events, states and effects. */
+/**
+ * Models of pre-vote and transfer. While n1 gets random events (a *walk*: see `../walks/walk.ts`), a model works out
+ * what the spec requires of each step. It sees only n1's events, states and effects.
+ */
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { FullNode, PreVote } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { sent, sentOf } from "../../raft/build.ts"
@@ -50,6 +53,7 @@ export class PreVoteModel {
   #grants = tallyOf()
   /** The servers that have replied to n1 as the leader, since its last `electionTimeout`. */
   #replies = tallyOf("n1")
+  /** Whether n1 has had no `electionTimeout` since it became the leader. At the first, it need not step down. */
   #isFirstPeriod = true
 
   constructor(walk: Walk) {
@@ -89,6 +93,7 @@ export class PreVoteModel {
     const isSame = after.currentTerm === before.currentTerm && after.role === before.role
     const isIgnored =
       effects.length === 0 && isSame && after.votedFor === before.votedFor && after.leader === before.leader
+    // Where the rules allow both, take n1's own reaction as the answer.
     const hears = before.role === "leader" || (this.#hearsLeader === "open" ? isIgnored : this.#hearsLeader)
 
     if (hears && !("leadershipTransfer" in event)) {

@@ -6,7 +6,7 @@ import { lastTermOf } from "./model.ts"
 
 /**
  * Makes a random move.
- * @param transfers  how likely the events of a transfer are
+ * @param transfers  1 to include the events of leadership transfers, and 0 to leave them out
  */
 export function moveInElections(walk: Walk, random: Random, transfers: number): void {
   const { role, currentTerm: term, log } = walk.node
@@ -16,6 +16,7 @@ export function moveInElections(walk: Walk, random: Random, transfers: number): 
   const senders = [...peersOf(walk.node), ...Object.keys(walk.node.nextIndex), walk.name("n5")]
   const from = `from ${random.pick(senders)}`
   const anyTerm = term + random.pick([-1, 0, 0, 0, 0, 0, 1, 2])
+  // No other server can lead a term that n1 has led.
   const leadersTerm = anyTerm === term && walk.hasLed ? term - 1 : anyTerm
 
   // How a candidate's log differs from n1's. Even a huge length must not make up for an older term.

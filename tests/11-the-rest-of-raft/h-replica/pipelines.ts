@@ -9,7 +9,10 @@ import { stepWith } from "../project.ts"
 import type { Server } from "./replicas.ts"
 import { leaderOfThree } from "./rows.ts"
 
-/** The connection that only reads. Its `get` is the only command in lower case. Connections 0 and 1 have a session. */
+/**
+ * The connection that only reads. It alone writes `get` in lower case, so that `finish` can search the log for its
+ * reads. Connections 0 and 1 have a session.
+ */
 const readOnlyConnection = 2
 
 /** A reply such as `#3 7` or `#3 "7"`. */
@@ -81,6 +84,7 @@ class Pipelines {
     this.#batch.push(`success ${Math.min(lastIndex(log), commitIndex + count)}`)
   }
 
+  /** n2 confirms that n1 still leads. The heartbeat makes sure that n1 has asked. */
   confirm(): void {
     this.#batch.push("heartbeatTimeout")
     this.endBatch()
@@ -105,7 +109,7 @@ class Pipelines {
       "there is one",
     )
 
-    this.#story.length = 1
+    this.#story.length = 1 // keep the line that describes the start
     this.#requests = []
     replies.length = 0
   }
@@ -130,6 +134,7 @@ class Pipelines {
 
         const why = wasAnswered ? "was answered before it was sent" : "is before it on its connection"
         const expected = `${later.client} takes effect after ${earlier.client}, which ${why}`
+        // A later read sees at least the same count, and a later INCR a higher one.
         this.#require(later.value >= earlier.value + Number(later.isWrite), expected, all)
       }
     }
@@ -159,6 +164,7 @@ export function runPipelines(random: Random, lease: number | null): void {
   const writes = [0, 1, null].map(write)
   const extraMoves = [...reads, ...writes, commit(1), confirm]
 
+  // `a` and `b` are connections. `null` stands for a request without one.
   const scenarios = (a: number, b: number): readonly (readonly Move[])[] => [
     // A read overtakes a write, which may be far back in the log, or be followed by other inputs.
     [write(a), read(a), confirm],

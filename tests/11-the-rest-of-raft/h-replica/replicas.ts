@@ -78,6 +78,7 @@ export class Server {
   handleText(inputs: readonly string[]): readonly FullOutput<string>[] {
     if (inputs[0] !== "n2 follows") return this.handle(...inputs.flatMap((text) => this.#inputsOf(text)))
 
+    // "n2 follows": for three heartbeats, n2 acknowledges the whole log and confirms the leader.
     const beat = () => [
       ...this.handleText(["heartbeatTimeout"]),
       ...this.handleText(["success all", "ConfirmResponse"]),
@@ -123,7 +124,7 @@ const savedOf = ({ currentTerm, votedFor, log, snapshot }: Saved): Saved => ({ c
 const isIdentical = (a: Saved, b: Saved): boolean =>
   a.currentTerm === b.currentTerm && a.votedFor === b.votedFor && a.log === b.log && a.snapshot === b.snapshot
 
-/** Every batch in every check must obey rule 51. */
+/** Rule 51: a batch that changes the persistent state has one save, as its first output. Any other has none. */
 function requireSave(
   before: FullNode,
   after: FullNode,
@@ -137,6 +138,7 @@ function requireSave(
   const savesBothStates = save && isIdentical(save.before, before) && isIdentical(save.after, after)
   if (isUnchanged ? saves === 0 : savesBothStates) return
 
+  // The objects are not the expected ones, but copies are allowed. So compare the contents, which is slower.
   const scenario = `${before.id} handles a batch: ${formatTypes(inputs)}`
   if (saves === 0) {
     return same(savedOf(after), savedOf(before), `${scenario}\nthere is no save, so by rule 51 this is unchanged`)

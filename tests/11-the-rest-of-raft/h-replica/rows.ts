@@ -39,7 +39,7 @@ export function leaderOfThree(options: ServerOptions = {}): Server {
   return new Server("n1", options).lead()
 }
 
-/** The donor's snapshot, as n2 would send it as the leader of term 2. */
+/** The snapshot of `donor`, a server that only serves to make one, as n2 would send it as the leader of term 2. */
 export function snapshotOf(donor: Server, lastIncludedTerm: number): InstallSnapshot {
   const { lastIncludedIndex, data } = donor.node.snapshot
   const configuration = { voters: servers(3), oldVoters: [] }

@@ -10,6 +10,7 @@ import { timeOutFirst } from "../clusters/full-cluster.ts"
 
 interface Size {
   readonly voters: number
+  /** The number of servers that have no vote at first, and may be added. */
   readonly spare: number
   readonly steps: number
 }
@@ -68,6 +69,7 @@ interface FaultRates {
 function takeRandomStep(cluster: DiskCluster, counting: CountingClients, random: Random, rates: FaultRates): void {
   for (const id of cluster.down) {
     if (!random.chance(0.15)) continue
+    // Sometimes the power fails again, within the first few disk operations of the restart.
     const crashAt = random.chance(0.2) ? random.below(3) : undefined
     cluster.boot(id, crashAt)
   }

@@ -113,7 +113,7 @@ const acts: Readonly<Record<string, Act>> = {
   restart: withoutEffects((cluster, id) => cluster.restart(id)),
   settle: withoutEffects((cluster) => cluster.settleOrFail()),
   cut: withoutEffects((cluster, _, ids) => cluster.cut(...ids)),
-  heal: withoutEffects((cluster) => cluster.cut()),
+  heal: withoutEffects((cluster) => cluster.heal()),
 
   /** Drops the messages in flight that have the given types or receivers (default: all messages). */
   lose: withoutEffects((cluster, _, names) =>

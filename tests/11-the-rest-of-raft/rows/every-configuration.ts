@@ -2,8 +2,10 @@
  * Every chapter must work while the membership changes. So a row that does not name its voters runs again in each kind
  * of configuration that cannot change its outcome, and random schedules start in different kinds.
  *
- * The configuration is in the servers' first snapshot. Without chapter 4, it stays in effect, so no chapter depends on
- * that one.
+ * The configuration is in the servers' first snapshot. Without chapter 4 (membership), nothing replaces it, so these
+ * runs do not need that chapter to be written.
+ *
+ * Whether a kind fits a row is decided by searching the row's text, whose words `rows.ts` explains.
  */
 import { rethrow } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"

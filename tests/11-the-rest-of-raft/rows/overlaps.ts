@@ -1,6 +1,7 @@
 /**
- * The things that take time on a leader, each as a list of stages. A check lets each begin and end between any two
- * stages of another, while a model follows the steps. A random walk reaches most of these orders too rarely (ADR 35).
+ * An *activity* is something that takes a leader several stages, such as a change of the voters. A check lets each
+ * activity begin and end between any two stages of another, while a model compares every step with the spec. Random
+ * events (`../walks/walk.ts`) reach most of these orders too rarely (ADR 35).
  */
 import { rethrow, show } from "#suite"
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
@@ -57,18 +58,20 @@ class Followers {
   reply(from: ServerId): void {
     const message = this.#unanswered.get(from)
     this.#unanswered.delete(from)
-    const has = this.#logLengths.get(from) ?? 0
+    const logLength = this.#logLengths.get(from) ?? 0
 
     if (message?.type === "AppendEntries") {
       const { term, prevLogIndex, entries } = message
-      if (prevLogIndex > has) return this.#walk.handle({ ...rejected(from, "n1", term), refusedIndex: prevLogIndex })
-      this.#logLengths.set(from, Math.max(has, prevLogIndex + entries.length))
+      if (prevLogIndex > logLength) {
+        return this.#walk.handle({ ...rejected(from, "n1", term), refusedIndex: prevLogIndex })
+      }
+      this.#logLengths.set(from, Math.max(logLength, prevLogIndex + entries.length))
       this.#walk.handle(accepted(from, "n1", term, prevLogIndex + entries.length))
     }
 
     if (message?.type !== "InstallSnapshot") return
     const { term, lastIncludedIndex, offset, data, done } = message
-    if (done) this.#logLengths.set(from, Math.max(has, lastIncludedIndex))
+    if (done) this.#logLengths.set(from, Math.max(logLength, lastIncludedIndex))
     const fields = { lastIncludedIndex, received: offset + data.length, installed: done }
     this.#walk.handle({ type: "InstallSnapshotResponse", from, to: "n1", term, ...fields })
   }

@@ -7,6 +7,10 @@
  * Read: n1 leads three servers. n3 is cut off, n1 receives two commands, and sends a heartbeat. Now n2's log ends at
  * index 3, and n3's still at 1. After the network has healed, and three more heartbeats, all logs end at index 3.
  *
+ * After the first cell, events and results alternate, so a phrase's position says which it is: `success false` is a
+ * reply that n1 receives in a cell of events, and one that n1 must send in a result. An empty result checks nothing.
+ * A comma binds tightest, then `then`, then `or`. `or` means "each of": the row must pass with every alternative.
+ *
  * The first cell (`starts.ts`) may set fields such as `log 1 3`, `lease 100` or `snapshotLength 500`, and may say:
  *
  *     leads 3        n1 leads three servers in term 1, and has committed one entry (two with chapter 4 or 5)
@@ -28,13 +32,44 @@
  *     InstallSnapshot 7/4 0-100     the first 100 of its 300 characters; `0-0 of 0` is an empty snapshot
  *     received 100                  an InstallSnapshotResponse; or `installed`
  *     ConfirmResponse, round #2     a reply to n1's second round; by default, to its latest
+ *     beat                          a heartbeatTimeout, then `settle`: messages are delivered until none is left
+ *     lose                          all messages in flight are lost; `lose n2` or `lose Confirm` selects some
+ *     all-but n2                    all messages are delivered, except those to n2 (or of a type)
+ *     copies                        a copy of each message in flight is delivered
+ *     deposed                       n1 learns of a newer term
+ *     n2 has 5                      n2 replies as if it had n1's log up to index 5
+ *     n2 collects                   n2 acknowledges all parts of n1's snapshot but the last
+ *     rest 7/4                      n1 receives the remaining parts of that snapshot
+ *     read 50                       a read, at the time 50 ms
  *
  * A result has phrases from `claims.ts` or `tests/raft/claims.ts`. Anything not mentioned is unchecked.
  *
  *     n2 commitIndex 3          a phrase about n2 instead of n1; `all` means every server
  *     PreVote to n2 n3 term 5   the messages of a type, with all their receivers; or `no PreVote`
+ *     end 3                     its log ends at index 3; `level`: all logs end at the same index
+ *     peers n2 n3               the servers in its nextIndex
+ *     own term                  it sends nothing with an older term
+ *     conflict 4-5/2            its refusal reports term 2, and any index from 4 to 5
+ *     received 100 of 7         it reports 100 characters of the snapshot that ends at index 7; or `installed 7`
+ *     offset n2 1000            the snapshot parts for n2 start there; `parts n2 1`: there is at most one
+ *     answered 1 3              the row's first and third read were served; or `waiting`, or `unreadable`
+ *     stands, waits             it has started an election, or has not
+ *     would vote, would refuse  its reply to a PreVote
+ *     listens                   it would vote for an up-to-date candidate; or `ignores candidates`
+ *     names another             it refuses a proposal, and does not name itself as the leader
+ *     told n2                   n2 is sent TimeoutNow within two heartbeats; `untold`: none is in flight
+ *
+ * These results are about the AppendEntries that the events made n1 send to n2. They compare with `<=`, `=` or `>=`:
+ *
+ *     prevLogIndex n2 >= 5      the prevLogIndex of each; `earliest` is the lowest of them
+ *     behind n2                 none starts after the nextIndex that n1 had for n2 before the events
+ *     sent n2 = 9               the index of the last entry sent
+ *     messages n2 = 1           their number; `loaded` counts those with entries, and `characters` the entries' size
  *
  * A row that does not name its `voters` also runs in other kinds of configuration: see `every-configuration.ts`.
+ *
+ * A *chapter* is a part of project 11. The spec numbers them, and the code switches them on by name: 2 `backtracking`,
+ * 3 `snapshots`, 4 `membership`, 5 `reads`, 6 `prevote` and `transfer`, 7 `flow`.
  */
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { phrasesOf } from "../../raft/notation.ts"
@@ -53,7 +88,7 @@ export const rowWith = (chapters: readonly Chapter[]) =>
   withCells((cells) => {
     for (const [start = "", ...steps] of alternatives(cells)) {
       play(clusterFromCell(chapters, start), steps)
-      if (chapters.includes("membership")) continue // a leader would finish the change
+      if (chapters.includes("membership")) continue // with it, a leader would not stay in a joint configuration
 
       const eventCells = steps.filter((_, i) => i % 2 === 0)
       const row = [start, ...eventCells].join(" | ")

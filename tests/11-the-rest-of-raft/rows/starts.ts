@@ -113,6 +113,8 @@ export function clusterFromCell(chapters: readonly Chapter[], text: string, kind
   // n1 is on its own: no server receives what it sends.
   const cluster = clusterOf(chapters, ["n1"], savedAs(options), options)
   if ("commitIndex" in options) commitUpTo(cluster, natural(given.get("commitIndex")?.[0]))
+
+  // Each of these states builds on the steps before it.
   if (/undisturbed|asking/.test(text)) cluster.handle("n1", { type: "minimumElectionTimeout" })
   if (/asking|elected|flowing/.test(text)) cluster.handle("n1", { type: "electionTimeout" })
   if (/elected|flowing/.test(text)) grantAllVotes(cluster)
@@ -138,7 +140,7 @@ function grantAllVotes(cluster: FullCluster): void {
 function startFlowing(cluster: FullCluster, followers: readonly ServerId[]): void {
   for (const id of followers) {
     const { nextIndex, log } = cluster.node("n1")
-    // The probe comes before the leader's own entry, if it has one.
+    // Acknowledge the first heartbeat, and then the entry that n1 may have appended on being elected.
     const probedIndex = (nextIndex[id] ?? 1) - 1
     for (const index of new Set([probedIndex, lastIndex(log)])) {
       handleText(cluster, "n1", `success ${index}, from ${id}`)

@@ -11,7 +11,8 @@ import { stepRules } from "./step-rules.ts"
 import { makeWeightedMove, randomVoters, runWalks, type Bystander, type Walk } from "./walk.ts"
 
 /**
- * Walks for chapters 3, 4 and 7, in which n1 leads and follows in turn. They reach states that are rare in a schedule.
+ * Walks for snapshots, membership and flow, in which n1 leads and follows in turn. They reach states that are rare in a
+ * random run of a whole cluster.
  */
 export function runReplicationWalks(
   chapters: readonly Chapter[],
@@ -37,6 +38,7 @@ export function addReplicationModels(walk: Walk, chapters: readonly Chapter[]): 
   if (chapters.includes("flow")) walk.models.push(new FlowModel(walk))
 }
 
+/** Enough for a snapshot of three parts. */
 const longData = "0123456789 ".repeat(0.25 * maxPart)
 const longCommands = [20_000, 40_000, 70_000, 70_000, 250_000].map((length) => "x".repeat(length))
 
@@ -195,6 +197,7 @@ class Environment {
     // Snapshots end at multiples of 3, so that successive parts often belong to the same one.
     const lastIncludedIndex = 3 * (Math.floor(commitIndex / 3) + random.pick([0, 1, 1, 1, 1, 1, 2, 3]))
     const termInLog = termAt(log, lastIncludedIndex) ?? null
+    // A snapshot cannot contradict committed entries, or a log that its sender wrote. Otherwise, every other one does.
     const agreesWithLog =
       lastIncludedIndex <= commitIndex || lastIncludedIndex % 2 === 0 || termAt(log, lastIndex(log)) === term
     const lastIncludedTerm = termInLog !== null && agreesWithLog ? termInLog : term

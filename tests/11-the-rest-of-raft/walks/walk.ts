@@ -25,7 +25,9 @@ import { parseEvents } from "../rows/notation.ts"
 import { project, stepWith } from "../project.ts"
 import { savedAs } from "../rows/starts.ts"
 
-/** The names in a walk, and the term and base of a long log. n1 and n2 always keep their names. */
+/**
+ * The servers' names in a walk, and the term and base index if it starts with a long log. n1 and n2 are never renamed.
+ */
 interface Setting {
   readonly name: (id: ServerId) => ServerId
   readonly term: Term
@@ -54,6 +56,7 @@ export class Walk {
   readonly models: { observe(step: FullStepped): void }[] = []
   readonly #step: FullStep
   readonly #history: FullStepped[] = []
+  /** Stands in for the cluster that `parseEvents` expects. */
   readonly #context = { node: () => this.node, rounds: new Set<number>(), machines: { writtenElsewhere } }
 
   constructor(node: FullNode, step: FullStep, { name } = plain) {
@@ -92,6 +95,7 @@ export class Walk {
     const { currentTerm } = this.node
     const peers = peersOf(this.node)
 
+    // A timeout that leaves the term as it was has started a pre-vote, not an election.
     const isInPreVote = this.#history.at(-1)?.before.currentTerm === currentTerm
     if (isInPreVote) {
       for (const id of peers) if (this.node.currentTerm === currentTerm) this.handle(`PreVoteResponse, from ${id}`)
@@ -145,7 +149,7 @@ function formatEffect(effect: FullEffect): string {
   return `${message.type} to ${message.to}`
 }
 
-/** The other servers in both lists. */
+/** The other servers in `voters` or `oldVoters`. */
 export const peersOf = ({ id, voters, oldVoters }: FullNode): readonly ServerId[] =>
   [...new Set([...voters, ...oldVoters])].filter((server) => server !== id)
 
@@ -221,6 +225,7 @@ const bystanders = {
   },
 }
 
+/** A chapter whose events are mixed into a walk that tests another chapter. */
 export type Bystander = keyof typeof bystanders
 
 interface WalkOptions {
@@ -241,7 +246,7 @@ export function runWalks({ chapters: modelled, meanwhile = [], lease = null, cou
   const chapters = [...modelled, ...meanwhile]
   const step = stepWith(chapters, lease)
 
-  // Each move has its own seed, so that a move can be left out.
+  // Each move has its own seed, so that shrinking can leave one out without changing the others' random numbers.
   const seed = fc.noShrink(fc.noBias(fc.nat()))
   const moves = fc.noBias(fc.array(seed, { maxLength: 100, size: "max" }))
   // The plain setting is first, so a failure is reported in that setting if it happens there too.

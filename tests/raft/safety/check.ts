@@ -42,8 +42,8 @@ export type Run<T> = (choose: Choices, story: Story) => Iterable<T>
 export type Danger<T> = (seen: T) => string | null
 
 /**
- * What the code must do at least once. Code that does nothing endangers nothing, but must not earn more than code that
- * is not written.
+ * What the code must do at least once to pass a safety check. Without this, code that does nothing would pass, since it
+ * endangers nothing.
  */
 export interface Work<T> {
   /** Completes the sentence "your code never …". */
@@ -74,21 +74,29 @@ interface Runs<T> {
   readonly seeds: number
 }
 
-/** Defines checks that `workshop/course/safety.ts` describes. */
+/**
+ * Defines one check for each invariant. Their titles and rules are in `workshop/course/safety.ts`.
+ * @param checkOptions  passed on to each `check`
+ */
 export function checkSafety<T extends Observation>(
   runs: readonly Runs<T>[],
   invariants: readonly Invariant<T>[],
-  cost: { readonly weight?: number } = {},
+  checkOptions: { readonly weight?: number } = {},
 ): void {
   const survey = perProject(() => new Survey(runs, invariants))
 
   for (const [i, { id, work }] of invariants.entries()) {
     const { rules, title } = safetyChecks[id]
-    check(id, rules, title, { points: 0, timeFactor: 10, afterPrevious: i > 0, ...cost }, () => {
+    // The first check makes the runs. The others follow it in the same process, so that they can reuse its survey.
+    const options = { points: 0, timeFactor: 10, afterPrevious: i > 0, ...checkOptions }
+
+    check(id, rules, title, options, () => {
       const { exercised, firstError } = survey().complete()
-      const found = survey().simplest(id)
-      const got = found?.dangers.get(id)
-      if (found && got !== undefined) fail("broken", got, { scenario: formatStory(found.story), expected: title, got })
+      const finding = survey().simplest(id)
+      const danger = finding?.dangers.get(id)
+      if (finding && danger !== undefined) {
+        return fail("broken", danger, { scenario: formatStory(finding.story), expected: title, got: danger })
+      }
 
       if (exercised.has(id)) return
       if (firstError) throw firstError
@@ -122,7 +130,7 @@ const isWellFormed = ({ steps }: Finding<Observation>): boolean =>
 /** Each endless loop takes a long time to notice, so after this many, a check judges what it has seen so far. */
 const maxLoops = 3
 
-/** The kernel's error for a rule that never ends, and the error for a loop in another language. */
+/** Whether project 3's `compose` gave up on a feature that never settles, or a call to Python or Go timed out. */
 const isLoop = ({ cause }: CheckFailure): boolean =>
   hasCode(cause, ["ENDLESS_RULES"]) || (cause instanceof Error && cause.name === "TimeoutError")
 
@@ -135,7 +143,7 @@ const shrinkBudget = 400_000
 const overhead = { steps: 5, entries: 50 }
 
 function shrinkTriesFor({ steps, choices }: Finding<Observation>): number {
-  const costOfTry = (overhead.steps + steps.length) * (overhead.entries + choices.weight)
+  const costOfTry = (overhead.steps + steps.length) * (overhead.entries + choices.entryLoad)
   return minShrinkTries + shrinkBudget / costOfTry
 }
 
@@ -161,6 +169,7 @@ class Survey<T extends Observation> {
   complete(): this {
     let timeFactor = 1
     while (!endsInTime(() => this.#runPending(), timeFactor)) {
+      // The time limit has stopped the runs. The suite's record of calls still shows whether one took most of the time.
       if (!isInOneCall()) {
         timeFactor *= 2 // the code may only be slow
         continue
@@ -173,7 +182,10 @@ class Survey<T extends Observation> {
     return this
   }
 
-  /** A run stays pending until it is over, since a check that is interrupted on a busy machine begins again. */
+  /**
+   * A time limit may stop this method anywhere, and it is then called again. So a run stays in `#pending` until it is
+   * over.
+   */
   #runPending(): void {
     while (this.#loops < maxLoops) {
       const [next] = this.#pending
@@ -194,7 +206,7 @@ class Survey<T extends Observation> {
     const first = failing.toSorted((a, b) => a.story.length - b.story.length).find(isWellFormed)
     if (!first || settings().isVerdictOnly) return first
 
-    const found = [first]
+    const reductions = [first]
     const stillFails = (simpler: Recording): boolean => {
       if (this.#loops >= maxLoops) return false
 
@@ -202,13 +214,14 @@ class Survey<T extends Observation> {
       if (!candidate?.dangers.has(id)) return false
       if (candidate.story.length > first.story.length) return false
 
-      found.push(candidate)
+      reductions.push(candidate)
       return true
     }
 
+    // Whether shrinking ends in time does not matter: `stillFails` has collected what it found until then.
     const timeFactor = 2
     endsInTime(() => shrink(first.choices.made, shrinkTriesFor(first), stillFails), timeFactor)
-    return found.findLast(isWellFormed)
+    return reductions.findLast(isWellFormed)
   }
 
   #tryRun(run: Run<T>, choose: Choices): Finding<T> | undefined {
@@ -258,6 +271,7 @@ export function lenientSubject<P extends object>(shapes: Shapes<P>): P {
     try {
       return call(...args)
     } catch (error) {
+      // `call` would freeze the copies too, so take the bare function from the project's exports.
       const unwrapped: unknown = Reflect.get(exported(), name)
       const isMutation = error instanceof CheckFailure && error.failure.kind === "mutated"
       if (!isMutation || typeof unwrapped !== "function") throw error

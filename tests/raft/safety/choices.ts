@@ -6,8 +6,8 @@
 import { Random } from "../../../workshop/lib/random.ts"
 
 /**
- * A few rows for the start of a run, and one for each move. 0 is always the simplest choice, and stands for a missing
- * one.
+ * The choices of a run, as rows of numbers: a few rows for its start, and one for each move. 0 is always the simplest
+ * choice. A replay that needs more choices than were recorded gets 0.
  */
 export type Recording = readonly (readonly number[])[]
 
@@ -20,10 +20,10 @@ const roundNumbers = [10, 100, 256, 1000, 1024, 1e4, 2 ** 16, 1e6, 2 ** 24, 1e9,
 const seedsPerLongRun = 24
 
 /** A run with more entries than this gets no more long batches. */
-const maxWeightForLongBatch = 400
+const maxLoadForLongBatch = 400
 
 /** A run with more entries than this is slow, and is given fewer moves. */
-export const slowWeight = 2000
+export const slowLoad = 2000
 
 /** Most sizes and counts are below this. */
 const smallLimit = 4
@@ -62,8 +62,8 @@ export class Choices {
    * result for too long, or that misbehaves after counting many equal events.
    */
   #repetition = { period: 0, left: 0 }
-  /** The work that each step takes, in entries. */
-  weight = 0
+  /** How slow each step is: the number of log entries generated so far. Huge commands count as many entries. */
+  entryLoad = 0
 
   constructor(source: number | Recording) {
     this.#recording = typeof source === "number" ? undefined : source
@@ -84,10 +84,10 @@ export class Choices {
     return this
   }
 
-  /** Begins the next move. Returns false if the run has `maxRows` rows already, or about half as many slow ones. */
+  /** Begins the next move. Returns false if the run has `maxRows` rows already, or about half as many if it is slow. */
   beginMove(maxRows: number): boolean {
     this.#repetition.left--
-    const isSlow = this.weight > slowWeight
+    const isSlow = this.entryLoad > slowLoad
     const isRepeating = this.#repetition.left > 0 && !isSlow
 
     let limit = maxRows
@@ -135,17 +135,17 @@ export class Choices {
   /** A number of entries. Long logs are slow, above all in another language, so a run has few long batches. */
   count(): number {
     const boundary = this.#recording ? Math.max(...largeCounts) : this.#boundary
-    const max = this.weight > maxWeightForLongBatch ? smallLimit - 1 : boundary + Math.max(...overshoots)
+    const max = this.entryLoad > maxLoadForLongBatch ? smallLimit - 1 : boundary + Math.max(...overshoots)
 
     const count = this.#choose(max, () => {
-      const wantsLong = this.#random.chance(this.weight < this.#boundary ? 0.7 : 0.25)
+      const wantsLong = this.#random.chance(this.entryLoad < this.#boundary ? 0.7 : 0.25)
       if (!wantsLong || this.#longBatchesLeft === 0) return this.#random.below(smallLimit)
 
       this.#longBatchesLeft--
       return this.#boundary + this.#random.pick(overshoots)
     })
 
-    this.weight += count
+    this.entryLoad += count
     return count
   }
 

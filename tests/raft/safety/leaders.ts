@@ -2,11 +2,13 @@
  * The logs of a cluster's leaders, one for each term, and what is committed. Each begins as the start of an earlier one
  * that has all committed entries, and then only grows. So whatever is taken from them keeps Log Matching and Leader
  * Completeness (Figure 3).
+ *
+ * Many choices here are drawn even if they go unused, so that shrinking one does not shift those after it.
  */
 import type { AppendEntries, Index, Json, Log, Term } from "../../../projects/03-planning/contract.ts"
 import { blankCommands, compacted, entryOf } from "../build.ts"
 import { lastIndex, termAt } from "../reference.ts"
-import { slowWeight, type Choices } from "./choices.ts"
+import { slowLoad, type Choices } from "./choices.ts"
 import { compactedTo, cutAt, sharedUpTo } from "./logs.ts"
 
 /**
@@ -137,9 +139,9 @@ export class Leaders {
     const odd = this.#choose.pick(oddCommands)
     const command = isOdd ? odd : this.#repeatedCommand
 
-    const isHuge = this.#choose.chance(0.7) && this.#hasHuge && this.#choose.weight < slowWeight
+    const isHuge = this.#choose.chance(0.7) && this.#hasHuge && this.#choose.entryLoad < slowLoad
     if (isHuge) {
-      this.#choose.weight += slowWeight
+      this.#choose.entryLoad += slowLoad
       count += hugeCommandsPerBatch + 1
     }
 
@@ -197,6 +199,7 @@ export class Leaders {
     const endsAtAnchor = choose.chance(0.25)
     const fillsGap = choose.chance(0.5)
 
+    // The anchor is one end of the batch. If it overshoots what the logs share, the follower does not have that entry.
     const anchor = overshoots ? shared + 1 + choose.upTo(last - shared - 1) : shared - choose.upTo(shared - first)
     const count = choose.upTo(endsAtAnchor ? anchor - first : last - anchor)
     if (endsAtAnchor) return { prevLogIndex: anchor - count, count }

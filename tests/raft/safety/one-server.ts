@@ -39,7 +39,7 @@ const maxRunLength = 24
 const clusterSizes = [3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 4, 1, 2, 6, 6, 7, 8, 11]
 
 /** An outage takes many steps, so it ends once the run has this many entries. */
-const maxWeightForOutage = 300
+const maxLoadForOutage = 300
 
 function movesFor(role: RaftNode["role"]) {
   const possible = hasElections() ? moves : moves.filter(({ name }) => name !== "request" && name !== "votes")
@@ -134,7 +134,7 @@ class RestOfCluster {
     )
     const count = this.#choose.pick(kind === "heartbeat" ? [4, 11, 21, 21, 21, 31, 51, 101] : [4, 11, 11, 21])
 
-    for (let i = 0; i < count && this.#choose.weight < maxWeightForOutage; i++) {
+    for (let i = 0; i < count && this.#choose.entryLoad < maxLoadForOutage; i++) {
       if (kind === "rival") yield* this.#send(this.#requestVote(server.node.currentTerm + 1, from))
       else yield* this.make(kind)
     }

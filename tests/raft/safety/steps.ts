@@ -1,4 +1,7 @@
-/** What a step of projects 5 and 6 must never do. These also hold in project 7, where terms and roles change. */
+/**
+ * What a step of projects 5 and 6 must never do. These also hold in project 7, where terms and roles change. Each
+ * `Danger` returns a description of what the step did wrong, or null.
+ */
 import { show } from "#suite"
 import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
 import { sentOf } from "../build.ts"
@@ -48,8 +51,8 @@ export const wrongMessage: Danger<WatchedStep> = ({ after, effects }) => {
   for (const message of sentOf(effects, "AppendEntries")) {
     const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = message
     const isPrevLogRight = termAt(after.log, prevLogIndex) === prevLogTerm
-    // Only this leader makes entries of this term, so a false claim to one of those matches no log. Nor does term 0
-    // after index 0.
+    // A wrong prevLogTerm is harmless if every follower refuses it. That is so for the leader's own term, whose entries
+    // only it makes, and for term 0 after index 0.
     const couldFitAnotherLog =
       prevLogIndex > 0 ? prevLogTerm > 0 && prevLogTerm < term : prevLogTerm === 0 && entries.length > 0
     if (!isPrevLogRight && !couldFitAnotherLog) continue
