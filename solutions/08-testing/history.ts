@@ -3,6 +3,7 @@ import type { Entry, Index, Log, RaftNode } from "../../projects/03-planning/con
 
 export const emptyHistory: History = { leaders: {}, committed: [], applied: [] }
 
+/** Adds what is new in a server's state after a step: that it leads a term, or has committed or applied entries. */
 export function remember(history: History, after: RaftNode): History {
   const { log, currentTerm, commitIndex, lastApplied } = after
   const isNewLeader = after.role === "leader" && history.leaders[currentTerm] === undefined

@@ -18,6 +18,7 @@ import type { WatchedStep } from "../raft/safety/watched-server.ts"
 import { oneServer } from "../raft/safety/one-server.ts"
 import { wholeCluster } from "../raft/safety/whole-cluster.ts"
 
+/** Whether the step is a call of the project's `lead`, with which the suite appoints a leader. */
 const isLead = ({ event }: WatchedStep): boolean => event.type === "lead"
 
 const wrongMatchInLead: Danger<WatchedStep> = (step) => (isLead(step) ? wrongMatch(step) : null)

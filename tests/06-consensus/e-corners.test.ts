@@ -7,6 +7,7 @@ import { eventOf, serverOf } from "../raft/notation.ts"
 import { formatStep } from "../raft/format.ts"
 import { project, sampledProject, rows } from "./project.ts"
 
+/** The project, typed so that its `step` takes any event that `eventOf` returns. */
 const stepper: Stepper = project
 
 const joint = "voters n1 n4 n5, oldVoters n1 n2 n3"

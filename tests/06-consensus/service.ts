@@ -32,10 +32,8 @@ export const apply = (index: number, command: Json, term = 1): Effect => ({
 /** A service in which the given proposals are waiting, such as `a 1/1, b 2/1`. */
 export function waitingFor(text: string): Service<readonly Json[], string> {
   let service = project.startService<readonly Json[], number, string>(machine)
-  for (const {
-    name: proposal,
-    values: [entry],
-  } of phrasesOf(text)) {
+  for (const { name: proposal, values } of phrasesOf(text)) {
+    const [entry] = values
     if (entry === undefined) continue // `none`
 
     const accepted = accept(...positionOf(entry))

@@ -1,3 +1,6 @@
+// In project 8, students write checks of their own. These checks run them on correct Rafts, and on Rafts with a planted
+// bug. The *catalogue* lists the bugs that students are told about. `perProject` computes a value once for each
+// project.
 import { check, fail, group, holds, perProject } from "#suite"
 import { cpuTime } from "../../workshop/suite/watchdog.ts"
 import {
@@ -21,14 +24,14 @@ function requireNoAlarm(failure: Alarm | null, what: string): void {
 /** The result on our correct Raft. If a check throws on this Raft, its results on other Rafts are meaningless. */
 const resultOnOurs = perProject(() => ({ alarm: runChecksOn({ raft: referenceRaft }) }))
 
-async function requireSound(): Promise<void> {
+async function requirePassOnOurRaft(): Promise<void> {
   requireNoAlarm(await resultOnOurs().alarm, "our Raft, without a planted bug")
 }
 
 /** The first bug in the catalogue that makes a check throw. Requiring one rules out checks that can never fail. */
-const firstFound = perProject(() => ({ bug: findOne() }))
+const firstFound = perProject(() => ({ bug: findCaughtBug() }))
 
-async function findOne(): Promise<MutantRaft> {
+async function findCaughtBug(): Promise<MutantRaft> {
   for (const bug of inCatalogue) {
     const failure = await runChecksOn(bug)
     if (failure) return bug
@@ -43,7 +46,7 @@ const raftProjects = [4, 5, 6, 7] as const
 
 group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
   check("8g.1", [41], "your checks pass on our Raft", async () => {
-    await requireSound()
+    await requirePassOnOurRaft()
     await firstFound().bug
   })
 
@@ -77,7 +80,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
       { points: 2 },
       async () => {
         const end = cpuTime() + budgetMs
-        await requireSound()
+        await requirePassOnOurRaft()
 
         const missed: MutantRaft[] = []
         for (const bug of bugs) {
@@ -104,7 +107,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
       `your checks find ${enough} of 100 bugs that are not in the catalogue`,
       { points: 4, afterPrevious: i > 0 }, // each check reuses the previous check's results
       async () => {
-        await requireSound()
+        await requirePassOnOurRaft()
 
         const { caught, tried, all, projects } = await score(enough, budgetMs)
         const got =
@@ -123,7 +126,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
 
   for (const [i, { id, raft }] of instructorBugs.entries()) {
     check(`8g.${13 + i}`, [43], `your checks find ${id}, a bug planted by your instructor`, async () => {
-      await requireSound()
+      await requirePassOnOurRaft()
       const failure = await runChecksOn({ raft })
       holds(failure !== null, "our Raft with a planted bug that is not in the catalogue", "a check that throws", "none")
     })

@@ -39,6 +39,7 @@ const property = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("sometimes"), name: z.string(), happens: z.function() }),
 ])
 
+/** The names of the `sometimes` properties that never came true. */
 const never = z.array(z.string())
 
 const unwrapped = subject<Project>({
@@ -89,6 +90,7 @@ export function revocable<T>(value: T, owner = exported()): T {
   return hasFunctions ? (Object.freeze(Object.fromEntries(fields)) as T) : value
 }
 
+/** The project under test. Untrusted code gets the suite's functions only in `revocable` form. */
 export const project: Project = intercept(unwrapped, (call, args) => {
   const guarded = settings().untrusted ? args.map((arg) => revocable(arg)) : args
   return call(...guarded)

@@ -45,8 +45,10 @@ const events = ["heartbeatTimeout", "electionTimeout", "propose", "RequestVoteRe
 
 /** What a check can say about a whole simulation. */
 const measures = {
+  /** The messages that did not reach their receiver, because the link was cut or the server was down. */
   missed: ({ events }: Run) => linesOf(events, "missed").map(({ at, why }) => ({ at, why })),
   violation: ({ violation }: Run) => violation && { at: rounded(violation.at), property: violation.property },
+  /** The time of the trace's last line. */
   ends: ({ events }: Run) => rounded(events.at(-1)?.at ?? 0),
   invoked: ({ history }: Run) => history.map(({ invoked }) => rounded(invoked)),
   returned: ({ history }: Run) => history.map(({ returned }) => (returned === null ? null : rounded(returned))),

@@ -1,6 +1,7 @@
 import type { RaftNode } from "../../03-planning/contract.ts"
 import type { Output } from "../contract.ts"
 
+/** An output of this project, or project 11's `tell`, a line for the operator. */
 type AnyOutput = Output<unknown, RaftNode, { readonly type: string }> | { readonly type: "tell" }
 
 /**

@@ -2,7 +2,10 @@
 import type { Index, ServerId, Typed } from "../../03-planning/contract.ts"
 import type { FullAppendEntriesResponse, FullEffect, FullNode, FullStep } from "../contract.ts"
 
-/** A follower that is not flowing is probed. In a new term, all are. */
+/**
+ * A *flowing* follower is sent entries without waiting for each reply. Any other is *probed*: it is sent AppendEntries
+ * without entries, until the leader knows where its log ends. In a new term, all are probed.
+ */
 export function isFlowing({ flowing, currentTerm }: FullNode, peer: ServerId): boolean {
   return flowing.term === currentTerm && flowing.peers.includes(peer)
 }

@@ -54,8 +54,8 @@ export function isRead(request: Request): boolean {
 }
 
 /**
- * Returns the order that a request stands for, or null if it is a client's. The console sends `RAFT members` and
- * `RAFT transfer`.
+ * Returns the operator's order in a request (`RAFT members` or `RAFT transfer`, from the console), or null for an
+ * ordinary client's request.
  */
 export function orderIn(request: Request): Order | null {
   if (request.type !== "plain" || request.command.name !== "RAFT") return null

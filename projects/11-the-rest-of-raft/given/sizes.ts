@@ -31,7 +31,8 @@ export function isSlowSearch(state: MachineState, { name, args }: Command, maxSt
   if (name.toUpperCase() !== "KEYS" || !pattern.includes("*")) return false
 
   const tries = pattern.length - pattern.indexOf("*") - 1
-  if (tries * sizeOf(state.store) <= maxState) return false // this saves listing the keys
+  // The keys are no longer than the whole store, so most searches pass without listing them.
+  if (tries * sizeOf(state.store) <= maxState) return false
 
   const { result } = machine.apply(state, { type: "plain", command: { name, args: ["*"] } })
   const keys = result?.type === "array" ? result.items : []

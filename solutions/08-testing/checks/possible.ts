@@ -4,13 +4,16 @@ import type { AppendEntries, RaftEvent, RaftNode } from "../../../projects/03-pl
 import { lastIndex, termAt } from "../log.ts"
 import { brokenRule, commitmentRules, electionRules } from "./figure-2.ts"
 
-/** No correct cluster has these two situations, but some rules name them and say what to do. */
+/** No correct cluster has these two situations, but some rules of the specs say what a server must do in them. */
 export const twoLeaders = "two servers lead in one term"
 export const refusalWithIndex = "a refusal has a matchIndex"
 
 const finishing = { ...commitmentRules, ...electionRules }
 
-/** Whether a correct server would already have become the leader, or committed or applied more entries. */
+/**
+ * Whether a correct server would already have become the leader, or committed or applied more entries. That is so if a
+ * step that changes nothing would break one of the rules for those.
+ */
 export const hasWorkLeft = (server: RaftNode): boolean =>
   brokenRule(finishing, server, { type: "heartbeatTimeout" }, server, []) !== null
 

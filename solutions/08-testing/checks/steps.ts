@@ -26,6 +26,7 @@ const withoutElections: Check = {
       if (server.role === "candidate") continue
       for (const event of events) {
         if (event.type === "propose" || event.type === "heartbeatTimeout") step(server, event)
+        // Project 5 does not handle other terms, so messages get `term`, the one that the generated servers are in.
         if (event.type === "AppendEntries" || event.type === "AppendEntriesResponse") step(server, { ...event, term })
       }
     }

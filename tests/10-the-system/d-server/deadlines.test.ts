@@ -73,6 +73,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
       const start = performance.now()
       if (pauses === "before") watched.pause()
+      // One request in a hundred gets a reply. The "slow" ones never do.
       for (let i = 1; i <= count; i++) watched.request(i % 100 === 2 ? `r${i}` : `slow${i}`)
       if (pauses === "after") {
         await turns()

@@ -59,6 +59,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     for (const { message, reply, what } of cases) {
       const { disk, send, requireSilence } = await startPair(after, never)
       const { syncs } = disk
+      // A refused vote tells n1 of term 5. Once that is saved, only the vote or the entry is left to save.
       send(vote("n2", "n1", 5, false))
       await until("n1 to save term 5, which it has learned from a message", () => disk.syncs > syncs)
       await turns()
@@ -66,6 +67,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
       await requireSilence(message, reply, `n1 follows in term 5 and has not voted; ${what}`)
     }
 
+    // With an election timeout of 20 to 40 ms, n1 soon asks for votes.
     const { send, received, has, requireSilence } = await startPair(after, [20, 40])
     let answered = 0
     await until("n1 to win an election with n2's vote", () => {

@@ -120,7 +120,7 @@ function withCountedReads<S extends { readonly log: Log }>(before: S, after: S) 
       if (isIndex) entryReads++
       return Reflect.get(target, key)
     }
-    // Frozen, so that the suite does not look inside.
+    // The suite freezes arguments deeply, which would count as looks. It skips an object that is frozen already.
     return Object.freeze({ base, entries: new Proxy(entries, { get }) })
   }
 

@@ -5,7 +5,10 @@ import { connectClient, commandsSentTo, isSessionOpen, noLeader, outcomeOf, with
 import { inVirtualTime, type VirtualTime } from "./virtual-time.ts"
 import { ScriptedServer } from "../sockets/resp.ts"
 
-/** The server gives `answer` to SESSION OPEN or to INCR a, which keeps the client at one stage until time passes. */
+/**
+ * The server gives `answer` to SESSION OPEN (if `isOpening`) or to INCR a, which keeps the client at one stage until
+ * time passes. `ifClosed` is the error that INCR a must end with if the client is closed at that stage.
+ */
 const stages = [
   { what: "SESSION OPEN waits for its reply", isOpening: true, answer: "silence", ifClosed: "NotDone" },
   {

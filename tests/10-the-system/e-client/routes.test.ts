@@ -29,6 +29,7 @@ async function similarAddresses() {
 
 group("10e", "The client", () => {
   check("10e.30", [33, 34], "the client tells servers apart by host and port, and forgets none", async ({ after }) => {
+    // The client starts with the first `given` addresses. `once` is its option to use a session, and so to resend.
     const run = async (given: number, once: boolean): Promise<void> => {
       const addresses = await similarAddresses()
       const client = connectClient(after, { addresses: addresses.slice(0, given), once })

@@ -1,3 +1,5 @@
+// `crashes` (see `tests/10-the-system/disk/crashes.ts`) plays the scenarios and makes the assertions. A list of numbers
+// selects saves by their position in `savedStates`.
 import { check, forSeeds, group } from "#suite"
 import type { Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"

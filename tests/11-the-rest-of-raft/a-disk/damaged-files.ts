@@ -19,6 +19,7 @@ export function checkDamaged(files: Files, allowed: readonly Saved[], file: stri
     crashes.checkRestored(openOn(disk).saved, allowed, scenario)
     return null
   } catch (failure) {
+    // The suite wraps what the project throws in a CheckFailure. Any other failure is not a rejection of the files.
     const cause = failure instanceof CheckFailure && failure.failure.kind === "threw" ? failure.cause : undefined
     if (!(cause instanceof Error)) throw failure
 

@@ -72,6 +72,7 @@ function crashOnce(
   cluster.handle("n1", ...batch)
   outputsSoFar = undefined
 
+  // If n1 is still up, the batch has fewer than `count + 1` such points. The last crash comes after all of them.
   const isPastLastPoint = cluster.isUp("n1")
   if (isPastLastPoint) cluster.crash("n1")
   const sent = cluster.inFlight

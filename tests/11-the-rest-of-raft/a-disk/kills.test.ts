@@ -1,3 +1,5 @@
+// `crashes` (see `tests/10-the-system/disk/crashes.ts`) plays the scenarios and makes the assertions. A list of numbers
+// selects saves by their position in `savedStates`.
 import { check, group, refuses } from "#suite"
 import { crashes, savedStates } from "./saved-states.ts"
 

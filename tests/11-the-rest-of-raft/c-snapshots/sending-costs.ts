@@ -6,7 +6,7 @@ import { savedAs } from "../rows/starts.ts"
 import { checkedStepWith } from "../walks/step-rules.ts"
 
 /** Measures what it costs to send a long snapshot over a network that delivers every message twice. */
-export function partsSent(): { scenario: string; offsets: readonly number[]; heartbeats: number } {
+export function measureSending(): { scenario: string; offsets: readonly number[]; heartbeats: number } {
   const past = savedAs({ log: compacted(5, 3) })
   // Each of these emojis is two characters long, so some parts end in the middle of one.
   const data = Array.from({ length: 12 }, (_, i) => `${i % 10}${"😀".repeat(maxPart / 2)}`).join("")
@@ -19,6 +19,7 @@ export function partsSent(): { scenario: string; offsets: readonly number[]; hea
 
   const offsets: number[] = []
   let heartbeats = 0
+  // Until n2 has installed the snapshot, which moves its log's base.
   for (let turn = 1; turn < 600 && cluster.node("n2").log.base.index === 0; turn++) {
     const [message] = cluster.inFlight
     if (message?.type === "InstallSnapshot" && message.probe === undefined) offsets.push(message.offset)
@@ -33,7 +34,8 @@ export function partsSent(): { scenario: string; offsets: readonly number[]; hea
   }
 
   const scenario = `a snapshot of 12 times maxPart characters; every message arrives twice\n${cluster.story()}`
-  const isRepeating = offsets.length > new Set(offsets).size + heartbeats // the caller reports that
+  // Each heartbeat may repeat one part. If there are more repeats, the caller reports that as the failure.
+  const isRepeating = offsets.length > new Set(offsets).size + heartbeats
   if (!isRepeating) same(cluster.node("n2").log.base.index, 5, `${scenario}\nwhere n2's log starts`)
   return { scenario, offsets, heartbeats }
 }

@@ -8,7 +8,7 @@ import { addReplicationModels, runReplicationWalks } from "../walks/replication-
 import { rowsWith, rowWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"
 import { clusterWithLeader } from "../rows/starts.ts"
-import { partsSent } from "./sending-costs.ts"
+import { measureSending } from "./sending-costs.ts"
 
 group("11c", "Sending a snapshot", () => {
   rowsWith(["snapshots"])(`
@@ -204,7 +204,7 @@ group("11c", "Catching up from a snapshot", () => {
   })
 
   check("11c.55", [12, 13, 17], "if every message arrives twice, parts are still repeated only by heartbeats", () => {
-    const { scenario, offsets, heartbeats } = partsSent()
+    const { scenario, offsets, heartbeats } = measureSending()
     const distinct = new Set(offsets).size
     const limit = distinct + heartbeats
     const expected = `at most ${limit} parts: ${distinct} different ones, and one for each of ${heartbeats} heartbeats`
@@ -212,6 +212,7 @@ group("11c", "Catching up from a snapshot", () => {
   })
 
   check("11c.56", [10, 11, 12, 13, 14, 15, 16, 17], "random events on one server", { timeFactor: 3 }, () => {
+    // A walk gives one server random events, and compares each step with the spec. The number is that of the walks.
     runReplicationWalks(["snapshots"], 50)
     runReplicationWalks(["snapshots", "membership"], 10)
   })

@@ -140,6 +140,7 @@ group("11d", "Every kind of change", () => {
   `)
 
   check("11d.54", [18, 19, 20, 21, 22, 23, 24, 25, 27, 28], "random events on one server", { timeFactor: 3 }, () => {
+    // A walk gives one server random events, and compares each step with the spec. The number is that of the walks.
     runReplicationWalks(["membership", "transfer"], 30)
     runReplicationWalks(["membership", "snapshots"], 30)
   })

@@ -12,8 +12,8 @@ import { unreliableReplies, estimateSize, SlowLinks } from "../clusters/slow-lin
 const commands = (count: number, length = 20_000): readonly string[] => Array<string>(count).fill("x".repeat(length))
 
 /**
- * Checks the time and cost of catching up, with and without chapter 2, on a slow link and on a fast one. `prepare`
- * returns a cluster in which the server `id` is behind.
+ * Checks the time and cost of catching up, with and without fast backtracking, on a slow link and on a fast one.
+ * `prepare` returns a cluster in which the server `id` is behind.
  */
 function checkCatchUp(
   story: string,
@@ -37,6 +37,7 @@ function checkCatchUp(
 interface CatchUpOptions {
   readonly leader?: ServerId
   readonly id?: ServerId
+  /** The delay of each copy of a message that arrives. Default: one copy, without delay. */
   readonly copies?: SlowLinks["copies"]
 }
 
@@ -50,7 +51,7 @@ function withSharedLog(chapters: readonly Chapter[]): SlowLinks {
 /** A cluster in which n3 has missed some commands, and messages for it have queued up. */
 function withAbsentN3(chapters: readonly Chapter[], missed = commands(60)): SlowLinks {
   const cluster = withSharedLog(chapters)
-  cluster.write("n1", missed, ["n3"])
+  cluster.write("n1", missed, ["n3"]) // n3 is cut off meanwhile
   cluster.hold("n3")
   cluster.run(5_000)
   return cluster

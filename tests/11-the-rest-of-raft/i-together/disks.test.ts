@@ -9,13 +9,13 @@ import { requestInput } from "../h-replica/replicas.ts"
 import { compactedAfter, sessionRequests, snapshotOf } from "../h-replica/rows.ts"
 import type { DiskClusterOptions } from "../clusters/disk-cluster.ts"
 
-const three: DiskClusterOptions = { chapters: [], voters: servers(3) }
+const threeVoters: DiskClusterOptions = { chapters: [], voters: servers(3) }
 
 /**
  * Crashes n1 at every point of a batch. No assertion is needed: after each crash, the cluster itself compares the
  * server's state with what other servers could have observed.
  */
-const checkEveryCrash = (...batch: readonly FullMessage[]) => Array.from(everyCrash(three, [], batch))
+const checkEveryCrash = (...batch: readonly FullMessage[]) => Array.from(everyCrash(threeVoters, [], batch))
 
 group("11i", "Everything at once", () => {
   check("11i.20", [58], "after any crash, a server remembers every vote it has sent", () => {
@@ -31,7 +31,7 @@ group("11i", "Everything at once", () => {
     const earlier = [[appendEntries(n2, "n1", 0, 1)]]
     const batch = [appendEntries(n2, "n1", 1, 1), appendEntries(n2, "n1", 2, 1)]
 
-    for (const { sent, node, description } of everyCrash(three, earlier, batch)) {
+    for (const { sent, node, description } of everyCrash(threeVoters, earlier, batch)) {
       const acknowledged = Math.max(1, ...sent.map((message) => ("matchIndex" in message ? message.matchIndex : 0)))
       const end = lastIndex(node.log)
       const expected = `the entries up to ${acknowledged}, which n1 has acknowledged`
@@ -40,11 +40,11 @@ group("11i", "Everything at once", () => {
   })
 
   check("11i.23", [58], "acknowledged commands survive any crash, even on a single server", () => {
-    const only: DiskClusterOptions = { chapters: [], voters: ["n1"] }
+    const soleVoter: DiskClusterOptions = { chapters: [], voters: ["n1"] }
     const earlier = [[{ type: "electionTimeout" as const }], [requestInput("a", open)]]
     const batch = [requestInput("b", once("1", 1, "INCR n")), requestInput("c", plain("INCR n"))]
 
-    for (const { replies, cluster, description } of everyCrash(only, earlier, batch)) {
+    for (const { replies, cluster, description } of everyCrash(soleVoter, earlier, batch)) {
       const done = replies.filter((reply) => reply.includes("integer")).length
       let value = 0
       cluster.onReply = (_, reply) => {

@@ -92,6 +92,7 @@ export function* wholeCluster(choose: Choices, story: Story): Generator<WatchedS
 function* appoint(winner: WatchedServer, servers: readonly WatchedServer[]): Generator<WatchedStep> {
   const { log } = winner.node
   const voters = servers.filter(({ node }) => {
+    // Compare the last terms, and on a tie the lengths.
     const advantage = lastTermOf(log) - lastTermOf(node.log) || lastIndex(log) - lastIndex(node.log)
     return advantage >= 0
   })

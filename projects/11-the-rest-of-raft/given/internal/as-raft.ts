@@ -28,8 +28,8 @@ export function restart({ id, currentTerm, votedFor, log, snapshot }: FullNode):
 }
 
 /**
- * Chapter 5 has nothing to do before the first read. Leaving it out until then lets you use the lab before you write
- * it.
+ * Whether a step needs chapter 5 (reads). It is left out until the first read, so that you can use the lab before you
+ * have written it.
  */
 function involvesReads({ reading }: FullNode, { type }: FullEvent): boolean {
   return ["read", "Confirm", "ConfirmResponse"].includes(type) || reading.round > 0 || reading.waiting.length > 0

@@ -20,6 +20,7 @@ const targetLatencyMs = 40
  * heartbeats. Further commands wait in the clients' connections.
  */
 export class Room {
+  /** The limit on reading from sockets, which all connections to this room share. */
   readonly turns = new Turns()
   #used = 0
   /** The current limit on commands in flight. */
