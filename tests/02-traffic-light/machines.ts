@@ -1,7 +1,7 @@
 /** Small state machines for testing the explorer. */
 import type { Exploration, Stepped } from "../../projects/02-traffic-light/contract.ts"
 
-const moveTo = <S,>(state: S): Stepped<S, never> => ({ state, effects: [] })
+const moveTo = <S>(state: S): Stepped<S, never> => ({ state, effects: [] })
 
 /** Counts from 0 to `n - 1`, then wraps around. */
 export function counter(n: number): Exploration<number, "next"> {

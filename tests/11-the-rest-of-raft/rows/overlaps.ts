@@ -166,7 +166,7 @@ const activities = {
 } satisfies Readonly<Record<string, Activity>>
 
 /** All ways to cut a list into two parts that are not empty. */
-const cutsOf = <T,>(list: readonly T[]) =>
+const cutsOf = <T>(list: readonly T[]) =>
   list.slice(1).map((_, i) => [list.slice(0, i + 1), list.slice(i + 1)] as const)
 
 /** The orders in which `inner` begins between two stages of `outer`, and ends either there or after `outer`. */

@@ -84,4 +84,4 @@ function countUnchanged(before: RaftNode, after: RaftNode): Index {
 }
 
 /** Copies an array if it is frozen. In V8, a loop that has once read a frozen array stays slow. */
-const thawed = <T,>(list: readonly T[]): readonly T[] => (Object.isExtensible(list) ? list : [...list])
+const thawed = <T>(list: readonly T[]): readonly T[] => (Object.isExtensible(list) ? list : [...list])

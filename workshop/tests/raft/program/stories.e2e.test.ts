@@ -36,7 +36,7 @@ describe("a Raft gets its story if it", () => {
     [
       "throws when it restarts",
       /broken after 2 actions.* crashes and restarts\. It throws an exception/,
-      inRaft("        self.role, self.decided =", "        assert not stored\n        self.role, self.decided ="),
+      inRaft("        self.decided = -1", "        assert not stored\n        self.decided = -1"),
     ],
   ])("%s", async ([, story, edit], context) => {
     const program = pythonAdapter(context, edit)
@@ -63,7 +63,7 @@ describe("a Raft gets its story if it", () => {
 test("a missing flush gets a hint, long before the adapter's time is up", async (context) => {
   const program = pythonAdapter(
     context,
-    inAdapter("sys.stdout, open(", 'open(1, "w", closefd=False), open('),
+    inAdapter("replies = sys.stdout", 'replies = open(1, "w", closefd=False)'),
     inAdapter(", flush=True", ""),
   )
 
