@@ -23,7 +23,10 @@ function compactedAt(baseIndex: number, terms: readonly number[]): Log {
   return compacted(baseIndex, terms[baseIndex - 1] ?? 0, ...terms.slice(baseIndex))
 }
 
-/** Every `period`th item, starting at `offset`. */
+/**
+ * Every `period`th item, starting at `offset`. A prime period avoids falling in step with the loops that built the
+ * items.
+ */
 function sample<T>(items: readonly T[], { period, offset }: { period: number; offset: number }): readonly T[] {
   return items.filter((_, i) => i % period === offset)
 }
@@ -33,11 +36,20 @@ const logs = termLists(4, 1, 3).flatMap((terms) =>
   Array.from({ length: terms.length + 1 }, (_, baseIndex) => compactedAt(baseIndex, terms)),
 )
 
+const maxSent = 3
+const maxTerm = 3
+
+function messagesAfter(prevIndex: number, prevTerm: number) {
+  return termLists(maxSent, prevTerm, maxTerm).map((terms) => ({
+    prevIndex,
+    prevTerm,
+    sent: entries(prevIndex + 1, terms),
+  }))
+}
+
 /** All messages of up to three entries. */
 const messages = [0, 1, 2, 3, 4, 5].flatMap((prevIndex) =>
-  [0, 1, 2, 3].flatMap((prevTerm) =>
-    termLists(3, prevTerm, 3).map((terms) => ({ prevIndex, prevTerm, sent: entries(prevIndex + 1, terms) })),
-  ),
+  [0, 1, 2, 3].flatMap((prevTerm) => messagesAfter(prevIndex, prevTerm)),
 )
 
 const cases = logs.flatMap((log) => messages.map((message) => ({ log, ...message })))
@@ -66,13 +78,15 @@ function randomCase(random: Random): Case {
   const baseIndex = random.chance(0.5) ? 0 : random.below(followerTerms.length + 1)
 
   const prevIndex = random.below(leaderTerms.length + 1)
-  const prevTerm = leaderTerms[random.chance(0.9) ? prevIndex - 1 : 0] ?? 0
+  const rightTerm = leaderTerms[prevIndex - 1] ?? 0
+  const likelyWrongTerm = leaderTerms[0] ?? 0
+  const prevTerm = random.chance(0.9) ? rightTerm : likelyWrongTerm
   const sent = entries(prevIndex + 1, leaderTerms.slice(prevIndex, prevIndex + random.below(12)))
   return { log: compactedAt(baseIndex, followerTerms), prevIndex, prevTerm, sent }
 }
 
-/** The kind of each of `cases`. */
-let kinds: readonly Kind[] | undefined
+/** Computed on first use, since there are many cases. */
+let classified: readonly { example: Case; kind: Kind }[] | undefined
 
 /** Calls `test` with every case of the given kind. An instructor's seeds add random cases. */
 function forCases(kind: Kind, test: (example: Case) => void): void {
@@ -83,8 +97,10 @@ function forCases(kind: Kind, test: (example: Case) => void): void {
     if (kindOf(example) === kind) test(example)
   }
 
-  kinds ??= cases.map(kindOf)
-  for (const example of cases.filter((_, i) => kinds?.[i] === kind)) test(example)
+  classified ??= cases.map((example) => ({ example, kind: kindOf(example) }))
+  for (const candidate of classified) {
+    if (candidate.kind === kind) test(candidate.example)
+  }
 }
 
 const tryMessages = (kind: Kind) => () => forCases(kind, requireMerged)
@@ -117,6 +133,7 @@ function requireMerged({ log: before, prevIndex, prevTerm, sent }: Case): void {
   const scenario = formatCall(before, prevIndex, prevTerm, sent)
   same(success, shouldSucceed, `${scenario}: result.success`)
   sameLog(log, { ...before, entries: after }, scenario)
+  // The contents are right, so the only fault left is that an unchanged log was copied.
   sameObject(log, before, scenario)
 }
 
@@ -221,15 +238,17 @@ group("4g", "Properties of every log and every message", () => {
 
   check("4g.7", [6, 8, 12, 13, 14, 17], "messages are handled the same way when indexes and terms are large", () => {
     for (const [i, offsets] of boundaryOffsets.entries()) {
+      const copiesPerEntry = i + 1
       for (const example of sample(cases, { period: 53, offset: i })) {
-        requireMerged(withOffsets(stretched(example, i + 1), offsets))
+        requireMerged(withOffsets(stretched(example, copiesPerEntry), offsets))
       }
     }
   })
 
   check("4g.10", [1, 2, 3, 4, 5, 6], "the other functions are correct for all small logs and for large numbers", () => {
     const { seedShift } = settings()
-    const seededOffsets = seedShift === 0 ? [] : [{ indexes: seedShift, terms: seedShift >> 3 }]
+    const termOffset = seedShift >> 3 // differs from the indexes' offset, so that mixing them up shows
+    const seededOffsets = seedShift === 0 ? [] : [{ indexes: seedShift, terms: termOffset }]
 
     for (const offsets of [...seededOffsets, ...boundaryOffsets]) {
       for (const [i, log] of logs.map((small) => withOffsets(small, offsets)).entries()) {
@@ -248,7 +267,8 @@ group("4g", "Properties of every log and every message", () => {
             `${scenario}: entriesFrom ${index}`,
           )
         }
-        for (const older of [last - 1, Math.min(0, last - 1)]) {
+        const farTooOld = last > 0 ? 0 : -1
+        for (const older of [last - 1, farTooOld]) {
           refuses(
             () => sampledProject.appendNewCommand(log, older, "x"),
             "RangeError",
@@ -269,7 +289,7 @@ group("4g", "Properties of every log and every message", () => {
         try {
           for (const log of sample(logs, { period: 12, offset: i })) requireRead(withCommand(log, command))
           for (const example of sample(cases, { period: 101, offset: i })) {
-            const { entries: sent } = withCommand({ entries: example.sent }, command)
+            const sent = example.sent.map(({ term }) => ({ term, command }))
             requireMerged({ ...example, log: withCommand(example.log, command), sent })
           }
         } catch (failure) {
@@ -324,12 +344,12 @@ group("4g", "Properties of every log and every message", () => {
     for (const example of sample(cases, { period: 499, offset: 0 })) requireMerged(stretched(example, 500))
 
     const newEntries = entries(2, Array<number>(12_000).fill(3))
-    for (const there of [0, 6_000]) {
+    for (const sharedCount of [0, 6_000]) {
       // The log is built here, since on a full stack V8 would have no room to compile `logOf`.
-      const before = logOf(1, ...Array<number>(there).fill(3), 4)
+      const before = logOf(1, ...Array<number>(sharedCount).fill(3), 4)
       onFullStack(() => {
         const { success, log } = sampledProject.appendEntries(before, 1, 1, newEntries)
-        const what = `12,000 term 3 entries, of which the log already has ${there}: success, and the number of entries`
+        const what = `12,000 term 3 entries, of which the log already has ${sharedCount}: success, and the number of entries`
         same([success, log.entries.length], [true, 12_001], what)
       })
     }

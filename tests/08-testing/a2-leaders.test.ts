@@ -6,11 +6,17 @@ import { momentOf, otherCommandAt, reread, logOfObjects } from "./moments.ts"
 import { project, sometimesProperty } from "./project.ts"
 import { verdictsOf } from "./verdicts.ts"
 
+const logAfter = (base: { index: number; term: number }, terms: readonly number[]) =>
+  compacted(base.index, base.term, ...terms)
+
 group("8a", "Properties", () => {
   check("8a.7", [9], "the first eight `properties` have the right names, kinds and scopes", () => {
-    const descriptions = project.properties.map(({ name, kind, of }, i) =>
-      i < figure3.length ? `${name}: ${kind}, of a ${of}` : `${name}: ${kind}`,
-    )
+    const safety = project.properties.slice(0, figure3.length)
+    const others = project.properties.slice(figure3.length)
+    const descriptions = [
+      ...safety.map(({ name, kind, of }) => `${name}: ${kind}, of a ${of}`),
+      ...others.map(({ name, kind }) => `${name}: ${kind}`),
+    ]
     const expected = [
       "Election Safety: always, of a state",
       "Leader Append-Only: always, of a step",
@@ -171,19 +177,19 @@ group("8a", "Properties", () => {
 
     expectBroken(
       "its first entry was compacted, and the last one was removed",
-      momentOf({ before, after: { id: "n1", log: compacted(1, 2, 7) } }),
+      momentOf({ before, after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [7]) } }),
     )
 
     expectBroken(
       "its first entry was compacted, and the second one is different",
-      momentOf({ before, after: { id: "n1", log: compacted(1, 2, 6, 7) } }),
+      momentOf({ before, after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [6, 7]) } }),
     )
 
     expectBroken(
       "its log is compacted, and the last entry was removed",
       momentOf({
-        before: [leader("n1", { currentTerm: 7, log: compacted(1, 2, 7, 7) })],
-        after: { id: "n1", log: compacted(1, 2, 7) },
+        before: [leader("n1", { currentTerm: 7, log: logAfter({ index: 1, term: 2 }, [7, 7]) })],
+        after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [7]) },
       }),
     )
 
@@ -204,8 +210,14 @@ group("8a", "Properties", () => {
         momentOf({ before, after: { id: "n1", log: reread(logOf(2, 7, 7)) } }),
       )
 
-      expectHolds("a leader compacts its log", momentOf({ before, after: { id: "n1", log: compacted(2, 7, 7) } }))
-      expectHolds("a leader compacts its whole log", momentOf({ before, after: { id: "n1", log: compacted(3, 7) } }))
+      expectHolds(
+        "a leader compacts its log",
+        momentOf({ before, after: { id: "n1", log: logAfter({ index: 2, term: 7 }, [7]) } }),
+      )
+      expectHolds(
+        "a leader compacts its whole log",
+        momentOf({ before, after: { id: "n1", log: logAfter({ index: 3, term: 7 }, []) } }),
+      )
 
       expectHolds(
         "a follower loses entries",

@@ -26,7 +26,7 @@ function ofKind<K extends Kind>(faults: readonly Fault[], kind: K): readonly Fau
   return faults.filter((fault): fault is FaultOf<K> => fault.kind === kind)
 }
 
-/** Fails unless each list has 1 to `max` different ones of `servers`, and every server is in at least one list. */
+/** Fails unless each list names between 1 and `max` of the `servers`, and every server is in some list. */
 function requireServerLists(
   lists: readonly (readonly string[])[],
   servers: readonly string[],
@@ -64,19 +64,20 @@ group("9d", "Faults", () => {
 
   check("9d.2", [21], "each fault lasts for a time drawn from `lasting`, or until the end of the plan", () => {
     const until = 70_000
-    const exact = faultsOf(busy, 10)
-    for (const fault of exact) {
+    const fixedLengthFaults = faultsOf(busy, 10)
+    for (const fault of fixedLengthFaults) {
       const expected = Math.min(3_000, until - fault.at)
       const isRight = Math.abs(fault.for - expected) < 1e-6
       const scenario = `lasting 3000 ms, until 70000: ${show(fault)}`
       holds(isRight, scenario, `to last for ${expected} ms`, `${fault.for} ms`)
     }
 
-    const whole = new Set(exact.filter(({ for: time }) => time === 3_000).map(({ kind }) => kind))
-    same(whole.size, kinds.length, "lasting 3000 ms: how many fault kinds last that long")
+    const fullLengthFaults = fixedLengthFaults.filter((fault) => fault.for === 3_000)
+    const fullLengthKinds = new Set(fullLengthFaults.map(({ kind }) => kind))
+    same(fullLengthKinds.size, kinds.length, "lasting 3000 ms: how many fault kinds last that long")
 
-    const random = faultsOf({ ...busy, lasting: between(2_000, 4_000) }, 40).filter(({ at }) => at < until - 4_000)
-    const lengths = random.map(({ for: time }) => time)
+    const variedFaults = faultsOf({ ...busy, lasting: between(2_000, 4_000) }, 40)
+    const lengths = variedFaults.filter(({ at }) => at < until - 4_000).map(({ for: time }) => time)
     requireUniform(lengths, 2_000, 4_000, "lasting 2000 to 4000 ms, well before the end of the plan")
 
     const long = faultsOf({ ...busy, lasting: constant(1e6) }, 3)

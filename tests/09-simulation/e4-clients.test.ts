@@ -1,4 +1,5 @@
 // The shorthand for simulations is explained in `expect-run.ts`.
+// By default, a run lasts 1,000 ms, a message takes 5 ms, and a client thinks for 50 ms and gives up after 500 ms.
 import { check, group, holds, matches, same, show } from "#suite"
 import type { Effect } from "../../projects/03-planning/contract.ts"
 import { lastIndex } from "../raft/reference.ts"
@@ -24,6 +25,7 @@ function requireShares(values: readonly string[], shares: Readonly<Record<string
 
 group("9e", "The run", () => {
   check("9e.30", [40, 41], "a client thinks, sends a request, and waits for the reply before sending the next", () => {
+    // A cycle takes 60 ms: 50 to think, 5 for the request, and 5 for the reply.
     expectRun(
       protocols.instant,
       { servers: 1, workload: { until: 800 } },
@@ -106,6 +108,8 @@ group("9e", "The run", () => {
   })
 
   check("9e.34", [41], "a request gets its reply when its entry is applied, and not before", () => {
+    // Entries are applied at each heartbeat. The reply arrives 5 ms later, and the next request leaves 50 ms after
+    // that.
     expectRun(
       protocols.late,
       { servers: 1, heartbeat: 200, workload: { clients: 1 } },
@@ -128,7 +132,8 @@ group("9e", "The run", () => {
       matches(statistics.operations, { answered: history.length, gaveUp: 0 }, `${scenario}: operations`)
 
       const order = `${scenario}; servers are asked in this order: ${asked.slice(0, 12).join(", ")}`
-      const misdirected = asked.findIndex((id, i) => i > 0 && id !== "n3" && asked[i - 1] !== "n3")
+      const isRetry = (i: number) => i > 0 && asked[i - 1] !== "n3"
+      const misdirected = asked.findIndex((id, i) => isRetry(i) && id !== "n3")
       same(misdirected, -1, `${order}: the index of the first retry not sent to n3`)
       same(asked.filter((id) => id === "n3").length, history.length, `${order}: how many times n3 is asked`)
     }
@@ -179,6 +184,7 @@ group("9e", "The run", () => {
     const twice = `twice as many as the ${history.length} requests`
     holds(count === 2 * history.length && count > 0, `${scenario}: proposals`, twice, String(count))
 
+    // Two servers redirect to each other with no latency. The run must still reach its end.
     expectRun(protocols.redirecting, { servers: 2, latency: 0, workload: { clients: 1 } }, { ends: 1000 })
   })
 
@@ -190,10 +196,11 @@ group("9e", "The run", () => {
         propose: { n1: every(80, { from: 90, to: 970 }) },
         invoked: every(80, { from: 50, to: 930 }),
         answered: 0,
-        learned: [],
+        casResults: [],
       },
     )
 
+    // The first request arrives at 150 + 40 ms. A cycle takes 210 ms: 60 to give up, and 150 to think.
     expectRun(
       protocols.refusing,
       { servers: 1, latency: 40, workload: { think: constant(150), patience: 60 } },
@@ -231,14 +238,17 @@ group("9e", "The run", () => {
     const { history } = run({ node: instantApplier, servers: 1, workload, duration: 10_000, faults })
 
     let value: string | null = null
+    let previousReturn = 0
     const label =
       "a server that applies only new entries and crashes at 2,960, 5,000 and 7,000: its state machine starts empty"
     for (const operation of history) {
       if (operation.returned === null) continue
-      while (operation.returned > (crashes[0] ?? Infinity)) {
-        crashes.shift()
-        value = null
-      }
+
+      const { returned } = operation
+      const hasCrashedSince = crashes.some((at) => previousReturn <= at && at < returned)
+      if (hasCrashedSince) value = null
+      previousReturn = returned
+
       if (operation.type === "write") value = operation.value
       if (operation.type === "read") same(operation.result, value, `${label}: a read at ${operation.invoked}`)
     }
@@ -291,6 +301,7 @@ group("9e", "The run", () => {
     const expected = "some abandoned requests, and many replies"
     holds(abandoned > 3 && answers.length > 20, scenario, expected, `${abandoned} and ${answers.length}`)
 
+    // The client gives up at 550 ms. Its second request is still open when the run ends.
     expectRun(
       protocols.silent,
       { servers: 1, duration: 620, workload: { clients: 1 } },

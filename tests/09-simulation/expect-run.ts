@@ -52,7 +52,7 @@ const measures = {
   ends: ({ events }: Run) => rounded(events.at(-1)?.at ?? 0),
   invoked: ({ history }: Run) => history.map(({ invoked }) => rounded(invoked)),
   returned: ({ history }: Run) => history.map(({ returned }) => (returned === null ? null : rounded(returned))),
-  learned: ({ history }: Run) => casResultsIn(history),
+  casResults: ({ history }: Run) => casResultsIn(history),
   answered: ({ statistics }: Run) => statistics.operations.answered,
   gaveUp: ({ statistics }: Run) => statistics.operations.gaveUp,
   elections: ({ statistics }: Run) => statistics.elections.map(rounded),

@@ -24,8 +24,8 @@ export interface ObjectShape {
   readonly name: string
   readonly members: Members
   /**
-   * Whether its methods' errors reach the caller as they are, not as failures. Needed if the caller is not just a
-   * check.
+   * Whether its methods' errors reach the caller as they are, not as failures. Needed if the student's own code calls
+   * them too, or if errors are part of the contract.
    */
   readonly keepsErrors: boolean
 }
@@ -83,7 +83,8 @@ function describeData(schema: z.core.$ZodType): string {
 
   if (schema instanceof z.ZodDiscriminatedUnion) {
     const { discriminator } = schema.def
-    const kinds = schema.options.flatMap((option) => fieldOf(option, discriminator) ?? []).map(describeData)
+    const tags = schema.options.map((option) => fieldOf(option, discriminator))
+    const kinds = tags.filter((tag) => tag !== undefined).map(describeData)
     return `an object whose \`${discriminator}\` is ${kinds.join(" or ")}`
   }
 
@@ -100,8 +101,9 @@ function describeData(schema: z.core.$ZodType): string {
   return words[type] ?? `a ${type}`
 }
 
+/** By zod's name for a type, the words that complete "… must be" in a message. */
 const words: Readonly<Record<string, string>> = {
-  unknown: "there", // as in "but that must be there"
+  unknown: "there", // any value will do, but it must not be missing
   array: "an array",
   tuple: "an array",
   record: "an object",
@@ -149,8 +151,9 @@ function partOf(schema: z.core.$ZodType, value: unknown, key: PropertyKey): z.co
 
   const { discriminator } = schema.def
   const tag: unknown = Reflect.get(Object(value), discriminator)
-  const matching = schema.options.find(
-    (option) => z.safeParse(fieldOf(option, discriminator) ?? z.never(), tag).success,
-  )
+  const matching = schema.options.find((option) => {
+    const tagSchema = fieldOf(option, discriminator)
+    return tagSchema !== undefined && z.safeParse(tagSchema, tag).success
+  })
   return matching && fieldOf(matching, key)
 }

@@ -3,8 +3,8 @@
  * page has asked for before that step. All earlier checks must pass, and the step itself must have one that fails. So
  * the first failure that a learner sees needs nothing from further down the page.
  *
- * An export goes back to its skeleton if all its rules come later. `tests/steps.diff` takes away the rest, last step
- * first.
+ * An export goes back to its skeleton if all its rules come later. For exports that span several steps,
+ * `tests/steps.diff` has an entry for each step that removes its code. An entry may be just a heading.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -20,6 +20,11 @@ import type { CheckOutcome } from "../run/outcome.ts"
 import { checksOfCore, nameOfOurCopy, makeStudentTree, rulesOfCore, type Core } from "./cores.ts"
 
 const path = "tests/steps.diff"
+
+/** Begins the heading of an entry in that file if the step asks for no code. */
+const noCodeMarker = "nothing to write"
+
+const hasDiffLines = ({ find }: Edit): boolean => find !== ""
 
 /** The moment at which a learner begins a step. */
 export interface SpecStepStart extends Core {
@@ -44,44 +49,50 @@ export function stepsOf(core: Core): readonly SpecStepStart[] {
   let edits: readonly Edit[] = []
   for (const first of firstRules.toReversed()) {
     const removal = written.find(({ id }) => id === nameOf({ ...core, first }))
-    if (removal) edits = [...edits, ...removal.edit.filter(({ find }) => find !== "")]
+    if (removal) edits = [...edits, ...removal.edit.filter(hasDiffLines)]
 
-    if (removal?.what.startsWith("nothing to write") === true) continue
+    if (removal?.what.startsWith(noCodeMarker) === true) continue
     steps.unshift({ ...core, first, edits: removal ? edits : undefined })
   }
   return steps
 }
 
 /** The code of a learner who has followed the page up to this step. */
-export async function codeBefore(step: SpecStepStart): Promise<CodeSource> {
-  const asked = rulesOfCore(step).filter((rule) => rule.step < step.first.step)
-  const tree = await makeStudentTree((stage, promised) =>
-    stage === step.stage && asked.some(({ number }) => rulesOf(promised).includes(number)) ? "ours" : "skeleton",
-  )
+export async function codeBefore(start: SpecStepStart): Promise<CodeSource> {
+  const earlierRules = rulesOfCore(start).filter((rule) => rule.step < start.first.step)
+  const tree = await makeStudentTree((stage, exported) => {
+    if (stage !== start.stage) return "skeleton"
+    const isAskedFor = earlierRules.some(({ number }) => rulesOf(exported).includes(number))
+    return isAskedFor ? "ours" : "skeleton"
+  })
 
-  const edits = (step.edits ?? []).map((edit) => ({ ...edit, file: nameOfOurCopy(edit.file ?? "index.ts") }))
-  return { tree, reference: [], fillIn: step.stage.n, edits: editsIn(() => folder("projects", step.stage), edits) }
+  const edits = (start.edits ?? []).map((edit) => ({ ...edit, file: nameOfOurCopy(edit.file ?? "index.ts") }))
+  const projectFolder = folder("projects", start.stage)
+  const editsByPath = editsIn(() => projectFolder, edits)
+
+  // As for a learner, no whole project comes from `solutions/`, but our code may fill in for unfinished exports.
+  return { tree, reference: [], fillIn: start.stage.n, edits: editsByPath }
 }
 
 export const isOfStep = ({ stage, first }: SpecStepStart, check: CheckInfo): boolean =>
   stepOf(readSpec(stage), check) === first.step
 
 /** The checks of the earlier steps, and then those of this one. */
-export function checksUpTo(step: SpecStepStart, all: readonly CheckInfo[]): readonly CheckInfo[] {
-  const spec = readSpec(step.stage)
-  return inPageOrder(spec, checksOfCore(step, all)).filter((check) => stepOf(spec, check) <= step.first.step)
+export function checksUpTo(start: SpecStepStart, all: readonly CheckInfo[]): readonly CheckInfo[] {
+  const spec = readSpec(start.stage)
+  return inPageOrder(spec, checksOfCore(start, all)).filter((check) => stepOf(spec, check) <= start.first.step)
 }
 
-export function stepProblems(step: SpecStepStart, checks: readonly CheckOutcome[]): readonly string[] {
-  const { number, path: page } = step.first
-  if (!step.edits) return [`${page}: the step that begins with rule ${number} is not in ${path}: add ${nameOf(step)}`]
+export function stepProblems(start: SpecStepStart, checks: readonly CheckOutcome[]): readonly string[] {
+  const { number, path: page } = start.first
+  if (!start.edits) return [`${page}: the step that begins with rule ${number} is not in ${path}: add ${nameOf(start)}`]
 
   const failed = checks.filter(({ failure }) => failure)
-  const early = failed.filter((check) => !isOfStep(step, check))
+  const early = failed.filter((check) => !isOfStep(start, check))
   const why = `${page}: shown before rule ${number}, but cannot pass yet. Cite the later rule that it needs`
   const problems = early.map(({ id, failure }) => `${why}: ${id}: ${failure?.summary ?? ""}`)
 
   const failsInStep = failed.length > early.length
-  if (!failsInStep) problems.push(`${path}: no check notices what ${nameOf(step)} takes away`)
+  if (!failsInStep) problems.push(`${path}: no check notices what ${nameOf(start)} takes away`)
   return problems
 }

@@ -1,7 +1,10 @@
 import type { Json } from "../../01-kv-server/contract.ts"
 import type { StateMachine } from "../../06-consensus/contract.ts"
 
-/** A client's request, as a command in the log. The id distinguishes writes in a trace. All reads have the same id. */
+/**
+ * A client's request, as a command in the log. The id distinguishes writes in a trace. All reads have the same id, so
+ * that the log has identical commands, as it does under a real workload.
+ */
 export type Command = { readonly id: string; readonly key: string } & (
   | { readonly type: "read" }
   | { readonly type: "write"; readonly value: string }

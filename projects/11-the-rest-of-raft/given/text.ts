@@ -2,24 +2,24 @@
 
 import type { Entry } from "../../03-planning/contract.ts"
 
-const texts = new WeakMap<Entry, string>()
+const textCache = new WeakMap<Entry, string>()
 
 /**
  * Returns an entry as JSON. The result is cached, because an entry never changes and is both written to disk and sent
  * to every follower.
  */
 export function entryText(entry: Entry): string {
-  const known = texts.get(entry)
+  const known = textCache.get(entry)
   if (known !== undefined) return known
 
   const text = JSON.stringify(entry)
-  texts.set(entry, text)
+  textCache.set(entry, text)
   return text
 }
 
 /** Caches the JSON text that an entry was parsed from. */
 export function noteText(entry: Entry, text: string | undefined): void {
-  if (text !== undefined) texts.set(entry, text)
+  if (text !== undefined) textCache.set(entry, text)
 }
 
 /**

@@ -26,9 +26,12 @@ export class Rounds implements Moves {
   }
 
   expand(row: Int32Array, visitor: Visitor): boolean {
-    return this.#space.ids.some((_, server) =>
-      this.#space.local(at(row, server)).some((transition) => this.#expandTransition(row, server, transition, visitor)),
-    )
+    for (const server of this.#space.ids.keys()) {
+      for (const transition of this.#space.local(at(row, server))) {
+        if (this.#expandTransition(row, server, transition, visitor)) return true
+      }
+    }
+    return false
   }
 
   actions(): readonly Action[] {
@@ -50,8 +53,9 @@ export class Rounds implements Moves {
     const { action, sent } = space.transition(first)
 
     this.#next.set(row)
-    this.#actions = [local(action, space.ids[server] ?? "")]
-    if (action === "crash" && row[space.crashes] === 0) return false
+    this.#actions = [toAction(action, space.ids[server] ?? "")]
+    const crashesLeft = row[space.crashes]
+    if (action === "crash" && crashesLeft === 0) return false
     if (this.#take(server, first, visitor)) return true
 
     const participants = new Set([server, ...reached])
@@ -69,7 +73,9 @@ export class Rounds implements Moves {
       if (this.#take(receiver, transition, visitor)) return true
       queue.push(...space.transition(transition).sent)
     }
-    return visitor.arrived(this.#next, none)
+
+    const unreportedTransition = none // `#take` has reported them all
+    return visitor.arrived(this.#next, unreportedTransition)
   }
 
   #take(server: number, transition: number, visitor: Visitor): boolean {
@@ -83,7 +89,7 @@ function belongsToRound({ type }: Message, action: string): boolean {
   return action !== "timeout" || type === "RequestVote" || type === "RequestVoteResponse"
 }
 
-function local(action: string, server: string): Action {
+function toAction(action: string, server: string): Action {
   switch (action) {
     case "timeout":
     case "heartbeat":

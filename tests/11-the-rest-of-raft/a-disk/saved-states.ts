@@ -50,43 +50,43 @@ function snapshotAt(
   return { lastIncludedIndex, lastIncludedTerm, configuration: { voters, oldVoters }, data }
 }
 
-const start = { index: 0, term: 0 }
-const third = { index: 3, term: 3 }
-const far = { index: 20, term: 5 }
-const next = { index: 21, term: 6 }
+const base0 = { index: 0, term: 0 }
+const base3 = { index: 3, term: 3 }
+const base20 = { index: 20, term: 5 }
+const base21 = { index: 21, term: 6 }
 
-/** The snapshot in `firstSaved(servers(3))`. */
-const first = snapshotAt(start, "")
-const compacted = snapshotAt(third, "all up to the third".repeat(20))
-const installed = snapshotAt(far, "all up to the twentieth", ["n2", "n4"], servers(3))
-const last = snapshotAt(next, "…", ["n2", "n4"])
+/** The empty snapshot that a new server starts with. */
+const emptySnapshot = snapshotAt(base0, "")
+const snapshot3 = snapshotAt(base3, "all up to the third".repeat(20))
+const snapshot20 = snapshotAt(base20, "all up to the twentieth", ["n2", "n4"], servers(3))
+const snapshot21 = snapshotAt(base21, "…", ["n2", "n4"])
 
 /** Successive states of one server. */
 export const savedStates: readonly Saved[] = [
-  { currentTerm: 0, votedFor: null, log: logAfter(start), snapshot: first },
-  { currentTerm: 1, votedFor: "n2", log: logAfter(start), snapshot: first },
-  { currentTerm: 1, votedFor: "n2", log: logAfter(start, 1), snapshot: first },
-  { currentTerm: 1, votedFor: "n2", log: logAfter(start, 1, 1, 1), snapshot: first },
-  { currentTerm: 2, votedFor: null, log: logAfter(start, 1, 1, 1), snapshot: first },
+  { currentTerm: 0, votedFor: null, log: logAfter(base0), snapshot: emptySnapshot },
+  { currentTerm: 1, votedFor: "n2", log: logAfter(base0), snapshot: emptySnapshot },
+  { currentTerm: 1, votedFor: "n2", log: logAfter(base0, 1), snapshot: emptySnapshot },
+  { currentTerm: 1, votedFor: "n2", log: logAfter(base0, 1, 1, 1), snapshot: emptySnapshot },
+  { currentTerm: 2, votedFor: null, log: logAfter(base0, 1, 1, 1), snapshot: emptySnapshot },
   // Uncommitted entries are replaced by more entries, by fewer, or by the same number.
-  { currentTerm: 2, votedFor: "n3", log: logAfter(start, 1, 2), snapshot: first },
-  { currentTerm: 3, votedFor: "n1", log: logAfter(start, 1, 3, 3, 3, 3), snapshot: first },
+  { currentTerm: 2, votedFor: "n3", log: logAfter(base0, 1, 2), snapshot: emptySnapshot },
+  { currentTerm: 3, votedFor: "n1", log: logAfter(base0, 1, 3, 3, 3, 3), snapshot: emptySnapshot },
   // The log is compacted and then grows after the snapshot.
-  { currentTerm: 3, votedFor: "n1", log: logAfter(third, 3, 3), snapshot: compacted },
-  { currentTerm: 3, votedFor: "n1", log: logAfter(third, 3, 3, 3), snapshot: compacted },
-  { currentTerm: 4, votedFor: null, log: logAfter(third, 3, 4, 4), snapshot: compacted },
-  { currentTerm: 5, votedFor: null, log: logAfter(third, 5), snapshot: compacted },
+  { currentTerm: 3, votedFor: "n1", log: logAfter(base3, 3, 3), snapshot: snapshot3 },
+  { currentTerm: 3, votedFor: "n1", log: logAfter(base3, 3, 3, 3), snapshot: snapshot3 },
+  { currentTerm: 4, votedFor: null, log: logAfter(base3, 3, 4, 4), snapshot: snapshot3 },
+  { currentTerm: 5, votedFor: null, log: logAfter(base3, 5), snapshot: snapshot3 },
   // A leader has sent a snapshot with a different configuration, so the whole log is removed.
-  { currentTerm: 6, votedFor: "n4", log: logAfter(far), snapshot: installed },
-  { currentTerm: 6, votedFor: "n4", log: logAfter(far, 6, 6), snapshot: installed },
-  { currentTerm: 6, votedFor: "n4", log: logAfter(next, 6), snapshot: last },
-  { currentTerm: 7, votedFor: null, log: logAfter(next, 6), snapshot: last },
+  { currentTerm: 6, votedFor: "n4", log: logAfter(base20), snapshot: snapshot20 },
+  { currentTerm: 6, votedFor: "n4", log: logAfter(base20, 6, 6), snapshot: snapshot20 },
+  { currentTerm: 6, votedFor: "n4", log: logAfter(base21, 6), snapshot: snapshot21 },
+  { currentTerm: 7, votedFor: null, log: logAfter(base21, 6), snapshot: snapshot21 },
   // Only the vote changes; then nothing does, as when a server stops.
-  { currentTerm: 7, votedFor: "n2", log: logAfter(next, 6), snapshot: last },
-  { currentTerm: 7, votedFor: "n2", log: logAfter(next, 6), snapshot: last },
-  { currentTerm: 7, votedFor: "n2", log: logAfter(next, 6, 7), snapshot: last },
+  { currentTerm: 7, votedFor: "n2", log: logAfter(base21, 6), snapshot: snapshot21 },
+  { currentTerm: 7, votedFor: "n2", log: logAfter(base21, 6), snapshot: snapshot21 },
+  { currentTerm: 7, votedFor: "n2", log: logAfter(base21, 6, 7), snapshot: snapshot21 },
   // A later leader replaces an entry with one from an earlier term, as in Figure 8.
-  { currentTerm: 8, votedFor: null, log: logAfter(next, 6, 6), snapshot: last },
+  { currentTerm: 8, votedFor: null, log: logAfter(base21, 6, 6), snapshot: snapshot21 },
 ]
 
 /** `saved` with a new snapshot, which ends at `base`, and `count` entries after it. */
@@ -116,6 +116,7 @@ export function isSame(got: Saved, expected: Saved): boolean {
   return isDeepStrictEqual(partsOf(got), partsOf(expected))
 }
 
+/** A power failure may turn unsynced data into zeros, and undo unsynced changes to file names. */
 const hazards = { zeros: true, names: true }
 
 function open(disk: Disk): OpenStore<Saved> {

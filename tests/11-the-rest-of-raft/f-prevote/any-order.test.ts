@@ -8,35 +8,41 @@ import { rowWith } from "../rows/rows.ts"
 import { runWalks, type Bystander } from "../walks/walk.ts"
 
 /**
- * Gives one server `count` sequences of random events ("walks"), while models compare each step with the spec.
+ * Gives one server sequences of random events ("walks"), while models compare each step with the spec.
  * @param meanwhile  other chapters, whose events are mixed in and must make no difference
  */
-function compareWithModel(chapters: readonly Chapter[], count: number, meanwhile: readonly Bystander[] = []): void {
+function compareWithModel(
+  chapters: readonly Chapter[],
+  { walks, meanwhile = [] }: { walks: number; meanwhile?: readonly Bystander[] },
+): void {
   runWalks({
     chapters,
     meanwhile,
-    count,
+    count: walks,
     begin: (walk) => {
       if (chapters.includes("prevote")) walk.models.push(new PreVoteModel(walk))
       if (chapters.includes("transfer")) walk.models.push(new TransferModel(walk))
-      return (random) => moveInElections(walk, random, chapters.includes("transfer") ? 1 : 0)
+      const transferWeight = chapters.includes("transfer") ? 1 : 0
+      return (random) => moveInElections(walk, random, transferWeight)
     },
   })
 }
 
 group("11f", "Events in any order", { timeFactor: 3 }, () => {
   check("11f.61", [36, 37, 38, 39, 40, 41], "random events: pre-vote and check-quorum", () => {
-    compareWithModel(["prevote"], 40)
-    compareWithModel(["prevote", "membership"], 20)
+    compareWithModel(["prevote"], { walks: 40 })
+    compareWithModel(["prevote", "membership"], { walks: 20 })
   })
 
   check("11f.62", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, with transfers", () => {
-    compareWithModel(["transfer"], 20)
-    compareWithModel(["prevote", "transfer", "membership"], 40)
+    compareWithModel(["transfer"], { walks: 20 })
+    compareWithModel(["prevote", "transfer", "membership"], { walks: 40 })
   })
 
   check("11f.69", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, while other chapters are busy", () => {
-    compareWithModel(["prevote", "transfer", "flow"], 13, ["snapshots", "reads"])
+    compareWithModel(["prevote", "transfer", "flow"], { walks: 13, meanwhile: ["snapshots", "reads"] })
+
+    // One case is not left to chance: a leader that has served a read still steps down once the replies stop.
     const row = "leads 3 | read then 2x beat then electionTimeout | leader | electionTimeout | follower"
     rowWith(["prevote", "reads"])(row)
   })

@@ -1,5 +1,13 @@
 // The notation of the rows is explained in `../rows/rows.ts`.
 // The notation of `schedules` is explained in `../clusters/schedule.ts`.
+//
+// In these rows:
+// - `a, b or c` runs the row twice: with the event `a, b`, and with `c`. Both must pass.
+// - n1 starts in term 5, or in term 1 with `leads`. By default, a message comes from n2 in n1's current term, and its
+//   `proposedTerm` is one more than its term.
+// - `timeout` is `minimumElectionTimeout`, then `electionTimeout`.
+// - `success` is an AppendEntriesResponse. `received` and `installed` are InstallSnapshotResponses.
+// - `lose` drops all messages in flight. `until 2 configurations` delivers messages until n1's log has two.
 import fc from "fast-check"
 import { check, forAll, group } from "#suite"
 import { logs } from "../../raft/two-logs.ts"
@@ -137,6 +145,7 @@ group("11f", "Pre-vote", () => {
 
   check("11f.21", [39], "for any two logs, the reply to a PreVote follows section 5.4.1", () => {
     const formatLastEntry = (terms: readonly number[]) => `${terms.length}/${terms.at(-1) ?? 0}`
+    const runs = 60
     forAll(
       fc.tuple(logs, logs),
       ([voterLog, candidateLog]) => {
@@ -152,7 +161,7 @@ group("11f", "Pre-vote", () => {
       },
       ([voterLog, candidateLog]) =>
         `a server with log terms ${String(voterLog)} receives a PreVote from one with ${String(candidateLog)}`,
-      60,
+      runs,
     )
   })
 })
@@ -215,6 +224,7 @@ group("11f", "Check-quorum", () => {
               | RequestVote, from n3, term 9                                               | effects none
   `)
 
+  // Six heartbeats give n1 ample time to find that n3 needs its snapshot. No part arrives, so n1 is still sending it.
   rowsWith(["prevote", "snapshots"])(`
     11f.59 [41] a leader that has stepped down sends no more parts of its snapshot
       leads 3 | cut n3 then 3x propose then 3x beat then compact then heal        |

@@ -16,9 +16,12 @@ export interface Sitting {
   readonly answers: ExamAnswers
 }
 
+/** An exam has no separate list of students. Each is represented by the paper that bears their name and id. */
+type Student = Paper
+
 export interface Sittings {
-  /** By the paper that was made for the student. Students without answers are missing. */
-  readonly byStudent: ReadonlyMap<Paper, Sitting>
+  /** Students without answers are missing. */
+  readonly byStudent: ReadonlyMap<Student, Sitting>
   /** Answers that are not marked, and why. */
   readonly refused: readonly string[]
   /** Decisions that the teacher should know of. */
@@ -30,7 +33,7 @@ export interface Sittings {
  * replaces an earlier one.
  */
 export function toSittings(entries: readonly AnswerEntry[], exam: Exam): Sittings {
-  const byStudent = new Map<Paper, Sitting>()
+  const byStudent = new Map<Student, Sitting>()
   const refused: string[] = []
   const notes: string[] = []
 
@@ -43,7 +46,8 @@ export function toSittings(entries: readonly AnswerEntry[], exam: Exam): Sitting
 
     const { student, note } = found
     const before = byStudent.get(student)
-    const paper = found.paper ?? before?.paper ?? student
+    const ownPaper: Paper = student
+    const paper = found.paper ?? before?.paper ?? ownPaper
     if (before && before.paper !== paper) {
       refused.push(`${entry.place}: ${formatPerson(student)} already has answers for paper ${before.paper.code}`)
       continue
@@ -67,19 +71,19 @@ export function toSittings(entries: readonly AnswerEntry[], exam: Exam): Sitting
 const replacedFields = (earlier: ExamAnswers, later: ExamAnswers): readonly string[] =>
   Object.keys(later).filter((field) => field in earlier && earlier[field] !== later[field])
 
-/** `student` is the paper that was made for the student, and `paper` is the one whose code the entry gives. */
+/** `paper` is the one whose code the entry gives. */
 type Identified =
-  { readonly student: Paper; readonly paper: Paper | undefined; readonly note?: string } | { readonly problem: string }
+  | { readonly student: Student; readonly paper: Paper | undefined; readonly note?: string }
+  | { readonly problem: string }
 
 function identify({ code, who }: AnswerEntry, { papers }: Exam): Identified {
   const paper = papers.find((candidate) => candidate.code === code)
   if (code !== "" && !paper) return { problem: `this exam has no paper "${oneLine(code)}"` }
 
-  // A text that matches nobody tells nothing, since a form may ask for more than the list has.
+  // Ignore a name, id or email that matches nobody: the exam may have been made without emails, for example.
   const matches = who.map((text) => findStudents(papers, text)).filter((found) => found.length > 0)
-  const students = papers.filter(
-    (candidate) => matches.length > 0 && matches.every((found) => found.includes(candidate)),
-  )
+  const fitsEveryMatch = (student: Student) => matches.every((found) => found.includes(student))
+  const students = matches.length > 0 ? papers.filter(fitsEveryMatch) : []
   const [only, ...others] = students
   const quoted = formatList(who.map((text) => `"${oneLine(text)}"`))
 
@@ -90,7 +94,7 @@ function identify({ code, who }: AnswerEntry, { papers }: Exam): Identified {
   }
 
   if (only && others.length === 0) {
-    if (!paper) return { student: only, paper }
+    if (!paper) return { student: only, paper: undefined }
     return { student: only, paper, note: `${formatPerson(only)} sat the paper of ${formatPerson(paper)}` }
   }
 
@@ -101,12 +105,12 @@ function identify({ code, who }: AnswerEntry, { papers }: Exam): Identified {
   return { problem: `${quoted} could be ${formatList(candidates)}; give only the id or the paper's code` }
 }
 
-function findStudents(papers: readonly Paper[], text: string): readonly Paper[] {
+function findStudents(papers: readonly Paper[], text: string): readonly Student[] {
   const exact = findPeople(papers, text)
   if (exact.length > 0) return exact
 
   const wanted = simplify(text)
-  return papers.filter(({ student, id }) => simplify(student) === wanted || (id !== null && simplify(id) === wanted))
+  return papers.filter(({ student: name, id }) => simplify(name) === wanted || (id !== null && simplify(id) === wanted))
 }
 
 /** Removes leading zeros, which a spreadsheet takes off an id, and accents, which a typist takes off a name. */

@@ -71,6 +71,7 @@ function readBackup(stage: Stage, time: string): Files {
     throw new UsageError(`--restore ${time}: no such copy of project ${stage.n}; ${known}`)
   }
 
-  const copy = join(backupFolderOf(stage), time)
-  return readFiles(filesIn(".", copy), copy)
+  const baseFolder = join(backupFolderOf(stage), time)
+  const relativePaths = filesIn(".", baseFolder)
+  return readFiles(relativePaths, baseFolder)
 }

@@ -155,7 +155,7 @@ function movesView(session: LabSession, content: GuideContent): Markup {
   const isDelayed = session.at === brokenAt || noteAsks
 
   const prompt = advice && html`<p class="prompt">${advice.instruction}</p>`
-  const byHand = isWatching && html`<button data-do="watch">Continue by hand</button>`
+  const byHand = isWatching && html`<button data-do="stopWatching">Continue by hand</button>`
   const figure8 =
     isAdviceDone && html`<a class="button next" href="${location.pathname}#scene=figure-8">See it happen</a>`
   const otherScene = isWatching && isLastStop && html`<button popovertarget="scenes">Another scene</button>`

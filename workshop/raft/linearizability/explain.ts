@@ -6,25 +6,25 @@ const columns = 64
  * Explains operations that have no valid order. A diagram shows one line per client, with its operations on a common
  * time axis, from `[` to `]`, or to `…` if there was no reply. A description of each operation follows.
  */
-export function explain(part: readonly Operation[]): string {
-  const times = part.flatMap(({ invoked, returned }) => [invoked, returned ?? invoked])
+export function explain(operations: readonly Operation[]): string {
+  const times = operations.flatMap(({ invoked, returned }) => [invoked, returned ?? invoked])
   const start = Math.min(...times)
   const end = Math.max(...times)
   const duration = Math.max(end - start, 1e-9) // never zero
   const column = (time: number) => Math.round(((time - start) / duration) * (columns - 1))
 
-  const clients = [...new Set(part.map(({ client }) => client))]
+  const clients = [...new Set(operations.map(({ client }) => client))]
   const widest = Math.max(...clients.map(({ length }) => length))
   const lines = clients.map((client) => {
     const line = Array<string>(columns).fill(" ")
-    for (const [i, operation] of part.entries()) {
+    for (const [i, operation] of operations.entries()) {
       if (operation.client === client) draw(line, operation, String(i + 1), column)
     }
     return `${client.padEnd(widest)} ${line.join("").trimEnd()}`
   })
 
   const heading = "These operations have no valid order, whatever else happened to this key:"
-  const descriptions = part.map((operation, i) => `${i + 1}. ${describe(operation)}`)
+  const descriptions = operations.map((operation, i) => `${i + 1}. ${describe(operation)}`)
   return [heading, "", ...lines, "", ...descriptions].join("\n")
 }
 

@@ -18,7 +18,8 @@ test.each(breakable)("$id: the hints lead to a win, and from the start they do s
 
     for (;;) {
       const game = playGame(level, rafts, moves)
-      if (game.harm) return moves
+      const isWon = game.harm !== null
+      if (isWon) return moves
       expect(game.refused, formatMoves(moves)).toBeNull()
 
       // Each hint gets closer, so this loop ends. Only the first may go back.

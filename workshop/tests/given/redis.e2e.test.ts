@@ -23,7 +23,8 @@ import { reference as ours } from "../../run/code-source.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
 import { sendToLeader, sendIfLeader } from "./operator.ts"
 
-type Words = readonly string[]
+type Command = readonly string[]
+type Argv = readonly string[]
 
 const keys = ["a", "b", "ab", "", "__proto__", "a\r\nb", "\u0000\u00ff", "*"]
 const key = fc.oneof(fc.constantFrom("a", "b"), fc.constantFrom(...keys))
@@ -52,10 +53,10 @@ const hugeIntegers = [2n ** 53n + 1n, 2n ** 63n - 1n, 2n ** 63n, -(2n ** 63n), -
 )
 const value = fc.oneof(fc.integer({ min: -2, max: 2 }).map(String), fc.constantFrom(...nonIntegers, ...hugeIntegers))
 
-/** A difference: `[` and `\` have no special meaning for us, and `**` matches the empty key. */
+/** Left out, because Redis differs: `[` and `\`, which we take literally, and `**`, which matches our empty key. */
 const pattern = fc.constantFrom("*", "?", "a*", "*b", "a?", "??", "a*b", "*?", "", "_*_", "a")
 
-const commandOf = (name: string, ...args: readonly fc.Arbitrary<string>[]): fc.Arbitrary<Words> =>
+const commandOf = (name: string, ...args: readonly fc.Arbitrary<string>[]): fc.Arbitrary<Command> =>
   fc.tuple(fc.constantFrom(name, name.toLowerCase()), ...args)
 
 const command = fc.oneof(
@@ -81,7 +82,7 @@ const pipelines = fc
 /** A difference: Redis has no CAS. A script does the same. */
 const cas = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1"
 
-const forRedis = ([name = "", ...args]: Words): Words =>
+const forRedis = ([name = "", ...args]: Command): Command =>
   name.toUpperCase() === "CAS" ? ["EVAL", cas, "1", ...args] : [name, ...args]
 
 /** A difference: Redis returns keys in any order. This sorts an array of bulk strings, and keeps other replies. */
@@ -98,7 +99,7 @@ function sortKeys(reply: string): string {
 const shortened = (reply: string): string => reply.replace(/^(-ERR unknown command).*/, "$1")
 
 /** Pairs each command with its reply, except the first, which only empties the store. */
-function transcript(commands: readonly Words[], replies: Words) {
+function transcript(commands: readonly Command[], replies: readonly string[]) {
   return commands.map((words, i) => ({ words, reply: shortened(replies[i] ?? "") })).slice(1)
 }
 
@@ -117,16 +118,22 @@ async function startRedis(after: After): Promise<number> {
  */
 type Start = (after: After) => Promise<() => Promise<number>>
 
-function clusterStarter(server: () => Promise<Words> | Words, ids?: Words): Start {
+function clusterStarter(serverArgv: () => Promise<Argv> | Argv, ids?: readonly string[]): Start {
   return async (after) => {
-    const local = await LocalCluster.open(after, await server(), makeTree("redis-data"), ids && { ids })
-    local.heal()
+    const local = await LocalCluster.open(after, await serverArgv(), makeTree("redis-data"), ids && { ids })
+    for (const id of local.ids) local.start(id)
     return async () => local.port(await local.leader())
   }
 }
 
-const referenceStarter = (project: number, ...flags: Words): Start =>
-  clusterStarter(async () => [...(await bundleReference(project, undefined, makeTree("redis-program"))), ...flags])
+const noBug = undefined
+
+function referenceStarter(project: number, ...flags: Argv): Start {
+  return clusterStarter(async () => {
+    const argv = await bundleReference(project, noBug, makeTree("redis-program"))
+    return [...argv, ...flags]
+  })
+}
 
 const python = join(root, "solutions/python")
 const pythonServer = ["python3", "-B", join(python, "the_system.py")]
@@ -178,8 +185,9 @@ test("servers in Python and in TypeScript apply the same entries in the same way
   skip(!isInstalled("python3", "--version"), "needs Python")
 
   await withCleanUp(async (after) => {
-    const server = await bundleReference(10, undefined, makeTree("redis-program"))
+    const server = await bundleReference(10, noBug, makeTree("redis-program"))
     const typescript = await LocalCluster.open(after, server, makeTree("redis-data"))
+    // Both objects manage one cluster, with the same ports and folder: n1 runs in Python, the others in TypeScript.
     const pythonCluster = new LocalCluster({ ...typescript.options, server: pythonServer, fresh: false })
     after(() => pythonCluster.close())
     pythonCluster.start("n1")

@@ -98,7 +98,7 @@ export function childEnvironment(): NodeJS.ProcessEnv {
   return { ...Object.fromEntries(inherited), NO_COLOR: "1" }
 }
 
-/** What `.workshop` holds that is valid in any copy of the repository, and says nothing about its learner. */
+/** The caches in `.workshop` that clones can reuse. They hold none of a learner's results. */
 const caches = ["command", "linked", "suites", "zod", "outlines.bin"]
 
 const notCopied = [
@@ -155,7 +155,7 @@ export class SharedClone extends Repository {
 }
 
 /**
- * A copy of this repository in which each test begins as a new learner: with the skeletons, no saved results, and no
+ * A shared copy that is reset, so that each test begins as a new learner: with the skeletons, no saved results, and no
  * new files at the top. A test that changes the course itself, such as a solution, must undo that.
  */
 export class Clone extends SharedClone {

@@ -28,8 +28,11 @@ export function boardView(
   </div>`
 }
 
+/** The strip that shows the log indexes, in pixels. Their baseline is at y = 0. */
+const indexStrip = { top: -11, height: 19 }
+
 const indexesView = (columns: Columns): Markup =>
-  html`<svg class="drawing" viewBox="0 -11 ${columns.width} 19" aria-hidden="true">
+  html`<svg class="drawing" viewBox="0 ${indexStrip.top} ${columns.width} ${indexStrip.height}" aria-hidden="true">
     ${new Markup(drawIndexes(columns))}
   </svg>`
 

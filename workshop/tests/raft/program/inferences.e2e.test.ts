@@ -29,8 +29,13 @@ function puppet(steps: readonly Step[]) {
     choices: steps.map(([, reply]) => JSON.stringify(reply)),
   }
 
-  const script = `require("readline").createInterface({ input: process.stdin }).on("line", (line) =>
-    console.log(JSON.stringify({ ...${JSON.stringify(usual)}, ...JSON.parse(JSON.parse(line).choice ?? "{}") })))`
+  const script = `
+    const usual = ${JSON.stringify(usual)}
+    require("readline").createInterface({ input: process.stdin }).on("line", (line) => {
+      const request = JSON.parse(line)
+      const chosen = JSON.parse(request.choice ?? "{}")
+      console.log(JSON.stringify({ ...usual, ...chosen }))
+    })`
 
   const folder = makeFolder({ "puppet.cjs": script })
   return open({ program: `"${process.execPath}" "${join(folder, "puppet.cjs")}"` })
@@ -43,35 +48,39 @@ const leads = (id: string, term: number): Step => [id, { role: "leader", term, l
 const commits = (id: string, term: number): Step => [id, { term, log: [[term, null]], commit: 1 }]
 const compacts = (id: string, term: number): Step => [id, { term, base: { index: 1 }, commit: 1 }]
 const votes = (vote: string): Step => ["n1", { term: 2, vote }]
-const hides: Step = ["n2", { stale: true }]
+/** The titles below call a stale server "hidden": its current state cannot be seen. */
+const goesStale: Step = ["n2", { stale: true }]
 const rivals = [leads("n1", 1), leads("n2", 2)]
+
+const passesWithUnknownSnapshotTerm = /^No property.*\| +\(\?\)/s
+const passesWithStepLeftOut = /^No property.*as if this had not/s
 
 const cases: readonly { what: string; story: RegExp; steps: readonly Step[] }[] = [
   {
     what: "replaces, commits and compacts an entry",
-    story: /^No property.*\| +\(\?\)/s,
+    story: passesWithUnknownSnapshotTerm,
     steps: [...rivals, compacts("n1", 2), commits("n2", 2)],
   },
   {
     what: "also moves on to a term without a leader",
-    story: /^No property.*as if this had not/s,
+    story: passesWithStepLeftOut,
     steps: [...rivals, compacts("n1", 3)],
   },
   {
     what: "compacts what a hidden leader may have sent",
     story: /^No property.*when last seen/s,
-    steps: [hides, compacts("n1", 2)],
+    steps: [goesStale, compacts("n1", 2)],
   },
   {
     what: "commits what a hidden follower may have",
     story: /^No property/,
-    steps: [hides, ["n1", { role: "leader", term: 1, log: [[1, null]], commit: 1 }]],
+    steps: [goesStale, ["n1", { role: "leader", term: 1, log: [[1, null]], commit: 1 }]],
   },
   { what: "compacts what nobody can have sent", story: /no server has committed entry 1/, steps: [compacts("n1", 2)] },
   {
     what: "restores what a hidden leader may have sent",
     story: /^No property/,
-    steps: [hides, ["n1", { apply: [{ index: 1, commands: [] }] }]],
+    steps: [goesStale, ["n1", { apply: [{ index: 1, commands: [] }] }]],
   },
   {
     what: "learns of a commit before it replaces its entry",
@@ -114,13 +123,13 @@ test("the lab forgets a commit that was taken back", async () => {
 
 // Actions are in the notation of scenes: see `raft/scenes/scene.ts`.
 test.for([
-  { granted: { duplicates: false }, before: "t1", action: "V12+" },
-  { granted: { ordered: true }, before: "t1 t1 V12", action: "V12" },
-  { granted: { restarts: false }, before: "t1", action: "c1" },
-])("with $granted, the lab offers only what can happen", async ({ granted, before, action }, context) => {
+  { restriction: { duplicates: false }, before: "t1", action: "V12+" }, // delivers a copy of n1's RequestVote
+  { restriction: { ordered: true }, before: "t1 t1 V12", action: "V12" }, // the older RequestVote after the newer
+  { restriction: { restarts: false }, before: "t1", action: "c1" }, // n1 crashes and restarts
+])("with $restriction, the lab offers only what can happen", async ({ restriction, before, action }, context) => {
   const program = pythonAdapter(context)
   const usual = await loadProgram(open({ program }))
-  const restricted = await loadProgram(open({ program, ...granted }))
+  const restricted = await loadProgram(open({ program, ...restriction }))
   const request = { servers: 3, actions: [...before.split(" "), action], seed: 1 }
 
   expect(usual.replay(request).frames.at(-1)?.possible).toBe(true)
