@@ -4,4 +4,3 @@ export { apply, emptyState, type KvState } from "./kv.ts"
 export { AsyncQueue, QueueClosed } from "./queue.ts"
 export { encode, RespDecoder } from "./resp.ts"
 export { startServer } from "./server.ts"
-

@@ -7,4 +7,3 @@ import { properties as figure3 } from "./properties.ts"
 export function explain(raft: Raft, schedule: Schedule, properties: readonly Property[] = figure3): string {
   return notImplemented("explain", "8, rules 30 to 32")
 }
-

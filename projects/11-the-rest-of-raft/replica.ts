@@ -15,4 +15,3 @@ export function handleAll<C>(
 ): FullHandled<C> {
   return notImplemented("handleAll", "11, rules 51 to 56, 61, 63 and 66 to 69")
 }
-
