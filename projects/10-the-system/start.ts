@@ -1,8 +1,9 @@
 import { notImplemented } from "../not-implemented.ts"
 import type { Addressed, Folder, Operated, RaftServer, ServerOptions, ServerParts } from "./contract.ts"
 
-// 10d: wires together the journal, project 3's network layer, the timers, the engine, the listener and the console. Each part uses
-// only the dependencies passed to it here. Which commands get an immediate reply, and which go through the log?
+// 10d: wires together the journal, project 3's network layer, the timers, the engine, the listener and the console.
+// Each part uses only the dependencies passed to it here. Which commands get an immediate reply, and which go through
+// the log?
 
 export function startServer(options: ServerOptions, folder?: Folder): Promise<RaftServer> {
   return notImplemented("startServer", "10, rules 27, 29, 41, 42, 46 and 49")
