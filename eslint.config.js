@@ -57,7 +57,7 @@ const plainCode = {
 }
 
 export default defineConfig(
-  globalIgnores([".workshop", "private", "submissions", "docs/.vitepress/.temp"]),
+  globalIgnores([".workshop", "private", "submissions"]),
   js.configs.recommended,
   {
     files: ["**/*.ts"],

@@ -1,7 +1,7 @@
 /** Builds the files of the lab's pages, for the local server and for the built site. */
 import { join } from "node:path"
 import { transform } from "esbuild"
-import type { Files } from "../lib/files.ts"
+import { inFolder, type Files } from "../lib/files.ts"
 import { root } from "../lib/root.ts"
 import { changedRafts, raftText, type ChangedRaft } from "../raft/link/changed-rafts.ts"
 import { linkedText } from "../raft/link/link.ts"
@@ -38,14 +38,16 @@ export async function labFiles(data: Omit<LabData, "changed" | "scenes">): Promi
 
 /** Returns the built site's `lab/` folder. The site has no server, so our Raft implementations run in the browser. */
 export async function staticLabFiles(): Promise<Files> {
-  const graphs = await Promise.all(["ours", "green-before-red"].map(loadCrossing))
   const lab = await labFiles({ scene: newScene(3), raft: "projects", isSite: true })
-  const crossingPage = { ...labPage, name: "crossing", htmlFile: "traffic-light.html" }
-  const crossing = await pageFiles(crossingPage, { graphs, isSite: true })
+  const crossing = await staticCrossingFiles()
   const rafts = await raftModules()
+  return inFolder("lab", [...lab, ...crossing, ...rafts])
+}
 
-  const files = [...lab, ...crossing, ...rafts]
-  return new Map(files.map(([name, content]) => [`lab/${name}`, content]))
+/** The traffic light as the book embeds it: our own, and one with a bug. */
+export async function staticCrossingFiles(): Promise<Files> {
+  const graphs = await Promise.all(["ours", "green-before-red"].map(loadCrossing))
+  return await pageFiles({ ...labPage, name: "crossing", htmlFile: "traffic-light.html" }, { graphs, isSite: true })
 }
 
 /** Returns an ES module for each of our Rafts. It exports the `raft`, and project 8's `tools`. */

@@ -1,7 +1,8 @@
 import { once } from "node:events"
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http"
 import { isIP, isIPv6, type AddressInfo } from "node:net"
-import { extname } from "node:path"
+import { basename, extname } from "node:path/posix"
+import { unescape } from "node:querystring"
 import { json } from "node:stream/consumers"
 import type { After } from "../lib/clean-up.ts"
 import { isFree } from "../lib/ports.ts"
@@ -19,8 +20,13 @@ export interface ListenOptions {
   readonly allowHost?: readonly string[] | undefined
 }
 
+export type FindFile = (path: string) => Promise<string | Uint8Array | undefined>
+
 export interface ServeOptions {
+  /** A request's path is only ever looked up, and never opened on the disk. So it cannot lead to any other file. */
   readonly files: Files
+  /** Is asked for a path that `files` does not have. */
+  readonly find?: FindFile | undefined
   /** Renders `index.html` from the URL's query, for a page that has no script. */
   readonly render?: (query: URLSearchParams) => string
   /** Handles POST requests from the page. If it throws, the page shows the error message. */
@@ -33,6 +39,7 @@ const contentTypes: Readonly<Record<string, string>> = {
   ".html": "text/html",
   ".js": "text/javascript",
   ".css": "text/css",
+  ".json": "application/json",
   ".svg": "image/svg+xml",
   ".png": "image/png",
   ".woff2": "font/woff2",
@@ -44,7 +51,7 @@ interface PageServer {
   readonly broadcast: (line: string) => void
 }
 
-/** Serves a page's files, its requests at `/api`, and a stream of server-sent events at `/events`. */
+/** Serves a page's files, its requests at `api` beside it, and a stream of server-sent events at `events`. */
 export async function serve(after: After, options: ServeOptions): Promise<PageServer> {
   const { place, preferredPort = 8020 } = options
   const eventStreams = new Set<ServerResponse>()
@@ -69,11 +76,11 @@ export async function serve(after: After, options: ServeOptions): Promise<PageSe
 async function respond(
   request: IncomingMessage,
   response: ServerResponse,
-  { files, render, handle, place }: ServeOptions,
+  { files, find, render, handle, place }: ServeOptions,
   eventStreams: Set<ServerResponse>,
 ): Promise<void> {
   const { pathname, searchParams } = new URL(request.url ?? "", "http://localhost")
-  const path = pathname.slice(1) || "index.html"
+  const path = unescape(pathname).replace(/\/$/, "/index.html").slice(1)
 
   const { allowHost = [] } = place
   const allowedHosts = [...allowHost, ...codespaceHosts(request.socket.localPort)]
@@ -81,17 +88,23 @@ async function respond(
 
   if (refusal !== undefined) {
     writeHead(response, 403).end(refusal)
-  } else if (handle && request.method === "POST" && path === "api") {
+  } else if (handle && request.method === "POST" && basename(path) === "api") {
     const result = await handle(await json(request))
     writeHead(response, 200, "application/json").end(JSON.stringify(result))
-  } else if (path === "events") {
+  } else if (basename(path) === "events") {
     writeHead(response, 200, "text/event-stream").write(":\n\n") // an empty comment, which flushes the headers
     eventStreams.add(response)
     response.on("close", () => eventStreams.delete(response))
   } else {
-    const file = render && path === "index.html" ? render(searchParams) : files.get(path)
+    const file = render && path === "index.html" ? render(searchParams) : (files.get(path) ?? (await find?.(path)))
     const status = file === undefined ? 404 : 200
     writeHead(response, status, contentTypes[extname(path)]).end(file ?? "not found")
+  }
+}
+
+export async function requireFreePort(port: number | undefined): Promise<void> {
+  if (port !== undefined && !(await isFree(port))) {
+    throw new UsageError(`--port ${port}: port not available; choose another or omit --port`)
   }
 }
 
@@ -103,9 +116,7 @@ async function listenAt(
   { port, listen = "127.0.0.1" }: ListenOptions,
   preferredPort: number,
 ): Promise<string> {
-  if (port !== undefined && !(await isFree(port))) {
-    throw new UsageError(`--port ${port}: port not available; choose another or omit --port`)
-  }
+  await requireFreePort(port)
   port ??= (await isFree(preferredPort)) ? preferredPort : anyFreePort
 
   server.listen(port, listen)

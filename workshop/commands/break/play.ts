@@ -3,8 +3,8 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { bold } from "../../lib/text/style.ts"
 import { guide } from "../../game/guide.ts"
 import { findLevel, levels, numberOf } from "../../game/levels/index.ts"
-import { gameOnServer, gamePage } from "../../game/server.ts"
-import { serveLab } from "../../lab/lab-server.ts"
+import { gamePage } from "../../game/server.ts"
+import { serveCourse } from "../../book/server.ts"
 import { newScene } from "../../raft/scenes/scene.ts"
 import { servePage, type PageCommandOptions } from "../../web/serve-page.ts"
 
@@ -19,9 +19,9 @@ export async function play(name: string | undefined, options: PageCommandOptions
   }
 
   await servePage(options.open, async (after) => {
-    const labAddress = await serveLab(after, options, { scene: newScene(3) }, await gameOnServer())
+    const frontPage = await serveCourse(after, options, { scene: newScene(3) })
     const subtitle = level ? ` · ${level.title}` : ""
-    return { address: labAddress + page, heading: bold("Break Raft") + subtitle }
+    return { address: `${frontPage}lab/${page}`, heading: bold("Break Raft") + subtitle }
   })
 }
 

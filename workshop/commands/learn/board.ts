@@ -62,6 +62,7 @@ function formatSuggestions(): readonly string[] {
   const lines: string[] = []
   const suggest = (question: string, answer: string) => lines.push(`${question.padEnd(labelWidth)} ${answer}`)
 
+  suggest("Read it in your browser:", cyan("npx workshop book"))
   if (isNew) suggest("New to Raft?", `${cyan("docs/learn/introduction.md")} ${dim("takes twenty minutes")}`)
   if (isNew && isRaftFirst) suggest("Prefer the whole course?", cyan("npx workshop start --route whole"))
   if (!isRaftFirst && !hasBegunRaft) suggest("Want to build Raft first?", cyan("npx workshop start --route raft-first"))

@@ -10,12 +10,12 @@ import { bold } from "../../lib/text/style.ts"
 import { findBug, findChangedRaft } from "../../raft/link/changed-rafts.ts"
 import { newScene, programInScenes, raftForLearner } from "../../raft/scenes/scene.ts"
 import { openProgram, type ProgramChoice } from "../../raft/program/index.ts"
-import { serveCrossing, serveLab, type Lab } from "../../lab/lab-server.ts"
+import { serveCrossing, type Lab } from "../../lab/lab-server.ts"
 import { courseScenes, findScene, isKnownRaft, raftInScenes } from "../../raft/scenes/saved-scenes.ts"
 import { serveCluster, type System } from "../../lab/live-cluster.ts"
 import { loadForPage, bundleReference } from "../../raft/link/find-code.ts"
 import { servePage, type PageCommandOptions } from "../../web/serve-page.ts"
-import { gameOnServer } from "../../game/server.ts"
+import { serveCourse } from "../../book/server.ts"
 import { refuseOtherSubject } from "../../raft/choose/choose.ts"
 import { findSubject } from "../../run/code-source.ts"
 
@@ -75,8 +75,8 @@ async function serve(after: After, name: string | undefined, options: LabOptions
 }
 
 async function serveScene(after: After, options: LabOptions, lab: Lab): Promise<Served> {
-  const address = await serveLab(after, options, lab, await gameOnServer())
-  return { address, title: lab.scene.title }
+  const frontPage = await serveCourse(after, options, lab)
+  return { address: `${frontPage}lab/`, title: lab.scene.title }
 }
 
 function chooseSceneAndRaft(name: string | undefined, { bug, subject, on, servers: count }: LabOptions): Lab {

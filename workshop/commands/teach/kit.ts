@@ -1,12 +1,11 @@
-import { execFileSync } from "node:child_process"
-import { cpSync } from "node:fs"
 import { join, relative, resolve } from "node:path"
 import { makeKit, release, requireEmptyFolder, updateKit, type KitContents } from "../../classroom/kit/make.ts"
 import { hashSources, requireRecorded } from "../../classroom/kit/up-to-date.ts"
+import { siteFiles } from "../../classroom/site/site.ts"
 import { readKit } from "../../course/sealed/kit-info.ts"
 import { kitFile, parseStages, stagesOf, type Stage, formatProjects } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { root, scratch } from "../../lib/root.ts"
+import { writeFiles } from "../../lib/files.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, green, mark, wrap, yellow } from "../../lib/text/style.ts"
 import { printKept } from "../learn/update.ts"
@@ -41,9 +40,9 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
   if (!existing) {
     if (update) throw new UsageError(`--update: ${folder} is not a kit: it has no ${kitFile}`)
     requireEmptyFolder(out)
-    return () => {
-      if (site !== undefined) buildSite(resolve(site))
-      return make(out, {
+    return async () => {
+      if (site !== undefined) await buildSite(resolve(site))
+      await make(out, {
         suites: !omitted.includes("tests"),
         references: !omitted.includes("solutions"),
         released,
@@ -127,13 +126,9 @@ async function make(out: string, contents: KitContents): Promise<void> {
 }
 
 /** Builds a website with the student documentation. It can be served from any address. */
-function buildSite(out: string): void {
+async function buildSite(out: string): Promise<void> {
   requireEmptyFolder(out)
-  print("Building the website …")
-
-  const vitepress = join(root, "node_modules/vitepress/bin/vitepress.js") // on Windows, only a shell can start npm
-  execFileSync(process.execPath, [vitepress, "build", "docs", "--for", "students"], { cwd: root, stdio: "pipe" })
-  cpSync(join(scratch, "site-for-students"), out, { recursive: true })
+  writeFiles(out, await siteFiles({ forStudents: true }))
   print(`${mark.pass} ${bold(out)} ${dim("(works with any web server)")}`)
 }
 

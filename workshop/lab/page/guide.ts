@@ -121,7 +121,12 @@ function storyView(session: LabSession, content: GuideContent): Markup {
   const { states } = replay
 
   const parts: Markup[] = []
-  if (problem !== null) parts.push(html`<p class="bad">${problem}</p>`)
+  if (problem !== null) {
+    parts.push(
+      html`<p class="bad">${problem}</p>
+        ${ourRaftView(session)}`,
+    )
+  }
 
   const showsViolation = hasNotes ? at === brokenAt : at >= brokenAt
   const violation = showsViolation ? violationOf(states[brokenAt]) : null
@@ -146,6 +151,12 @@ function storyView(session: LabSession, content: GuideContent): Markup {
     parts.push(differenceView(difference, at, labels))
   }
   return joinWithSpaces(parts)
+}
+
+/** A way on for a learner whose code does not load. */
+function ourRaftView({ raft }: LabSession): Markup | false {
+  const [ours] = counterparts.find(([_ours, theirs]) => theirs === raft) ?? []
+  return ours !== undefined && html`<button data-raft="${ours}">Use our Raft for now</button>`
 }
 
 function movesView(session: LabSession, content: GuideContent): Markup {

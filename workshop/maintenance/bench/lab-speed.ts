@@ -4,10 +4,9 @@ import { reference } from "../../run/code-source.ts"
 import { browserPath } from "../../web/browser-path.ts"
 import { SceneReplayer } from "../../raft/scenes/replay.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
-import { serveLab } from "../../lab/lab-server.ts"
+import { serveCourse } from "../../book/server.ts"
 import { linkRaft, linkTesting } from "../../raft/link/link.ts"
 import { printMeasurements } from "./statistics.ts"
-import { gameOnServer } from "../../game/server.ts"
 
 const length = 1_000
 
@@ -18,7 +17,8 @@ export async function measureLab(): Promise<void> {
     after(() => browser.close())
 
     const page = await browser.newPage()
-    await page.goto(await serveLab(after, {}, { scene: await randomScene() }, await gameOnServer()))
+    const frontPage = await serveCourse(after, {}, { scene: await randomScene() })
+    await page.goto(`${frontPage}lab/`)
     await page.getByText(`${length} of ${length}`).waitFor()
 
     const times = await page.evaluate<readonly number[]>(stepBack)

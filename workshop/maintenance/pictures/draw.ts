@@ -9,7 +9,7 @@ import { group, translate, rect, text } from "../../web/board/shapes.ts"
 import { escape } from "../../web/markup.ts"
 import { sharedFile } from "../../web/page-files.ts"
 import { drawArrow, drawBeliefs, withoutHiddenDetails, heightOf, drawMessage, shows, type Layout } from "./rows.ts"
-import type { Picture, Series } from "./series.ts"
+import type { Picture, Series } from "../../book/series.ts"
 
 /** A scene's first state, and its state after each action. */
 export interface Replayed {

@@ -12,7 +12,7 @@ import { applyFrames } from "../../raft/scenes/replay.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import { drawPicture, styleSheet, type Replayed } from "./draw.ts"
-import { pathOf, seriesOf, type Series } from "./series.ts"
+import { pathOf, seriesOf, type Series } from "../../book/series.ts"
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 

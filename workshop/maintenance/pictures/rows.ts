@@ -18,7 +18,7 @@ import {
 } from "../../web/board/draw-row.ts"
 import { shownEntry, type ShownEntry } from "../../web/board/row.ts"
 import { box, boxHeight, group, lines, translate, path, rect, termColour, text } from "../../web/board/shapes.ts"
-import type { Series } from "./series.ts"
+import type { Series } from "../../book/series.ts"
 
 export type Layout = Series & Columns
 

@@ -16,9 +16,10 @@ import { raftText } from "../../raft/link/changed-rafts.ts"
 import { labFiles } from "../../lab/lab-files.ts"
 import { newScene } from "../../raft/scenes/scene.ts"
 import { Repository, SharedClone, Terminal } from "../helpers/clone.ts"
+import { expectBookToWork } from "../book/in-a-kit.ts"
 import { linkProblems } from "../docs/links.ts"
 import { hasCurrentGo, makeCourse } from "../raft/program/mit/course.ts"
-import { documents } from "../../../docs/.vitepress/pages.ts"
+import { documents } from "../../book/pages.ts"
 import { tickets } from "../../../tests/09-simulation/tickets.ts"
 import { git } from "../../lib/git.ts"
 import { routeFile } from "../../course/routes.ts"
@@ -230,6 +231,12 @@ describe("a student", () => {
     expect(await student.expectSuccess("test 4", "Project 4 is done")).not.toContain("challenge")
 
     await server.end()
+    expectNoSolutionOnDisk(student)
+  })
+
+  test("can read the book, whatever is in their code and their notes", async () => {
+    const student = newStudent()
+    await expectBookToWork(student)
     expectNoSolutionOnDisk(student)
   })
 

@@ -1,6 +1,6 @@
 /** Runs the commands in the documents, and compares what they print with what the documents show. */
 import { describe, expect, test } from "vitest"
-import { documents } from "../../../docs/.vitepress/pages.ts"
+import { documents } from "../../book/pages.ts"
 import { parseStages } from "../../course/stages.ts"
 import { findBug } from "../../raft/link/changed-rafts.ts"
 import { applyEdits } from "../../suite/mutants.ts"

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process"
 import { closeSync, openSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import type { Document } from "../../../docs/.vitepress/markdown.ts"
+import type { Document } from "../../book/markdown.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { childEnvironment, runToEnd } from "../helpers/clone.ts"
 import { wordsOf } from "./shell.ts"

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { root } from "../../lib/root.ts"
-import type { Document } from "../../../docs/.vitepress/markdown.ts"
-import { documentFor, targetOf } from "../../../docs/.vitepress/pages.ts"
+import type { Document } from "../../book/markdown.ts"
+import { documentFor, targetOf } from "../../book/pages.ts"
 
 /**
  * Finds broken links within the repository.

@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { parseDocument } from "../../../docs/.vitepress/markdown.ts"
+import { parseDocument } from "../../book/markdown.ts"
 import { deckNames } from "../../classroom/slides/build.ts"
 import { freePort } from "../../lib/ports.ts"
 import { root } from "../../lib/root.ts"

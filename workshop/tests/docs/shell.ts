@@ -2,7 +2,7 @@
  * Commands in documents must mean the same in bash, zsh and PowerShell 5, so they use only what these three have in
  * common.
  */
-import type { Document, Located } from "../../../docs/.vitepress/markdown.ts"
+import type { Document, Located } from "../../book/markdown.ts"
 
 /** Programs that exist on Windows, macOS and Linux. */
 const programs = ["npx", "npm", "node", "git", "cd", "java", "docker", "python", "python3", "go"]

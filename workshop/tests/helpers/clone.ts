@@ -101,16 +101,7 @@ export function childEnvironment(): NodeJS.ProcessEnv {
 /** The caches in `.workshop` that clones can reuse. They hold none of a learner's results. */
 const caches = ["command", "linked", "suites", "zod", "outlines.bin"]
 
-const notCopied = [
-  ".git",
-  "node_modules",
-  "projects",
-  "data",
-  "private",
-  "docs/.vitepress/.temp",
-  "docs/.vitepress/cache",
-  "docs/.vitepress/dist",
-]
+const notCopied = [".git", "node_modules", "projects", "data", "private"]
 
 function isCopied(from: string): boolean {
   const path = relative(root, from).replaceAll("\\", "/")

@@ -57,7 +57,7 @@ export async function post(request: unknown): Promise<unknown> {
   const response = await fetch("api", { method: "POST", body: JSON.stringify(request) }).catch(() => null)
   if (!response) {
     throw new Error(
-      "The server has stopped. Run npx workshop lab or npx workshop play again. If it uses the same port, this page will reconnect.",
+      "The server has stopped. Run npx workshop book, lab or play again. If it uses the same port, this page will reconnect.",
     )
   }
 
@@ -65,11 +65,30 @@ export async function post(request: unknown): Promise<unknown> {
   return await response.json()
 }
 
-/** Calls `listener` whenever the code changes, and when the server comes back after a restart. */
+/**
+ * Calls `listener` whenever the code may have changed: after a save, and when the server or the reader comes back.
+ *
+ * A browser opens only six connections to a server, and listening takes one. So hidden tabs and the book's frames do
+ * not listen, or a few of them would keep every other page from loading.
+ */
 export function onSave(listener: () => void): void {
+  if (isFramed) return
+
+  let events = document.hidden ? undefined : listenForSaves(listener)
+  document.addEventListener("visibilitychange", () => {
+    events?.close()
+    if (document.hidden) return
+
+    events = listenForSaves(listener)
+    events.onopen = listener
+  })
+}
+
+function listenForSaves(listener: () => void): EventSource {
   const events = new EventSource("events")
   events.onmessage = listener
   events.onerror = () => {
     events.onopen = listener
   }
+  return events
 }

@@ -3,16 +3,14 @@
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { root } from "../../workshop/lib/root.ts"
+import { root } from "../../lib/root.ts"
+import { siteDescription } from "../../web/navigation.ts"
 
 const pictureName = "preview.png"
 
 /** The picture, by its path in the site. It is 1200 by 630 pixels. */
 export const previewFiles = (): ReadonlyMap<string, Buffer> =>
   new Map([[pictureName, readFileSync(join(root, "docs", pictureName))]])
-
-/** For a page that does not describe itself. */
-export const siteDescription = "Build the Raft consensus algorithm in eleven projects. Then try to break it."
 
 /**
  * Adds the tags for a preview to a page, from its own title and description.

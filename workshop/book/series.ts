@@ -5,8 +5,8 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { root } from "../../lib/root.ts"
-import { course } from "../../raft/scenes/course.ts"
+import { root } from "../lib/root.ts"
+import { course } from "../raft/scenes/course.ts"
 
 const picture = z.strictObject({
   /** The number of actions played. */

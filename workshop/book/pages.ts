@@ -1,0 +1,60 @@
+/** Finds the documents, the targets of their links, and the names of their pages. */
+import { readdirSync, readFileSync } from "node:fs"
+import { join } from "node:path/posix"
+import { unescape } from "node:querystring"
+import { filesIn } from "../lib/files.ts"
+import { root } from "../lib/root.ts"
+import { parseDocument, type Document } from "./markdown.ts"
+
+/** Where the book has its pages for other files than documents, such as a contract. */
+export const sourceFolder = "docs/source/"
+
+/** Returns the repository's Markdown documents. */
+export function documents(base = root): readonly Document[] {
+  return [...readdirSync(base).toSorted(), ...filesIn("docs", base), ...filesIn("projects", base)]
+    .filter((path) => path.endsWith(".md") && !path.startsWith(sourceFolder))
+    .map((path) => parseDocument(path, readFileSync(join(base, path), "utf8")))
+}
+
+/** The target of a link within the repository. */
+export interface Target {
+  /** Relative to the repository root, with no trailing slash. The root itself is `.`. */
+  readonly path: string
+  /** Without the `#`; empty if there is none. */
+  readonly anchor: string
+}
+
+/** @returns `undefined` for an external URL, which is not checked */
+export function targetOf(from: string, link: string): Target | undefined {
+  const hasSchemeOrHost = /^(?:[a-z][a-z0-9+.-]*:|\/\/)/i.test(link)
+  if (hasSchemeOrHost) return undefined
+
+  const [file = "", anchor = ""] = link.split("#")
+  const path = file === "" ? from : join(from, "..", unescape(file)).replace(/\/$/, "")
+  return { path, anchor: unescape(anchor) }
+}
+
+/** Returns the document at `path`, or its README if `path` is a folder. */
+export function documentFor(path: string, all: readonly Document[]): Document | undefined {
+  const readme = join(path, "README.md")
+  return all.find((document) => document.path === path || document.path === readme)
+}
+
+/**
+ * The Markdown name of the page for a source file. VitePress treats `.md` and `.html` specially, even in the middle of
+ * `PLAN.md.md`.
+ */
+export const sourcePage = (path: string): string => `${sourceFolder}${path.replace(/\.(md|html)$/, "-$1")}.md`
+
+/** Maps a README to its folder's index page. */
+export const rewrite = (page: string): string => page.replace(/(^|\/)README\.md$/, "$1index.md")
+
+/**
+ * Returns the Markdown name of the page that shows a file or folder, if there is one.
+ * @param sources  the paths of the files that the book is built from
+ */
+export function pageOf(path: string, sources: readonly string[]): string | undefined {
+  const candidates = [sourcePage(path), join(path, "README.md"), path]
+  const page = candidates.find((candidate) => sources.includes(candidate))
+  return page === undefined ? undefined : rewrite(page)
+}

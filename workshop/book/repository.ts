@@ -1,0 +1,19 @@
+import { tryGit } from "../lib/git.ts"
+import { root } from "../lib/root.ts"
+
+/** The repository's web URL, taken from GitHub Actions or git's `origin` remote; `undefined` if there is none. */
+export function repositoryAddress(): string | undefined {
+  const { GITHUB_REPOSITORY: name, GITHUB_SERVER_URL: server = "" } = process.env
+  return webAddress(name === undefined ? tryGit(root, ["remote", "get-url", "origin"]) : `${server}/${name}`)
+}
+
+/** Converts a remote such as `git@example.org:ann/raft.git` to an HTTPS URL, removing any user name or token. */
+function webAddress(remote: string | undefined): string | undefined {
+  const scheme = /(?:https?:\/\/|ssh:\/\/|(?=[^/]+@))/ // `user@host:path` has none
+  const user = /(?:[^/@]*@)?/
+  const hostAndPath = /([\w.-]+)(?::\d+)?[:/](\S+)/
+  const pattern = new RegExp(`^${scheme.source}${user.source}${hostAndPath.source}$`)
+
+  const [, host, path] = pattern.exec(remote?.trim() ?? "") ?? []
+  return host === undefined || path === undefined ? undefined : `https://${host}/${path}`
+}

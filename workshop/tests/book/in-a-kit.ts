@@ -1,0 +1,60 @@
+/** The book's part of `kit.e2e.test.ts`, which has made a kit already. A build is slow, so one serves for all. */
+import { expect, onTestFinished } from "vitest"
+import { filesIn } from "../../lib/files.ts"
+import { freePort } from "../../lib/ports.ts"
+import { hasBrowser, laptop, launchBrowser, phone } from "../helpers/browser.ts"
+import { hangTimeoutMs, Terminal, type Repository } from "../helpers/clone.ts"
+import { expectClosed } from "./closed.ts"
+
+export async function expectBookToWork(student: Repository): Promise<void> {
+  const start = async (command: string) =>
+    new Terminal(student.start(command, "--no-open", "--port", String(await freePort())))
+
+  student.write("projects/04-the-log/index.ts", "const const")
+  student.write("projects/04-the-log/notes.md", "<div> ![](missing.png)")
+  student.write("README.md", "# Mine\n\nA <b>note, and [a secret](private/key.md).")
+  student.write("private/key.md", "secret")
+
+  const first = await start("book")
+  const address = await first.waitFor(
+    /^Building[^]*README.md is shown as plain text[^]*(http:\S+\/)projects\/04-the-log\//,
+  )
+  const sealed = filesIn("sealed", student.path).slice(0, 1)
+  await expectClosed(address, [...sealed, "private/key.md", "private/key.html", "kit.json", "lab/raft-solutions.js"])
+  if (hasBrowser) await browse(address)
+  await first.end()
+
+  // Work on a project causes no build.
+  student.solve("04-the-log")
+  student.write("projects/04-the-log/notes.md", "More notes")
+  const second = await start("book")
+  expect(await second.waitFor(/^([^]*)http:/)).not.toContain("Building")
+  await second.end()
+
+  // A changed page, as `update` brings it, does. The lab starts that build when the book is asked for.
+  student.write("docs/learn/after.md", "# Corrected")
+  const lab = await start("lab")
+  await fetch(await lab.waitFor(/(http:\S+\/)lab\//))
+  await lab.waitFor(/Building the book/)
+  await lab.end()
+}
+
+/** Goes from the introduction to the lab, although the student's code does not compile. */
+async function browse(address: string): Promise<void> {
+  const browser = await launchBrowser()
+  onTestFinished(() => browser.close())
+
+  for (const viewport of [phone, laptop]) {
+    const page = await browser.newPage({ viewport, reducedMotion: "reduce" })
+    page.setDefaultTimeout(hangTimeoutMs)
+
+    await page.goto(`${address}docs/learn/introduction.html`)
+    await page.getByRole("link", { name: "in the lab" }).nth(1).click()
+    await page.getByText("Does n3 accept this").waitFor()
+
+    await page.goto(`${address}lab/`)
+    await page.getByText(/04-the-log.index.ts:1/).waitFor()
+    await page.getByRole("button", { name: "Use our Raft" }).click()
+    await page.locator("#do-t1").waitFor()
+  }
+}
