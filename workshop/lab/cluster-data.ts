@@ -34,7 +34,7 @@ export interface ClusterData {
   /** For each point in time, how long each client had been waiting. */
   readonly waits: readonly { readonly at: number; readonly times: readonly number[] }[]
   readonly answered: number
-  /** The number of operations verified as linearizable. */
+  /** How many of those answers have been checked. */
   readonly checked: number
   /** `working`: clients are running. `checking`: they have stopped. Any other value is the result. */
   readonly end: "working" | "checking" | "passed" | { readonly violation: string }
@@ -44,7 +44,7 @@ export interface ClusterData {
 export const historyLength = 60_000
 
 export const clusterCommand = z.object({
-  command: z.enum(["kill", "pause", "start", "cut off", "connect", "heal", "check", "send"]),
+  command: z.enum(["kill", "pause", "start", "cut off", "connect", "heal", "check", "resume", "send"]),
   /** The server's id or, for `send`, the command to send. */
   what: z.string(),
 })

@@ -89,15 +89,21 @@ class LiveCluster {
     after(() => this.#client.close())
 
     this.#load = new Load(after, { connect, addresses, pause, patience: Infinity })
+    void this.#checkUntilStopped()
+  }
+
+  /** @param started  resolves when the clients are running */
+  async #checkUntilStopped(started?: Promise<void>): Promise<void> {
+    this.#end = "working"
     const stopped = new Promise<void>((resolve) => (this.#stop = resolve))
-    this.#load.checkDuring(stopped).then(
-      () => {
-        this.#end = "passed"
-      },
-      (error: unknown) => {
-        this.#end = { violation: error instanceof ClusterViolation ? error.message : String(error) }
-      },
-    )
+
+    try {
+      await started
+      await this.#load.checkDuring(stopped)
+      this.#end = "passed"
+    } catch (error) {
+      this.#end = { violation: error instanceof ClusterViolation ? error.message : String(error) }
+    }
   }
 
   readonly #now = (): number => performance.now() - this.#startTime
@@ -107,7 +113,7 @@ class LiveCluster {
     const now = this.#now()
     const servers = states.map((state) => this.#dataOf(state, now))
 
-    const { answered, checked, waiting } = this.#load
+    const { answered, checkedAnswers: checked, waiting } = this.#load
     const times = answered === 0 ? waiting.map(() => 0) : waiting // ignore server startup time
     const recentWaits = this.#waits.filter(({ at }) => at > now - historyLength)
     this.#waits = [...recentWaits, { at: now, times }]
@@ -160,6 +166,9 @@ class LiveCluster {
       case "check":
         if (this.#end === "working") this.#end = "checking"
         this.#stop()
+        break
+      case "resume":
+        if (this.#end === "passed") void this.#checkUntilStopped(this.#load.resume())
         break
       case "send":
         return await this.#sendCommand(what)

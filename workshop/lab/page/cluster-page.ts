@@ -48,9 +48,10 @@ function dockView({ servers, end }: ClusterData): Markup {
     : html`<p class="prompt">Tap a server to kill it, pause it or cut it off.</p>`
   const heal = button("heal", "", "Heal all")
   const check = end === "working" && button("check", "", "Stop the clients and check")
+  const resume = end === "passed" && button("resume", "", "Start the clients again")
 
   return html`${controls}
-    <div class="tools">${heal}${check}</div>`
+    <div class="tools">${heal}${check}${resume}</div>`
 }
 
 function summaryView({ end, servers }: ClusterData): Markup {
@@ -79,9 +80,10 @@ function serversView({ servers, end, answered, checked }: ClusterData): Markup {
   const rows = servers.map((server) => ({ ...rowOf(server), mark: marks.find(({ on }) => on === server.id) }))
 
   const isHarmed = typeof end === "object"
+  const progress = checked === answered ? "all are checked" : `${checked.toLocaleString("en")} are checked so far`
   const words = isHarmed
     ? html`<b>✘ got answers that failed the check</b>`
-    : html`got ${answered.toLocaleString("en")} answers; ${checked.toLocaleString("en")} are checked so far`
+    : html`got ${answered.toLocaleString("en")} answers; ${progress}`
 
   return boardView(rows, {
     columns: columnsFor(rows, { most: shownEntries }),

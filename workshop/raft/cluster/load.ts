@@ -45,6 +45,8 @@ export class Load {
   unknown = 0
   /** The number of operations verified as linearizable. */
   checked = 0
+  /** The number of replies that had arrived when the last successful check began, including those to INCR. */
+  checkedAnswers = 0
   pause: number
   readonly #clients: readonly Client[]
   readonly #patience: number | undefined
@@ -52,6 +54,9 @@ export class Load {
   readonly #requests: Promise<void>[] = []
   /** When each client sent its current request; Infinity while it is idle. */
   readonly #sentAt: number[] = []
+  readonly #randoms: readonly Random[]
+  /** Resolves when all clients have left their loops. */
+  #running: Promise<unknown>
   #epoch = newEpoch(1)
   #epochs = 1
   #isOver = false
@@ -76,8 +81,22 @@ export class Load {
       await Promise.all(this.#clients.map((client) => client.close()))
     })
 
-    // If a client fails, `check` reports the error.
-    for (const i of sessions.keys()) this.#runClient(i, new Random(100 * seed + i)).catch(() => undefined)
+    this.#randoms = sessions.map((_, i) => new Random(100 * seed + i))
+    this.#running = this.#runClients()
+  }
+
+  /** If a client fails, `check` reports the error. */
+  #runClients(): Promise<unknown> {
+    return Promise.allSettled(this.#randoms.map((random, i) => this.#runClient(i, random)))
+  }
+
+  /** Starts the clients again after `stop`. */
+  async resume(): Promise<void> {
+    await this.#running
+    if (this.#isClosed) return
+
+    this.#isOver = false
+    this.#running = this.#runClients()
   }
 
   /** How long each client has been waiting for a reply, in milliseconds. */
@@ -129,6 +148,7 @@ export class Load {
    * @throws ClusterViolation if the history is not linearizable, or if an INCR was lost or applied twice
    */
   async check(): Promise<void> {
+    const { answered } = this
     const { keys, history } = this.#epoch
     this.#epoch = newEpoch(++this.#epochs)
     await Promise.all(this.#requests)
@@ -146,6 +166,7 @@ export class Load {
 
     this.checked += history.length
     await this.#checkCounter()
+    this.checkedAnswers = answered
   }
 
   async #checkCounter(): Promise<void> {
