@@ -15,7 +15,7 @@ import { playUntilDecided, positionOn, puzzleForFlaw, wins } from "./break-quest
 import { serverIds } from "./history.ts"
 import { pointsFor, pointsForLongWin, type BreakQuestion, type Marked } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
-import { describeDoubt, readMoves, type WrittenMoves } from "./written-answers.ts"
+import { describeDoubt, readMoves, suggestMove, type WrittenMoves } from "./written-answers.ts"
 
 export function markBreak(question: BreakQuestion, answer: string, rafts: ExamRafts): Marked {
   const written = readMoves(answer)
@@ -60,6 +60,8 @@ function markMoves(question: BreakQuestion, { moves, unreadable }: WrittenMoves,
     : unreadable && `Move ${all.length + 1}, “${unreadable.text}”, is not on the sheet of moves.`
 
   let outcome = stopReason ?? (moves.length === 0 ? "No answer." : "These moves do not reach the goal.")
+  const suggestion = unreadable && !failed ? suggestMove(unreadable.text) : undefined
+  if (suggestion !== undefined) outcome += ` Did you mean “${suggestion}”?`
   if (legal.length > 0) outcome += ` ${describeNearness(points, shortestWin, stopReason !== null)}`
 
   const marked = { points, remarks: [...remarks, { text: outcome }], slips: [] }

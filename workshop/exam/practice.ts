@@ -2,7 +2,7 @@
 import { html, titleView, type Markup } from "../web/markup.ts"
 import { markQuestion } from "./marking.ts"
 import { createPaperMaker, planExam, type ExamChoice } from "./paper.ts"
-import { answerFieldsOf, type ExamAnswers, type ExamQuestion } from "./questions.ts"
+import { answerFieldsOf, pointsFor, type ExamAnswers, type ExamQuestion, type Marked } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
 import { formatExamPage } from "./views/page.ts"
 import { markedView, modelAnswerView, examQuestionView, type Blank } from "./views/question-view.ts"
@@ -15,17 +15,36 @@ export function practicePaper(number: number, choice: ExamChoice, rafts: ExamRaf
   return createPaperMaker(seed, planExam(seed, choice), rafts)("")
 }
 
-/** The "Check" button, and the marks once the question has an answer. */
-function checkView(question: ExamQuestion, n: number, answers: ExamAnswers, rafts: ExamRafts): Markup | undefined {
-  if (question.kind === "explain") return undefined // only a person can mark it
-
+function markIfAnswered(question: ExamQuestion, n: number, answers: ExamAnswers, rafts: ExamRafts): Marked | undefined {
   const isAnswered = answerFieldsOf(question, n).some((field) => (answers[field] ?? "").trim() !== "")
-  const marked = isAnswered && markQuestion(question, n, answers, rafts)
-  const replay = marked && question.kind === "break" ? replayView(question, n, marked, rafts) : undefined
+  return isAnswered && question.kind !== "explain" ? markQuestion(question, n, answers, rafts) : undefined
+}
 
-  return html`<button id="check-${n}" class="next" formaction="#check-${n}">Check</button>
+/** "Check" leads back to the top of its question, so the result stands there, in short. */
+function resultView({ kind }: ExamQuestion, n: number, { points, remarks }: Marked): Markup {
+  const most = pointsFor[kind]
+  return html`<p class="result">
+    <b class="${points === most ? "good" : "bad"}">You get ${points} of ${most}.</b>
+    ${kind === "break" && remarks.at(-1)?.text} <a href="#check-${n}">See why</a>
+  </p>`
+}
+
+/** The "Check" button, and the marks once the question has an answer. */
+function checkView(question: ExamQuestion, n: number, marked: Marked | undefined, rafts: ExamRafts): Markup | false {
+  if (question.kind === "explain") return false // only a person can mark it
+
+  const replay = marked && question.kind === "break" ? replayView(question, n, marked, rafts) : undefined
+  return html`<button id="check-${n}" class="next" formaction="#q${n}">Check</button>
     ${marked && markedView(question, marked, replay)}`
 }
+
+const exampleMoves = `One move on each line, such as:
+n1 times out
+n1 asks n2
+elect n1 with n2 n3
+write to n1
+n1 copies to n2
+restart n1`
 
 function hiddenAnswerView(question: ExamQuestion): Markup | undefined {
   const model = modelAnswerView(question)
@@ -49,14 +68,16 @@ export function formatPractice(
       : html`<textarea
           name="${field}"
           rows="${lines}"
-          placeholder="${questions[Number(field) - 1]?.kind === "break" && "One move on each line, such as: restart n1"}"
+          placeholder="${questions[Number(field) - 1]?.kind === "break" && exampleMoves}"
           aria-label="Answer to ${field}"
         >
 ${answers[field]}</textarea>`
 
   const views = questions.map((question, i) => {
-    const footer = html`${checkView(question, i + 1, answers, rafts)} ${hiddenAnswerView(question)}`
-    return examQuestionView(question, i + 1, rafts, blank, footer)
+    const n = i + 1
+    const marked = markIfAnswered(question, n, answers, rafts)
+    const footer = html`${checkView(question, n, marked, rafts)} ${hiddenAnswerView(question)}`
+    return examQuestionView(question, n, rafts, blank, footer, marked && resultView(question, n, marked))
   })
 
   const title = `Practice paper ${number}`

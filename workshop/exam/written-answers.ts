@@ -37,6 +37,39 @@ const plainForms = [
   /^deliver( the \w+)?$/,
 ]
 
+/** Longer ways to say a move, as the game's buttons have them, each with the words that take its place. */
+const longForms: readonly (readonly [pattern: RegExp, short: string])[] = [
+  [/\b(asks for|requests) (a |the )?votes? (of|from)\b/g, "asks"],
+  [/(?<=\basks [^;\n]*n\d) (for (a |its |their )?votes?|to vote)\b/g, ""],
+  [/\bwith (the )?votes? (of|from)\b/g, "with"],
+  [/\b(wins (the|an) election|is elected)\b/g, "wins"],
+  [/\b(copies|sends|replicates) (its|the) (log|entries)\b/g, "copies"],
+  [/\b(times out,? and )?starts an election\b/g, "times out"],
+  [/\bsend (n\d) a write\b/g, "write to $1"],
+  [/\bsend a write\b/g, "write"],
+  [/\bcrashes and restarts\b/g, "restarts"],
+  [/\bthe held\b/g, "the"],
+]
+
+/** For text that is no move: words that give away which one was meant, and its form, with X and Y for the servers. */
+const clues: readonly (readonly [pattern: RegExp, form: string])[] = [
+  [/deliver|arrive/, "deliver"],
+  [/time|candidate/, "X times out"],
+  [/elect|win|leader/, "elect X with Y"],
+  [/votes for/, "Y asks X"],
+  [/ask|vote/, "X asks Y"],
+  [/restart|crash|reboot/, "restart X"],
+  [/write|client/, "write to X"],
+  [/cop[yi]|replicat|append|send|log/, "X copies to Y"],
+]
+
+/** Guesses at the move that an unreadable text means. The guess is shown, and never marked. */
+export function suggestMove(text: string): string | undefined {
+  const [, form] = clues.find(([pattern]) => pattern.test(text)) ?? []
+  const [first = "…", ...others] = text.match(/\bn\d\b/g) ?? []
+  return form?.replace("X", first).replace("Y", others.join(" ") || "…")
+}
+
 const hedge = /\?|\b(or|maybe|perhaps|possibly)\b/i
 
 /** A remark that consists of a server, an entry's letter or a verdict. */
@@ -59,7 +92,9 @@ export const describeDoubt = (answer: string, reading: string): string =>
   `“${answer.trim()}” was read as “${reading}”, but may mean something else.`
 
 export function readMoves(answer: string): WrittenMoves {
-  const text = answer.normalize("NFKC").toLowerCase()
+  let text = answer.normalize("NFKC").toLowerCase()
+  for (const [pattern, short] of longForms) text = text.replace(pattern, short)
+
   const moves: Move[] = []
   let unreadable: WrittenMoves["unreadable"] = null
 

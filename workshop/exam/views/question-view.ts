@@ -33,20 +33,24 @@ export const titles: Readonly<Record<ExamQuestion["kind"], string>> = {
   explain: "Explain",
 }
 
-/** @param after  what follows the question, such as its marks */
+/**
+ * @param after  what follows the question, such as its marks
+ * @param before  what stands between its heading and its text
+ */
 export function examQuestionView(
   question: ExamQuestion,
   number: number,
   rafts: ExamRafts,
   blank: Blank,
   after?: Markup,
+  before?: Markup,
 ): Markup {
   const fields = answerFieldsOf(question, number)
   const blankFor = (part: number, lines = 1): Markup => blank(fields[part] ?? "", lines)
 
   return html`<section class="question" id="q${number}">
     <h2>${number}. ${titles[question.kind]} <small>${count(pointsFor[question.kind], "point")}</small></h2>
-    ${bodyView(question, rafts, blankFor)} ${after}
+    ${before} ${bodyView(question, rafts, blankFor)} ${after}
   </section>`
 }
 

@@ -19,7 +19,7 @@ import { rightAnswers } from "../../exam/marking.ts"
 import { formatPractice, practicePaper } from "../../exam/practice.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { serve } from "../../web/http-server.ts"
-import { accessibilityProblems, browserTest, launchBrowser } from "../helpers/browser.ts"
+import { accessibilityProblems, browserTest, launchBrowser, outOfSightScript } from "../helpers/browser.ts"
 import { exitCodes, expectExit, expectFailure, expectSuccess, expectUsageError } from "../helpers/run-here.ts"
 
 const scratch = makeTree("exam")
@@ -322,6 +322,10 @@ describe("in a browser", () => {
 
         const [firstAnswer = ""] = questions.flatMap(rightAnswers)
         expect(await submitAnswer("1", firstAnswer)).toMatch(/8 of 8 points[^]*Right\./)
+
+        await page.waitForLoadState()
+        expect(await page.locator("#q1 .result").innerText()).toContain("8 of 8")
+        expect(await page.evaluate(outOfSightScript("#q1 :is(h2, .result), #q1 > .beside > .board"))).toEqual([])
 
         const shown = page.locator("#q1 .replay .board:visible")
         expect(await shown.count()).toBe(1)

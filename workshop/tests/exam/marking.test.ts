@@ -52,6 +52,15 @@ describe("an answer that breaks a Raft", () => {
     expect(mark(answer)).toMatchObject({ points, slips: [expect.stringMatching(reason)] })
   })
 
+  test.each([
+    ["n5 votes for n1", "n1 asks n5"],
+    ["n1 sends AppendEntries to n2", "n1 copies to n2"],
+    ["n3 crashes", "restart n3"],
+    ["make n2 the leader", "elect n2 with …"],
+  ])("%j cannot be read, and %j is suggested", (answer, wording) => {
+    expect(mark(answer).remarks.at(-1)?.text).toContain(`Did you mean “${wording}”?`)
+  })
+
   test("a win beyond the limit earns a part", () => {
     const markAfter = (waste: string) =>
       markBreak({ ...question, limit: 5 }, `${waste}; ${solution}; restart n1`, rafts)
@@ -96,6 +105,10 @@ describe("written moves", () => {
       "elect n1 with n2 n3; n1 copies to n2; n1 copies to n3",
     ],
     ["n2 asks n4 -> n1 + n2 both lead => done", "n2 asks n4"],
+    ["n1 asks n5 for a vote; n1 asks n2 and n3 for their votes", "n1 asks n5; n1 asks n2; n1 asks n3"],
+    ["n1 starts an election, n1 requests a vote from n5", "n1 times out; n1 asks n5"],
+    ["Elect n1 with the votes of n2 + n3", "elect n1 with n2 n3"],
+    ["Send n1 a write; n1 copies its log to n2; deliver the held message", "write to n1; n1 copies to n2; deliver"],
     ["n2 restarts; n4 timesout; deliver the reply.", "restart n2; n4 times out; deliver"],
   ])("%j is read as %j", (text, meant) => {
     expect(readMoves(text)).toMatchObject({ moves: parseMoves(meant), unreadable: null })
