@@ -1,3 +1,4 @@
+import { basename } from "node:path/posix"
 import { tryGit } from "../lib/git.ts"
 import { root } from "../lib/root.ts"
 
@@ -5,6 +6,12 @@ import { root } from "../lib/root.ts"
 export function repositoryAddress(): string | undefined {
   const { GITHUB_REPOSITORY: name, GITHUB_SERVER_URL: server = "" } = process.env
   return webAddress(name === undefined ? tryGit(root, ["remote", "get-url", "origin"]) : `${server}/${name}`)
+}
+
+/** The commands that give a visitor a clone; none if the repository's address is not known. */
+export function cloneCommands(): readonly string[] {
+  const address = repositoryAddress()
+  return address === undefined ? [] : [`git clone ${address}`, `cd ${basename(address, ".git")}`]
 }
 
 /** Converts a remote such as `git@example.org:ann/raft.git` to an HTTPS URL, removing any user name or token. */

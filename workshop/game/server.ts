@@ -1,6 +1,7 @@
 /** The game's files, and the answers to its page. The lab's server serves both. */
 import { join } from "node:path"
 import * as z from "zod"
+import { stages } from "../course/stages.ts"
 import type { Files } from "../lib/files.ts"
 import { memoize } from "../lib/memoize.ts"
 import { root } from "../lib/root.ts"
@@ -20,6 +21,10 @@ import type { Neighbour } from "../lab/lab-server.ts"
 export interface GameData {
   /** Whether this is the built site, where Raft runs in the browser. */
   readonly isSite: boolean
+  /** How a visitor gets the course, if its address is known. */
+  readonly cloneCommands?: readonly string[]
+  /** The names of the projects' folders, in order. */
+  readonly projects: readonly string[]
 }
 
 /** What only a server can answer. */
@@ -32,12 +37,12 @@ export interface ServerAnswers extends GameAnswers {
 export const gamePage = "play.html"
 
 /** The game's files belong beside the lab's: the page links to the lab, and on the site it loads the lab's Rafts. */
-export function gameFiles(data: GameData): Promise<Files> {
+export function gameFiles(data: Omit<GameData, "projects">): Promise<Files> {
   const folder = join(root, "workshop/game/page")
   const description = "A puzzle game. Each level's Raft lacks one rule, and you show what that costs."
   return pageFiles(
     { name: "game", title: "Break Raft", description, folder, stylesheet: "game.css", htmlFile: gamePage },
-    data,
+    { ...data, projects: stages.map(({ name }) => name) } satisfies GameData,
   )
 }
 

@@ -1,3 +1,5 @@
+import { courseTitle } from "./navigation.ts"
+
 /** HTML that is safe to insert. All other values are escaped, because scenes may come from untrusted sources. */
 export class Markup {
   readonly text: string
@@ -51,7 +53,7 @@ export const formatDocument = (title: string, head: Markup, body: Part, rootClas
  * @param above  a small line over the title, which says where one is
  */
 export const titleView = (title: string, above: string): Markup =>
-  html`<b class="course">Raft, in eleven projects</b>
+  html`<b class="course">${courseTitle}</b>
     <h1 tabindex="-1"><small>${above}</small> ${title}</h1>`
 
 const styleOrTitleElement = /<(style|title)>[^]*?<\/\1>/g

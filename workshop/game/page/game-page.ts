@@ -2,6 +2,7 @@
 import { createQueue } from "../../lib/concurrency.ts"
 import { runAndShowErrors, isFramed, onClick, onSave } from "../../web/page/common.ts"
 import { focusFirst, makeRoomFor, uncoverStory } from "../../web/page/frame.ts"
+import { showSiteHeader } from "../../web/page/site-header.ts"
 import { guide } from "../guide.ts"
 import { findLevel, levels } from "../levels/index.ts"
 import type { Level } from "../level.ts"
@@ -102,6 +103,7 @@ document.addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
   }
 })
 
+showSiteHeader("Game")
 addEventListener("hashchange", () => void run(openAddress))
 
 // The front page plays one level in a frame, and every link leads out of it.

@@ -8,7 +8,7 @@ import type { MoveHint } from "../next-move.ts"
 import { offeredMoves } from "../offers.ts"
 import { nodeIn, type Position } from "../position.ts"
 import { positionView, type PositionOptions } from "../position-view.ts"
-import { moveButtonsView, toolsView } from "./controls.ts"
+import { moveButtonsView, skipView, toolsView } from "./controls.ts"
 import { actingServerOf, type LevelState } from "./level-state.ts"
 import { loadProgress } from "./progress.ts"
 import { headView, type View } from "./screen.ts"
@@ -137,6 +137,11 @@ function dockView(state: LevelState, { position, stories }: Game): Markup {
   )
   const suggested = advice !== "thinking" && advice?.kind === "move" ? advice.move : state.guidedMove
 
+  // While messages travel, the board is behind `position`. A server that is drawn as a candidate has no leader's moves.
+  const drawn = state.animator.frame?.position ?? position
+  const isRoleChanging = chosen !== null && nodeIn(drawn, chosen).role !== nodeIn(position, chosen).role
+  if (isRoleChanging) return html`${skipView}${toolsView(stories.length, levelToolsView(state))}`
+
   const prompt = (chosen === null || moves.length === 0) && html`<p class="prompt">${formatPrompt(state, position)}</p>`
   const controls = moveButtonsView(moves, position, suggested)
   const tools = toolsView(stories.length, levelToolsView(state))
@@ -147,7 +152,7 @@ function dockView(state: LevelState, { position, stories }: Game): Markup {
 function formatPrompt(state: LevelState, position: Position): string {
   const { chosen } = state
   if (chosen === null) return `Tap ${actingServerOf(state.guidedMove) ?? "a server"} to see what it can do.`
-  if (nodeIn(position, chosen).role === "leader") return `${chosen} already leads. Tap another server.`
+  if (nodeIn(position, chosen).role === "leader") return `${chosen} is a leader now. Tap another server.`
   return `${chosen} can do nothing until it is a member.`
 }
 

@@ -3,7 +3,7 @@ import { html, titleView, type Markup } from "../../web/markup.ts"
 import { guide } from "../guide.ts"
 import type { Level, LevelGroup } from "../level.ts"
 import { levels, numberOf, levelGroups } from "../levels/index.ts"
-import { isSite } from "./query.ts"
+import { buildItView } from "./build-it.ts"
 import { loadProgress } from "./progress.ts"
 import { headView, type GameScreen } from "./screen.ts"
 import { glossaryView } from "./words.ts"
@@ -19,9 +19,8 @@ export const menuScreen: GameScreen = {
 }
 
 function menuHeadView(): Markup {
-  const home = isSite && html`<a class="button" href="../">‹ Home</a>`
   const score = `${levels.filter(isWon).length} of ${levels.length} levels won`
-  return html`${home} ${titleView("Break Raft", score)} ${glossaryView()}`
+  return html`${titleView("Break Raft", score)} ${glossaryView()}`
 }
 
 function menuView(): Markup {
@@ -111,12 +110,9 @@ function scoreView(wins: number): Markup {
 }
 
 function invitationView(): Markup {
-  if (!isSite) return html`<p><b>Build Raft yourself:</b> <code>npm start</code> shows your next step.</p>`
-
   return html`<p>For the course, you need a computer and some programming. Its introduction needs neither.</p>
     <div class="moves">
-      <a class="button next" href="../docs/learn/introduction.html">Read “Raft in twenty minutes”</a
-      ><a class="button" href="../#build">Now build it</a>
+      <a class="button next" href="../docs/learn/introduction.html">Read “Raft in twenty minutes”</a>${buildItView()}
     </div>`
 }
 

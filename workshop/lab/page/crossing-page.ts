@@ -1,5 +1,6 @@
 /* The traffic light page. Everything on it is derived from the graph and the events so far. */
 import type { CrossingGraph, GraphState } from "../crossing-graph.ts"
+import { showSiteHeader } from "../../web/page/site-header.ts"
 import { html, titleView, type Markup } from "../../web/markup.ts"
 import { show } from "../../web/page/show.ts"
 import { runAndShowErrors, onClick, onSave, pageData, post } from "../../web/page/common.ts"
@@ -189,5 +190,6 @@ async function refresh(): Promise<void> {
   draw()
 }
 
-if (!isSite) onSave(() => void runAndShowErrors(refresh))
+if (isSite) showSiteHeader("Lab")
+else onSave(() => void runAndShowErrors(refresh))
 draw()

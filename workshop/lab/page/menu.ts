@@ -34,16 +34,23 @@ function link(hash: string, label: string, isCurrent: boolean): Markup {
 
 /** The header: the scene's title, whose Raft runs, and the menus. */
 export function menuView(session: LabSession): Markup {
-  const { data, scene, replay, running } = session
+  const { scene, replay, running } = session
   const firstClause = replay.what.replace(/[:;] .*/, "")
   const whose = replay.filledIn ? `${firstClause}, completed by ours` : firstClause
 
-  // A page of the site may show the lab in a frame, which links to other pages must leave.
-  const home = data.isSite && html`<a class="button" href="../" target="_top">‹ Home</a>`
   const stop = running?.isRandom && html`<button data-do="play">Stop</button>`
   const scenes = panelView("Scenes", scenesView(session))
   const more = panelView("More", moreView(session))
-  return html`${home}${titleView(scene.title, whose)} ${stop}${scenes}${more}`
+  return html`${titleView(scene.title, whose)} ${stop}${scenes}${more}`
+}
+
+/** A page of the book, and a place in it. Anything else in a link could lead to another site. */
+const placeInBook = /^(docs|projects)\/[\w/-]+\.html#[\w-]+$/
+
+/** Leads back to the picture from which the reader has come. Its link names it in `from`. */
+export function backLinkView(): Markup | false {
+  const from = new URLSearchParams(location.hash.slice(1)).get("from") ?? ""
+  return placeInBook.test(from) && html`<a class="back" href="../${from}">‹ Back to the text</a>`
 }
 
 /** Says what is different about a Raft with one change. */
@@ -96,8 +103,6 @@ function sizeLinks(current: number): readonly Markup[] {
 }
 
 function moreView({ data: { changed }, scene, raft, replay, isPredicting, showsFields }: LabSession): Markup {
-  const game = changed.length > 0 && html`<a class="button" href="play.html" target="_top">Play the game</a>`
-
   return html`<p>These ${scene.servers} servers are simulated. They run ${replay.what}${replay.filledIn}.</p>
     <label>Which Raft to run ${raftSelectView(changed, raft)}</label>
     <p>Start again, with this many servers:<br />${joinWithSpaces(sizeLinks(scene.servers))}</p>
@@ -108,7 +113,6 @@ function moreView({ data: { changed }, scene, raft, replay, isPredicting, showsF
     ${button("share", "Share a link", "it contains the whole scene")}
     ${button("save", "Save to a file", "to open it later")}
     <label class="button">Open a file<input type="file" accept=".json" id="open" class="visually-hidden" /></label>
-    ${game}
     <p class="soft keys">
       With a keyboard: 1 to ${scene.servers} choose a server, and ←, →, Home and End move in time.
     </p>`

@@ -86,7 +86,8 @@ browserTest("a newcomer can tap through the guided round and all levels to the e
 
   await waitForText(page, `You have won all ${levels.length} levels, with ${levels.length} stars`)
 
-  expect(await page.getByRole("link", { name: "Now build it" }).getAttribute("href")).toBe("../#build")
+  await page.getByRole("button", { name: "Now build it" }).tap()
+  await waitForText(page, /npm ci\s+npm start/)
 })
 
 browserTest("a level can be won by keyboard, and its messages travel", async () => {

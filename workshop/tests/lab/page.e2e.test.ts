@@ -118,8 +118,6 @@ browserTest("if the button with the focus goes away, the highlighted action gets
   expect(await focusAfter("V12")).toBe("do-v21")
   expect(await focusAfter("v21")).toBe("do-p1")
   expect(await focusAfter("c3")).toBe("do-c3")
-
-  expect(await page.locator("header a:visible").allInnerTexts()).toEqual([]) // only the site has a home
 })
 
 browserTest("a picture's link opens its scene at its step; the menu is in the order of the course", async () => {
@@ -259,8 +257,8 @@ browserTest(
     await sitePage.getByText(/The result differs at step \d/).waitFor()
 
     const linkTo = (name: string) => sitePage.getByRole("link", { name, includeHidden: true }).getAttribute("href")
-    expect(await linkTo("Home")).toBe("../")
-    expect(await linkTo("Play the game")).toBe("play.html")
+    expect(await linkTo("Raft, in eleven projects")).toBe("../")
+    expect(await linkTo("Game")).toBe("../lab/play.html")
 
     await sitePage.goto("http://site.example/lab/index.html#scene=stale-read&step=24")
     await waitForText(sitePage, /a leader serves reads/)
@@ -293,6 +291,12 @@ browserTest("the live cluster: clients detect the data loss when buggy servers a
   const page = await open(await startLab("--cluster", "--bug", "journal-not-used"))
   await page.getByText(/\d\d answers/).waitFor()
   await page.getByRole("img", { name: /, leader, .*entry \d+, #\d+, term [1-9]/ }).waitFor()
+
+  await page.getByRole("button", { name: "stop the clients" }).click()
+  await page.getByText("All operations are linearizable").waitFor()
+  expect(await page.locator("#board .side").innerText()).toContain("all are checked")
+  await page.getByRole("button", { name: "Start the clients again" }).click()
+  await page.getByText(/\d are checked so far/).waitFor()
 
   await page.getByLabel("A command").fill("INCR x")
   await page.getByRole("button", { name: "Send", exact: true }).click()

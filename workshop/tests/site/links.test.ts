@@ -213,9 +213,10 @@ browserTest.for([phone, laptop])(
 
     for (const selector of ["#dock .next", ".suggested", "#dock .next"]) await game.locator(selector).click()
     await game.locator(".missing").waitFor()
-    const build = (await game.getByRole("link", { name: "Now build it" }).getAttribute("href")) ?? ""
 
-    expect(await page.locator(build.replace("../", "")).innerText()).toContain("You will build it")
+    await game.getByRole("button", { name: "Now build it" }).click()
+    expect(await game.getByRole("dialog").innerText()).toMatch(/npm ci\nnpm start[^]*read project 6/)
+    await game.getByRole("button", { name: "Close" }).click()
 
     await game.getByRole("link", { name: "Play level 2" }).click()
     await page.getByRole("heading", { name: "Level 2 of" }).waitFor()
@@ -226,7 +227,7 @@ browserTest("the front page's text does not wait for the game", async () => {
   const page = await context.newPage()
   await page.route("**/lab/**", () => undefined) // never answered
   await page.goto(base, { waitUntil: "commit" })
-  await page.locator("#build").waitFor()
+  await page.locator("#lead").waitFor()
 })
 
 browserTest("a page's outline, and a search result", async () => {

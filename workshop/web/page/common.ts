@@ -13,10 +13,19 @@ export const isFramed = self !== top
 
 document.body.classList.toggle("framed", isFramed)
 
+const themeKey = "vitepress-theme-appearance"
+
 /** Follows the built site's light/dark switch. Default: the system setting. */
 function applyTheme(): void {
-  const chosen = localStorage.getItem("vitepress-theme-appearance")
+  const chosen = localStorage.getItem(themeKey)
   document.documentElement.style.colorScheme = chosen === "light" || chosen === "dark" ? chosen : ""
+}
+
+export function switchTheme(): void {
+  const chosen = document.documentElement.style.colorScheme
+  const isDark = chosen === "" ? matchMedia("(prefers-color-scheme: dark)").matches : chosen === "dark"
+  localStorage.setItem(themeKey, isDark ? "light" : "dark")
+  applyTheme()
 }
 
 addEventListener("storage", applyTheme) // the light/dark switch is in another frame

@@ -1,9 +1,9 @@
 /** What the game and the lab put around the board. The styles are in `frame.css`. */
 import { html, type Markup } from "../markup.ts"
 
-/** A button for the header, and the panel that it opens. */
+/** A button, and the panel that it opens. */
 export function panelView(name: string, content: Markup): Markup {
-  const id = name.toLowerCase()
+  const id = name.toLowerCase().replaceAll(" ", "-")
   return html`<button id="open-${id}" popovertarget="${id}">${name}</button>
     <div id="${id}" popover role="dialog" aria-label="${name}" tabindex="0">
       <button class="close" popovertarget="${id}" popovertargetaction="hide">Close</button>

@@ -1,0 +1,29 @@
+/** "Now build it" leads from the game to a first step in the course. */
+import { html, type Markup } from "../../web/markup.ts"
+import { pageData } from "../../web/page/common.ts"
+import { panelView } from "../../web/page/frame.ts"
+import type { GameData } from "../server.ts"
+
+const { isSite, cloneCommands = [], projects } = pageData as GameData
+
+/**
+ * A learner is sent to the project's page. A visitor has no clone yet, and is told how to begin.
+ * @param project  the number of the project that the game has just spoken of
+ */
+export function buildItView(project = 1): Markup {
+  const page = `../projects/${projects[project - 1] ?? ""}/`
+  if (!isSite) return html`<a class="button" href="${page}">Now build it</a>`
+
+  const commands = [...cloneCommands, "npm ci", "npm start"].join("\n")
+  const where = cloneCommands.length > 0 ? "a terminal" : "a clone of the course's repository"
+  return panelView(
+    "Now build it",
+    html`<h2>Your first step</h2>
+      <p>You need <a href="https://nodejs.org/">Node.js</a> 20.19 or later. Run these commands in ${where}:</p>
+      <pre class="commands">${commands}</pre>
+      <p>
+        The last one shows you a few lines of code to write. After that, your own database answers its first client.
+      </p>
+      <p>To see what lies ahead, <a href="${page}">read project ${project}</a>.</p>`,
+  )
+}
