@@ -58,3 +58,5 @@ export function pageOf(path: string, sources: readonly string[]): string | undef
   const page = candidates.find((candidate) => sources.includes(candidate))
   return page === undefined ? undefined : rewrite(page)
 }
+
+export const pathToRoot = (from: string): string => "../".repeat(from.split("/").length - 1)

@@ -8,22 +8,44 @@ import * as z from "zod"
 import { root } from "../lib/root.ts"
 import { course } from "../raft/scenes/course.ts"
 
-const picture = z.strictObject({
+const details = z.array(z.enum(["terms", "commands", "commit", "names", "messages", "roles"]))
+
+const step = z.strictObject({
   /** The number of actions played. */
   at: z.int().min(0),
   caption: z.string(),
   /** The servers to mark as cut off. */
   away: z.array(z.string()).default([]),
+  /** Whether to mark them as crashed instead. */
+  crashed: z.boolean().optional(),
+  /** Whether to leave out messages, since the story is not about those of this step. */
+  quiet: z.boolean().optional(),
   /** Whether to show how the receiver of the next message will reply. */
   verdict: z.boolean().default(false),
 })
+
+/** What happens after a picture, for the reader to step through in the book. */
+const play = z.strictObject({
+  /** How the path of its page begins. Another page with the same picture may not have explained what follows. */
+  page: z.string(),
+  /** Whether it plays in the picture's place, in the answer to the next "Predict", or in both. */
+  in: z.array(z.enum(["picture", "answer"])).min(1),
+  /** For a question that asks "what if": the actions that follow the picture, and the Raft, in place of the scene's. */
+  whatIf: z.strictObject({ actions: z.string(), raft: z.string().optional() }).optional(),
+  /** In place of the series' own list. */
+  hide: details.optional(),
+  /** By the number of actions played. With only a caption, the same servers are away as in the step before. */
+  steps: z.record(z.string().regex(/^\d+$/), z.union([z.string(), step.omit({ at: true, verdict: true })])),
+})
+
+const picture = step.extend({ plays: z.array(play).optional() })
 
 /** Pictures that have the same columns and show the same details, so that they can be compared. */
 const series = z.strictObject({
   /** The servers to show, from top to bottom. Default: all. */
   servers: z.array(z.string()).optional(),
   /** What the reader has not met yet, or does not need. `names` are the types of messages. */
-  hide: z.array(z.enum(["terms", "commands", "commit", "names", "messages", "roles"])).default([]),
+  hide: details.default([]),
   /** Whether to say which list of servers each one uses during a membership change. */
   voters: z.boolean().default(false),
   /** The follower whose `nextIndex` and `matchIndex` are drawn above the leader's log. */
@@ -33,6 +55,7 @@ const series = z.strictObject({
 })
 
 export type Picture = Readonly<z.infer<typeof picture>>
+export type Play = Readonly<z.infer<typeof play>>
 export type Series = Readonly<z.infer<typeof series>>
 
 const sceneWithPictures = z.object({ pictures: z.array(series).default([]) })
@@ -47,13 +70,32 @@ export function seriesOf(scene: string): readonly Series[] {
 
 export const pathOf = (picture: string): string => `docs/pictures/${picture}.svg`
 
+/** The file with the drawings of a picture's plays: for each play, a list of SVG texts. */
+export const playsPathOf = (picture: string): string => `docs/pictures/plays/${picture}.json`
+
+/** A play's steps, beginning with its picture. */
+export function stepsOf(first: Picture, { steps }: Play): readonly Picture[] {
+  const all = [first]
+  for (const [at, step] of Object.entries(steps)) {
+    const { away, crashed } = all.at(-1) ?? first
+    const told = typeof step === "string" ? { caption: step, away, crashed } : step
+    all.push({ ...told, at: Number(at), verdict: false })
+  }
+  return all
+}
+
+export interface PictureSource extends Picture {
+  readonly name: string
+  readonly scene: string
+}
+
 /** For each picture's path, the scene and the step that it shows. */
-export function pictureSources(): ReadonlyMap<string, { readonly scene: string; readonly at: number }> {
-  const sources = new Map<string, { scene: string; at: number }>()
+export function pictureSources(): ReadonlyMap<string, PictureSource> {
+  const sources = new Map<string, PictureSource>()
 
   for (const scene of course.flatMap(([, scenes]) => scenes)) {
     const pictures = seriesOf(scene).flatMap(({ draw }) => Object.entries(draw))
-    for (const [name, { at }] of pictures) sources.set(pathOf(name), { scene, at })
+    for (const [name, picture] of pictures) sources.set(pathOf(name), { ...picture, name, scene })
   }
 
   return sources

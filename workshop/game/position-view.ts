@@ -1,25 +1,28 @@
-/** Puts a position on the board: the client, then the servers, then the message that is held back. */
-import type { RaftNode } from "../../projects/03-planning/contract.ts"
+/** Puts a position on the board: the client, the servers, and the messages between them. */
+import type { Message, RaftNode } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
 import { boardView, sideView, type ServerSelection } from "../web/board/board-view.ts"
 import { rowOf, describeTally, describeVote, type Mark } from "../web/board/row.ts"
-import { termStyle } from "../web/board/shapes.ts"
+import { shownMessage, type ShownMessage } from "../web/board/message.ts"
 import { html, type Markup } from "../web/markup.ts"
 import { formatMessageLabel, formatReadAnswer } from "./narration.ts"
 import type { Position } from "./position.ts"
+import type { Flight } from "./story.ts"
 
 export interface PositionOptions {
   readonly selection?: ServerSelection | undefined
   readonly marks?: readonly Mark[]
-  /** Whether to keep a row free for a held message, so that nothing moves when there is one. */
-  readonly canHold: boolean
+  /** The message that is travelling just now. */
+  readonly flight?: Flight | null | undefined
+  /** Whether to keep room for messages. Default: yes. */
+  readonly hasLanes?: boolean
   /** In a level about votes, servers show whom they have voted for, and there is no client. */
   readonly showsVotes: boolean
 }
 
 export function positionView(
   position: Position,
-  { selection, marks = [], canHold, showsVotes }: PositionOptions,
+  { selection, marks = [], flight = null, hasLanes = true, showsVotes }: PositionOptions,
 ): Markup {
   const rows = position.nodes.map((node) => ({
     ...rowOf(node, position.nodes, marks),
@@ -29,7 +32,7 @@ export function positionView(
   return boardView(rows, {
     selection,
     above: showsVotes ? html`` : clientView(position, marks),
-    below: canHold && networkView(position),
+    messages: hasLanes ? messagesOnBoard(position, flight) : undefined,
   })
 }
 
@@ -41,11 +44,11 @@ function clientView({ saved, reads }: Position, marks: readonly Mark[]): Markup 
       : html`was told “saved” for <b>${formatList(promised)}</b>`
 
   const harm = marks.find(({ on }) => on === "client")?.words
-  if (harm !== undefined) return sideView("client", "Client", html`${promise}, but <b>${harm}</b>`, { isHarmed: true })
+  if (harm !== undefined) return sideView("Client", html`${promise}, but <b>${harm}</b>`, { isHarmed: true })
 
   const answer = reads.findLast((read) => read.answer)?.answer
   const lastRead = answer && html`, and its last read got <b>${formatReadAnswer(answer)}</b>`
-  return sideView("client", "Client", html`${promise}${lastRead}`)
+  return sideView("Client", html`${promise}${lastRead}`)
 }
 
 const hasConfigurationEntry = ({ log }: RaftNode): boolean =>
@@ -58,10 +61,25 @@ function describeMemberList({ id, voters, oldVoters }: RaftNode, { nodes }: Posi
   return oldVoters.length > 0 ? "both lists" : `the list of ${voters.length}`
 }
 
-function networkView(position: Position): Markup {
-  const { held } = position
-  if (!held) return sideView("network", "Held back", html`<span class="soft">no message</span>`)
+function messagesOnBoard(position: Position, flight: Flight | null): readonly ShownMessage[] {
+  const messages: ShownMessage[] = []
+  if (flight) {
+    const { from, to, words, message } = flight
+    const shown = message ? inGameWords(message, words) : { from, to, words: [words] }
+    messages.push(to === "network" ? { ...shown, detail: "held back" } : { ...shown, motion: "travels" })
+  }
 
-  const message = html`<b class="message" style="${termStyle(held.term)}">${formatMessageLabel(held, position)}</b>`
-  return sideView("network", "Held back", html`${message} ${held.from} → ${held.to}, term ${held.term}`)
+  const { held } = position
+  const isFlightHeld = flight?.from === "network" || flight?.to === "network"
+  if (held && !isFlightHeld) {
+    messages.push({ ...inGameWords(held, formatMessageLabel(held, position)), detail: "held back" })
+  }
+  return messages
+}
+
+/** The game has simpler words than the book. It draws only new entries, and leaves out the previous one's term. */
+function inGameWords(message: Message, words: string): ShownMessage {
+  const { carries, ...shown } = shownMessage(message)
+  const hasEntries = carries !== undefined && carries.entries.length > 0
+  return { ...shown, words: [words], carries: hasEntries ? { ...carries, prevTerm: undefined } : undefined }
 }

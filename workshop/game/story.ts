@@ -1,7 +1,7 @@
 /**
  * A move as a page shows it: messages that travel, positions, and sentences. It is plain data, so a server can send it.
  */
-import type { Term } from "../../projects/03-planning/contract.ts"
+import type { Message, Term } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
 import { requestOf } from "../raft/scenes/scene.ts"
 import { formatMove } from "./moves.ts"
@@ -29,6 +29,8 @@ export interface Flight {
   readonly to: string
   readonly words: string
   readonly term: Term
+  /** Missing if the client is one of the ends. */
+  readonly message?: Message
 }
 
 /** One moment of a story: a message travels, if there is one. Then the page shows the sentences and `after`. */
@@ -122,8 +124,9 @@ function describeTermJump({ action, before }: Step, { move, before: start }: Pla
 /** The message, or the client's request, that causes a step. */
 function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean): Flight | null {
   if ("message" in action) {
-    const { from, to, term } = action.message
-    return { from: wasHeld ? "network" : from, to, words: formatMessageLabel(action.message, earlier), term }
+    const { message } = action
+    const { from, to, term } = message
+    return { from: wasHeld ? "network" : from, to, words: formatMessageLabel(message, earlier), term, message }
   }
   if (action.type !== "propose" || typeof action.command !== "string") return null
 
@@ -138,7 +141,7 @@ function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean)
 function flightToNetwork({ before, after }: Played): Flight | null {
   const { held } = after
   if (!held || before.held) return null
-  return { from: held.from, to: "network", words: formatMessageLabel(held, after), term: held.term }
+  return { from: held.from, to: "network", words: formatMessageLabel(held, after), term: held.term, message: held }
 }
 
 /** What a step tells the client, if anything: that writes are saved, or the answer to a read. */

@@ -1,13 +1,16 @@
 import { inBrowser } from "vitepress"
 import DefaultTheme from "vitepress/theme"
 import { redirectOldLinks } from "../../../workshop/book/page/old-links.ts"
+import { enablePlayers } from "../../../workshop/book/page/player.ts"
+import "../../../workshop/book/page/player.css"
 import "../../../workshop/web/page/colours.css"
 import "../../../workshop/web/page/drawing.css"
 import "./site.css"
 
 if (inBrowser) {
   redirectOldLinks()
+  enablePlayers()
 }
 
-/** The default VitePress theme, plus a layout for the front page and tables that are readable on a phone. */
+/** The default VitePress theme, plus a layout for the front page, pictures that play, and tables for a phone. */
 export default DefaultTheme

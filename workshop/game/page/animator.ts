@@ -1,41 +1,46 @@
 /** Plays a story on the board: each message travels, and then its effects appear. */
-import { termStyle } from "../../web/board/shapes.ts"
 import { html, type Markup } from "../../web/markup.ts"
-import { boundsOf } from "../../web/page/frame.ts"
 import type { Position } from "../position.ts"
 import { sentencesIn, type Flight, type Sentence, type Story } from "../story.ts"
 
 /** In milliseconds: long enough to read a few words. */
-const flightTime = 750
+const flightTime = 850
 
-/** How far from a row's left edge a message appears and vanishes, and how far out it travels, in pixels. */
-const flightInset = { near: 12, far: 64 }
+/** What has happened so far, and the message that is travelling. */
+interface StoryFrame {
+  readonly position: Position
+  readonly sentences: readonly Sentence[]
+  readonly flight: Flight | null
+}
 
 export class StoryAnimator {
-  /** While a story plays: what has happened so far. */
-  frame: { readonly position: Position; readonly sentences: readonly Sentence[] } | null = null
+  /** Set while a story plays. */
+  frame: StoryFrame | null = null
   /** Identifies the current call of `play`, so that an earlier call notices that it was skipped. */
   #run: symbol | null = null
-  #animation: Animation | null = null
   readonly #draw: () => void
 
   constructor(draw: () => void) {
     this.#draw = draw
   }
 
-  /** Resolves when the story has ended or was skipped. With reduced motion, that is at once. */
+  /** Resolves after the story has ended or was skipped. With reduced motion, that is at once. */
   async play(story: Story): Promise<void> {
     this.skip()
     const run = Symbol()
     this.#run = run
 
     const beats = matchMedia("(prefers-reduced-motion: reduce)").matches ? [] : story.beats
-    this.frame = { position: story.before, sentences: [] }
+    let position = story.before
+    const told: Sentence[] = []
     for (const { flight, sentences, after } of beats) {
+      this.frame = { position, sentences: told, flight }
       this.#draw()
-      if (flight) await this.#fly(flight)
+      if (flight) await new Promise((resolve) => setTimeout(resolve, flightTime))
       if (this.#run !== run) return
-      this.frame = { position: after, sentences: [...(this.frame?.sentences ?? []), ...sentences] }
+
+      position = after
+      told.push(...sentences)
     }
 
     this.skip()
@@ -45,41 +50,6 @@ export class StoryAnimator {
   skip(): void {
     this.#run = null
     this.frame = null
-    this.#animation?.finish()
-  }
-
-  /** The message leaves its sender, swings out to where it covers no name, and enters its receiver. */
-  async #fly({ from, to, words, term }: Flight): Promise<void> {
-    const table = document.getElementById("table")
-    const start = boundsOf(`[data-place="${from}"]`)
-    const end = boundsOf(`[data-place="${to}"]`)
-    if (!table || !start || !end) return
-
-    const pill = document.createElement("div")
-    pill.className = "message flight"
-    pill.ariaHidden = "true"
-    pill.textContent = `${end.top > start.top ? "↓" : "↑"} ${words}`
-    pill.style.cssText = termStyle(term)
-    table.append(pill)
-
-    const { top, left } = table.getBoundingClientRect()
-    const topToCentreOn = (row: DOMRect): number => row.top + row.height / 2 - top - pill.offsetHeight / 2
-    const startY = topToCentreOn(start)
-    const endY = topToCentreOn(end)
-    const near = start.left - left + flightInset.near
-    const far = start.left - left + flightInset.far
-
-    this.#animation = pill.animate(
-      [
-        { translate: `${near}px ${startY}px`, scale: 0.3, opacity: 0.5 },
-        { translate: `${far}px ${startY}px`, scale: 1, opacity: 1, offset: 0.15, easing: "ease-in-out" },
-        { translate: `${far}px ${endY}px`, scale: 1, opacity: 1, offset: 0.85 },
-        { translate: `${near}px ${endY}px`, scale: 0.3, opacity: 0.5 },
-      ],
-      flightTime,
-    )
-    await this.#animation.finished
-    pill.remove()
   }
 }
 

@@ -77,7 +77,7 @@ export class GuideScreen implements GameScreen {
     const suggested = lesson && !frame ? actingServer(lesson) : null
     const board = positionView(frame?.position ?? position, {
       selection: lesson && { chosen: this.#chosen, suggested },
-      canHold: false,
+      flight: frame?.flight,
       showsVotes: false,
     })
     const brief = briefView(this.#done)

@@ -24,7 +24,7 @@ export function levelView(state: LevelState): View {
   const suggested = animator.frame ? null : actingServerOf(state.guidedMove)
   const options: PositionOptions = {
     selection: isWon ? undefined : { chosen, suggested },
-    canHold: level.tools.some((tool) => tool.includes("hold")),
+    flight: animator.frame?.flight,
     showsVotes: level.tools.includes("ask"),
   }
 

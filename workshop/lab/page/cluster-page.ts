@@ -33,7 +33,7 @@ show(
 function draw(cluster: ClusterData): void {
   latest = cluster
 
-  makeRoomFor(cluster.servers.length)
+  makeRoomFor(cluster.servers.length, { lanes: 0 })
   show("head", titleView("The live cluster", cluster.what))
   show("board", serversView(cluster))
   show("story", summaryView(cluster))
@@ -88,7 +88,7 @@ function serversView({ servers, end, answered, checked }: ClusterData): Markup {
   return boardView(rows, {
     columns: columnsFor(rows, { most: shownEntries }),
     selection: { chosen, suggested: null },
-    above: sideView("client", "Clients", words, { isHarmed }),
+    above: sideView("Clients", words, { isHarmed }),
   })
 }
 

@@ -63,20 +63,21 @@ function choicesView(node: RaftNode, button: Button): Markup | false {
   </details>`
 }
 
-/** The messages that can still reach a server. */
-export const messagesFor = (id: string, { inFlight, nodes }: ClusterState): readonly Message[] =>
-  inFlight.filter((message) => message.to === id && isPossible({ type: "deliver", message }, nodes))
+/** The messages that can still arrive, the likeliest first: those of the latest term, and among them the newest. */
+export function deliverableMessages({ inFlight, nodes }: ClusterState): readonly Message[] {
+  const deliverable = inFlight.filter((message) => isPossible({ type: "deliver", message }, nodes))
+  return deliverable.toReversed().toSorted((a, b) => b.term - a.term)
+}
 
 /** Only the most likely message is visible at first, since there may be hundreds. */
 function inboxView({ id }: RaftNode, state: ClusterState, next: string | null, button: Button): Markup {
-  const newestFirst = messagesFor(id, state).toReversed()
-  const deliveries = newestFirst.map((message) => {
+  const incoming = deliverableMessages(state).filter(({ to }) => to === id)
+  const deliveries = incoming.map((message) => {
     const action = formatAction({ type: "deliver", message }, state)
     return { message, action, isSuggested: action === next }
   })
 
-  // The suggested message is the most likely one, followed by those of the latest term.
-  deliveries.sort((a, b) => Number(b.isSuggested) - Number(a.isSuggested) || b.message.term - a.message.term)
+  deliveries.sort((a, b) => Number(b.isSuggested) - Number(a.isSuggested))
   const [likeliest, ...others] = deliveries.map(({ action, message }) => messageView(action, message, state, button))
   if (others.length === 0) return html`${likeliest}`
 

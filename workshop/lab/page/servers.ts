@@ -1,30 +1,33 @@
 /** Puts the lab's servers on the board, and lists what the board leaves out. */
-import type { RaftNode } from "../../../projects/03-planning/contract.ts"
+import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
+import type { Action } from "../../../projects/08-testing/contract.ts"
 import { describeRead, hasProject11, waitingReads } from "../../raft/scenes/reads.ts"
 import type { ClusterState } from "../../raft/scenes/replay.ts"
 import { boardView, type ServerSelection } from "../../web/board/board-view.ts"
 import { damageAt } from "../../web/board/damage.ts"
+import { shownMessage, type ShownMessage } from "../../web/board/message.ts"
 import { rowOf, describeTally } from "../../web/board/row.ts"
 import { html, type Markup } from "../../web/markup.ts"
-import { messagesFor } from "./controls.ts"
+import { deliverableMessages } from "./controls.ts"
 import { isProgramNode } from "../../raft/program/program-node.ts"
-import { fieldsOf, paraphrase } from "./descriptions.ts"
+import { fieldsOf, isOpaque } from "./descriptions.ts"
 import type { LabSession } from "./lab-session.ts"
-import { deliveredMessage } from "./reasons.ts"
 
-/** @param selection  missing while the reader is only watching */
+/**
+ * @param next  the action that is suggested, or that the reader is asked about
+ * @param selection  missing while the reader is only watching
+ */
 export function serversView(
   { replay, at }: LabSession,
   state: ClusterState,
   isolated: readonly string[],
+  next: Action | null,
   selection?: ServerSelection,
 ): Markup {
   const marks = damageAt(replay.states, at)
   const rows = state.nodes.map((node) => {
     const isAway = isolated.includes(node.id)
-    const traffic = selection ? describeInbox(node, state) : describeArrival(node, state)
-    const activity = describeReads(node, state) ?? traffic
-    const tags = [isAway && `${node.id} is cut off`, activity].filter(Boolean)
+    const tags = [isAway && `${node.id} is cut off`, describeReads(node, state)].filter(Boolean)
 
     return {
       ...rowOf(node, state.nodes, marks),
@@ -34,17 +37,38 @@ export function serversView(
     }
   })
 
-  return boardView(rows, { selection })
+  const messages = selection
+    ? messagesByHand(state, next, selection)
+    : messagesInStory(state, replay.states.slice(at + 1), isolated)
+  return boardView(rows, { selection, messages: messages.map((message) => toShown(message, state)) })
 }
 
-function describeInbox({ id }: RaftNode, state: ClusterState): string | false {
-  const { length } = messagesFor(id, state)
-  return length > 0 && `${id}'s inbox: ${length}`
+const messageIn = (action: Action | null): Message | undefined =>
+  action && "message" in action ? action.message : undefined
+
+/** All messages. The first is the one that the chosen server's button delivers. */
+function messagesByHand(state: ClusterState, next: Action | null, { chosen }: ServerSelection): readonly Message[] {
+  const isNext = (message: Message): number => Number(message === messageIn(next))
+  const isForChosen = ({ to }: Message): number => Number(to === chosen)
+  return deliverableMessages(state).toSorted((a, b) => isForChosen(b) - isForChosen(a) || isNext(b) - isNext(a))
 }
 
-function describeArrival({ id }: RaftNode, { action }: ClusterState): string | false {
-  const message = deliveredMessage(action)
-  return message?.to === id && `${message.from} to ${id}: ${paraphrase(message).text}`
+/** A scene leaves many messages in flight for good. Returns those that it goes on with, then those just sent. */
+function messagesInStory(
+  { inFlight, frame }: ClusterState,
+  later: readonly ClusterState[],
+  isolated: readonly string[],
+): readonly Message[] {
+  const usedLater = later.flatMap(({ action }) => messageIn(action) ?? [])
+  const justSent = frame?.sent.filter(({ to }) => !isolated.includes(to)) ?? []
+  return [...new Set([...usedLater, ...justSent])].filter((message) => inFlight.includes(message))
+}
+
+function toShown(message: Message, { frame }: ClusterState): ShownMessage {
+  const { from, to, term } = message
+  const motion = frame?.sent.includes(message) ? "travels" : undefined
+  if (isOpaque(message)) return { from, to, term, motion, words: [message.name, message.text] }
+  return { ...shownMessage(message), motion }
 }
 
 /** The read that the server has just answered or refused, or those that wait. */

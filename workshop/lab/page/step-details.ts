@@ -118,8 +118,8 @@ export function branchesView({ branches, current }: ActionTree): Markup {
 }
 
 const glossary = {
-  inbox:
-    "The messages on their way to a server. Each waits until you deliver it or lose it. “Twice” delivers it and keeps a copy.",
+  message:
+    "A bubble on the board; those that have no room are counted. Each waits until you deliver it or lose it. “Twice” delivers it and keeps a copy.",
   RequestVote: "A candidate's message, which asks for a vote.",
   AppendEntries:
     "A leader's message with entries for a log. Without entries, it is a heartbeat, which only says that the leader is there.",

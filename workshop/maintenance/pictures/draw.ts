@@ -1,4 +1,4 @@
-/** Draws one step of a replayed scene as an SVG file. */
+/** Draws steps of a replayed scene as SVG. */
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { ClusterState } from "../../raft/scenes/replay.ts"
 import { isYes } from "../../raft/scenes/scene.ts"
@@ -8,7 +8,9 @@ import { describeRow, lastShownIndex, rowOf, type Row } from "../../web/board/ro
 import { group, translate, rect, text } from "../../web/board/shapes.ts"
 import { escape } from "../../web/markup.ts"
 import { sharedFile } from "../../web/page-files.ts"
-import { drawArrow, drawBeliefs, withoutHiddenDetails, heightOf, drawMessage, shows, type Layout } from "./rows.ts"
+import { drawMessage, laneHeight, laneOf, rowGap } from "../../web/board/draw-message.ts"
+import { describeShownMessage, type ShownMessage } from "../../web/board/message.ts"
+import { drawBeliefs, messageIn, shows, withoutHiddenDetails, type Layout } from "./details.ts"
 import type { Picture, Series } from "../../book/series.ts"
 
 /** A scene's first state, and its state after each action. */
@@ -19,8 +21,7 @@ export interface Replayed {
 
 // Lengths are in pixels.
 const margin = 16
-const rowPadding = 3
-const beliefsHeight = 42
+const beliefsHeight = 45
 const captionCharacterWidth = 8.4
 const captionLineHeight = 21
 const keyLineHeight = 20
@@ -39,6 +40,20 @@ function nodesIn({ nodes }: ClusterState, { servers }: Series): readonly RaftNod
   return servers?.flatMap((server) => nodes.filter(({ id }) => id === server)) ?? nodes
 }
 
+/** What the steps of a play have in common, so that nothing moves from one to the next. */
+interface Sheet extends Layout {
+  /** The servers that have a lane below them. */
+  readonly lanes: readonly string[]
+  readonly captionLines: number
+}
+
+function sheetFor(scene: Replayed, series: Series, steps: readonly Picture[]): Sheet {
+  const layout = layoutOf(scene, series)
+  const lanes = steps.flatMap((step) => [...messagesByLane(scene, series, step).keys()])
+  const captionLines = Math.max(...steps.map(({ caption }) => wrapCaption(caption, layout.width).length))
+  return { ...layout, lanes, captionLines }
+}
+
 function layoutOf(scene: Replayed, series: Series): Layout {
   const rows = Object.values(series.draw).flatMap((picture) => rowsOf(scene, series, picture))
   const columnForNextIndex = series.track === undefined ? 0 : 1 // `nextIndex` is past the end of the log
@@ -50,22 +65,39 @@ function layoutOf(scene: Replayed, series: Series): Layout {
 }
 
 /**
- * The messages that matter at a step: those just sent, and the one that is delivered next. None reaches a server that
- * is cut off.
+ * The messages that matter at a step: those just sent, and the one that is delivered next, which has the first claim to
+ * its lane. None leaves or reaches a server that is cut off.
  */
-function messagesAt(scene: Replayed, { at, away }: Picture): readonly Message[] {
-  const { inFlight, frame } = stateAt(scene, at)
-  const action = scene.states[at + 1]?.action
-  const next = action && "message" in action ? action.message : undefined
-  const matters = (message: Message) => message === next || frame?.sent.includes(message)
-  return inFlight.filter((message) => !away.includes(message.to) && matters(message))
+function messagesByLane(
+  scene: Replayed,
+  series: Series,
+  { at, away, quiet }: Picture,
+): ReadonlyMap<string, ShownMessage> {
+  const byLane = new Map<string, ShownMessage>()
+  if (quiet || !shows(series, "messages")) return byLane
+
+  const state = stateAt(scene, at)
+  const servers = nodesIn(state, series).map(({ id }) => id)
+  const isReachable = (id: string): boolean => servers.includes(id) && !away.includes(id)
+
+  const add = (message: Message, motion?: "arrives"): void => {
+    if (!isReachable(message.from) || !isReachable(message.to)) return
+    byLane.set(laneOf(message, servers), { ...messageIn(series, message), motion })
+  }
+
+  for (const message of state.frame?.sent ?? []) add(message)
+
+  const next = scene.states[at + 1]?.action
+  if (next && "message" in next) add(next.message, next.type === "drop" ? undefined : "arrives")
+  return byLane
 }
 
 /** The rows of the board, without what the series hides. */
 function rowsOf(scene: Replayed, series: Series, picture: Picture): readonly Row[] {
   const state = stateAt(scene, picture.at)
-  const marks = damageAt(scene.states, picture.at)
+  const marks = shows(series, "commands") ? damageAt(scene.states, picture.at) : [] // they name commands
   const next = picture.verdict ? stateAt(scene, picture.at + 1).frame : null
+  const absence = picture.crashed ? "has crashed" : "is cut off"
 
   return nodesIn(state, series).map((node) => {
     const { id, role, term, log, mark } = rowOf(node, state.nodes, marks)
@@ -81,7 +113,7 @@ function rowsOf(scene: Replayed, series: Series, picture: Picture): readonly Row
       detail: series.voters ? describeVoters(node, scene) : undefined,
       log: { ...log, entries, commitIndex: shows(series, "commit") ? log.commitIndex : 0 },
       isAway,
-      tag: isAway ? `${id} is cut off` : verdict,
+      tag: isAway ? `${id} ${absence}` : verdict,
       mark,
     }
   })
@@ -96,47 +128,31 @@ function describeVoters({ voters, oldVoters }: RaftNode, scene: Replayed): strin
  * Draws the servers from `top` downwards, each message beside its receiver.
  * @returns the parts, and where they end
  */
-function drawCluster(scene: Replayed, layout: Layout, picture: Picture, top: number) {
-  const nodes = nodesIn(stateAt(scene, picture.at), layout)
-  const rowIndex = (server: string): number => nodes.findIndex(({ id }) => id === server)
-  const candidates = shows(layout, "messages") ? messagesAt(scene, picture) : []
-  const messages = candidates.filter(({ from, to }) => rowIndex(from) !== -1 && rowIndex(to) !== -1)
-
+function drawCluster(scene: Replayed, sheet: Sheet, picture: Picture, top: number) {
+  const { nodes } = stateAt(scene, picture.at)
   const parts: string[] = []
   const middles = new Map<string, number>()
   let y = top
 
-  const add = (height: number, part: string): void => {
-    parts.push(translate(0, y + height / 2, part))
-    y += height
-  }
-
-  /** @param sign  1 for the messages that come from above, -1 for those from below */
-  const drawMessagesTo = (id: string, sign: number): void => {
-    for (const message of messages) {
-      if (message.to !== id || Math.sign(rowIndex(id) - rowIndex(message.from)) !== sign) continue
-      add(heightOf(message), drawMessage(layout, message, sign))
-    }
-  }
-
-  for (const row of rowsOf(scene, layout, picture)) {
-    const node = nodes[rowIndex(row.id)]
-    drawMessagesTo(row.id, 1)
-    if (layout.track !== undefined && node?.role === "leader") {
-      add(beliefsHeight, drawBeliefs(layout, node, layout.track))
+  for (const row of rowsOf(scene, sheet, picture)) {
+    const node = nodes.find(({ id }) => id === row.id)
+    if (sheet.track !== undefined && node?.role === "leader") {
+      parts.push(translate(0, y + 18, drawBeliefs(sheet, node, sheet.track)))
+      y += beliefsHeight
     }
 
-    middles.set(row.id, y + rowHeight / 2 + rowPadding)
-    add(rowHeight + 2 * rowPadding, drawRow(row, layout))
-    drawMessagesTo(row.id, -1)
+    middles.set(row.id, y + rowHeight / 2)
+    parts.push(translate(0, y + rowHeight / 2, drawRow(row, sheet)))
+    y += rowHeight + (sheet.lanes.includes(row.id) ? laneHeight : rowGap)
   }
 
-  for (const { from, to } of messages) {
-    const areNeighbours = Math.abs(rowIndex(from) - rowIndex(to)) === 1
-    parts.push(drawArrow(middles.get(from) ?? 0, middles.get(to) ?? 0, areNeighbours))
+  const middleOf = (id: string): number => middles.get(id) ?? 0
+  for (const [below, message] of messagesByLane(scene, sheet, picture)) {
+    const lane = middleOf(below) + (rowHeight + laneHeight) / 2
+    parts.push(drawMessage(message, sheet, { from: middleOf(message.from), to: middleOf(message.to), lane }))
   }
 
-  return { parts, bottom: y }
+  return { parts, bottom: y - rowGap / 2 }
 }
 
 /** The key below a picture, one line for each thing that needs it. */
@@ -181,25 +197,40 @@ function wrapCaption(caption: string, width: number): readonly string[] {
 
 /** @throws Error if the series names a step that the scene does not have */
 export function drawPicture(scene: Replayed, series: Series, picture: Picture): string {
-  const layout = layoutOf(scene, series)
+  return drawOnSheet(scene, sheetFor(scene, series, [picture]), picture, styleSheet())
+}
+
+/** Draws the steps of a play, all of the same size, and without a style sheet, since they only appear in the book. */
+export function drawSteps(scene: Replayed, series: Series, steps: readonly Picture[]): readonly string[] {
+  // Messages are what moves. If the still picture has none, its page may not have given their names.
+  const hide = series.hide.map((detail) => (detail === "messages" ? "names" : detail))
+  const draw = Object.fromEntries(steps.entries())
+
+  const sheet = sheetFor(scene, { ...series, hide, draw }, steps)
+  return steps.map((step) => drawOnSheet(scene, sheet, step, ""))
+}
+
+function drawOnSheet(scene: Replayed, layout: Sheet, picture: Picture, styles: string): string {
   const width = layout.width + 2 * margin
 
   const caption = wrapCaption(picture.caption, layout.width)
   const hasIndexes = layout.last > 0
-  const top = (hasIndexes ? 2 * margin : margin) + captionLineHeight * caption.length
-  const { parts, bottom } = drawCluster(scene, layout, picture, top + 11)
+  const top = (hasIndexes ? 2 * margin : margin) + captionLineHeight * layout.captionLines
+  const { parts, bottom } = drawCluster(scene, layout, picture, top + 14)
 
   const key = keyOf(scene, layout)
   const keyLines = key.map((drawLine, i) => drawLine(bottom + 18 + keyLineHeight * i))
   const height = bottom + 12 + keyLineHeight * key.length
 
-  const tint = shows(series, "terms") ? "" : ' style="--t0:var(--t1)"' // all in one colour, as in the first term
-  const description = rowsOf(scene, series, picture).map((row) => describeRow(row))
+  const tint = shows(layout, "terms") ? "" : ' style="--t0:var(--t1)"' // all in one colour, as in the first term
+  const rows = rowsOf(scene, layout, picture).map((row) => describeRow(row))
+  const messages = [...messagesByLane(scene, layout, picture).values()].map(describeShownMessage)
+  const description = [...rows, ...messages]
 
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img"${tint}>`,
     `<title>${escape(picture.caption)}</title><desc>${escape(description.join(" "))}</desc>`,
-    styleSheet(),
+    styles,
     rect(0.5, 0.5, width - 1, height - 1, "card", 12),
     ...caption.map((line, i) => text(margin, 30 + captionLineHeight * i, "b", line)),
     translate(margin, top, drawIndexes(layout)),

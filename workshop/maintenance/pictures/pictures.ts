@@ -6,13 +6,13 @@ import { readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { filesIn, writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
-import { messageOf } from "../../lib/text/style.ts"
+import { formatJson, messageOf } from "../../lib/text/style.ts"
 import { loadRaft } from "../../raft/scenes/load-raft.ts"
 import { applyFrames } from "../../raft/scenes/replay.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
-import { drawPicture, styleSheet, type Replayed } from "./draw.ts"
-import { pathOf, seriesOf, type Series } from "../../book/series.ts"
+import { drawPicture, drawSteps, styleSheet, type Replayed } from "./draw.ts"
+import { pathOf, playsPathOf, seriesOf, stepsOf, type Picture, type Play, type Series } from "../../book/series.ts"
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 
@@ -53,8 +53,18 @@ async function addPicturesOf(scene: Scene, allSeries: readonly Series[], files: 
     for (const [file, picture] of Object.entries(series.draw)) {
       if (files.has(pathOf(file))) throw new Error(`there is already a picture named ${file}`)
       files.set(pathOf(file), drawPicture(replayed, series, picture))
+
+      const plays = picture.plays?.map((play) => drawPlay(scene, series, picture, play))
+      if (plays) files.set(playsPathOf(file), formatJson(await Promise.all(plays)))
     }
   }
+}
+
+async function drawPlay(scene: Scene, series: Series, picture: Picture, play: Play): Promise<readonly string[]> {
+  const { whatIf } = play
+  const actions = whatIf ? [...scene.actions.slice(0, picture.at), ...whatIf.actions.split(" ")] : scene.actions
+  const replayed = await replayOnReference({ ...scene, actions, raft: whatIf?.raft ?? scene.raft })
+  return drawSteps(replayed, { ...series, hide: play.hide ?? series.hide }, stepsOf(picture, play))
 }
 
 if (process.argv[1] === import.meta.filename) {

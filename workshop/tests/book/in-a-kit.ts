@@ -15,6 +15,11 @@ export async function expectBookToWork(student: Repository): Promise<void> {
   student.write("README.md", "# Mine\n\nA <b>note, and [a secret](private/key.md).")
   student.write("private/key.md", "secret")
 
+  // Without its pages of code, the book is built sooner. `site/book.test.ts` reads a whole one.
+  for (const path of filesIn("projects", student.path).filter((file) => file.endsWith(".md"))) {
+    student.write(path, student.read(path).replace(/\]\([^)]*\.ts\)/g, "]"))
+  }
+
   const first = await start("book")
   const address = await first.waitFor(
     /^Building[^]*README.md is shown as plain text[^]*(http:\S+\/)projects\/04-the-log\//,
@@ -49,8 +54,10 @@ async function browse(address: string): Promise<void> {
     page.setDefaultTimeout(hangTimeoutMs)
 
     await page.goto(`${address}docs/learn/introduction.html`)
-    await page.getByRole("link", { name: "in the lab" }).nth(1).click()
-    await page.getByText("Does n3 accept this").waitFor()
+    await page.locator("#picture-2 .forward").click()
+    await page.getByRole("img", { name: "n3 has no entry 2" }).waitFor()
+    await page.locator("#picture-2 a").click()
+    await page.getByRole("img", { name: "From n3 to n1, on its way: “No”" }).waitFor()
 
     await page.goto(`${address}lab/`)
     await page.getByText(/04-the-log.index.ts:1/).waitFor()

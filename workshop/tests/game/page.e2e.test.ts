@@ -90,16 +90,42 @@ browserTest("a newcomer can tap through the guided round and all levels to the e
   await waitForText(page, /npm ci\s+npm start/)
 })
 
+/** A script for the page. It records each message that travels, the servers that it covers, and the dock's text. */
+const recordFlightsScript = `window.flights = []
+  new MutationObserver(() => {
+    const bubble = document.querySelector(".travels .bubble")
+    if (!bubble) return
+
+    bubble.getAnimations().forEach((animation) => animation.finish())
+    const { top, bottom } = bubble.getBoundingClientRect()
+    const rows = [...document.querySelectorAll("[data-place]")].map((row) => row.getBoundingClientRect())
+    flights.push({
+      label: bubble.closest("svg").ariaLabel,
+      covered: rows.filter((row) => row.top < bottom && row.bottom > top).length,
+      dock: document.getElementById("dock").innerText,
+    })
+  }).observe(document.getElementById("board"), { childList: true })`
+
+browserTest.for([phone, laptop])(
+  "at $width pixels, a vote covers no server, and is not told early",
+  async (viewport) => {
+    const page = await open("#vote-often/n1-times-out", { viewport, reducedMotion: "no-preference" })
+    await page.evaluate(recordFlightsScript)
+    await tapMoves(page, "n1 asks n2")
+    await waitForText(page, "n1 is a leader now")
+
+    const dock: unknown = expect.not.stringContaining("lead")
+    expect(await page.evaluate("flights")).toEqual([
+      { label: "From n1 to n2, on its way: “Vote for me?”.", covered: 0, dock },
+      { label: "From n2 to n1, on its way: “Yes”.", covered: 0, dock },
+    ])
+  },
+)
+
 browserTest("a level can be won by keyboard, and its messages travel", async () => {
   const page = await open("#1", { reducedMotion: "no-preference", hasTouch: false })
 
-  // Records the label of each message that appears on the board.
-  await page.evaluate(`window.flights = []
-    new MutationObserver((changes) => {
-      for (const { addedNodes } of changes) {
-        for (const node of addedNodes) flights.push(node.textContent)
-      }
-    }).observe(document.getElementById("table"), { childList: true })`)
+  await page.evaluate(recordFlightsScript)
 
   const waitForFocus = (id: string): Promise<void> => page.locator(`#${id}:focus`).waitFor()
   await page.locator("#server-n1").waitFor()
@@ -108,7 +134,10 @@ browserTest("a level can be won by keyboard, and its messages travel", async () 
   await page.keyboard.press("Enter")
   await waitForText(page, "was told “saved” for A")
 
-  expect(await page.evaluate("flights")).toEqual(["↓ Write A", "↑ Saved: A"])
+  expect(await page.evaluate("flights")).toMatchObject([
+    { label: "From client to n1, on its way: “Write A”." },
+    { label: "From n1 to client, on its way: “Saved: A”." },
+  ])
 
   await page.keyboard.press("2")
   await waitForFocus("move-elect-n2-with-n1")

@@ -20,7 +20,7 @@ test("every picture shows what its scene does on the reference (to update them: 
 
 test("every picture is used, and every scene is in the lab's menu", () => {
   const used = documents().flatMap(({ path, pictures }) => pictures.map(({ text }) => targetOf(path, text)?.path))
-  expect(files.filter((path) => !used.includes(path))).toEqual([])
+  expect(files.filter((path) => path.endsWith(".svg") && !used.includes(path))).toEqual([])
 
   const listed = course.flatMap(([, scenes]) => scenes.map((name) => `docs/scenes/${name}.json`))
   expect(listed.toSorted()).toEqual(filesIn("docs/scenes"))

@@ -57,7 +57,7 @@ function linksIn(from: string): readonly Link[] {
 
   for (const [tag] of read(from).matchAll(/<a [^>]*>/g)) {
     const attribute = (name: string) => new RegExp(` ${name}="([^"]*)"`).exec(tag)?.[1] ?? ""
-    const href = attribute("href").replaceAll("&amp;", "&")
+    const href = attribute("href").replace(/&amp;|&#38;/g, "&")
     const address = new URL(href, base + from).href
     if (new URL(address).origin !== new URL(base).origin) continue
 

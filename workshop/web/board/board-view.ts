@@ -1,7 +1,9 @@
 /** Puts the drawing of servers on a page. It needs no browser. */
 import { html, Markup } from "../markup.ts"
 import { columnsFor, drawIndexes, drawRow, rowHeight, type Columns } from "./draw-row.ts"
+import { describeShownMessage, type ShownMessage } from "./message.ts"
 import { describeRow, type Row } from "./row.ts"
+import { layOutTraffic } from "./traffic.ts"
 
 /** Makes each row a button, with the server's name in `data-server`. */
 export interface ServerSelection {
@@ -13,23 +15,42 @@ export interface ServerSelection {
 interface BoardOptions {
   readonly columns?: Columns
   readonly selection?: ServerSelection | undefined
-  /** Lines of text, from `sideView`. Without `above`, the log indexes are shown there. */
+  /** A line of text, from `sideView`. Without it, the log indexes are shown there. */
   readonly above?: Markup
-  readonly below?: Markup | false
+  /** Those on their way, the most important first. Without this option, the board has no room for messages. */
+  readonly messages?: readonly ShownMessage[] | undefined
 }
 
 export function boardView(
   rows: readonly Row[],
-  { columns = columnsFor(rows), selection, above, below }: BoardOptions = {},
+  { columns = columnsFor(rows), selection, above, messages }: BoardOptions = {},
 ): Markup {
-  const servers = rows.map((row) => rowView(row, columns, selection))
-  return html`<div class="board" style="--width:${columns.width}px">
-    ${above ?? indexesView(columns)}${servers}${below}
+  const servers = messages
+    ? trafficView(rows, messages, columns, selection)
+    : rows.map((row) => rowView(row, columns, selection))
+  return html`<div class="board" style="--width:${columns.width}px">${above ?? indexesView(columns)}${servers}</div>`
+}
+
+/** The rows lie on one drawing of all messages. Their gap is a percentage, so that it is scaled with that drawing. */
+function trafficView(
+  servers: readonly Row[],
+  messages: readonly ShownMessage[],
+  columns: Columns,
+  selection?: ServerSelection,
+): Markup {
+  const { rows, gap, height, drawn, drawing } = layOutTraffic(servers, messages, columns)
+  const label = drawn.map(describeShownMessage).join(" ") || "No message is shown."
+
+  return html`<div class="traffic" style="--gap:${(100 * gap) / height}%">
+    <svg class="drawing" viewBox="0 0 ${columns.width} ${height}" role="img" aria-label="${label}">
+      ${new Markup(drawing)}
+    </svg>
+    <div>${rows.map((row) => rowView(row, columns, selection))}</div>
   </div>`
 }
 
 /** The strip that shows the log indexes, in pixels. Their baseline is at y = 0. */
-const indexStrip = { top: -11, height: 19 }
+const indexStrip = { top: -11, height: 21 }
 
 const indexesView = (columns: Columns): Markup =>
   html`<svg class="drawing" viewBox="0 ${indexStrip.top} ${columns.width} ${indexStrip.height}" aria-hidden="true">
@@ -53,9 +74,6 @@ export function rowView(row: Row, columns: Columns, selection?: ServerSelection)
   </button>`
 }
 
-/**
- * A line on the board for something other than a server.
- * @param place  the name by which an animated message finds this line, such as `client`
- */
-export const sideView = (place: string, name: string, words: Markup, { isHarmed = false } = {}): Markup =>
-  html`<div class="side ${isHarmed && "bad"}"><b data-place="${place}">${name}</b> <span>${words}</span></div>`
+/** A line on the board for something other than a server. */
+export const sideView = (name: string, words: Markup, { isHarmed = false } = {}): Markup =>
+  html`<div class="side ${isHarmed && "bad"}"><b>${name}</b> <span>${words}</span></div>`

@@ -191,7 +191,7 @@ function drawMissing(entry: ShownEntry, span: Span): string {
   return group("bad missing", box(span, lines, "dashed"), path(fromBottomLeft + toTopRight, "stroke"))
 }
 
-const truncate = (words: string, maxLength: number): string =>
+export const truncate = (words: string, maxLength: number): string =>
   words.length > maxLength ? `${words.slice(0, maxLength - 1)}…` : words
 
 /** The text in an entry's box: the command above the term, as far as they fit. */

@@ -1,4 +1,5 @@
 /** What the game and the lab put around the board. The styles are in `frame.css`. */
+import { countLanes } from "../board/traffic.ts"
 import { html, type Markup } from "../markup.ts"
 
 /** A button, and the panel that it opens. */
@@ -12,7 +13,10 @@ export function panelView(name: string, content: Markup): Markup {
 }
 
 /** On a wide screen, a board with more servers is drawn smaller, so that its moves stay in sight. */
-export const makeRoomFor = (servers: number): void => document.body.style.setProperty("--servers", String(servers))
+export function makeRoomFor(servers: number, { lanes = countLanes(servers) } = {}): void {
+  document.body.style.setProperty("--servers", String(servers))
+  document.body.style.setProperty("--rows", String(servers + lanes))
+}
 
 /** Focuses on the first of the selectors that matches anything. */
 export function focusFirst(...selectors: readonly string[]): void {
@@ -21,8 +25,7 @@ export function focusFirst(...selectors: readonly string[]): void {
 }
 
 /** The position and size of the first element that matches a selector. */
-export const boundsOf = (selector: string): DOMRect | undefined =>
-  document.querySelector(selector)?.getBoundingClientRect()
+const boundsOf = (selector: string): DOMRect | undefined => document.querySelector(selector)?.getBoundingClientRect()
 
 /**
  * On a small screen, the buttons (`#dock`) may cover the latest text (`#story`). Scrolls as far as needed, while the

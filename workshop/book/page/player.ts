@@ -1,0 +1,100 @@
+/**
+ * Steps through the pictures of `picture-view.ts`. All steps are in the page, one on top of the other, and `player.css`
+ * animates the change from one to the next.
+ */
+
+/** How long an answer's play shows its first step, which the reader knows, and each later one, in milliseconds. */
+const pauses = { first: 700, later: 3200 }
+
+/** For each player that runs by itself, or waits to: the function that stops it. */
+const stoppers = new WeakMap<Element, () => void>()
+
+const stepsIn = (player: Element): readonly HTMLElement[] => [...player.querySelectorAll<HTMLElement>(".steps > *")]
+const positionOf = (player: Element): number => stepsIn(player).findIndex(({ dataset }) => dataset.time === "now")
+const isAtEnd = (player: Element): boolean => positionOf(player) === stepsIn(player).length - 1
+
+/** Listens on the document, because VitePress replaces the page's content at every link. */
+export function enablePlayers(): void {
+  document.addEventListener("click", ({ target }) => {
+    const button = target instanceof Element ? target.closest("button") : null
+    const player = button?.closest(".player")
+    if (!button || !player) return
+
+    if (button.matches(".backward")) stepByHand(player, positionOf(player) - 1)
+    else stepByHand(player, isAtEnd(player) ? 0 : positionOf(player) + 1)
+  })
+
+  document.addEventListener("keydown", ({ target, key, altKey, metaKey }) => {
+    const player = target instanceof Element ? target.closest(".player") : null
+    if (!player || altKey || metaKey) return
+
+    if (key === "ArrowLeft") stepByHand(player, positionOf(player) - 1)
+    if (key === "ArrowRight") stepByHand(player, positionOf(player) + 1)
+  })
+
+  document.addEventListener("toggle", playAnswer, { capture: true }) // this event does not bubble
+}
+
+function stepByHand(player: Element, position: number): void {
+  stoppers.get(player)?.()
+  showStep(player, position)
+
+  const caption = player.querySelector("[data-time=now] svg")?.getAttribute("aria-label")
+  player.querySelector("[aria-live]")?.replaceChildren(caption ?? "")
+}
+
+function showStep(player: Element, position: number): void {
+  const steps = stepsIn(player)
+  const current = steps[position]
+  if (!current) return
+
+  for (const [i, { dataset }] of steps.entries()) dataset.time = i < position ? "past" : "future"
+  current.dataset.time = "now"
+
+  player.querySelector(".forward")?.classList.toggle("quiet", isAtEnd(player))
+  player.querySelector(".counter")?.replaceChildren(`${position + 1} of ${steps.length}`)
+  player.querySelector(".backward")?.setAttribute("aria-disabled", String(position === 0))
+  player.querySelector(".forward")?.replaceChildren(isAtEnd(player) ? "Start again" : "What happens next?")
+  player.querySelector("a")?.setAttribute("href", current.dataset.lab ?? "")
+}
+
+/** With reduced motion, nothing runs by itself, and an answer shows how its play ends. */
+function playAnswer({ target: answer }: Event): void {
+  if (!(answer instanceof HTMLDetailsElement)) return
+
+  const player = answer.querySelector(".player")
+  if (!player) return
+
+  stoppers.get(player)?.()
+  if (!answer.open) showStep(player, 0)
+  else if (matchMedia("(prefers-reduced-motion: reduce)").matches) showStep(player, stepsIn(player).length - 1)
+  else playWhileInSight(player)
+}
+
+/** The share of a picture that must be in the window for it to play. */
+const visibleShare = 0.6
+
+function playWhileInSight(player: Element): void {
+  let timer = 0
+
+  function advance(): void {
+    showStep(player, positionOf(player) + 1)
+    if (isAtEnd(player)) stop()
+    else timer = window.setTimeout(advance, pauses.later)
+  }
+
+  function stop(): void {
+    clearTimeout(timer)
+    observer.disconnect()
+  }
+
+  function pauseOrGoOn(changes: readonly IntersectionObserverEntry[]): void {
+    clearTimeout(timer)
+    const share = changes.at(-1)?.intersectionRatio ?? 0
+    if (share >= visibleShare) timer = window.setTimeout(advance, pauses.first)
+  }
+
+  const observer = new IntersectionObserver(pauseOrGoOn, { threshold: visibleShare })
+  observer.observe(player)
+  stoppers.set(player, stop)
+}

@@ -1,0 +1,64 @@
+/** The markup of a scene's picture in the book. `page/player.ts` makes it play. */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import * as z from "zod"
+import { root } from "../lib/root.ts"
+import { html, inlinePicture, Markup } from "../web/markup.ts"
+import { pathToRoot, rewrite } from "./pages.ts"
+import { playsPathOf, stepsOf, type PictureSource, type Play } from "./series.ts"
+
+/** Where a picture stands. */
+export interface Placement {
+  /** The path of the document. */
+  readonly from: string
+  /** Unique in that document. */
+  readonly id: string
+  /** Whether a question follows, whose answer the next step would give away. */
+  readonly isBeforeQuestion?: boolean
+}
+
+const read = (path: string): string => readFileSync(join(root, path), "utf8")
+
+export const drawingView = (path: string, description: string): Markup =>
+  new Markup(inlinePicture(read(path), description))
+
+function labAddress({ scene }: PictureSource, at: number, { from, id }: Placement): string {
+  const wayBack = `${rewrite(from).replace(/\.md$/, ".html")}#${id}`
+  return `${pathToRoot(from)}lab/index.html#scene=${scene}&step=${at}&from=${encodeURIComponent(wayBack)}`
+}
+
+const labLinkView = (source: PictureSource, placement: Placement): Markup =>
+  html`<a class="lab" href="${labAddress(source, source.at, placement)}" target="_self">Open this step in the lab</a>`
+
+/** Pictures are made of spans, because they stand in paragraphs. */
+export const stillView = (source: PictureSource, drawing: Markup, placement: Placement): Markup =>
+  html`<span class="picture" id="${placement.id}">${drawing}${labLinkView(source, placement)}</span>`
+
+const drawnPlays = z.array(z.array(z.string()))
+
+/** @param still  the drawing that takes the player's place on paper, and without scripts */
+export function playerView(source: PictureSource, play: Play, still: Markup | undefined, placement: Placement): Markup {
+  const allPlays = drawnPlays.parse(JSON.parse(read(playsPathOf(source.name))))
+  const drawings = allPlays[source.plays?.indexOf(play) ?? 0] ?? []
+
+  const steps = stepsOf(source, play).map(({ at, caption }, i) => {
+    const drawing = new Markup(inlinePicture(drawings[i] ?? "", caption))
+    return html`<span data-time="${i === 0 ? "now" : "future"}" data-lab="${labAddress(source, at, placement)}"
+      >${drawing}</span
+    >`
+  })
+
+  const invitation = placement.isBeforeQuestion ? "Predict first, then play" : "What happens next?"
+  const isInLab = play.whatIf === undefined
+  return html`<span class="picture player" id="${placement.id}" role="group" aria-label="A picture with steps">
+    <span class="still">${still}</span>
+    <span class="steps">${steps}</span>
+    <span class="controls">
+      <button class="backward" aria-disabled="true">‹ Back</button>
+      <span class="counter">1 of ${steps.length}</span>
+      <button class="forward ${placement.isBeforeQuestion && "quiet"}">${invitation}</button>
+    </span>
+    <span class="visually-hidden" aria-live="polite"></span>
+    ${isInLab && labLinkView(source, placement)}
+  </span>`
+}

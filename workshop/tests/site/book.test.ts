@@ -1,0 +1,183 @@
+/** Reads `workshop book` in a fresh clone. The clone gets the pages that `npm run docs` has built, to save a build. */
+import { once } from "node:events"
+import { cpSync } from "node:fs"
+import { join } from "node:path"
+import { createInterface } from "node:readline"
+import type { Browser, BrowserContextOptions, Page } from "playwright-core"
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest"
+import { documents, rewrite } from "../../book/pages.ts"
+import { repositoryAddress } from "../../book/repository.ts"
+import { pictureSources } from "../../book/series.ts"
+import { findLevel } from "../../game/levels/index.ts"
+import { git } from "../../lib/git.ts"
+import { freePort } from "../../lib/ports.ts"
+import { scratch } from "../../lib/root.ts"
+import { escape } from "../../web/markup.ts"
+import { expectClosed } from "../book/closed.ts"
+import { addPrivateFiles } from "../classroom/leaks.ts"
+import { browserTest, hasBrowser, laptop, launchBrowser, outOfSightScript, phone } from "../helpers/browser.ts"
+import { hangTimeoutMs, SharedClone } from "../helpers/clone.ts"
+
+/** Its folder has a # in its name, so the tests fail if private files or a learner's work cause a build. */
+const clone = new SharedClone()
+const introduction = "docs/learn/introduction.html"
+let firstPage: string
+let browser: Browser
+
+beforeAll(async () => {
+  cpSync(join(scratch, "book.bin"), join(clone.path, ".workshop/book.bin"))
+  git(clone.path, ["init"])
+  git(clone.path, ["remote", "add", "origin", repositoryAddress() ?? "none"]) // the front page has this address
+  addPrivateFiles(clone)
+  if (hasBrowser) browser = await launchBrowser()
+
+  const server = clone.start("book", "--no-open", "--port", String(await freePort()))
+  const ended = once(server, "exit")
+  for await (const line of createInterface(server.stdout ?? expect.fail())) {
+    if (!line.startsWith("http")) continue
+
+    firstPage = line
+    return async () => {
+      server.kill("SIGINT")
+      await ended
+    }
+  }
+  throw new Error("workshop book has ended. If the pages have changed, run npm run skeletons and npm run docs")
+})
+
+afterAll(async () => {
+  if (hasBrowser) await browser.close()
+})
+
+const addressOf = (path: string): string => new URL(`/${path}`, firstPage).href
+
+/** Opens a page. The test fails if it reports an error, or asks another server for anything. */
+async function visit(path: string, options: BrowserContextOptions): Promise<Page> {
+  const page = await browser.newPage({ reducedMotion: "reduce", ...options })
+  page.setDefaultTimeout(hangTimeoutMs)
+
+  const problems: string[] = []
+  page.on("pageerror", ({ message }) => problems.push(message))
+  page.on("console", (message) => message.type() === "error" && problems.push(message.text()))
+  page.on("request", (request) => request.url().startsWith(addressOf("")) || problems.push(request.url()))
+  onTestFinished(async () => {
+    await page.close()
+    expect(problems).toEqual([])
+  })
+
+  await page.goto(addressOf(path))
+  if (path.startsWith("lab/")) await page.locator(".board").waitFor()
+  else await page.waitForFunction("document.querySelector('#app').__vue_app__ !== undefined")
+  await page.evaluate("document.fonts.ready")
+  return page
+}
+
+test("it opens at the project that the learner works on, and serves nothing else of the clone", async () => {
+  expect(firstPage).toBe(addressOf("projects/04-the-log/"))
+
+  const secrets = ["private/README.md", "private/", "submissions/ada/projects/04-the-log/index.ts", "NOTES.html"]
+  await expectClosed(firstPage, [...secrets, ".git/config", "package.json"])
+})
+
+test("it refuses an unknown project, and to listen on another address", async () => {
+  await clone.expectUsageError("book 12", "12")
+  await clone.expectUsageError("book --listen 0.0.0.0", "--listen")
+})
+
+test("every play is in its page, as often as its scene says", async () => {
+  const paths = documents().map(({ path }) => rewrite(path).replace(/md$/, "html"))
+
+  for (const { name, plays = [] } of pictureSources().values()) {
+    for (const { page, steps, in: places } of plays) {
+      const responses = paths.filter((path) => path.startsWith(page)).map((path) => fetch(addressOf(path)))
+      const texts = await Promise.all(responses.map(async (response) => (await response).text()))
+
+      const [step = ""] = Object.values(steps).slice(-1)
+      const label = `aria-label="${escape(typeof step === "string" ? step : step.caption)}"`
+      expect(texts.join().split(label).length - 1, name).toBe(places.length)
+    }
+  }
+})
+
+describe.for([phone, laptop])("at $width pixels", (viewport) => {
+  browserTest("a picture plays by keyboard without moving the text, and leads to the lab and back", async () => {
+    const page = await visit(introduction, { viewport })
+    const picture = page.locator("#picture-2")
+    await picture.locator(".forward").focus()
+    const place = await picture.boundingBox()
+
+    for (const [key, caption] of Object.entries({
+      Enter: "it refuses",
+      ArrowRight: "one entry earlier",
+      Space: "accepts both",
+    })) {
+      await page.keyboard.press(key)
+      await picture.getByRole("img", { name: caption }).waitFor()
+      expect(await picture.boundingBox()).toEqual(place)
+    }
+    expect(await page.evaluate("document.querySelector('#picture-2').getAnimations({ subtree: true }).length")).toBe(0)
+    expect(await picture.textContent(), "what the page has not explained yet").not.toMatch(/term|commit|AppendEntries/)
+
+    await picture.getByRole("button", { name: "Start again" }).click()
+    await picture.getByRole("link").click()
+    await page.locator("#board .in-flight", { hasText: /n1 to n3.*x=3/ }).waitFor()
+
+    await page.getByRole("link", { name: "Back to the text" }).click()
+    await picture.waitFor()
+    await expect.poll(() => page.evaluate(outOfSightScript("#picture-2")), { timeout: hangTimeoutMs }).toEqual([])
+  })
+
+  browserTest("an answer plays by itself", async () => {
+    const page = await visit("projects/07-leader-election/", { viewport, reducedMotion: "no-preference" })
+    const answer = page.locator("details:has(.player)")
+    await answer.locator("summary").click()
+    await answer.locator(".player").scrollIntoViewIfNeeded()
+    await answer.getByRole("img", { name: "but refuses" }).waitFor()
+  })
+
+  browserTest(
+    "the game has the book's header and colours, uses the learner's Raft, and leads to a project",
+    async () => {
+      const page = await visit("lab/play.html#late-post", { viewport, colorScheme: "dark" })
+      const look = async () => ({
+        background: await page.evaluate("getComputedStyle(document.body).backgroundColor"),
+        nameX: (await page.getByRole("link", { name: "Raft, in eleven projects" }).boundingBox())?.x,
+        links: await page.locator("#places a, .VPNavBarMenu a:not([href^=http])").allTextContents(),
+      })
+      const inGame = await look()
+
+      await page.goto(addressOf(`lab/play.html#late-post/${findLevel("late-post")?.solution ?? ""}`))
+      await page.locator("#reveal").click()
+      await page.locator("#yours").click()
+      await page.locator(".verdict.good").waitFor()
+
+      await page.getByRole("link", { name: "Now build it" }).click()
+      await page.waitForURL(addressOf("projects/04-the-log/"))
+      expect(await look()).toEqual(inGame)
+    },
+  )
+})
+
+browserTest("with reduced motion, an answer shows its end at once; paper gets the still pictures", async () => {
+  const page = await visit(introduction, { viewport: laptop })
+  await page.locator("summary").first().click()
+  await page.locator("#answer-2 .counter", { hasNotText: "1 of" }).waitFor()
+  expect(await page.locator("#answer-2 .counter").innerText()).toBe("4 of 4")
+
+  await page.emulateMedia({ media: "print" })
+  expect(await page.locator("#picture-2 :is(svg, button):visible").getAttribute("aria-label")).toMatch(/^n3 has only/)
+})
+
+browserTest.for(["04-the-log", "07-leader-election"])("on a laptop, the code of %s fits its column", async (name) => {
+  const page = await visit(`projects/${name}/`, { viewport: laptop })
+  const overflows = "[...document.querySelectorAll('pre')].map((pre) => pre.scrollWidth - pre.clientWidth)"
+  expect(new Set(await page.evaluate<number[]>(overflows))).toEqual(new Set([0]))
+})
+
+browserTest("the front page has its game, and release 4's links to the lab still work", async () => {
+  const page = await visit("", { viewport: laptop })
+  await page.frameLocator("iframe").locator("#dock .next").waitFor()
+
+  await page.goto(addressOf("index.html#scene=figure-8"), { waitUntil: "commit" })
+  await page.getByRole("heading", { name: "Figure 8" }).waitFor()
+})

@@ -1,0 +1,143 @@
+/**
+ * Draws a message: a bubble with what it carries, and an arrow from its sender to its receiver. The bubble lies in a
+ * lane, a strip below a server's row, so it covers nothing. The functions return SVG text, and lengths are in pixels.
+ */
+import {
+  badgeX,
+  drawEntry,
+  drawLabels,
+  isNarrow,
+  labelX,
+  middleOf,
+  rowHeight,
+  spanOf,
+  truncate,
+  type Columns,
+} from "./draw-row.ts"
+import type { CarriedEntries, ShownMessage } from "./message.ts"
+import { box, boxHeight, group, lines, path, termColour, translate, type Span } from "./shapes.ts"
+
+/** From the lower edge of one row to the upper edge of the next, with and without a lane between them. */
+export const laneHeight = 64
+export const rowGap = 6
+
+/** The server below whose row a message is drawn, so that it is next to its receiver, on the side of its sender. */
+export function laneOf({ from, to }: Pick<ShownMessage, "from" | "to">, servers: readonly string[]): string {
+  // The client is above all servers, and has no lane of its own.
+  const beside = servers.indexOf(to === "client" ? from : to)
+  const comesFromBelow = servers.indexOf(from) > beside
+  return servers[comesFromBelow ? beside : Math.max(0, beside - 1)] ?? ""
+}
+
+/** The y of the middle of the sender's row, the receiver's row, and the message's lane. */
+export interface Route {
+  readonly from: number
+  readonly to: number
+  readonly lane: number
+}
+
+/** 1 for down, -1 for up, and 0 for neither. */
+type Direction = number
+
+const touchesLane = (row: number, lane: number): boolean => Math.abs(row - lane) === (rowHeight + laneHeight) / 2
+
+export function drawMessage(message: ShownMessage, columns: Columns, route: Route): string {
+  const { from, to, label = `${from} to ${to}`, term, detail, words, carries, motion = "" } = message
+  const labels = drawLabels(labelX - 8, [
+    { words: label, style: "xs grey" },
+    { words: term === undefined ? undefined : `term ${term}`, style: `xs ${termColour(term ?? 0)}` },
+    { words: detail, style: "xs b" },
+  ])
+
+  const pointing = touchesLane(route.to, route.lane) ? Math.sign(route.to - route.lane) : 0
+  const content =
+    carries && fitsColumns(carries, columns)
+      ? drawCarried(carries, columns, pointing)
+      : drawWords(words, columns, pointing)
+  const bubble = group(route.to > route.lane ? "bubble down" : "bubble up", content)
+
+  return group(`in-flight ${motion}`.trim(), translate(0, route.lane, labels, bubble), drawArrow(route, message))
+}
+
+/** A faint line through an empty lane, which shows that the gap between two servers is the network. */
+export const drawEmptyLane = (lane: number): string =>
+  `<path d="M${badgeX} ${lane - 24}v49" class="stroke grey" stroke-dasharray="0 8" opacity="0.6"/>`
+
+/** How far a bubble reaches beyond the entries in it. */
+const bubblePadding = 4
+
+/** An outline around a span. Its tip is at x = `tip`, and points at the receiver if that is next to it. */
+function drawBubble(span: Span, tip: number, pointing: Direction): string {
+  const radius = Math.min(10, span.width / 4)
+  const sign = pointing || 1
+  const near = sign * (boxHeight / 2 + bubblePadding)
+  const far = -near
+  const turn = sign * radius
+  const left = span.x - bubblePadding
+  const right = span.x + span.width + bubblePadding
+
+  const outline = [
+    `M${left + radius} ${far}`,
+    `H${right - radius}q${radius} 0 ${radius} ${turn}`, // the edge that is far from the receiver, and a corner
+    `V${near - turn}q0 ${turn} ${-radius} ${turn}`, // the right edge
+    `H${tip + 7}l-7 ${pointing * 7}l-7 ${-pointing * 7}`, // the near edge, up to and including the tip
+    `H${left + radius}q${-radius} 0 ${-radius} ${-turn}`, // the rest of the near edge
+    `V${far + turn}q0 ${-turn} ${radius} ${-turn}z`, // the left edge
+  ]
+  return path(outline.join(""), "envelope")
+}
+
+const spanOfCarried = ({ prevIndex, entries }: CarriedEntries, columns: Columns): Span =>
+  spanOf(columns, Math.max(1, prevIndex), prevIndex + entries.length)
+
+function fitsColumns(carried: CarriedEntries, columns: Columns): boolean {
+  const { x, width } = spanOfCarried(carried, columns)
+  return carried.prevIndex >= 0 && x >= columns.left && x + width <= columns.width
+}
+
+/** Entries are drawn in the logs' own columns. The tip points at the entry that the receiver checks. */
+function drawCarried(carried: CarriedEntries, columns: Columns, pointing: Direction): string {
+  const { prevIndex, entries } = carried
+  const bubble = drawBubble(spanOfCarried(carried, columns), middleOf(columns, Math.max(1, prevIndex)), pointing)
+  const previous = prevIndex > 0 ? drawPrevious(carried, columns) : ""
+  const boxes = entries.map((entry, i) => drawEntry(entry, spanOf(columns, prevIndex + 1 + i), false))
+  return bubble + previous + boxes.join("")
+}
+
+function drawPrevious({ prevIndex, prevTerm }: CarriedEntries, columns: Columns): string {
+  const inFull = prevTerm === undefined ? ["after", `entry ${prevIndex}`] : ["prev", `term ${prevTerm}`]
+  const words = isNarrow(columns) ? [String(prevTerm ?? "")] : inFull
+  const colour = prevTerm === undefined ? "grey" : termColour(prevTerm)
+  return group(colour, box(spanOf(columns, prevIndex), words, "dashed"))
+}
+
+/** Estimates for a bubble's two lines, since text cannot be measured without a browser. */
+const characterWidth = { first: 8, second: 6.2 }
+
+function drawWords([first = "", second = ""]: readonly string[], columns: Columns, pointing: Direction): string {
+  const room = columns.width - columns.left - 2 * bubblePadding
+  const shown = [
+    truncate(first, Math.floor(room / characterWidth.first)),
+    truncate(second, Math.floor(room / characterWidth.second)),
+  ]
+
+  const textWidth = Math.max(first.length * characterWidth.first, second.length * characterWidth.second)
+  const span = { x: columns.left, width: Math.min(Math.round(textWidth) + 28, room) }
+  return drawBubble(span, span.x + 22, pointing) + lines(span, shown.filter(Boolean))
+}
+
+/** The arrow goes straight through a lane between its two ends, and otherwise around the servers, on their left. */
+function drawArrow({ from, to, lane }: Route, { motion, term = 0 }: ShownMessage): string {
+  const sign = Math.sign(to - from)
+  const turn = 6 * sign
+  const reach = sign * (laneHeight / 2 - 4)
+
+  const isStraight = touchesLane(from, lane) && touchesLane(to, lane)
+  const line = isStraight
+    ? `M${badgeX} ${lane - reach}V${lane + reach}`
+    : `M-2 ${from}h-3q-6 0 -6 ${turn}V${to - turn}q0 ${turn} 6 ${turn}h3`
+  const head = isStraight ? `m-5 ${-turn}l5 ${turn}l5 ${-turn}` : "m-4 -4l4 4l-4 4"
+
+  const dot = `<circle r="5.5" class="dot solid ${termColour(term)}" style="offset-path:path('${line}')"/>`
+  return path(line + head, "stroke grey") + (motion === "travels" ? dot : "")
+}

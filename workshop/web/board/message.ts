@@ -1,0 +1,75 @@
+/** What the board shows of a message on its way. `draw-message.ts` draws it for every page and picture (ADR 58). */
+import type { Index, Term } from "../../../projects/03-planning/contract.ts"
+import type { AnyMessage } from "../../raft/scenes/scene.ts"
+import { shownEntry, type ShownEntry } from "./row.ts"
+
+/** As in a `Row`, a missing field is not drawn. */
+export interface ShownMessage {
+  /** A server, or `client`. */
+  readonly from: string
+  readonly to: string
+  /** Default: who sends it to whom. */
+  readonly label?: string | undefined
+  readonly term?: Term | undefined
+  /** A third line, under the label and the term. */
+  readonly detail?: string | undefined
+  /** What it says, in one or two lines. */
+  readonly words: readonly string[]
+  /** Drawn in place of the words, if the board has columns for them. */
+  readonly carries?: CarriedEntries | undefined
+  /** A class by which a page animates it. */
+  readonly motion?: "travels" | "arrives" | undefined
+}
+
+export interface CarriedEntries {
+  readonly prevIndex: Index
+  readonly prevTerm?: Term | undefined
+  readonly entries: readonly ShownEntry[]
+}
+
+export function shownMessage(message: AnyMessage): ShownMessage {
+  const { from, to, term } = message
+  return { from, to, term, words: wordsOf(message), carries: carriedBy(message) }
+}
+
+function carriedBy(message: AnyMessage): CarriedEntries | undefined {
+  if (message.type !== "AppendEntries") return undefined
+
+  const { prevLogIndex, prevLogTerm, entries } = message
+  if (prevLogIndex === 0 && entries.length === 0) return undefined
+  return { prevIndex: prevLogIndex, prevTerm: prevLogTerm, entries: entries.map(shownEntry) }
+}
+
+function wordsOf(message: AnyMessage): readonly string[] {
+  switch (message.type) {
+    case "RequestVote": {
+      const { lastLogIndex, lastLogTerm } = message
+      const last = `My last entry: index ${lastLogIndex}, term ${lastLogTerm}`
+      return ["Vote for me?", lastLogIndex === 0 ? "My log is empty" : last]
+    }
+    case "RequestVoteResponse":
+      return [message.voteGranted ? "Yes, you have my vote" : "No"]
+    case "AppendEntries": {
+      const { prevLogIndex, entries } = message
+      if (entries.length === 0) return ["I am the leader"]
+
+      const first = prevLogIndex + 1
+      return [entries.length === 1 ? `Add entry ${first}` : `Add entries ${first} to ${prevLogIndex + entries.length}`]
+    }
+    case "AppendEntriesResponse":
+      return [message.success ? `I have it, up to entry ${message.matchIndex}` : "No"]
+    case "InstallSnapshot":
+      return ["Take my snapshot", `up to entry ${message.lastIncludedIndex}, term ${message.lastIncludedTerm}`]
+    case "InstallSnapshotResponse":
+      return [message.installed ? "I have the snapshot" : "Send the next part"]
+    case "Confirm":
+      return ["Am I still the leader?"]
+    case "ConfirmResponse":
+      return ["Yes, you are"]
+  }
+}
+
+/** A message in words, for a screen reader. */
+export function describeShownMessage({ from, to, detail = "on its way", words }: ShownMessage): string {
+  return `From ${from} to ${to}, ${detail}: “${words.join(" ")}”.`
+}
