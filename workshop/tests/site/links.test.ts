@@ -216,7 +216,7 @@ browserTest.for([phone, laptop])(
 
     await game.getByRole("button", { name: "Now build it" }).click()
     expect(await game.getByRole("dialog").innerText()).toMatch(/npm ci\nnpm start[^]*read project 6/)
-    await game.getByRole("button", { name: "Close" }).click()
+    await page.keyboard.press("Escape")
 
     await game.getByRole("link", { name: "Play level 2" }).click()
     await page.getByRole("heading", { name: "Level 2 of" }).waitFor()
