@@ -56,7 +56,11 @@ async function findInBook(building: Promise<Book>, path: string): ReturnType<Fin
   }
 
   const text = html`This takes about half a minute, and happens again only when its pages change.<br /><progress></progress>`
-  return formatNotice("Building the book …", text, html`<meta http-equiv="refresh" content="1" />`)
+  // A <meta> refresh does nothing if the address has a fragment.
+  const reload = html`<script>
+    setTimeout(() => location.reload(), 1000)
+  </script>`
+  return formatNotice("Building the book …", text, reload)
 }
 
 function formatNotice(title: string, text: Markup, head?: Markup): string {
