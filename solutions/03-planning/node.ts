@@ -1,5 +1,10 @@
 import type { RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 
+/** Half is not enough: the other half could decide something else. */
+function isMajority(servers: readonly ServerId[], agrees: (server: ServerId) => boolean): boolean {
+  return servers.filter(agrees).length > servers.length / 2
+}
+
 export function initialNode(id: ServerId, voters: readonly ServerId[]): RaftNode {
   const twice = voters.find((voter, i) => voters.indexOf(voter) !== i)
   if (twice !== undefined) throw new Error(`${twice} is listed twice in voters: list every server once`)
@@ -25,9 +30,8 @@ export function initialNode(id: ServerId, voters: readonly ServerId[]): RaftNode
 }
 
 export function isQuorum({ voters, oldVoters }: RaftNode, agrees: (server: ServerId) => boolean): boolean {
-  const isMajority = (list: readonly ServerId[]): boolean => list.filter(agrees).length * 2 > list.length
   // Two majorities of the same list always have a server in common; majorities of two different lists might not.
-  return isMajority(voters) && (oldVoters.length === 0 || isMajority(oldVoters))
+  return isMajority(voters, agrees) && (oldVoters.length === 0 || isMajority(oldVoters, agrees))
 }
 
 export function others({ id, voters, oldVoters }: RaftNode): readonly ServerId[] {

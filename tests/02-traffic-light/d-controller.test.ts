@@ -1,37 +1,9 @@
 import { createSocket, type Socket } from "node:dgram"
 import { once } from "node:events"
 import { awaiting, check, group, holds, rejects, same, turns, until, type After } from "#suite"
-import type { Clock, Controller } from "../../projects/02-traffic-light/contract.ts"
+import type { Controller } from "../../projects/02-traffic-light/contract.ts"
+import { FakeClock } from "./fake-clock.ts"
 import { project } from "./project.ts"
-
-/** A clock that advances only when `advanceSeconds` is called. */
-class FakeClock implements Clock {
-  readonly #timers = new Set<{ readonly every: number; next: number; readonly callback: () => void }>()
-  #now = 0
-
-  every(milliseconds: number, callback: () => void): () => void {
-    const timer = { every: milliseconds, next: this.#now + milliseconds, callback }
-    this.#timers.add(timer)
-    return () => this.#timers.delete(timer)
-  }
-
-  get running(): number {
-    return this.#timers.size
-  }
-
-  advanceSeconds(n: number): void {
-    const end = this.#now + n * 1000
-    for (;;) {
-      const due = [...this.#timers].toSorted((a, b) => a.next - b.next)[0]
-      if (!due || due.next > end) break
-
-      this.#now = due.next
-      due.next += due.every
-      due.callback()
-    }
-    this.#now = end
-  }
-}
 
 /** A stand-in for the lights that records the datagrams it receives. */
 class Hardware {

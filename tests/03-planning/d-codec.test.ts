@@ -1,7 +1,19 @@
 import fc from "fast-check"
 import { check, forAll, group, same, show } from "#suite"
 import type { Entry, Json, Packet } from "../../projects/03-planning/contract.ts"
-import { append, bytes, packets, project, refusal, refuses, success, vote, voteRequest, wireOf } from "./project.ts"
+import {
+  given,
+  append,
+  bytes,
+  packets,
+  project,
+  refusal,
+  refuses,
+  success,
+  vote,
+  voteRequest,
+  wireOf,
+} from "./project.ts"
 
 const natural = fc.oneof(fc.nat(5), fc.maxSafeNat(), fc.constant(Number.MAX_SAFE_INTEGER))
 
@@ -132,7 +144,7 @@ group("3d", "Packets as bytes", () => {
     forAll(anyPacket, roundTrip, show, 300)
   })
 
-  check("3d.4", [20], 'the format is JSON in UTF-8, with the packet\'s fields and "v": 1', () => {
+  check("3d.4", [20], 'the format is JSON in UTF-8, with the packet\'s fields and "v": 1', given, () => {
     for (const packet of packets) same(wireOf(packet), { v: 1, ...packet }, `${packet.type}, encoded`)
     forAll(anyPacket, (packet) => same(wireOf(packet), { v: 1, ...packet }, "encoded"), show, 100)
   })

@@ -25,6 +25,9 @@ export const project = subject<Project>({
   runLine: returns(promiseOf(z.string())),
 })
 
+/** For a check of code that the skeleton already has. */
+export const given = { points: 0 }
+
 /** A new server `n1` in a cluster of `n1`, `n2` and `n3`, created by the project under test. */
 export const newNode = (): RaftNode => project.initialNode("n1", servers(3))
 

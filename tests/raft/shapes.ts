@@ -18,7 +18,7 @@ export const id = z.string()
 export const entry = z.object({ term: natural, command: z.json() })
 const envelope = { from: id, to: id, term: natural }
 
-const message = z.discriminatedUnion("type", [
+export const message = z.discriminatedUnion("type", [
   z.object({
     type: z.literal("AppendEntries"),
     ...envelope,

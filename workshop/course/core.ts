@@ -22,6 +22,15 @@ export function isFurther(spec: Pick<Spec, "rules">, { rules }: Pick<Checked, "r
   return spec.rules.some((rule) => rule.isFurther && rules.includes(rule.number))
 }
 
+/** Whether a check needs no code of the learner's. It passes from the start, so it must not be worth a point. */
+export function isOfGivenCode(
+  spec: Pick<Spec, "rules">,
+  check: Pick<Checked, "rules"> & { readonly points: number },
+): boolean {
+  const cited = spec.rules.filter(({ number }) => check.rules.includes(number))
+  return check.points === 0 && cited.every(({ isGiven }) => isGiven)
+}
+
 /**
  * A check is in the core if all of its rules are. If students choose one chapter, the one with the highest pass rate is
  * the core.

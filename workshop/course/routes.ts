@@ -65,13 +65,3 @@ export function skippedProjects(): readonly number[] {
   const order: readonly number[] = orders[chosenRoute() ?? "whole"]
   return order.slice(order.indexOf(finalProject) + 1)
 }
-
-/** The page to read before a project, if there is one. */
-export function preparationFor(stage: Stage): { readonly path: string; readonly why: string } | undefined {
-  if (stage.n === 3) return { path: "docs/learn/introduction.md", why: "this project plans the Raft that it explains" }
-
-  // Projects 5 to 7 are each written as a `Feature` (guards, handlers and rules), which needs explaining once.
-  const firstWithFeature = chosenRoute() === "raft-first" ? 7 : 5
-  if (stage.n !== firstWithFeature || isInAnotherLanguage(stage)) return undefined
-  return { path: "docs/learn/raft-first.md", why: "it shows, by one example, how this project is written" }
-}

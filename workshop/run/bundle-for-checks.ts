@@ -5,6 +5,7 @@
  * - While a part is unfinished, all other checks use our version: see ADR 27.
  * - The required checks, and those of other chapters, use ours even after that, so that optional work cannot make them
  *   fail: see ADR 34.
+ * - An exercise's checks run a bundle of its file, which no other check loads: see ADR 57.
  */
 import { join } from "node:path"
 import { isFurther } from "../course/core.ts"
@@ -18,6 +19,7 @@ import { mayFillIn, type FilledIn } from "./compile/fill-in.ts"
 import { partsOf, type Part } from "./compile/parts.ts"
 import { StudentFiles } from "./compile/student-files.ts"
 import { formatNumbered } from "../lib/text/list.ts"
+import { exerciseCheckedBy, exerciseIn, moduleNameOf, type Exercise } from "../course/exercises.ts"
 
 type Checks = readonly Pick<CheckInfo, "id" | "rules">[]
 
@@ -35,6 +37,14 @@ export async function bundleForChecks(
 ): Promise<Builds> {
   const { filledIn, ...usualBuild } = await bundleProject(stage, source, outputFolder, options)
   const byCheck: Record<string, MixedBuild | Failure> = {}
+
+  const exercise = exerciseIn(stage)
+  const exerciseChecks = (await checks).filter(exerciseCheckedBy)
+  if (exercise && exerciseChecks.length > 0) {
+    const build = await bundleExercise(exercise, source, outputFolder, options)
+    for (const { id } of exerciseChecks) byCheck[id] = build
+  }
+
   const fillsInOptionalParts = source.fillIn === stage.n
   if (!fillsInOptionalParts) return { ...usualBuild, byCheck }
 
@@ -44,6 +54,8 @@ export async function bundleForChecks(
   const bundle = createPartsBundler(stage, source, outputFolder, options)
 
   for (const { id, rules } of await checks) {
+    if (exerciseCheckedBy({ id })) continue
+
     const tested = parts.filter((part) => part.rules.some((rule) => rules.includes(rule)))
     const unfinishedTested = unfinished.filter(({ file }) => tested.some((part) => part.file === file))
     const untouched = unfinishedTested.filter(({ isUntouched }) => isUntouched)
@@ -64,6 +76,24 @@ export async function bundleForChecks(
   }
 
   return { ...usualBuild, byCheck }
+}
+
+/** Bundles an exercise on the project's core. Like the core's own checks, it gets our optional parts. */
+async function bundleExercise(
+  exercise: Exercise,
+  source: CodeSource,
+  outputFolder: string,
+  options: BundleOptions,
+): Promise<Build | Failure> {
+  const { stage, group, isRequired } = exercise
+  const parts = source.fillIn === stage.n ? await finishedParts(stage, source) : []
+
+  const bundle = createPartsBundler(stage, source, join(outputFolder, group), {
+    ...options,
+    entry: moduleNameOf(exercise),
+    rehearses: isRequired ? options.rehearses : undefined, // what is not graded need not keep the grader's rules
+  })
+  return await bundle([], parts)
 }
 
 /**
@@ -92,7 +122,9 @@ function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: stri
 async function finishedParts(stage: Stage, source: CodeSource): Promise<readonly string[]> {
   if (isInAnotherLanguage(stage, source.tree)) return []
   const attempts = await new StudentFiles(source.tree, source.edits).attempts(stage)
-  const replaceable = attempts.filter((attempt) => attempt.state === "finished" && mayFillIn(source, stage, attempt))
+  const replaceable = attempts.filter(
+    (attempt) => attempt.isOptional && attempt.state === "finished" && mayFillIn(source, stage, attempt),
+  )
   return replaceable.map(({ file }) => file)
 }
 

@@ -9,11 +9,17 @@ import type { Builds, CheckInfo } from "../suite/protocol.ts"
 import { bundleForChecks } from "./bundle-for-checks.ts"
 import { codeSourceFor, findSubject, reference } from "./code-source.ts"
 import { withStandIns } from "./stand-ins.ts"
+import { exerciseCheckedBy } from "../course/exercises.ts"
 
-/** Our solution is the same for every check, so a worker bundles it once, and Node optimizes it once. */
-export const bundleOurs = memoize((stage: Stage): Promise<Builds> => {
+/** Our solution is the same for most checks, so a worker bundles it once, and Node optimizes it once. */
+const bundleOursOnce = memoize((stage: Stage): Promise<Builds> => {
   return bundleForChecks(stage, reference, [], makeTree("vitest"), { maps: true })
 })
+
+export function bundleOurs(stage: Stage, checks: readonly CheckInfo[]): Promise<Builds> {
+  if (!checks.some(exerciseCheckedBy)) return bundleOursOnce(stage)
+  return bundleForChecks(stage, reference, checks, makeTree("vitest"), { maps: true })
+}
 
 /** Which of the learner's optional parts run depends on the checks, so each test file gets its own bundles. */
 export async function bundleMine(stage: Stage, checks: readonly CheckInfo[]): Promise<Builds> {

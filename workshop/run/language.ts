@@ -30,6 +30,19 @@ export function languageFor(stage: Stage): string | undefined {
   return fileIn(language, stage) === undefined ? undefined : language
 }
 
+/**
+ * For the commands that are about a project's exercise.
+ * @throws UsageError if the project is in another language
+ */
+export function requireTypeScript(stage: Stage, tree = root): void {
+  const language = languageOf(stage, tree)
+  if (language === undefined) return
+
+  throw new UsageError(
+    `this exercise exists only in TypeScript, and your project ${stage.n} is in ${language}. The project is done without it`,
+  )
+}
+
 /** A project's skeleton files in the given language, by path. `undefined` means TypeScript. */
 export function skeletonIn(language: string | undefined, stage: Stage): Skeletons {
   const path = folder("projects", stage)

@@ -12,6 +12,7 @@ import { UsageError } from "../lib/usage-error.ts"
 import { root } from "../lib/root.ts"
 import { parseMutants, type Bug, type Swap, type Variant } from "../suite/mutants.ts"
 import { editsIn, reference, type Edits, type CodeSource } from "./code-source.ts"
+import { isExerciseFile } from "../course/exercises.ts"
 
 /** The name of the linked Raft with this mutant. */
 export function mutantName(stage: Stage, { id }: Bug | Variant): string {
@@ -86,8 +87,23 @@ export function codeSourceOf(stage: Stage, mutant: Pick<Variant, "edit">): CodeS
   return { ...reference, edits: editsIn(folderOf, mutant.edit) }
 }
 
+/** Whether a mutant changes only an exercise, and so leaves Raft as it is. */
+const isInExercise = (stage: Stage, { edit }: Pick<Variant, "edit">): boolean =>
+  edit.every(({ file = "index.ts" }) => isExerciseFile(stage, file))
+
+/** The mutants that change what a project exports. */
+export function linkableMutants(stage: Stage): Mutants {
+  const { bugs, variants } = loadMutants(stage)
+  if (kit) return { bugs, variants } // it has no others
+
+  return {
+    bugs: bugs.filter((bug) => !isInExercise(stage, bug)),
+    variants: variants.filter((variant) => !isInExercise(stage, variant)),
+  }
+}
+
 export function raftMutants(): readonly (Mutants & { readonly stage: Stage })[] {
-  return raftStages.map((stage) => ({ stage, ...loadMutants(stage) }))
+  return raftStages.map((stage) => ({ stage, ...linkableMutants(stage) }))
 }
 
 /**

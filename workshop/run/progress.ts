@@ -2,30 +2,43 @@
 import { passingWork, savedResult } from "./saved-results.ts"
 import { isComplete, splitCore } from "../course/core.ts"
 import { modifiedAt } from "../lib/files.ts"
-import { ownFiles } from "../course/project-files.ts"
-import { stagesOnRoute } from "../course/routes.ts"
+import { foreignSourceOf, ownFiles } from "../course/project-files.ts"
+import { skippedProjects, stagesOnRoute } from "../course/routes.ts"
 import { readSpec } from "../course/spec.ts"
 import { changedFiles } from "../course/skeletons.ts"
 import { parseStage, stages, type Stage, formatProjects } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
+import { exerciseCheckedBy, exerciseIn, type Exercise } from "../course/exercises.ts"
 
 /**
  * Whether the core has passed with the project's files as they are. Work on other projects and optional parts does not
  * change that.
  */
 export function isDone(stage: Stage): boolean {
+  const exercise = exerciseIn(stage)
+  if (exercise?.isRequired && !isExerciseDone(exercise)) return false
+  return canBuildOn(stage)
+}
+
+/** Like `isDone`, but ignores the project's exercise, which no other project needs. */
+export function canBuildOn(stage: Stage): boolean {
   return passingWork(stage).some(({ kind }) => kind === "core")
 }
 
-/** Whether the core passed in the last run: on the current files, or on an earlier version of them. */
+export function isExerciseDone({ stage }: Exercise): boolean {
+  return passingWork(stage).some(({ kind }) => kind === "exercise")
+}
+
+/** Whether the core, apart from an exercise, passed in the last run: on the current files, or on an earlier version. */
 export function wasDone(stage: Stage): "as it is" | "before" | false {
-  if (isDone(stage)) return "as it is"
+  if (canBuildOn(stage)) return "as it is"
 
   const result = savedResult(stage)
   if (!result) return false
 
   const { core } = splitCore(readSpec(stage), result.checks)
-  return isComplete(core) ? "before" : false
+  const needed = core.filter((check) => !exerciseCheckedBy(check))
+  return isComplete(needed) ? "before" : false
 }
 
 export function isStarted(stage: Stage, tree?: string): boolean {
@@ -57,9 +70,15 @@ function isInProgress(stage: Stage): boolean {
   return !isDone(stage) || result?.next !== undefined || result?.isEdited === true
 }
 
+/** When the learner last saved a file of this project. An update writes only files that they have not changed. */
+function editedAt(stage: Stage): number {
+  const foreignSource = foreignSourceOf(stage)
+  const edited = foreignSource === undefined ? changedFiles(stage) : [foreignSource, ...changedFiles(stage)]
+  return Math.max(...edited.map((path) => modifiedAt(path)))
+}
+
 /** The stage to work on: the one that was edited last, until it is done. */
 export function currentStage(): Stage | undefined {
-  const editedAt = (stage: Stage): number => Math.max(...ownFiles(stage).map((path) => modifiedAt(path)))
   const started = stagesOnRoute().filter((stage) => isStarted(stage))
   const latest = started.toSorted((a, b) => editedAt(a) - editedAt(b)).at(-1)
   return latest && isInProgress(latest) ? latest : stageAfter(latest)
@@ -72,7 +91,10 @@ export function currentStage(): Stage | undefined {
 export function stageAfter(done: Stage | undefined): Stage | undefined {
   const route = stagesOnRoute()
   const later = done ? route.slice(route.indexOf(done) + 1) : route
-  return later.find(isInProgress) ?? [...later, ...route].find((stage) => stage !== done && !isDone(stage))
+
+  // "Raft first" visits project 3 for its exercise. Leaving that unfinished must not hold up the route.
+  const inProgress = later.filter(({ n }) => !skippedProjects().includes(n)).find(isInProgress)
+  return inProgress ?? [...later, ...route].find((stage) => stage !== done && !isDone(stage))
 }
 
 /** The only project that a path, the name of a file, or the id of a check belongs to. */

@@ -3,14 +3,15 @@ import { groupOf, isFurther } from "../course/core.ts"
 import { readSpec } from "../course/spec.ts"
 import { folder, type Stage } from "../course/stages.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
-import { partsOf, type Part } from "./compile/parts.ts"
+import { partsOf } from "./compile/parts.ts"
+import { exerciseCheckedBy, exerciseIn } from "../course/exercises.ts"
 
 export interface Work {
-  /** In project 11, each chapter is a core. */
-  readonly kind: "core" | "part"
-  /** `core`, a chapter's group such as `11c`, or an optional part's file. */
+  /** In project 11, each chapter is a core. A core is what later projects need, so here it excludes the exercise. */
+  readonly kind: "core" | "part" | "exercise"
+  /** `core`, a chapter's group such as `11c`, or the file of an optional part or an exercise. */
   readonly name: string
-  /** The files of other optional parts, relative to the root. Changing them does not undo this work. */
+  /** The files of other work, relative to the root. Changing them does not undo this work. */
   readonly ignored: readonly string[]
 }
 
@@ -23,20 +24,24 @@ interface CheckedWork extends Work {
 export async function workIn(stage: Stage, all: readonly CheckInfo[]): Promise<readonly CheckedWork[]> {
   const spec = readSpec(stage)
   const parts = await partsOf(stage)
-  const core = all.filter((check) => !isFurther(spec, check))
+  const exercise = exerciseIn(stage)
+  const core = all.filter((check) => !isFurther(spec, check) && !exerciseCheckedBy(check))
+
+  const separateFiles = parts.filter(({ isWholeFile }) => isWholeFile).map(({ file }) => file)
+  if (exercise) separateFiles.push(exercise.file)
 
   const pieces: CheckedWork[] = []
-  const add = (kind: Work["kind"], name: string, checks: readonly CheckInfo[], included: readonly Part[]): void => {
-    const others = parts.filter((part) => part.isWholeFile && !included.includes(part))
-    const ignored = others.map(({ file }) => `${folder("projects", stage)}/${file}`)
+  const add = (kind: Work["kind"], name: string, checks: readonly CheckInfo[], files: readonly string[]): void => {
+    const others = separateFiles.filter((file) => !files.includes(file))
+    const ignored = others.map((file) => `${folder("projects", stage)}/${file}`)
     if (checks.length > 0) pieces.push({ kind, name, ignored, checks: checks.map(({ id }) => id) })
   }
 
   if (spec.hasChapters) {
     for (const chapter of new Set(core.map(groupOf))) {
       const checks = core.filter((check) => groupOf(check) === chapter)
-      const chapterParts = parts.filter(({ group }) => group === chapter)
-      add("core", chapter, checks, chapterParts)
+      const files = parts.filter(({ group }) => group === chapter).map(({ file }) => file)
+      add("core", chapter, checks, files)
     }
     return pieces
   }
@@ -44,7 +49,8 @@ export async function workIn(stage: Stage, all: readonly CheckInfo[]): Promise<r
   add("core", "core", core, [])
   for (const part of parts) {
     const checks = all.filter(({ rules }) => rules.some((rule) => part.rules.includes(rule)))
-    add("part", part.file, checks, [part])
+    add("part", part.file, checks, [part.file])
   }
+  if (exercise) add("exercise", exercise.file, all.filter(exerciseCheckedBy), [exercise.file])
   return pieces
 }

@@ -30,7 +30,7 @@ export interface FirstStep {
   readonly green: readonly string[]
   /** The id of the check that it names after that. */
   readonly next: string | undefined
-  /** The group that its command selects with `--check`, if any. */
+  /** The group that its command selects, if any. */
   readonly group: string | undefined
   /** Changes to the skeleton. `undefined` if nobody has written them down. */
   readonly edits: Edits | undefined
@@ -43,7 +43,7 @@ export function firstStepsOf(stage: Stage): readonly FirstStep[] {
   return pages.map((page) => {
     const green = greenIn(page.firstStep)
     const next = checkAfterGreen.exec(page.firstStep)?.[1]
-    const group = /--check (\w+)/.exec(page.firstStep)?.[1]
+    const group = /(?:--check|workshop test) (\d+[a-z])\b/.exec(page.firstStep)?.[1]
 
     // A change in the diff is named after the checks that it turns green, with commas between them.
     const step = steps.find(({ id }) => id.split(",")[0] === green[0])

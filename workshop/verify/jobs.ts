@@ -17,6 +17,7 @@ import { coreAmongBrokenWork, coresOf, type Core } from "./cores.ts"
 import { earlierVariants } from "./earlier.ts"
 import { firstStepsOf, type FirstStep } from "./first-steps.ts"
 import { codeBefore, stepsOf, type SpecStepStart } from "./steps.ts"
+import { exerciseIn } from "../course/exercises.ts"
 
 export interface BugJob {
   readonly kind: "bug"
@@ -80,8 +81,11 @@ export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource>
       return reference
     case "skeleton":
       return student
-    case "first step":
-      return { ...student, edits: job.edits ?? {} }
+    case "first step": {
+      // An exercise is begun when the rest of its project is written.
+      const isOfExercise = job.group !== undefined && job.group === exerciseIn(job.stage)?.group
+      return { ...student, fillIn: isOfExercise ? "all" : job.stage.n, edits: job.edits ?? {} }
+    }
     case "core":
       return await coreAmongBrokenWork(job)
     case "step":

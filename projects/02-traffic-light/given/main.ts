@@ -1,6 +1,7 @@
 /** Given: runs your controller with a real clock. */
-import { startController, type Clock } from "#02-traffic-light"
+import { startController } from "#02-traffic-light"
 import { parseArgs } from "node:util"
+import { realClock } from "./clock.ts"
 
 const usage = "usage: npx workshop run 2 [--hardware 127.0.0.1:20000] [--port 20001] [--speed 1]"
 
@@ -26,14 +27,7 @@ try {
     throw new Error(`--speed ${values.speed}: expected a number greater than 0 and at most 1000`)
   }
 
-  const clock: Clock = {
-    every: (milliseconds, callback) => {
-      const timer = setInterval(callback, milliseconds / speed)
-      return () => {
-        clearInterval(timer)
-      }
-    },
-  }
+  const clock = realClock(speed)
 
   const controller = await startController({
     clock,

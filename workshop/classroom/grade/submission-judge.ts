@@ -22,6 +22,7 @@ import type { CheckInfo, Failure, FailureKind, TestConfig } from "../../suite/pr
 import { languageUsed, ourSubmission } from "./our-submission.ts"
 import type { PrivateFolder } from "./private.ts"
 import type { ProjectFiles } from "./read-submission.ts"
+import { exerciseCheckedBy } from "../../course/exercises.ts"
 
 export interface JudgeOptions {
   readonly on: Whose
@@ -84,7 +85,7 @@ export class SubmissionJudge {
   }
 
   /**
-   * Lists all checks, including the instructor's own.
+   * Lists all checks that are graded, including the instructor's own.
    * @throws UsageError if the instructor's checks are invalid
    */
   async checksOf(stage: Stage): Promise<readonly CheckInfo[]> {
@@ -94,7 +95,7 @@ export class SubmissionJudge {
       const checks = await this.#runner.list(stage)
       const [problem] = folder === "" ? [] : ruleProblems(readSpec(stage), checks, [])
       if (problem !== undefined) throw new BrokenSuite(problem)
-      return checks
+      return checks.filter((check) => exerciseCheckedBy(check)?.isRequired !== false)
     } catch (error) {
       if (folder === "" || !(error instanceof BrokenSuite)) throw error
       const what = error.message.replace(/\n\s+at .*/g, "") // without the stack trace

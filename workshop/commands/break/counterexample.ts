@@ -7,7 +7,7 @@ import { linkTesting } from "../../raft/link/link.ts"
 import { reference } from "../../run/code-source.ts"
 import type { SessionOptions } from "../../run/test-session.ts"
 import { nextToFix, type SuiteOutcome } from "../../run/outcome.ts"
-import { isDone, isStarted } from "../../run/progress.ts"
+import { canBuildOn, isStarted } from "../../run/progress.ts"
 import { laterProjects } from "../../run/stand-ins.ts"
 import { runWithin } from "../../suite/time-limit.ts"
 
@@ -51,7 +51,7 @@ function hasUnusedUnfinishedProject(tested: Stage): boolean {
   const isUsed = (stage: Stage): boolean =>
     stage === tested || (stage.n < tested.n && !laterProjects(tested).includes(stage))
 
-  return stagesOf([3, 4, 5, 6, 7]).some((stage) => isStarted(stage) && !isDone(stage) && !isUsed(stage))
+  return stagesOf([3, 4, 5, 6, 7]).some((stage) => isStarted(stage) && !canBuildOn(stage) && !isUsed(stage))
 }
 
 /**

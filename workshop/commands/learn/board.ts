@@ -1,14 +1,16 @@
-import { isComplete, countPassed, splitCore, formatProgress } from "../../course/core.ts"
+import { isComplete, splitCore, formatProgress } from "../../course/core.ts"
 import { chosenRoute, stagesOnRoute } from "../../course/routes.ts"
 import { readSpec } from "../../course/spec.ts"
 import { savedResult } from "../../run/saved-results.ts"
-import { currentStage, isDone, isStarted } from "../../run/progress.ts"
+import { currentStage, isDone, isStarted, stageAfter } from "../../run/progress.ts"
 import { stages, type Stage } from "../../course/stages.ts"
 import { workingFolderOf } from "../../course/project-files.ts"
 import { languageFor } from "../../run/language.ts"
 import { formatChallengesWon } from "../results/challenges.ts"
 import { formatFirstStep } from "./start.ts"
 import { bold, clip, cyan, dim, formatList, green, mark, wrap, yellow } from "../../lib/text/style.ts"
+import { exerciseCheckedBy } from "../../course/exercises.ts"
+import { formatOwnServerOffer, formatWayPast, isOwnServerDue } from "../results/own-server.ts"
 
 /** The width of the board's left column. */
 const labelWidth = 25
@@ -85,7 +87,7 @@ function formatState(stage: Stage, started: boolean): string {
   const whyStale = isPartialRun ? " (some checks not run yet)" : " (changed since last run)"
   const stale = result.stale ? yellow(whyStale) : ""
   if (isComplete(standing.core)) return green(formatProgress(standing)) + on + stale
-  if (!started && countPassed(result.checks) === 0) return ""
+  if (!started) return "" // only checks of given code can have passed
   return `${formatProgress(standing)}${on}${stale}`
 }
 
@@ -93,6 +95,8 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   if (!stage) {
     return `${green("Every project in this version is done.")} Where to go from here: ${cyan("docs/learn/after.md")}`
   }
+
+  if (isOwnServerDue(stage)) return formatOwnServerOffer(stage)
 
   const { n } = stage
   if (!started) {
@@ -109,8 +113,14 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   const { id, title, doesNotLoad, place = `${workingFolderOf(stage)}/` } = result.next
   const check = bold(clip(`${id} ${title}`, 90))
   const task = doesNotLoad ? "make your files load" : `make this check pass: ${check}`
-  const command = cyan(`npx workshop test ${n} --watch`)
-  return wrap(`Next: ${task}`, 6) + `\n      in ${place}\n      with ${command}`
+  const exercise = exerciseCheckedBy({ id })
+  const isOptional = exercise?.isRequired === false
+  const command = cyan(`npx workshop test ${isOptional ? exercise.group : n} --watch`)
+  const lines = [wrap(`Next: ${task}`, 6), `      in ${place}`, `      with ${command}`]
+
+  const nextStage = isOptional ? stageAfter(stage) : undefined
+  if (nextStage) lines.push(formatWayPast(nextStage))
+  return lines.join("\n")
 }
 
 const formatNextCommand = (command: string, purpose: string): string => `Next: ${cyan(command)} ${dim(purpose)}`

@@ -6,7 +6,7 @@ import { type Stage, formatProjects } from "../../course/stages.ts"
 import { cyan, dim, formatList, wrap, yellow } from "../../lib/text/style.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { partsOf } from "../../run/compile/parts.ts"
-import { isDone, isStarted, wasDone } from "../../run/progress.ts"
+import { canBuildOn, isStarted, wasDone } from "../../run/progress.ts"
 import { laterProjects, projectsInUse } from "../../run/stand-ins.ts"
 import { describeBegun, toReplace } from "../../run/compile/fill-in.ts"
 import { StudentFiles, type Attempt } from "../../run/compile/student-files.ts"
@@ -40,7 +40,7 @@ function describeMissing(stage: Stage): readonly string[] {
 
 /** Warns about the imported projects that are not done. */
 function describeUnfinished(stage: Stage): readonly string[] {
-  const unfinished = projectsInUse(stage).filter((project) => !isDone(project))
+  const unfinished = projectsInUse(stage).filter((project) => !canBuildOn(project))
   if (unfinished.length === 0) return []
 
   const are = unfinished.length === 1 ? "is" : "are"

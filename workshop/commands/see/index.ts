@@ -37,7 +37,10 @@ function addPrograms(program: Command): void {
     .command("run")
     .summary("run a project's program, or a file of your own")
     .description("run a project's program using your code; ours is used for anything not written yet")
-    .argument("[N]", "the project number (1, 2, 3, 5, 6, 7, 10 or 11), or a TypeScript file that may import projects")
+    .argument(
+      "[N]",
+      "the project number (1, 2, 3, 5, 6, 7, 10 or 11), 7j for your own server, or a TypeScript file that may import projects",
+    )
     .argument("[options...]", "options for the program")
     .addOption(whoseOption("subject", "whose code to run").default("mine"))
     .addOption(onOption("which version of the earlier projects to use"))

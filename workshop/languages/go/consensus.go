@@ -2,9 +2,14 @@ package main
 
 // Project 6: which entries are safe, and what the clients are told.
 
-// How many servers out of four form a majority? See project 3, rules 3 and 4.
+// Whether agrees is true for a majority of the servers. How many servers out of four form a majority?
+func isMajority(servers []ServerID, agrees func(ServerID) bool) bool {
+	panic(NotImplemented("isMajority: 6, and project 3, rule 3"))
+}
+
+// Given: whether enough servers agree to make a decision. While servers are added or removed, two lists count.
 func isQuorum(node Node, agrees func(ServerID) bool) bool {
-	panic(NotImplemented("isQuorum: 6, and project 3, rules 3 and 4"))
+	return isMajority(node.Voters, agrees) && (len(node.OldVoters) == 0 || isMajority(node.OldVoters, agrees))
 }
 
 // Project 6's step. Start with replicate(node, event). Up to which index does a follower's log match the leader's?

@@ -4,8 +4,19 @@ package main
 
 const maxEntries = 100 // per AppendEntries
 
-// All servers except this one. See project 3, rule 5.
-func others(node Node) []ServerID { panic(NotImplemented("others: 5, and project 3, rule 5")) }
+// Given: all servers except this one.
+func others(node Node) (servers []ServerID) {
+	seen := map[ServerID]bool{node.ID: true}
+	for _, voters := range [][]ServerID{node.Voters, node.OldVoters} {
+		for _, server := range voters {
+			if !seen[server] {
+				servers = append(servers, server)
+			}
+			seen[server] = true
+		}
+	}
+	return servers
+}
 
 // What does a new leader know about the other servers? What must it send them, and how soon?
 func lead(node Node) (Node, []Effect) { panic(NotImplemented("lead: 5, rules 1 and 2")) }

@@ -4,8 +4,10 @@ from the_log import appendEntries, appendNewCommand, entriesFrom, lastIndex, ter
 
 maxEntries = 100  # per AppendEntries
 
-# All servers except this one. See project 3, rule 5.
-def others(node): raise NotImplementedError("others: 5, and project 3, rule 5")
+# Given: all servers except this one.
+def others(node):
+    servers = dict.fromkeys(node["voters"] + node["oldVoters"])  # like a set, but it keeps the order
+    return [server for server in servers if server != node["id"]]
 
 # What does a new leader know about the other servers? What must it send them, and how soon? Return (node, effects).
 def lead(node): raise NotImplementedError("lead: 5, rules 1 and 2")

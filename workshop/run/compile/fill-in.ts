@@ -10,6 +10,7 @@ import type { CodeSource } from "../code-source.ts"
 import type { Promised } from "./promises.ts"
 import type { Attempt } from "./student-files.ts"
 import { formatList } from "../../lib/text/list.ts"
+import { isExerciseFile } from "../../course/exercises.ts"
 
 /** One of our exports that stands in for a student's. */
 export interface FilledIn extends Promised, Pick<Attempt, "isBegun"> {
@@ -23,13 +24,17 @@ export interface FilledIn extends Promised, Pick<Attempt, "isBegun"> {
 /** Whether our version may stand in for an export, if the student's is unfinished or missing. */
 export function mayFillIn({ fillIn, neverFillIn = [], tree }: CodeSource, stage: Stage, promised: Promised): boolean {
   if (fillIn === undefined || solutionFile(stage, promised.file) === undefined) return false
+  if (isExerciseFile(stage, promised.file)) return false
   if (fillIn === "all") return true
 
   // From here on, `fillIn` is the number of the project under test.
 
   // In another language, project 10 is only the server. The suite needs a client to talk to it.
   if (stage.n === 10 && promised.file === "client.ts" && isInAnotherLanguage(stage, tree)) return true
-  if (fillIn === stage.n) return promised.isOptional && !neverFillIn.includes(promised.file)
+  if (fillIn === stage.n) {
+    const isGiven = promised.stubs.length === 0
+    return isGiven || (promised.isOptional && !neverFillIn.includes(promised.file))
+  }
 
   // With our Raft at hand, project 8's checks could find every planted bug by comparing the two.
   const isRaftLogic = stage.n > 4 || promised.name === "appendEntries"
@@ -48,9 +53,10 @@ export function toReplace(source: CodeSource, stage: Stage, attempts: readonly A
     (attempt.state !== "finished" || isAlwaysFilledIn(attempt)) && mayFillIn(source, stage, attempt)
 
   return attempts.filter((attempt) => {
-    if (attempt.stubs.length > 0) return isReplaced(attempt)
+    // A file that was begun with an older skeleton may have a stub where today's skeleton has the code.
+    if (attempt.stubs.length > 0 || attempt.state === "unfinished") return isReplaced(attempt)
 
-    // An export without stubs in the skeleton is a constant or an error class.
+    // An export without stubs in the skeleton is given: a constant, an error class or a helper.
     const functions = attempts.filter(({ file, stubs }) => file === attempt.file && stubs.length > 0)
     return functions.length > 0 && functions.every(isReplaced) && !isInAnotherLanguage(stage, source.tree)
   })

@@ -20,6 +20,7 @@ import { outlineOf } from "./outline-cache.ts"
 import { namesFrom } from "./outline.ts"
 import { skeletonText } from "./promises.ts"
 import { candidatesFor, StudentFiles, type Attempt } from "./student-files.ts"
+import { exercises, moduleNameOf, type Exercise } from "../../course/exercises.ts"
 
 /** A file in a project's folder. */
 interface ProjectFile {
@@ -103,6 +104,9 @@ export class Imports {
 
   /** `#NN-name`, wherever it is imported: a `package.json` of the student's own has no effect. */
   async #resolveProject({ path, importer }: OnResolveArgs): Promise<OnResolveResult> {
+    const exercise = exercises.find((candidate) => moduleNameOf(candidate) === path)
+    if (exercise) return this.#resolveExercise(exercise)
+
     const stage = stages.find(({ name }) => path === `#${name}`)
     if (!stage) return refuse(`unknown project "${path}": use its folder name, such as "#04-the-log"`)
     if (this.#source.reference.includes(stage.n)) return resolveToOurs({ stage, file: "index.ts" })
@@ -121,6 +125,14 @@ export class Imports {
     const studentModule = (await this.#facadeFor(index)) ?? { path: index }
     if (added.length === 0) return studentModule
     return this.#addFacade(`${path} with ${wanted.join()}`, [{ what: "*", from: studentModule }, ...added])
+  }
+
+  #resolveExercise({ stage, file }: Exercise): OnResolveResult {
+    if (this.#source.reference.includes(stage.n)) return resolveToOurs({ stage, file })
+
+    // Work that was handed in with release 4 has no such file. That counts as not written.
+    const path = this.#files.pathOf(stage, file)
+    return this.#files.text(path) === "" ? { path, namespace: "skeleton" } : { path }
   }
 
   /** @returns `undefined` if the bundler can resolve the import itself */

@@ -3,6 +3,7 @@ import { memoize } from "../../lib/memoize.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
 import { optionalRules, promisedBy, rulesOf } from "./promises.ts"
+import { isExerciseFile } from "../../course/exercises.ts"
 
 /** The optional exports of one file. */
 export interface Part {
@@ -24,7 +25,7 @@ export const partsOf = memoize(async (stage: Stage): Promise<readonly Part[]> =>
   const listed = new Set(promised.flatMap(rulesOf))
   const aboutAll = [...optionalRules(stage)].filter((rule) => !listed.has(rule))
 
-  const optional = promised.filter(({ isOptional }) => isOptional)
+  const optional = promised.filter(({ isOptional, file }) => isOptional && !isExerciseFile(stage, file))
   const files = [...new Set(optional.map(({ file }) => file))]
 
   return files.map((file) => {

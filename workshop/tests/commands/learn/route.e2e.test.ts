@@ -78,7 +78,9 @@ test("a hint is about the rules of the failing check, or says that there is none
   for (let i = 0; i < 2; i++) await clone.expectSuccess("hint 6", /Did the message match\? \(hint 1 of 1 for 6b\.6\)/)
 
   edit("projects/06-consensus/commitment.ts", "if (commitIndex <= lastApplied) return undefined", "")
-  expect(await clone.expectFailure("test 6a.1", "these rules are still firing")).not.toMatch(/kernel|Majority commit/)
+  expect(await clone.expectFailure("test 6a.1", "these kernel rules are still firing")).not.toMatch(
+    /kernel|Majority commit/,
+  )
   await clone.expectSuccess("hint 6", "There is no hint for this failure")
 
   await clone.expectSuccess("test 3a.11", "")

@@ -1,0 +1,34 @@
+import type { Feature } from "../../projects/03-planning/contract.ts"
+import { ask, type CallEffect, type CallEvent, type CallNode } from "../../projects/03-planning/given/roll-call.ts"
+import { isQuorum, others } from "./node.ts"
+
+export const rollCall: Feature<CallNode, CallEvent, CallEffect> = {
+  name: "rollCall",
+  handlers: {
+    Who: (node, { from, round }) => {
+      // The reply repeats the round, so that it makes sense however late it arrives.
+      return { effects: [{ type: "send", message: { type: "Me", from: node.id, to: from, round } }] }
+    },
+
+    call: (node) => {
+      const set = { round: node.round + 1, present: [node.id], isOpen: false }
+      const calling = { ...node, ...set } // `node` itself still has the old round
+      return { set, effects: others(node).map((to) => ask(calling, to)) }
+    },
+
+    Me: (node, { from, round }) => {
+      if (round !== node.round) return undefined
+      if (node.present.includes(from)) return undefined
+
+      return { set: { present: [...node.present, from] } }
+    },
+  },
+  rules: {
+    open: (node) => {
+      if (node.isOpen) return undefined
+      if (!isQuorum(node, (server) => node.present.includes(server))) return undefined
+
+      return { set: { isOpen: true }, effects: [{ type: "opened" }] }
+    },
+  },
+}

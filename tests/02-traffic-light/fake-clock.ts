@@ -1,0 +1,49 @@
+import type { Clock } from "../../projects/02-traffic-light/contract.ts"
+
+interface Timer {
+  readonly interval: number
+  readonly callback: () => void
+  due: number
+}
+
+/** A clock that moves only when a check says so. Times are in milliseconds. */
+export class FakeClock implements Clock {
+  readonly #timers = new Set<Timer>()
+  #now = 0
+
+  readonly every = (milliseconds: number, callback: () => void): (() => void) => {
+    const interval = milliseconds >= 1 ? milliseconds : 1 // as in Node, also for NaN
+    const timer = { interval, callback, due: this.#now + interval }
+    this.#timers.add(timer)
+    return () => this.#timers.delete(timer)
+  }
+
+  get now(): number {
+    return this.#now
+  }
+
+  get running(): number {
+    return this.#timers.size
+  }
+
+  /** Fires the timers that become due, in order. Stops early if `isDone` is true after one of them. */
+  advance(milliseconds: number, isDone = () => false): void {
+    const end = this.#now + milliseconds
+
+    for (;;) {
+      const [next] = [...this.#timers].toSorted((a, b) => a.due - b.due)
+      if (!next || next.due > end) break
+
+      this.#now = next.due
+      next.due += next.interval
+      next.callback()
+      if (isDone()) return
+    }
+
+    this.#now = end
+  }
+
+  advanceSeconds(seconds: number): void {
+    this.advance(seconds * 1000)
+  }
+}

@@ -1,0 +1,136 @@
+import * as z from "zod"
+import { check, group, matches, rethrow, returns, same, show, subject, wrapAsExport } from "#suite"
+import type { ServerId, Stepped } from "../../projects/03-planning/contract.ts"
+import { compose } from "../../projects/03-planning/given/kernel.ts"
+import type {
+  CallEffect,
+  CallEvent,
+  CallMessage,
+  CallNode,
+  Exercise,
+} from "../../projects/03-planning/given/roll-call.ts"
+import { server as newServer, servers } from "../raft/build.ts"
+import { feature, id, natural } from "../raft/shapes.ts"
+
+const exercise = subject<Exercise>({ rollCall: feature })
+
+const message = z.object({ type: z.enum(["Who", "Me"]), from: id, to: id, round: natural })
+const effect = z.discriminatedUnion("type", [
+  z.object({ type: z.literal("send"), message }),
+  z.object({ type: z.literal("opened") }),
+])
+const stepped = z.object({
+  state: z.object({ round: natural, present: z.array(id), isOpen: z.boolean() }),
+  effects: z.array(effect),
+})
+
+type Meeting = Pick<CallNode, "round" | "present" | "isOpen">
+
+/** One server of a cluster of `size`. */
+function server(name: ServerId, size: number, meeting: Meeting): CallNode {
+  return { ...newServer(name, { voters: servers(size) }), ...meeting }
+}
+
+const who = (from: ServerId, to: ServerId, round: number): CallMessage<"Who"> => ({ type: "Who", from, to, round })
+const me = (from: ServerId, to: ServerId, round: number): CallMessage<"Me"> => ({ type: "Me", from, to, round })
+const send = (sent: CallMessage): CallEffect => ({ type: "send", message: sent })
+const call: CallEvent = { type: "call" }
+const opened: CallEffect = { type: "opened" }
+
+/** The order of `present` is the learner's choice. */
+const meetingOf = ({ round, present, isOpen }: Meeting): Meeting => ({ round, present: present.toSorted(), isOpen })
+
+const receiverOf = (result: CallEffect): string => (result.type === "send" ? result.message.to : "")
+
+interface Result extends Pick<Stepped<CallNode, CallEffect>, "state" | "effects"> {
+  readonly scenario: string
+}
+
+/** Gives a server one event. The effects are sorted by receiver. */
+function handle(node: CallNode, event: CallEvent): Result {
+  const what = event.type === "call" ? "call" : `${event.type} from ${event.from}, round ${event.round}`
+  const scenario = `${node.id}, in a cluster of ${node.voters.length}, has ${show(meetingOf(node))}\nevent: ${what}`
+  const step = wrapAsExport("rollCall", compose<CallNode, CallEffect, [CallEvent]>(exercise.rollCall), returns(stepped))
+
+  try {
+    const { state, effects } = step(node, event)
+    return { state, effects: effects.toSorted((a, b) => receiverOf(a).localeCompare(receiverOf(b))), scenario }
+  } catch (error) {
+    return rethrow(error, scenario)
+  }
+}
+
+function expectMeeting({ state, scenario }: Result, expected: Meeting): void {
+  same(meetingOf(state), meetingOf(expected), scenario)
+}
+
+function expectEffects({ effects, scenario }: Result, ...expected: readonly CallEffect[]): void {
+  matches({ effects }, { effects: expected }, scenario)
+}
+
+group("3g", "Your first feature", () => {
+  check("3g.1", [48], "a Who is answered with a Me, in the question's round", () => {
+    const n2 = server("n2", 3, { round: 4, present: ["n2"], isOpen: false })
+
+    for (const question of [who("n1", "n2", 4), who("n3", "n2", 7), who("n1", "n2", 1)]) {
+      const result = handle(n2, question)
+      expectEffects(result, send(me("n2", question.from, question.round)))
+      expectMeeting(result, n2)
+    }
+  })
+
+  check("3g.2", [49], "a call starts the next round, with only the caller present", () => {
+    const first = handle(server("n1", 3, { round: 0, present: [], isOpen: false }), call)
+    expectMeeting(first, { round: 1, present: ["n1"], isOpen: false })
+
+    const later = handle(server("n2", 3, { round: 4, present: ["n2", "n3"], isOpen: true }), call)
+    expectMeeting(later, { round: 5, present: ["n2"], isOpen: false })
+  })
+
+  check("3g.3", [50], "a call asks the others in the new round, which `node` does not have yet", () => {
+    const ofThree = handle(server("n1", 3, { round: 1, present: ["n1"], isOpen: false }), call)
+    expectEffects(ofThree, send(who("n1", "n2", 2)), send(who("n1", "n3", 2)))
+
+    const ofTwo = handle(server("n2", 2, { round: 6, present: ["n2"], isOpen: false }), call)
+    expectEffects(ofTwo, send(who("n2", "n1", 7)))
+  })
+
+  check("3g.4", [51], "whoever answers is present, and is listed once", () => {
+    const first = handle(server("n1", 7, { round: 2, present: ["n1", "n2"], isOpen: false }), me("n4", "n1", 2))
+    expectMeeting(first, { round: 2, present: ["n1", "n2", "n4"], isOpen: false })
+    expectEffects(first)
+
+    expectMeeting(handle(first.state, me("n4", "n1", 2)), first.state)
+  })
+
+  check("3g.5", [51], "only a reply from this round counts", () => {
+    const n1 = server("n1", 5, { round: 2, present: ["n1"], isOpen: false })
+    expectMeeting(handle(n1, me("n2", "n1", 2)), { ...n1, present: ["n1", "n2"] })
+    expectMeeting(handle(n1, me("n2", "n1", 1)), n1)
+    expectMeeting(handle(n1, me("n2", "n1", 3)), n1)
+  })
+
+  check("3g.6", [52, 53], "the meeting opens when a majority is present, and not before", () => {
+    const half = handle(server("n1", 4, { round: 1, present: ["n1"], isOpen: false }), me("n2", "n1", 1))
+    expectMeeting(half, { round: 1, present: ["n1", "n2"], isOpen: false })
+
+    const majority = handle(half.state, me("n3", "n1", 1))
+    expectMeeting(majority, { round: 1, present: ["n1", "n2", "n3"], isOpen: true })
+    expectEffects(majority, opened)
+  })
+
+  check("3g.7", [52], "a kernel rule opens the meeting, whatever the event was", () => {
+    const alone = handle(server("n1", 1, { round: 0, present: [], isOpen: false }), call)
+    expectMeeting(alone, { round: 1, present: ["n1"], isOpen: true })
+    expectEffects(alone, opened)
+
+    const due = server("n1", 3, { round: 1, present: ["n1", "n2"], isOpen: false })
+    expectMeeting(handle(due, who("n3", "n1", 1)), { ...due, isOpen: true })
+  })
+
+  check("3g.8", [51, 53], "a server that answers late joins the meeting, which does not open again", () => {
+    const late = handle(server("n1", 3, { round: 1, present: ["n1", "n2"], isOpen: true }), me("n3", "n1", 1))
+    expectMeeting(late, { round: 1, present: ["n1", "n2", "n3"], isOpen: true })
+    expectEffects(late)
+  })
+})

@@ -1,0 +1,192 @@
+/**
+ * Runs the learner's own server as n1, with a socket and a clock that the check controls. Nothing here waits. A real
+ * datagram would arrive too late to show whether the server had saved before it sent.
+ */
+import { createHook } from "node:async_hooks"
+import { createSocket } from "node:dgram"
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { anything, fail, objectWith, rethrow, returns, same, show, subject, wrapAsExport, type After } from "#suite"
+import type { Message, ServerId } from "../../../projects/03-planning/contract.ts"
+import type { Exercise, Server } from "../../../projects/07-leader-election/given/own-server.ts"
+import { filesIn, readFiles, writeFiles, type Files } from "../../../workshop/lib/files.ts"
+import { FakeClock } from "../../02-traffic-light/fake-clock.ts"
+import { message as messageShape } from "../../raft/shapes.ts"
+
+const exercise = subject<Exercise>({ startServer: returns(objectWith("server", { propose: returns(anything) })) })
+
+/** Rule 26, with its fine print. */
+export const electionMs = { min: 1_400, max: 3_100 }
+
+/** Far more than a server needs. One that never stops a timer would soon have millions. */
+const maxTimers = 10
+
+interface Moment {
+  readonly at: number
+  /** What a kill at this moment would have left in the server's folder. */
+  readonly files: Files
+}
+
+export interface Sent extends Moment {
+  readonly message: Message
+}
+
+interface Printed extends Moment {
+  readonly line: string
+}
+
+interface Setup {
+  /** What an earlier run has left in the folder. */
+  readonly files?: Files | undefined
+  readonly ports?: Readonly<Record<ServerId, number>>
+}
+
+export class TestServer {
+  readonly #clock = new FakeClock()
+  readonly #socket = createSocket("udp4")
+  readonly #folder = mkdtempSync(join(tmpdir(), "own-server-"))
+  readonly #ports: Readonly<Record<ServerId, number>>
+  readonly #sent: Sent[] = []
+  readonly #printed: Printed[] = []
+  readonly #server: Server
+
+  constructor(after: After, { files = new Map(), ports = { n1: 4011, n2: 4025, n3: 4017 } }: Setup = {}) {
+    after(() => rmSync(this.#folder, { recursive: true }))
+    after(() => this.#socket.close())
+    writeFiles(this.#folder, files)
+
+    this.#ports = ports
+    this.#socket.send = (data: unknown, ...rest: unknown[]) => this.#recordSend(data, rest)
+    this.#socket.bind = () =>
+      fail("broken", "the socket already listens on this server's port: do not bind it", { rules: [25] })
+
+    const print = (line: string) => this.#printed.push({ line: String(line), ...this.#moment() })
+    const options = { id: "n1", ports, socket: this.#socket, clock: this.#clock, folder: this.#folder, print }
+    this.#server = withoutRealTimers(() => exercise.startServer(options))
+  }
+
+  /** The messages of one type that n1 has sent to n2. */
+  sentToN2(type: Message["type"]): readonly Sent[] {
+    return this.#sent.filter(({ message }) => message.type === type && message.to === "n2")
+  }
+
+  printed(firstWord: string): readonly Printed[] {
+    return this.#printed.filter(({ line }) => line.startsWith(firstWord))
+  }
+
+  propose(command: string): void {
+    withoutRealTimers(() => this.#server.propose(command))
+  }
+
+  receive(message: Message): void {
+    const bytes = Buffer.from(JSON.stringify({ ...message, v: 1 })) // a server may use project 3's decoder
+    const sender = { address: "127.0.0.1", family: "IPv4", port: this.#ports[message.from], size: bytes.length }
+    runCallbacks(`n1 receives ${show(message)}`, () => this.#socket.emit("message", bytes, sender))
+  }
+
+  /** Delivers a request, and returns the reply. */
+  ask(request: Message): Sent {
+    const count = this.#sent.length
+    this.receive(request)
+
+    const reply = this.#sent[count]
+    if (reply) return reply
+    return fail("broken", "no reply was sent", {
+      scenario: `a datagram arrives: ${request.type} from ${request.from}, as JSON`,
+      expected: "a call of `socket.send` with the reply, at once and with no `await`",
+      got: "no call",
+      rules: [25],
+    })
+  }
+
+  wait(milliseconds: number, isDone = () => false): void {
+    const hasTooManyTimers = (): boolean => this.#clock.running > maxTimers
+    runCallbacks("a timer fires", () => this.#clock.advance(milliseconds, () => hasTooManyTimers() || isDone()))
+
+    if (hasTooManyTimers()) {
+      fail("broken", `more than ${maxTimers} timers are running: a reset must stop the old timer`, { rules: [27] })
+    }
+  }
+
+  /** Waits until n1 starts an election, and returns its request to n2. */
+  awaitElection(): Sent {
+    const count = this.sentToN2("RequestVote").length
+    this.wait(electionMs.max, () => this.sentToN2("RequestVote").length > count)
+
+    const request = this.sentToN2("RequestVote")[count]
+    if (request) return request
+    return fail("broken", "no election was started", {
+      scenario: `n1 is not the leader, and hears nothing for ${electionMs.max} ms`,
+      expected: "an `electionTimeout`, and so a RequestVote to n2",
+      got: `none. Timers that are running on \`clock\`: ${this.#clock.running}`,
+      rules: [26],
+    })
+  }
+
+  becomeLeader(): void {
+    const { term } = this.awaitElection().message
+    this.receive({ type: "RequestVoteResponse", from: "n2", to: "n1", term, voteGranted: true })
+  }
+
+  #moment(): Moment {
+    return { at: this.#clock.now, files: readFiles(filesIn(".", this.#folder), this.#folder) }
+  }
+
+  /** @param rest  `send` takes an offset and a length before the port, or neither */
+  #recordSend(data: unknown, rest: readonly unknown[]): void {
+    const message = parseDatagram(data)
+    const port = rest.findLast((argument) => typeof argument === "number")
+    same(port, this.#ports[message.to], `socket.send, with a message to ${message.to}: the port`)
+
+    this.#sent.push({ message, ...this.#moment() })
+  }
+}
+
+function parseDatagram(data: unknown): Message {
+  const text = data instanceof Uint8Array ? Buffer.from(data).toString() : String(data)
+
+  try {
+    return messageShape.parse(JSON.parse(text)) as Message
+  } catch {
+    return fail("broken", "a datagram is not a message as JSON", {
+      scenario: "the first argument of `socket.send`",
+      expected: "the effect's `message`, as JSON text",
+      got: data instanceof Uint8Array ? text : show(data),
+      rules: [25],
+    })
+  }
+}
+
+/** Runs code that calls the learner's callbacks, so that an error or an endless loop in one is reported as theirs. */
+function runCallbacks(scenario: string, body: () => unknown): void {
+  try {
+    withoutRealTimers(wrapAsExport("a callback", body, returns(anything)))
+  } catch (error) {
+    rethrow(error, scenario)
+  }
+}
+
+/** Fails if `body` starts one of Node's timers. It also stops them, since they would fire during another check. */
+function withoutRealTimers<T>(body: () => T): T {
+  const timers: NodeJS.Timeout[] = []
+  const hook = createHook({
+    init: (_id, type, _trigger, resource) => {
+      if (type === "Timeout") timers.push(resource as NodeJS.Timeout)
+    },
+  }).enable()
+
+  try {
+    const result = body()
+    if (timers.length === 0) return result
+  } finally {
+    hook.disable()
+    for (const timer of timers) clearTimeout(timer)
+  }
+
+  return fail(
+    "broken",
+    "your server calls `setTimeout` or `setInterval`. Use `clock.every`, which the checks can move",
+    { rules: [26] },
+  )
+}

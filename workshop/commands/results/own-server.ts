@@ -1,0 +1,42 @@
+/** What the board and a finished suite say about project 7's optional exercise, a server of one's own. */
+import { ownServer, pagePathOf } from "../../course/exercises.ts"
+import { isInAnotherLanguage } from "../../course/project-files.ts"
+import { stagesOnRoute } from "../../course/routes.ts"
+import type { Stage } from "../../course/stages.ts"
+import { bold, cyan, wrap } from "../../lib/text/style.ts"
+import { isDone, isExerciseDone, isStarted } from "../../run/progress.ts"
+
+const firstProjectAfterRaft = 8
+
+/**
+ * Whether to offer the server before the learner begins `next`. That is right after project 7, and on "Raft first" once
+ * more when all of Raft is their own.
+ */
+export function isOwnServerDue(next: Stage): boolean {
+  const { stage } = ownServer
+  const route = stagesOnRoute()
+  const isRightTime = next === route[route.indexOf(stage) + 1] || next.n === firstProjectAfterRaft
+  if (!isRightTime || isStarted(next) || isInAnotherLanguage(stage)) return false
+
+  return isDone(stage) && !isExerciseDone(ownServer)
+}
+
+export function formatOwnServerOffer(next: Stage): string {
+  const command = cyan(`npx workshop start ${ownServer.group}`)
+  return `Next: write your own server, and kill it: ${command}\n${formatWayPast(next)}`
+}
+
+/** The last line of a "Next" that is about the server. */
+export const formatWayPast = ({ n }: Stage): string =>
+  `      It is optional. To pass it by: ${cyan(`npx workshop start ${n}`)}`
+
+export function formatOwnServerDone(): string {
+  const command = cyan(`npx workshop run ${ownServer.group} --id n1`)
+  return [
+    `${bold("Your server passes its checks.")} Now run three, and kill the leader.`,
+    wrap(
+      `Next: ${command}, and n2 and n3 in two more terminals. Follow "Kill the leader" in ${pagePathOf(ownServer)}`,
+      6,
+    ),
+  ].join("\n")
+}

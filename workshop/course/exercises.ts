@@ -1,0 +1,52 @@
+/**
+ * An exercise is a file of a project that nothing builds on. The project's `index.ts` does not export it, and its checks
+ * load it on its own. So a mistake in it fails no other check, and our version never stands in for it: see ADR 57.
+ */
+import { folder, parseStage, type Stage } from "./stages.ts"
+
+export interface Exercise {
+  readonly stage: Stage
+  /** The group of its checks. */
+  readonly group: string
+  /** The file to write, relative to the project's folder. */
+  readonly file: string
+  /** The page with its rules, in the same folder. */
+  readonly page: string
+  /** Whether it is part of the project's core. If not, it earns no marks, and `grade` does not run it. */
+  readonly isRequired: boolean
+}
+
+export const rollCall: Exercise = {
+  stage: parseStage("3"),
+  group: "3g",
+  file: "roll-call.ts",
+  page: "roll-call.md",
+  isRequired: true,
+}
+
+export const ownServer: Exercise = {
+  stage: parseStage("7"),
+  group: "7j",
+  file: "own-server.ts",
+  page: "own-server.md",
+  isRequired: false,
+}
+
+export const exercises: readonly Exercise[] = [rollCall, ownServer]
+
+/** A project has at most one. */
+export const exerciseIn = ({ n }: Stage): Exercise | undefined => exercises.find(({ stage }) => stage.n === n)
+
+export const exerciseCheckedBy = (check: { readonly id: string }): Exercise | undefined =>
+  exercises.find(({ group }) => check.id.startsWith(`${group}.`))
+
+/** @param file  relative to the project's folder */
+export const isExerciseFile = (stage: Stage, file: string): boolean => exerciseIn(stage)?.file === file
+
+/** The learner's file, relative to the root. */
+export const sourcePathOf = ({ stage, file }: Exercise): string => `${folder("projects", stage)}/${file}`
+
+export const pagePathOf = ({ stage, page }: Exercise): string => `${folder("projects", stage)}/${page}`
+
+/** The name by which a bundle imports it, such as `#03-planning/roll-call.ts`. */
+export const moduleNameOf = ({ stage, file }: Exercise): string => `#${stage.name}/${file}`
