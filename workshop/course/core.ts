@@ -1,4 +1,5 @@
 /** Divides a project's checks into the core and the optional ("further") ones, and counts those that pass. */
+import { ownServer } from "./exercises.ts"
 import type { Spec } from "./spec.ts"
 
 interface Checked {
@@ -68,8 +69,11 @@ export const isComplete = (checks: readonly Checked[]): boolean =>
 export function formatProgress({ core, further }: CoreAndFurther<Checked>): string {
   const share = (checks: readonly Checked[]): string => `${countPassed(checks)} of ${checks.length}`
   if (further.length === 0) return isComplete(core) ? "done" : `${share(core)} checks`
-  if (isComplete([...core, ...further])) return "done, including the further checks"
+
+  const isOwnServer = further.every((check) => groupOf(check) === ownServer.group)
+  if (isComplete([...core, ...further]))
+    return `done, including ${isOwnServer ? "your own server" : "the further checks"}`
 
   const coreProgress = isComplete(core) ? "done" : `${share(core)} checks`
-  return `core ${coreProgress} · further ${share(further)}`
+  return `core ${coreProgress} · ${isOwnServer ? "own server" : "further"} ${share(further)}`
 }

@@ -208,6 +208,8 @@ export class LightClone extends Clone {
 /** A running command that a test can send input to and read output from. It is stopped at the end of the test. */
 export class Terminal {
   readonly #child: ChildProcess
+  /** The output before and after the last line that was typed. */
+  #earlier = ""
   #shown = ""
 
   constructor(child: ChildProcess) {
@@ -220,8 +222,14 @@ export class Terminal {
 
   /** Types a line. Earlier output is discarded so that `waitFor` sees only new output. */
   type(line: string): void {
+    this.#earlier += this.#shown
     this.#shown = ""
     this.#child.stdin?.write(`${line}\n`)
+  }
+
+  /** All output so far. */
+  get history(): string {
+    return this.#earlier + this.#shown
   }
 
   /** Waits for output that matches, and returns the pattern's first group. */

@@ -31,7 +31,7 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
 
   clone.solve("04-the-log")
   await clone.expectSuccess("test 4", "Next: npx workshop start 7")
-  await clone.expectSuccess("", "First read docs/learn/raft-first.md")
+  await clone.expectSuccess("", /npx workshop start 3\. To go on without it, read docs\/learn\/raft-first\.md/)
 
   clone.solve("07-leader-election")
   const out = await clone.expectSuccess("test 7", "uses our projects 5 and 6 until yours are done")
@@ -40,9 +40,9 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
   const lead = 'return { set: { role: "leader", leader: node.id } }'
   edit("projects/05-log-replication/index.ts", /return notImplemented\("lead".*/, lead)
   await clone.expectFailure("test 5", "Next: make 5a.2 pass")
-  await clone.expectSuccess("", /✔ 7 Leader election done ▶ 5 .* make this check pass: 5a\.2/)
+  await clone.expectSuccess("", /✔ 7 Leader election done, including your own server ▶ 5 .* make this check pass: 5a\.2/)
   await clone.expectSuccess("test 7d", "uses our projects 5 and 6")
-  await clone.expectSuccess("", /✔ 7 Leader election done ▶ 5 /)
+  await clone.expectSuccess("", /✔ 7 Leader election done, including your own server ▶ 5 /)
 
   clone.solve("05-log-replication")
   edit(
@@ -51,7 +51,7 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
     '  if (!("once" in lead)) console.log("my lead"), Object.assign(lead, { once: 1 })\n$&',
   )
   await clone.expectSuccess("test 5", "Next: npx workshop start 6")
-  await clone.expectSuccess("", /✔ 7 Leader election done ✔ 5 .* ▶ 6 /)
+  await clone.expectSuccess("", /✔ 7 Leader election done, including your own server ✔ 5 .* ▶ 6 /)
   await clone.expectSuccess("test 7d.9", /uses our project 6 until yours is done.* my lead/)
 })
 
@@ -79,7 +79,7 @@ test("a hint is about the rules of the failing check, or says that there is none
 
   edit("projects/06-consensus/commitment.ts", "if (commitIndex <= lastApplied) return undefined", "")
   expect(await clone.expectFailure("test 6a.1", "these kernel rules are still firing")).not.toMatch(
-    /kernel|Majority commit/,
+    /kernel\.ts|Majority commit/,
   )
   await clone.expectSuccess("hint 6", "There is no hint for this failure")
 

@@ -1,0 +1,103 @@
+/** Project 3's roll call and project 7's own server: they are offered, and they get in the way of nothing. */
+import { rmSync } from "node:fs"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { skeletonOf } from "../../../course/skeletons.ts"
+import { freePort } from "../../../lib/ports.ts"
+import { hangTimeoutMs, LightClone, Terminal } from "../../helpers/clone.ts"
+
+const clone = new LightClone()
+
+const node = "projects/03-planning/node.ts"
+const rollCall = "projects/03-planning/roll-call.ts"
+const ownServer = "projects/07-leader-election/own-server.ts"
+
+test("the roll call is part of project 3's core, but no later project waits for it", async () => {
+  clone.write(node, clone.read("solutions/03-planning/node.ts"))
+  await clone.expectFailure("test 3", `Next: make 3g.1 pass (step 1), in ${rollCall}:`)
+  await clone.expectSuccess("", "▶ 3 Planning")
+
+  clone.write(rollCall, "export export")
+  clone.solve("05-log-replication")
+  expect(await clone.expectSuccess("test 5a", "checks pass")).not.toMatch(/projects? 3/)
+
+  clone.write(rollCall, clone.read("solutions/03-planning/roll-call.ts"))
+  await clone.expectSuccess("test 3g", "checks pass")
+  await clone.expectSuccess("", "✔ 3 Planning")
+})
+
+test("work of release 4 has no roll call, and may have stubs for what is now given", async () => {
+  const withStub = clone.read(node).replace(/return \[\.\.\.new Set.*/, 'return notImplemented("others", "3, rule 5")')
+  const isMajority = "servers.filter(agrees).length > servers.length / 2"
+  expect(withStub).toContain('notImplemented("others"')
+  clone.write(node, withStub.replace(/notImplemented\("isMajority".*/, isMajority))
+  rmSync(join(clone.path, rollCall))
+
+  await clone.expectFailure("test 3", /`rollCall \(Who\)` is not written yet.* Next: make 3g\.1 pass/)
+
+  clone.solve("05-log-replication")
+  await clone.expectSuccess("test 5a", "checks pass")
+})
+
+test("the server is offered after project 7 on both routes, and can be passed by, even if it is broken", async () => {
+  const offer = "npx workshop start 7j It is optional. To pass it by: npx workshop start"
+  clone.solve("07-leader-election")
+  clone.write(ownServer, skeletonOf(ownServer))
+
+  await clone.expectSuccess("test 7", `${offer} 8`)
+  await clone.expectSuccess("", `${offer} 8`)
+  await clone.expectSuccess("start 7j --route raft-first", "Check 7j.1 turns green")
+  await clone.expectSuccess("", `${offer} 5`)
+
+  clone.write(ownServer, "export export")
+  await clone.expectSuccess("test 7a", "checks pass")
+  await clone.expectFailure("test 7j", `Next: fix ${ownServer}:1`)
+  await clone.expectSuccess("", /core done .* test 7j --watch It is optional\. To pass it by: npx workshop start 5/)
+
+  clone.solve("07-leader-election")
+  await clone.expectSuccess("test 7j", "Next: npx workshop run 7j --id n1")
+  await clone.expectSuccess("", "Your first step in project 5")
+})
+
+test("three real servers keep their log when the leader is killed, and when all are", async () => {
+  const ids = ["n1", "n2", "n3"]
+  const members = []
+  for (const id of ids) {
+    members.push({ id, raft: `127.0.0.1:${await freePort()}`, client: `127.0.0.1:${await freePort()}` })
+  }
+  clone.write("cluster.json", JSON.stringify(members))
+
+  const start = (id: string) => new Terminal(clone.start("run", "7j", "--id", id, "--cluster", "cluster.json"))
+  const unwritten = start("n1")
+  await unwritten.waitFor(/`startServer` is not written yet/)
+  await unwritten.end()
+
+  clone.solve("07-leader-election")
+  const servers = ids.map(start)
+  await commit(servers, "one")
+  await start("n1").waitFor(/Is n1 running in another terminal\?/)
+
+  // Leaders can change at any moment on a busy machine, so this is one that has led.
+  const leader = servers.find(({ history }) => history.includes("leader in term"))
+  await leader?.end()
+  const survivors = servers.filter((server) => server !== leader)
+  expect(survivors).toHaveLength(2)
+  await commit(survivors, "two")
+
+  await Promise.all(survivors.map((server) => server.end()))
+  const restarted = ids.map(start)
+  await commit(restarted, "three")
+  for (const { history } of restarted) expect(history).toMatch(/applied 1 "one"[^]*"two"[^]*"three"/)
+})
+
+/** Types a command into every server, again and again, until all have applied it. Only a leader accepts it. */
+async function commit(servers: readonly Terminal[], command: string): Promise<void> {
+  const tryOnce = (): boolean => {
+    const waiting = servers.filter(({ history }) => !history.includes(`"${command}"`))
+    if (waiting.length === 0) return true
+
+    for (const server of servers) server.type(command)
+    return false
+  }
+  await expect.poll(tryOnce, { timeout: hangTimeoutMs, interval: 200 }).toBe(true)
+}
