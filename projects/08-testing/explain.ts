@@ -1,3 +1,4 @@
+import { lastIndex } from "#04-the-log"
 import { notImplemented } from "../not-implemented.ts"
 import type { Property, Raft, Schedule } from "./contract.ts"
 import { properties as figure3 } from "./properties.ts"

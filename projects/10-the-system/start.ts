@@ -1,3 +1,4 @@
+import { decodeMessage, describe, encodeMessage, netCommands, runLine, startRaftNet } from "#03-planning"
 import { notImplemented } from "../not-implemented.ts"
 import type { Addressed, Folder, Operated, RaftServer, ServerOptions, ServerParts } from "./contract.ts"
 

@@ -1,4 +1,4 @@
-import { check, fail, group, holds, matches, same, show } from "#suite"
+import { check, fail, group, holds, matches, same, show, remark } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type {
   Action,
@@ -18,6 +18,7 @@ import { affectedServer, project } from "./project.ts"
 import { correct, withBug, withBugs } from "./rafts.ts"
 import { clocks } from "./toys.ts"
 import { formatSchedule } from "./format.ts"
+import { count } from "../../workshop/lib/text/style.ts"
 
 const figure8 = await withBug("commit-old-term")
 
@@ -406,7 +407,18 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   // interrupted and restarted.
   check("8c.15", [26], "Figure 8 is found within 10,000 schedules (3 servers)", { timeFactor: 20, points: 3 }, () => {
     const what = "planted: commits an entry from an older term by counting replicas (Figure 8)"
-    expectFinds(what, { raft: figure8, servers: 3, seed: 1, schedules: 10_000, properties: figure3 })
+    const { searched } = expectFinds(what, {
+      raft: figure8,
+      servers: 3,
+      seed: 1,
+      schedules: 10_000,
+      properties: figure3,
+    })
+
+    remark(
+      `Your search needed ${count(searched.schedules, "schedule")} to find Figure 8. ` +
+        "That varies with the seed: an average of 200 is good, and more than 1,000 is poor.",
+    )
   })
 
   check("8c.16", [26], "bugs are found within 5,000 schedules", { expensive: true, timeFactor: 20, points: 2 }, () => {

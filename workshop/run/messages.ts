@@ -28,6 +28,7 @@ export type SuiteReport =
   | {
       readonly ran: string
       readonly failure: Failure | undefined
+      readonly remark: string | undefined
       readonly ms: number
       /** How many calls of `console.log` and the like were not forwarded. */
       readonly leftOut: number

@@ -8,6 +8,8 @@ import { asStored } from "../course/whose.ts"
 
 export interface CheckOutcome extends CheckInfo {
   readonly failure: Failure | undefined
+  /** Something that the check has measured, as a sentence. */
+  readonly remark?: string | undefined
   /** Whether it is known to fail only after other checks: see `alone.ts`. */
   readonly passesAlone?: boolean
 }

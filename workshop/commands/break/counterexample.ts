@@ -10,6 +10,7 @@ import { nextToFix, type SuiteOutcome } from "../../run/outcome.ts"
 import { canBuildOn, isStarted } from "../../run/progress.ts"
 import { laterProjects } from "../../run/stand-ins.ts"
 import { runWithin } from "../../suite/time-limit.ts"
+import { exerciseCheckedBy } from "../../course/exercises.ts"
 
 /** The CPU time limit in milliseconds. It is short because the student did not ask for this search. */
 const timeLimitMs = 2_000
@@ -40,7 +41,7 @@ export async function counterexample(
 
 function hasReproducibleFailure(outcome: SuiteOutcome): boolean {
   const next = nextToFix(outcome)
-  if (!next?.failure || !reproducibleId.test(next.id)) return false
+  if (!next?.failure || !reproducibleId.test(next.id) || exerciseCheckedBy(next)) return false
   return !["not-written", "hung", "load"].includes(next.failure.kind)
 }
 

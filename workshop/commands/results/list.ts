@@ -6,6 +6,7 @@ import { doesNotLoad, countsIfWrong, isWrong, type CheckOutcome } from "../../ru
 import { type CheckInfo, type Failure, isUndecided } from "../../suite/protocol.ts"
 import type { RunRecord } from "./run-record.ts"
 import { describeFallback } from "./whose-code.ts"
+import { exerciseCheckedBy } from "../../course/exercises.ts"
 
 /** The column at which a check's title begins. */
 const titleIndent = 11
@@ -32,7 +33,8 @@ export function formatGroups({ checks, decided, session, outcome, selection }: R
     const heading = `${bold(group[0]?.group ?? "")}${isOptional ? " (further)" : ""}`
 
     if (groups.length > 1 && group.every(({ failure }) => failure?.kind === "not-written")) {
-      const what = isOptional ? `optional: ${describeFallback(session.stage)}` : "not written yet"
+      const fallback = group.some(exerciseCheckedBy) ? "for when the core is done" : describeFallback(session.stage)
+      const what = isOptional ? `optional: ${fallback}` : "not written yet"
       return `${heading}\n  ${mark.todo} ${count(group.length, "check")}: ${what}`
     }
     if (groups.length > 1 && heading.includes("(given)") && group.every(({ failure }) => !failure)) {

@@ -42,7 +42,7 @@ type TypeErrors = "all" | "press f" | "add --types"
 export function summaryBlocks(record: RunRecord, maxPrinted: number, types: TypeErrors): readonly Block[] {
   const { outcome } = record
   const first = firstFailure(record)
-  const failure = first ? failureBlocks(first, outcome) : []
+  const failure = first ? failureBlocks(first, outcome) : remarkBlocks(record)
   const failureSection = withGap([...failure, ...printedBlocks(record, first, maxPrinted)])
   if (doesNotLoad(outcome)) return failureSection
 
@@ -52,6 +52,11 @@ export function summaryBlocks(record: RunRecord, maxPrinted: number, types: Type
 }
 
 const withGap = (section: readonly Block[]): readonly Block[] => (section.length > 0 ? [...section, gap] : [])
+
+function remarkBlocks({ outcome }: RunRecord): readonly Block[] {
+  const remarks = outcome.checks.flatMap(({ remark }) => remark ?? [])
+  return remarks.map((remark) => block(wrap(remark, 0).split("\n")))
+}
 
 function changeBlocks({ outcome, passedBefore }: RunRecord): readonly Block[] {
   if (!passedBefore) return []

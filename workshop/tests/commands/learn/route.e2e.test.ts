@@ -40,7 +40,10 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
   const lead = 'return { set: { role: "leader", leader: node.id } }'
   edit("projects/05-log-replication/index.ts", /return notImplemented\("lead".*/, lead)
   await clone.expectFailure("test 5", "Next: make 5a.2 pass")
-  await clone.expectSuccess("", /✔ 7 Leader election done, including your own server ▶ 5 .* make this check pass: 5a\.2/)
+  await clone.expectSuccess(
+    "",
+    /✔ 7 Leader election done, including your own server ▶ 5 .* make this check pass: 5a\.2/,
+  )
   await clone.expectSuccess("test 7d", "uses our projects 5 and 6")
   await clone.expectSuccess("", /✔ 7 Leader election done, including your own server ▶ 5 /)
 
@@ -128,4 +131,9 @@ test("a failure that names a rule is about that rule, whichever its check cites"
   expect(rulesNamedBy("no change (rules 15 and 16)")).toEqual([15, 16])
   expect(rulesNamedBy("a reply (project 5, rules 10)")).toEqual([10, 13])
   expect(rulesNamedBy("8")).toEqual([10, 13])
+})
+
+test("a learner can begin at project 8, and is told how long their search took to find Figure 8", async () => {
+  clone.solve("08-testing")
+  await clone.expectSuccess("test 8c.15", /Your search needed \d+ schedules to find Figure 8/)
 })

@@ -71,7 +71,7 @@ test("a function that is begun, but for which ours runs, is named; an untouched 
   expect((await clone.inSubprocess("run", "docs/examples/01-three-copies.ts")).err).toContain(notice)
   await clone.expectFailure("test 2a.1", notice)
 
-  edit("projects/03-planning/node.ts", 'notImplemented("others", "3, rule 5")', "[]")
+  edit("projects/03-planning/node.ts", 'notImplemented("isMajority", "3, rule 3")', "true")
   expect(await clone.expectFailure("test 5a.1", "Project 5")).not.toMatch(/describe|isQuorum|in place of/)
 })
 
