@@ -27,15 +27,13 @@ export interface Log {
 }
 
 export interface AppendResult {
-  /**
-   * Whether the log had an entry at `prevIndex` with term `prevTerm`. For a `prevIndex` below the base, see rule 17.
-   */
+  /** Whether the log had an entry at `prevIndex` with term `prevTerm`. */
   readonly success: boolean
   /** The resulting log. If nothing changed, this is the same object that was passed in. */
   readonly log: Log
 }
 
-/** What `projects/04-the-log/index.ts` exports. */
+/** What `projects/04-the-log/index.ts` exports. The functions may assume that their arguments are valid. */
 export interface Project {
   /** A new server's log: no entries, base (0, 0). */
   readonly emptyLog: Log
@@ -46,25 +44,16 @@ export interface Project {
   /** Returns the term of the last entry, or the base's term if there are no entries. */
   lastTerm(log: Log): Term
 
-  /**
-   * Returns the term of the entry at `index`, the base's term at the base, or `null` for any other index.
-   * @throws RangeError if `index` is not a natural number. The message includes the parameter's name.
-   */
+  /** Returns the term of the entry at `index`, the base's term at the base, or `null` for any other index. */
   termAt(log: Log, index: Index): Term | null
 
   /**
    * Returns the entries from `index` to the end of the log. If `max` is given, returns at most that many.
    * @param index  from `base.index + 1` to `lastIndex(log) + 1`; the latter returns no entries
-   * @throws RangeError if `index` or `max` is out of range or not a natural number. The message includes the
-   *   parameter's name.
    */
   entriesFrom(log: Log, index: Index, max?: number): readonly Entry[]
 
-  /**
-   * Appends a client's command to a leader's log as a new entry.
-   * @throws RangeError if `term` is not a natural number or is less than the log's last term. The message includes
-   *   the parameter's name.
-   */
+  /** Appends a client's command to a leader's log as a new entry. */
   appendNewCommand(log: Log, term: Term, command: Json): Log
 
   /**
@@ -72,8 +61,6 @@ export interface Project {
    * @param prevIndex  index of the entry just before the new ones; 0 if the new ones start the log
    * @param prevTerm   that entry's term in the leader's log; 0 when `prevIndex` is 0
    * @param entries    the new entries, in order; may be empty
-   * @throws RangeError if an index or term is not a natural number. The message mentions `prevIndex`, `prevTerm` or
-   *   `entries`.
    */
   appendEntries(log: Log, prevIndex: Index, prevTerm: Term, entries: readonly Entry[]): AppendResult
 }

@@ -41,18 +41,13 @@ func commit(node Node, event Event) (Node, []Effect) {
 
 // followCommit implements step 5 of Figure 2's AppendEntries RPC.
 func followCommit(node *Node, message Event) {
-	last := message.PrevLogIndex + len(message.Entries)
-	term := message.PrevLogTerm
-	if len(message.Entries) > 0 {
-		term = message.Entries[len(message.Entries)-1].Term
-	}
-
-	// If the index and term match, the two logs are identical up to here (section 5.3).
-	ownTerm := termAt(node.Log, last)
-	if ownTerm == nil || *ownTerm != term {
+	ownTerm := termAt(node.Log, message.PrevLogIndex)
+	if ownTerm == nil || *ownTerm != message.PrevLogTerm {
 		return
 	}
 
+	// A matching message proves that the two logs are identical up to here (section 5.3).
+	last := message.PrevLogIndex + len(message.Entries)
 	if committed := min(message.LeaderCommit, last); committed > node.CommitIndex {
 		node.CommitIndex = committed
 	}

@@ -1,7 +1,5 @@
 package main
 
-import "fmt"
-
 // Project 4: a single server's log.
 
 func lastIndex(log Log) int {
@@ -16,68 +14,51 @@ func lastTerm(log Log) int {
 }
 
 func termAt(log Log, index int) *int {
-	natural("index", index)
-	at := index - log.Base.Index
-	if at == 0 {
-		return &log.Base.Term
-	}
-	if at < 0 || at > len(log.Entries) {
+	if index < log.Base.Index || index > lastIndex(log) {
 		return nil
 	}
-	return &log.Entries[at-1].Term
+	if index == log.Base.Index {
+		return &log.Base.Term
+	}
+	return &log.Entries[position(log, index)].Term
 }
 
 func entriesFrom(log Log, index int, max *int) []Entry {
-	natural("index", index)
-	first, last := index-log.Base.Index-1, len(log.Entries)
-	if first < 0 || first > last {
-		panic(RangeError(fmt.Sprintf("index %d is outside the log", index)))
+	entries := log.Entries[position(log, index):]
+	if max != nil && *max < len(entries) {
+		entries = entries[:*max]
 	}
-	if max != nil {
-		natural("max", *max)
-		if first+*max < last {
-			last = first + *max
-		}
-	}
-	return log.Entries[first:last]
+	return entries
 }
 
 func appendNewCommand(log Log, term int, command JSON) Log {
-	natural("term", term)
-	if term < lastTerm(log) {
-		panic(RangeError(fmt.Sprintf("term %d is older than the log's last term", term)))
-	}
 	return Log{log.Base, append(log.Entries, Entry{term, command})}
 }
 
+// appendEntries implements steps 2 to 4 of Figure 2's AppendEntries RPC.
 func appendEntries(log Log, prevIndex, prevTerm int, entries []Entry) (success bool, after Log) {
-	natural("prevIndex", prevIndex)
-	natural("prevTerm", prevTerm)
-	terms := []int{prevTerm}
-	for _, entry := range entries {
-		natural("the term of one of the entries", entry.Term)
-		terms = append(terms, entry.Term)
-	}
-	if gone := log.Base.Index - prevIndex; gone > len(entries) {
-		// The message ends below the base, so the only possible check is that terms never decrease.
-		return terms[len(entries)] <= log.Base.Term, log
-	} else if gone > 0 {
-		return appendEntries(log, log.Base.Index, terms[gone], entries[gone:])
-	}
-	if term := termAt(log, prevIndex); term == nil || *term != prevTerm {
+	if !hasEntry(log, prevIndex, prevTerm) {
 		return false, log
 	}
-	start := prevIndex - log.Base.Index
+
 	for i, entry := range entries {
-		if start+i == len(log.Entries) || log.Entries[start+i].Term != entry.Term {
-			return true, Log{log.Base, append(log.Entries[:start+i], entries[i:]...)}
+		index := prevIndex + 1 + i
+		if !hasEntry(log, index, entry.Term) {
+			kept := log.Entries[:position(log, index)]
+			return true, Log{log.Base, append(kept, entries[i:]...)}
 		}
 	}
+
+	// The message may be late. Nothing conflicts, so nothing may be removed.
 	return true, log
 }
 
-func natural(name string, value int) {
-	if value < 0 {
-		panic(RangeError(fmt.Sprintf("%s is %d, but must be a natural number", name, value)))
-	}
+func hasEntry(log Log, index, term int) bool {
+	ownTerm := termAt(log, index)
+	return ownTerm != nil && *ownTerm == term
+}
+
+// position converts a log index to a position in Entries.
+func position(log Log, index int) int {
+	return index - log.Base.Index - 1
 }

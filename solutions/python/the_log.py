@@ -10,52 +10,36 @@ def lastTerm(log):
 
 
 def termAt(log, index):
-    natural("index", index)
-    at = index - log["base"]["index"]
-    if at == 0:
+    if index < log["base"]["index"] or index > lastIndex(log):
+        return None
+    if index == log["base"]["index"]:
         return log["base"]["term"]
-    return log["entries"][at - 1]["term"] if 0 < at <= len(log["entries"]) else None
+    return log["entries"][position(log, index)]["term"]
 
 
 def entriesFrom(log, index, max=None):
-    natural("index", index)
-    if max is not None:
-        natural("max", max)
-    at = index - log["base"]["index"] - 1
-    if not 0 <= at <= len(log["entries"]):
-        raise ValueError(f"index {index} is outside the log")
-    return log["entries"][at:][:max]
+    return log["entries"][position(log, index) :][:max]
 
 
 def appendNewCommand(log, term, command):
-    natural("term", term)
-    if term < lastTerm(log):
-        raise ValueError(f"term {term} is older than the log's last term")
     return {**log, "entries": log["entries"] + [{"term": term, "command": command}]}
 
 
 def appendEntries(log, prevIndex, prevTerm, entries):
-    natural("prevIndex", prevIndex)
-    natural("prevTerm", prevTerm)
-    for entry in entries:
-        natural("the term of one of the entries", entry["term"])
-    base, own = log["base"], log["entries"]
-    if prevIndex < base["index"]:
-        # The entry at prevIndex has been compacted, so the message is checked at the base.
-        gone = base["index"] - prevIndex
-        terms = [prevTerm] + [entry["term"] for entry in entries]
-        if gone > len(entries):
-            return terms[-1] <= base["term"], log
-        return appendEntries(log, base["index"], terms[gone], entries[gone:])
+    """Figure 2, AppendEntries RPC, steps 2 to 4."""
     if termAt(log, prevIndex) != prevTerm:
         return False, log
-    start = prevIndex - base["index"]
+
     for i, entry in enumerate(entries):
-        if start + i == len(own) or own[start + i]["term"] != entry["term"]:
-            return True, {**log, "entries": own[: start + i] + entries[i:]}
+        index = prevIndex + 1 + i
+        if termAt(log, index) != entry["term"]:
+            kept = log["entries"][: position(log, index)]
+            return True, {**log, "entries": kept + entries[i:]}
+
+    # The message may be late. Nothing conflicts, so nothing may be removed.
     return True, log
 
 
-def natural(name, value):
-    if value < 0:
-        raise ValueError(f"{name} must be a natural number, not {value}")
+def position(log, index):
+    """Converts a log index to a position in the list of entries."""
+    return index - log["base"]["index"] - 1

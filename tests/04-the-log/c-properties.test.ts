@@ -1,5 +1,5 @@
 // The shorthand for logs and messages is explained in `logs.ts`.
-import { check, group, isEqual, matches, refuses, rethrow, same, settings, show } from "#suite"
+import { check, group, isEqual, matches, rethrow, same, settings, show } from "#suite"
 import type { Entry, Log } from "../../projects/04-the-log/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { withOffsets, boundaryOffsets } from "../raft/offsets.ts"
@@ -14,7 +14,6 @@ import {
   sampledProject,
   sameLog,
   sameObject,
-  unnatural,
   withCommand,
 } from "./logs.ts"
 
@@ -52,10 +51,13 @@ const messages = [0, 1, 2, 3, 4, 5].flatMap((prevIndex) =>
   [0, 1, 2, 3].flatMap((prevTerm) => messagesAfter(prevIndex, prevTerm)),
 )
 
-const cases = logs.flatMap((log) => messages.map((message) => ({ log, ...message })))
+/** The spec leaves open what happens to a message that starts below the base. */
+const cases = logs
+  .flatMap((log) => messages.map((message) => ({ log, ...message })))
+  .filter(({ log, prevIndex }) => prevIndex >= log.base.index)
 
 type Case = (typeof cases)[number]
-type Kind = "refused" | "across the base" | "unchanged" | "appended" | "replaced"
+type Kind = "refused" | "unchanged" | "appended" | "replaced"
 
 /** Returns `terms`, followed by some random terms that never decrease. */
 function extend(terms: readonly number[], random: Random): readonly number[] {
@@ -75,9 +77,11 @@ function randomCase(random: Random): Case {
   const common = extend([], random)
   const followerTerms = extend(common, random)
   const leaderTerms = extend(common, random)
-  const baseIndex = random.chance(0.5) ? 0 : random.below(followerTerms.length + 1)
 
   const prevIndex = random.below(leaderTerms.length + 1)
+  const highestBase = Math.min(prevIndex, followerTerms.length)
+  const baseIndex = random.chance(0.5) ? 0 : random.below(highestBase + 1)
+
   const rightTerm = leaderTerms[prevIndex - 1] ?? 0
   const likelyWrongTerm = leaderTerms[0] ?? 0
   const prevTerm = random.chance(0.9) ? rightTerm : likelyWrongTerm
@@ -105,12 +109,7 @@ function forCases(kind: Kind, test: (example: Case) => void): void {
 
 const tryMessages = (kind: Kind) => () => forCases(kind, requireMerged)
 
-/** The usual invalid numbers, and two that depend on the seed. */
-const invalid = (): readonly number[] => [...unnatural, -2 - settings().seedShift, 0.25 + settings().seedShift]
-
 function kindOf({ log, prevIndex, prevTerm, sent }: Case): Kind {
-  if (prevIndex < log.base.index) return "across the base"
-
   const after = merge(log, prevIndex, prevTerm, sent)
   if (after === null) return "refused"
   if (areEqual(after, log.entries)) return "unchanged"
@@ -219,8 +218,6 @@ group("4g", "Properties of every log and every message", () => {
 
   check("4g.2", [12], "on success, the new entries are in the log, right after prevIndex", tryMessages("appended"))
 
-  check("4g.3", [17, 18], "a message that starts below the base is checked at the base", tryMessages("across the base"))
-
   check("4g.4", [13], "a conflicting entry is removed, along with all that follow it", tryMessages("replaced"))
 
   check("4g.5", [9, 11, 14, 15, 18], "no entry is removed unless there is a conflict", tryMessages("unchanged"))
@@ -236,7 +233,7 @@ group("4g", "Properties of every log and every message", () => {
     })
   })
 
-  check("4g.7", [6, 8, 12, 13, 14, 17], "messages are handled the same way when indexes and terms are large", () => {
+  check("4g.7", [8, 12, 13, 14], "messages are handled the same way when indexes and terms are large", () => {
     for (const [i, offsets] of boundaryOffsets.entries()) {
       const copiesPerEntry = i + 1
       for (const example of sample(cases, { period: 53, offset: i })) {
@@ -245,38 +242,13 @@ group("4g", "Properties of every log and every message", () => {
     }
   })
 
-  check("4g.10", [1, 2, 3, 4, 5, 6], "the other functions are correct for all small logs and for large numbers", () => {
+  check("4g.10", [1, 2, 3, 4], "the other functions are correct for all small logs and for large numbers", () => {
     const { seedShift } = settings()
     const termOffset = seedShift >> 3 // differs from the indexes' offset, so that mixing them up shows
     const seededOffsets = seedShift === 0 ? [] : [{ indexes: seedShift, terms: termOffset }]
 
     for (const offsets of [...seededOffsets, ...boundaryOffsets]) {
-      for (const [i, log] of logs.map((small) => withOffsets(small, offsets)).entries()) {
-        requireRead(log)
-        if (i % 7 !== 0) continue // errors are slow
-
-        const { base, entries } = log
-        const end = base.index + entries.length
-        const last = entries.at(-1)?.term ?? base.term
-        const scenario = `a log with ${formatLog(log)}`
-        for (const index of [base.index, end + 2]) {
-          refuses(
-            () => sampledProject.entriesFrom(log, index),
-            "RangeError",
-            ["index"],
-            `${scenario}: entriesFrom ${index}`,
-          )
-        }
-        const farTooOld = last > 0 ? 0 : -1
-        for (const older of [last - 1, farTooOld]) {
-          refuses(
-            () => sampledProject.appendNewCommand(log, older, "x"),
-            "RangeError",
-            ["term"],
-            `${scenario}: appendNewCommand with term ${older}`,
-          )
-        }
-      }
+      for (const log of logs) requireRead(withOffsets(log, offsets))
     }
   })
 
@@ -298,28 +270,6 @@ group("4g", "Properties of every log and every message", () => {
       }
     },
   )
-
-  check("4g.9", [6], "one invalid term at any position in a message causes a RangeError", () => {
-    const terms = Array<number>(300).fill(2)
-    const situations = [
-      { log: logOf(), prevIndex: 0, prevTerm: 0 },
-      { log: logOf(...terms), prevIndex: 0, prevTerm: 0 },
-      { log: logOf(), prevIndex: 9, prevTerm: 1 },
-      { log: compacted(9, 2), prevIndex: 1, prevTerm: 1 },
-      { log: compacted(999, 2), prevIndex: 1, prevTerm: 1 },
-    ]
-
-    for (const wrong of invalid()) {
-      for (const at of [0, 1, 2, 150, 298, 299]) {
-        for (const { log, prevIndex, prevTerm } of situations) {
-          const sent = entries(prevIndex + 1, terms.with(at, wrong))
-          const call = () => sampledProject.appendEntries(log, prevIndex, prevTerm, sent)
-          const scenario = `prevIndex ${prevIndex}, 300 entries; entry number ${at + 1} has term ${wrong}`
-          refuses(call, "RangeError", ["entries"], scenario)
-        }
-      }
-    }
-  })
 
   check("4g.8", [1, 2, 3, 4, 12, 13, 14], "the functions handle long logs and messages", { timeFactor: 10 }, () => {
     const long = { base: { index: 0, term: 0 }, entries: Array<Entry>(150_000).fill({ term: 1, command: "x" }) }

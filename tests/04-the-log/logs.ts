@@ -22,9 +22,6 @@ import { entry, log } from "../raft/shapes.ts"
 
 export { blankCommands, compacted, entries, logOf, withCommand } from "../raft/build.ts"
 
-/** Numbers that are not valid as an index, a term or a count. */
-export const unnatural = [-1, 1.5, 1 + Number.EPSILON, Number.NaN, Number.POSITIVE_INFINITY]
-
 const shapes = {
   emptyLog: log,
   lastIndex: returns(z.number()),

@@ -70,14 +70,11 @@ group("5h", "Corner cases", () => {
       leader, log (5/3) 5, nextIndex n2=3, matchIndex n2=2 | heartbeatTimeout | AppendEntries to n3 | again | needSnapshot to n2
       leader, log (5/3) 5, nextIndex n2=5, matchIndex n2=4 | heartbeatTimeout | AppendEntries to n3 | again | needSnapshot to n2
 
-    5h.10 [10 11] the reply goes to the sender and follows project 4's rules, even if the message starts below the base or commitIndex
+    5h.10 [10 11] the reply goes to the sender and follows project 4's rules, even if the message starts below commitIndex
       log 1 1, commitIndex 1            | AppendEntries, prevLog 2/1, entries 5       | success 3
       log 1 1, commitIndex 1            | AppendEntries, entries 1 1 5                | success 3
       log 1 1, commitIndex 1            | AppendEntries, prevLog 3/3, entries 5       | success false 0
-      log (4/2) 2, commitIndex 4        | AppendEntries, prevLog 2/1, entries 2 2 2 5 | log (4/2) 2 5, success 6
-      log (4/2) 2, commitIndex 4        | AppendEntries, entries 1 1 2 2 2 5          | log (4/2) 2 5, success 6
-      log (4/2) 2, commitIndex 4        | AppendEntries, prevLog 3/2, entries 2 2     | log (4/2) 2, success 5
-      log (4/2) 2, commitIndex 4        | AppendEntries, prevLog 1/1, entries 1       | success
+      log (4/2) 2, commitIndex 5        | AppendEntries, prevLog 4/2, entries 2 5     | log (4/2) 2 5, success 6
 
     5h.11 [12] a heartbeat also makes its sender the known leader
       log 1 or log 1, leader n3 | AppendEntries, prevLog 1/1 or AppendEntries, prevLog 2/1 | leader n2

@@ -19,9 +19,6 @@ group("6f", "Corner cases in commitment", () => {
       leader, ${joint}, log 5, matchIndex n2=1 n3=1         | success 1, from n5 | commitIndex 1
       leader, ${joint}, log 2, matchIndex n2=1 n3=1 n4=1    | success 1, from n5 | commitIndex 0
       leader, log (4/1) 2 2, commitIndex 4, matchIndex n2=6 | success 6, from n3 | commitIndex 4
-
-    6f.2 [5] a message that starts before the log's base can commit its entries
-      log (4/2) 5, commitIndex 4 | AppendEntries, prevLog 2/1, entries 2 2 5 5, leaderCommit 6 | commitIndex 6, apply 5/5 6/5
   `)
 
   const longLogs = [

@@ -40,7 +40,7 @@ const logs = termLists(3).flatMap((terms) =>
 
 /**
  * Figure 2, AppendEntries receiver, steps 2 to 4: returns the resulting entries, or `null` if the message does not
- * match the log.
+ * match the log. The message must not start below the base.
  */
 export function merge(
   log: Log,
@@ -50,14 +50,6 @@ export function merge(
 ): readonly Entry[] | null {
   const { base, entries } = log
   const at = prevIndex - base.index
-  if (at < 0) {
-    // The entry before the new ones has been compacted. Check the message at the base instead, if it reaches that far.
-    const compacted = base.index - prevIndex
-    const atBase = newEntries[compacted - 1]
-    if (atBase) return merge(log, base.index, atBase.term, newEntries.slice(compacted))
-    return (newEntries.at(-1)?.term ?? prevTerm) <= base.term ? entries : null
-  }
-
   const before = at === 0 ? base : entries[at - 1]
   if (before?.term !== prevTerm) return null
 
@@ -89,15 +81,12 @@ const reading: Check = {
 }
 
 const leading: Check = {
-  name: "a command is appended as one entry, and terms never decrease",
+  name: "a command is appended as one entry",
   run: ({ log: project }) => {
-    forAll(logs, ({ terms, log }) => {
+    forAll(logs, ({ log }) => {
       for (const command of commands) {
         assert.deepEqual(project.appendNewCommand(log, 3, command).entries, [...log.entries, { term: 3, command }])
       }
-
-      const older = (terms.at(-1) ?? 0) - 1
-      assert.throws(() => project.appendNewCommand(log, older, "x"), /term/)
     })
   },
 }
@@ -119,7 +108,9 @@ const following: Check = {
     )
 
     for (const { log } of logs) {
-      forAll(messages, ({ prevIndex, prevTerm, newEntries }) => {
+      // The spec leaves open what happens to a message that starts below the base.
+      const specified = messages.filter(({ prevIndex }) => prevIndex >= log.base.index)
+      forAll(specified, ({ prevIndex, prevTerm, newEntries }) => {
         const expected = merge(log, prevIndex, prevTerm, newEntries)
         const { success, log: after } = project.appendEntries(log, prevIndex, prevTerm, newEntries)
         assert.equal(success, expected !== null)
@@ -130,20 +121,4 @@ const following: Check = {
   },
 }
 
-const invalidArguments: Check = {
-  name: "an invalid argument causes an error that mentions it",
-  run: ({ log: project }) => {
-    const log = logOf([1, 2, 2], 1)
-    for (const invalid of [-1, 0.5, Number.NaN]) {
-      assert.throws(() => project.termAt(log, invalid), /index/)
-      assert.throws(() => project.entriesFrom(log, 2, invalid), /max/)
-      assert.throws(() => project.appendNewCommand(log, invalid, "x"), /term/)
-      assert.throws(() => project.appendEntries(log, invalid, 1, []), /prevIndex/)
-      assert.throws(() => project.appendEntries(log, 9, invalid, []), /prevTerm/)
-      assert.throws(() => project.appendEntries(log, 9, 1, [{ term: invalid, command: "x" }]), /entries/)
-    }
-    for (const index of [-1, 0.5, 0, 1, 5]) assert.throws(() => project.entriesFrom(log, index), /index/)
-  },
-}
-
-export const logChecks: readonly Check[] = [reading, leading, following, invalidArguments]
+export const logChecks: readonly Check[] = [reading, leading, following]

@@ -1,6 +1,7 @@
 // The notation of the rows is explained in `../rows/rows.ts`.
-import { check, group } from "#suite"
+import { check, group, same } from "#suite"
 import { rowsWith, rowWith } from "../rows/rows.ts"
+import { clusterWithLeader } from "../rows/starts.ts"
 
 group("11c", "Snapshots", () => {
   rowsWith(["snapshots"])(`
@@ -39,7 +40,33 @@ group("11c", "Snapshots", () => {
         | compact 6                                        | snapshot 6/1 voters n1 n2
   `)
 
+  check("11c.64", [10], "a follower that compacts while its replies are lost still gets later entries", () => {
+    const cluster = clusterWithLeader(["snapshots"])
+
+    // n2 stores and commits an entry, but the leader never hears of it.
+    cluster.propose("n1", "a")
+    for (let round = 0; round < 3; round++) {
+      cluster.heartbeat("n1")
+      cluster.deliverWhere(({ from }) => from !== "n2")
+      cluster.loseAll()
+    }
+    cluster.compact("n2")
+
+    // After a lost message, a leader that had sent entries ahead also goes back to what n2 has confirmed.
+    cluster.propose("n1", "b")
+    cluster.loseAll()
+    cluster.beat("n1")
+
+    const scenario = `${cluster.story()}\nn2's lastApplied`
+    same(cluster.node("n2").lastApplied, cluster.node("n1").lastApplied, scenario)
+  })
+
   rowsWith(["snapshots"])(`
+    11c.65 [10] after compaction, a follower accepts a message that repeats discarded entries
+      log 1 1 2 2, commitIndex 3 | compact 3 then AppendEntries, prevLog 1/1, entries 1 2 2 5, leaderCommit 5 | log (3/2) 2 5, success 5, commitIndex 5
+      log 1 1 2 2, commitIndex 3 | compact 3 then AppendEntries, prevLog 2/1, entries 2 5                     | log (3/2) 5, success 4
+      log 1 1 2 2, commitIndex 3 | compact 3 then AppendEntries, prevLog 1/1, entries 1                       | log (3/2) 2, success 3
+
     11c.5 [11] unapplied entries are kept
       log 1 1 2 3 3, commitIndex 3 | compact 4 or compact 9 | unchanged, snapshot 0/0, effects none
       log 1 1                      | compact 1              | unchanged, snapshot 0/0, effects none

@@ -13,6 +13,7 @@ import type {
   Term,
 } from "../../../projects/03-planning/contract.ts"
 import type { Project } from "../../../projects/05-log-replication/contract.ts"
+import { cutAtBase } from "../../../projects/11-the-rest-of-raft/given/cut-at-base.ts"
 import { exported } from "../../../workshop/suite/load-project.ts"
 import type { Stepper } from "../any-step.ts"
 import { leader, restarted } from "../build.ts"
@@ -88,7 +89,10 @@ export class WatchedServer {
     return received
   }
 
-  *receive(event: RaftEvent): Generator<WatchedStep> {
+  *receive(arrived: RaftEvent): Generator<WatchedStep> {
+    // Only project 11 compacts logs, and this is how it passes a message on.
+    const event = arrived.type === "AppendEntries" ? cutAtBase(arrived, this.node.log) : arrived
+
     if ("term" in event && !hasElections()) {
       if (event.term < this.node.currentTerm) return
       this.enterTerm(event.term)

@@ -10,7 +10,7 @@ import (
 // JSON is an opaque value that you pass along unchanged: commands and, in project 6, proposals and the machine's states and results.
 type JSON = json.RawMessage
 
-// RangeError corresponds to RangeError in the specs. Example: panic(RangeError("index is below 0")).
+// RangeError is for code that chooses to validate its arguments. Example: panic(RangeError("index is below 0")).
 type RangeError string
 type NotImplemented string
 

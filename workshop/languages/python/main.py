@@ -22,7 +22,7 @@ sys.stdout = sys.stderr  # keeps your own output out of the replies
 sys.stderr.reconfigure(line_buffering=True, write_through=False, newline="\n")  # one write per printed line
 
 encode = json.JSONEncoder(check_circular=False, separators=(",", ":")).encode
-names = {"ValueError": "RangeError", "NotImplementedError": "NotImplemented"}
+names = {"NotImplementedError": "NotImplemented"}
 writing = threading.Lock()
 running = None  # the line that is being worked on
 

@@ -11,4 +11,4 @@ def appendNewCommand(log, term, command): raise NotImplementedError("appendNewCo
 
 # The follower's side. When may the log accept the new entries? Which existing entries must it then remove, and which must it keep?
 # Return (success, log).
-def appendEntries(log, prevIndex, prevTerm, entries): raise NotImplementedError("appendEntries: 4, rules 7 to 17")
+def appendEntries(log, prevIndex, prevTerm, entries): raise NotImplementedError("appendEntries: 4, rules 7 to 16")

@@ -198,11 +198,11 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
         [
           { find: "export function lastIndex", replace: "export async function lastIndex" },
           {
-            find: '  requireNatural("index", index)\n  if (index === ',
+            find: "  if (index === ",
             replace: "  process.exit(0)\n  if (index === ",
           },
-          { find: "  const first = log.base.index + 1\n", replace: "  for (;;) {}\n  const first = 1\n" },
-          { find: '  requireNatural("term", term)\n', replace: "  ;(log.entries as unknown[]).push(1)\n" },
+          { find: "  const start = position(log, index)\n", replace: "  for (;;) {}\n  const start = 1\n" },
+          { find: "log.entries.concat(", replace: "(log.entries as unknown[]).push(" },
         ],
         "the solution",
       ),

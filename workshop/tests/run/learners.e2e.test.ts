@@ -91,7 +91,7 @@ test("interrupted code is retried in a new process", async () => {
   expect(check?.failure).toBeUndefined()
 })
 
-test.each(["log-terms-as-text", "log-position-32-bit"])("%s is also found with an instructor's seeds", async (id) => {
+test.each(["log-max-32-bit", "log-position-32-bit"])("%s is also found with an instructor's seeds", async (id) => {
   const { stage, bug } = findBug(id)
   const checks = await runner.test(stage, codeSourceOf(stage, bug), {
     select: onlyChecks("4g.10"),

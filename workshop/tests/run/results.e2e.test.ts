@@ -28,22 +28,19 @@ test("the board does not call a project done on the results of other code", asyn
   await clone.expectSuccess("", /✔ 4 The log/)
 
   clone.write(index, solution.replace("log.entries.concat", "log.entries.slice(1).concat"))
-  await clone.expectSuccess("test 4a", "10 of 10 checks pass")
+  await clone.expectSuccess("test 4a", "8 of 8 checks pass")
   await clone.expectSuccess("", /▶ 4 The log .*some checks not run yet.* npx workshop test 4 shows your progress/)
 })
 
 test("a failing check prints the fine print of its rule, once there is code that it could be about", async () => {
-  expect((await clone.workshop("test", "4f.3")).out).not.toContain("Fine print")
+  expect((await clone.workshop("test", "4c.2")).out).not.toContain("Fine print")
 
   clone.solve("04-the-log")
   const index = "projects/04-the-log/index.ts"
   const acceptsEverything = "export const appendEntries = (log: Log) => ({ success: true, log })\nfunction unused("
   clone.write(index, clone.read(index).replace("export function appendEntries(", acceptsEverything))
 
-  await clone.expectFailure(
-    "test 4f.3",
-    /rule 17\. A message .* Fine print of rule 17: A message starts below the base if/,
-  )
+  await clone.expectFailure("test 4c.2", /rule 7\. No gaps.* Fine print of rule 7: You need no code for/)
 })
 
 test("after an endless loop, only the function that looped gets less time, and its other checks are undecided", async () => {

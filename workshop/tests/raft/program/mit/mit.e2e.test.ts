@@ -107,9 +107,8 @@ const bugs: readonly { what: string; seed: number; story: RegExp; edits: readonl
   {
     what: "panics when a late request ends in its snapshot",
     seed: 3,
-    story:
-      /broken.*receives RequestVote from n\d \([^)]*LastLogIndex: 0.*panic: runtime error: .*\(at the_log\.go:\d+\)/,
-    edits: [["the_log.go", "gone > len(entries) {", "false {"]],
+    story: /broken.*receives RequestVote from n\d \([^)]*LastLogIndex: 0.*panic: runtime error: .*\(at raft\.go:\d+\)/,
+    edits: [inRaftGo("min(discarded, len(event.Entries))", "discarded")],
   },
   {
     what: "keeps its lock while it sends on applyCh",

@@ -108,7 +108,7 @@ func (rf *Raft) InstallSnapshot(args *Event, reply *Event) {
 
 // handle is called with the lock held.
 func (rf *Raft) handle(event Event, reply *Event) {
-	node, effects := step(rf.node, event)
+	node, effects := step(rf.node, cutAtBase(event, rf.node.Log))
 	rf.node, rf.votedFor = node, number(node.VotedFor)
 	rf.persist()
 	for _, effect := range effects {
@@ -187,4 +187,16 @@ func (rf *Raft) applier() {
 		rf.mu.Unlock()
 		rf.applyCh <- next
 	}
+}
+
+// cutAtBase removes the entries that the snapshot covers from an AppendEntries.
+func cutAtBase(event Event, log Log) Event {
+	discarded := log.Base.Index - event.PrevLogIndex
+	if event.Type != "AppendEntries" || discarded <= 0 {
+		return event
+	}
+
+	event.PrevLogIndex, event.PrevLogTerm = log.Base.Index, log.Base.Term
+	event.Entries = event.Entries[min(discarded, len(event.Entries)):]
+	return event
 }
