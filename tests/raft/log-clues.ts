@@ -1,0 +1,64 @@
+/**
+ * Project 4 does not validate its arguments, so a wrong index returns the wrong entries, none, or `null`. A clue names
+ * the call that is the likely cause of a failed claim. It never decides whether a check passes.
+ */
+import { sentOf } from "./build.ts"
+import type { RowOutcome } from "./claims.ts"
+import { entryAt, sameEntry } from "./reference.ts"
+
+type Clue = (outcome: RowOutcome) => string | undefined
+
+const checkEntriesFrom = "Check the arguments of entriesFrom(log, index, max)"
+
+const needlessSnapshot: Clue = ({ state, effects }) => {
+  if (state.log.base.index > 0 || !effects.some(({ type }) => type === "needSnapshot")) return undefined
+  return (
+    "it returns needSnapshot, although no entry was discarded. " +
+    "termAt also returns null for an index that is negative, past the end, or not a number: is nextIndex set by then?"
+  )
+}
+
+const shiftedEntries: Clue = ({ state: { log }, effects }) => {
+  for (const { to, prevLogIndex, entries } of sentOf(effects, "AppendEntries")) {
+    const [first] = entries
+    if (!first || sameEntry(first, entryAt(log, prevLogIndex + 1))) continue
+
+    const position = log.entries.findIndex((entry) => sameEntry(entry, first))
+    if (position === -1) continue
+
+    const index = log.base.index + 1 + position
+    return `the entries for ${to} start with entry ${index}, not ${prevLogIndex + 1}. ${checkEntriesFrom}`
+  }
+  return undefined
+}
+
+const noEntries: Clue = ({ effects }) => {
+  const messages = sentOf(effects, "AppendEntries")
+  if (messages.length === 0 || messages.some(({ entries }) => entries.length > 0)) return undefined
+  return `none of its messages has entries. ${checkEntriesFrom}`
+}
+
+const nothingApplied: Clue = ({ before, state, effects }) => {
+  const count = state.lastApplied - before.lastApplied
+  if (count <= 0 || effects.some(({ type }) => type === "apply")) return undefined
+
+  const right = `here, index is ${before.lastApplied + 1} and max is ${count}`
+  return `lastApplied moves to ${state.lastApplied}, but nothing is applied. ${checkEntriesFrom}: ${right}`
+}
+
+/** The clues that can explain a claim, by the first word of its phrase. */
+const cluesByClaim: Readonly<Record<string, readonly Clue[]>> = {
+  AppendEntries: [needlessSnapshot],
+  messages: [shiftedEntries],
+  entry: [needlessSnapshot, noEntries],
+  apply: [nothingApplied],
+}
+
+/** Returns a line to add to the scenario of a claim, or an empty string. */
+export function formatLogClue(claim: string, outcome: RowOutcome): string {
+  for (const clue of cluesByClaim[claim] ?? []) {
+    const text = clue(outcome)
+    if (text !== undefined) return `\n${text}`
+  }
+  return ""
+}
