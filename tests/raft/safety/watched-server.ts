@@ -93,6 +93,9 @@ export class WatchedServer {
     // Only project 11 compacts logs, and this is how it passes a message on.
     const event = arrived.type === "AppendEntries" ? cutAtBase(arrived, this.node.log) : arrived
 
+    // A message from before the base's term now names an entry that its sender never had. Treat it as lost.
+    if (event.type === "AppendEntries" && event.prevLogTerm > event.term) return
+
     if ("term" in event && !hasElections()) {
       if (event.term < this.node.currentTerm) return
       this.enterTerm(event.term)
