@@ -11,7 +11,7 @@ const bugs = await withBugs([
   "propose-old-term",
   "follower-takes-commands",
   "sends-from-prev",
-  "rep-nack-to-zero",
+  "ae-always-success",
   "apply-skip",
   "leader-keeps-leading",
   "vote-twice",

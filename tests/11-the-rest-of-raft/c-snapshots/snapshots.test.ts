@@ -43,8 +43,9 @@ group("11c", "Snapshots", () => {
   check("11c.64", [10], "a follower that compacts while its replies are lost still gets later entries", () => {
     const cluster = clusterWithLeader(["snapshots"])
 
-    // n2 stores and commits an entry, but the leader never hears of it.
-    cluster.propose("n1", "a")
+    // n2 stores and commits entries, but the leader never hears of it. There are more than one message can hold, or a
+    // leader that moves nextIndex ahead when it sends would reach n2's base by luck.
+    for (let i = 1; i <= 101; i++) cluster.propose("n1", i)
     for (let round = 0; round < 3; round++) {
       cluster.heartbeat("n1")
       cluster.deliverWhere(({ from }) => from !== "n2")
@@ -52,9 +53,8 @@ group("11c", "Snapshots", () => {
     }
     cluster.compact("n2")
 
-    // After a lost message, a leader that had sent entries ahead also goes back to what n2 has confirmed.
-    cluster.propose("n1", "b")
-    cluster.loseAll()
+    // The network heals. The leader's messages still start below n2's base.
+    cluster.propose("n1", "later")
     cluster.beat("n1")
 
     const scenario = `${cluster.story()}\nn2's lastApplied`

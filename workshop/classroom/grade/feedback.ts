@@ -81,7 +81,8 @@ function describeFirst(record: StageRecord): string {
   const coreAdvice = first.unwritten ? "Write next" : "Mend first"
   const advice = coreAndFurtherOf(record).core.includes(first) ? coreAdvice : "Optional"
   const names = rulesOf(record.stage, first).map(({ text }) => firstSentence(text))
-  const inBrackets = names.length > maxQuotedRules ? "" : ` (${names.join("; ")})`
+  const showsNames = names.length > 0 && names.length <= maxQuotedRules // a rule may have been removed since grading
+  const inBrackets = showsNames ? ` (${names.join("; ")})` : ""
   return `${advice}: ${formatRules(rules)}${inBrackets}. Check ${first.id}: ${first.title}.`
 }
 

@@ -53,7 +53,7 @@ test("the first thing to mend is the first on the spec's page, and a broken rule
   const student = studentWith(
     resultOf(
       4,
-      { id: "4a.1", rule: 17, failure: wrong("STORY a") },
+      { id: "4a.1", rule: 18, failure: wrong("STORY a") },
       { id: "4d.3", rule: 14, failure: wrong("STORY b") },
       { id: "4d.5", rule: 14, failure: wrong("STORY c") },
     ),
@@ -61,7 +61,13 @@ test("the first thing to mend is the first on the spec's page, and a broken rule
 
   expect(formatOverview(student)).toContain("Mend first: rule 14 (Only a conflict removes entries). Check 4d.3")
   expect(formatFeedback(student).match(/STORY ./g)).toEqual(["STORY b"])
-  expect(formatFeedback(student)).toMatch(/same reason: 4d.5[^]*- 4a.1 \(rule 17\)/)
+  expect(formatFeedback(student)).toMatch(/same reason: 4d.5[^]*- 4a.1 \(rule 18\)/)
+})
+
+test("a result from an earlier release may cite a rule that has been removed", () => {
+  const student = studentWith(resultOf(4, { id: "4f.3", rule: 17, failure: wrong("no") }))
+
+  expect(formatFeedback(student)).toContain("Mend first: rule 17. Check 4f.3")
 })
 
 test("each line that throws is told once, whatever the rule or the project", () => {
