@@ -11,7 +11,7 @@ const bugs = await withBugs([
   "propose-old-term",
   "follower-takes-commands",
   "sends-from-prev",
-  "ae-always-success",
+  "log-gap",
   "apply-skip",
   "leader-keeps-leading",
   "vote-twice",
