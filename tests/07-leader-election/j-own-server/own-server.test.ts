@@ -61,20 +61,25 @@ group("7j", "Your own server", { points: 0 }, () => {
   })
 
   check("7j.2", [26], "a new server that hears nothing starts an election", ({ after }) => {
-    const { at } = new TestServer(after).awaitElection()
-    holds(at >= electionMs.min, "n1 starts: the delay before its election", "1500 to 3000 ms", `${Math.round(at)} ms`)
+    // Several times, since a delay from the wrong range may be right by chance.
+    for (let start = 0; start < 20; start++) {
+      const { at } = new TestServer(after).awaitElection()
+      holds(at >= electionMs.min, "n1 starts: the delay before its election", "1500 to 3000 ms", `${Math.round(at)} ms`)
+    }
   })
 
   check("7j.3", [27], "a follower that keeps hearing from its leader starts no election", ({ after }) => {
     const n1 = new TestServer(after)
+    const scenario = "n1 gets a heartbeat every second, and each time `step` returns `resetElectionTimer`"
+
     for (let second = 0; second < 5; second++) {
       n1.ask(appendEntries(1))
       n1.wait(1_000)
+
+      const [request] = n1.sentToN2("RequestVote")
+      holds(!request, scenario, "no election", "an election. Does a reset stop the old timer?")
     }
 
-    const scenario = "n1 gets a heartbeat every second, and each time `step` returns `resetElectionTimer`"
-    const [request] = n1.sentToN2("RequestVote")
-    holds(!request, scenario, "no election", "an election: the old timer has fired all the same")
     n1.awaitElection()
   })
 
@@ -188,23 +193,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     }
   })
 
-  check("7j.13", [30], "a command is saved before it is applied, even if nothing is sent", ({ after }) => {
-    const ports = { n1: 4011 }
-    const alone = new TestServer(after, { ports })
-    alone.wait(electionMs.max)
-    alone.propose("one")
-    same(timesApplied(alone, "one"), 1, '`ports` has only n1, which times out and gets propose("one"): `applied` lines')
-
-    const restarted = new TestServer(after, { ports, files: alone.printed("applied").at(-1)?.files })
-    restarted.wait(electionMs.max)
-    restarted.propose("two")
-
-    const scenario =
-      'a lone server is killed as it prints "one". It restarts, and commits "two": `applied` lines for "one"'
-    same(timesApplied(restarted, "one"), 1, scenario)
-  })
-
-  check("7j.14", [31], "a restarted leader is a follower, and applies its log from the start", ({ after }) => {
+  check("7j.13", [31], "a restarted leader is a follower, and applies its log from the start", ({ after }) => {
     const n1 = new TestServer(after)
     n1.ask({ ...appendEntries(1, "one"), leaderCommit: 1 })
     n1.becomeLeader()
@@ -219,5 +208,21 @@ group("7j", "Your own server", { points: 0 }, () => {
     restarted.ask(commit(9, { index: 1, term: 1 }))
     const scenario = "n1 has applied entry 1. It restarts, and hears that entry 1 is committed: what it prints"
     same(appliedLines(restarted), ["applied 1 one"], scenario)
+  })
+
+  check("7j.14", [30], "a command is saved before it is applied, even if nothing is sent", ({ after }) => {
+    const ports = { n1: 4011 }
+    const alone = new TestServer(after, { ports })
+    alone.wait(electionMs.max)
+    alone.propose("one")
+    same(timesApplied(alone, "one"), 1, '`ports` has only n1, which times out and gets propose("one"): `applied` lines')
+
+    const restarted = new TestServer(after, { ports, files: alone.printed("applied").at(-1)?.files })
+    restarted.wait(electionMs.max)
+    restarted.propose("two")
+
+    const scenario =
+      'a lone server is killed as it prints "one". It restarts, and commits "two": `applied` lines for "one"'
+    same(timesApplied(restarted, "one"), 1, scenario)
   })
 })

@@ -1,5 +1,5 @@
 /** The list of all checks, group by group. */
-import { groupOf, isFurther } from "../../course/core.ts"
+import { groupOf, isFurther, isOfGivenCode } from "../../course/core.ts"
 import { readSpec } from "../../course/spec.ts"
 import { bold, clip, columns, count, dim, mark, wrap } from "../../lib/text/style.ts"
 import { doesNotLoad, countsIfWrong, isWrong, type CheckOutcome } from "../../run/outcome.ts"
@@ -41,9 +41,14 @@ export function formatGroups({ checks, decided, session, outcome, selection }: R
       return `${heading}\n  ${mark.pass} ${count(group.length, "check")}`
     }
 
+    const given = group.filter(
+      (check) => groups.length > 1 && !check.failure && isOfGivenCode(readSpec(session.stage), check),
+    )
     const lines = group
-      .filter((check) => !isLeftForLater(check))
+      .filter((check) => !isLeftForLater(check) && !given.includes(check))
       .map((check) => formatLine(check, !isOptional && goesFurther(check) ? " (further)" : "", wrong))
+    if (given.length > 0) lines.push(`  ${mark.pass} ${count(given.length, "check")} of given code`)
+
     return [heading, ...lines, ...formatLeftForLater(group.filter(isLeftForLater))].join("\n")
   })
 }

@@ -24,6 +24,9 @@ test("the roll call is part of project 3's core, but no later project waits for 
   clone.write(rollCall, clone.read("solutions/03-planning/roll-call.ts"))
   await clone.expectSuccess("test 3g", "checks pass")
   await clone.expectSuccess("", "✔ 3 Planning")
+
+  const { out } = await clone.inSubprocess("run", "docs/examples/03-roll-call.ts")
+  expect(out).toMatch(/round 1 +-> nothing[^]*present: n1 n2, the meeting opens/)
 })
 
 test("work of release 4 has no roll call, and may have stubs for what is now given", async () => {
@@ -53,6 +56,11 @@ test("the server is offered after project 7 on both routes, and can be passed by
   await clone.expectSuccess("test 7a", "checks pass")
   await clone.expectFailure("test 7j", `Next: fix ${ownServer}:1`)
   await clone.expectSuccess("", /core done .* test 7j --watch It is optional\. To pass it by: npx workshop start 5/)
+
+  // The error is thrown inside `step`, but the mistake is in the server.
+  const solution = clone.read("solutions/07-leader-election/own-server.ts")
+  clone.write(ownServer, solution.replace("JSON.parse(bytes.toString())", "bytes.toString()"))
+  await clone.expectFailure("test 7j.1", `(step 1), in ${ownServer}:`)
 
   clone.solve("07-leader-election")
   await clone.expectSuccess("test 7j", "Next: npx workshop run 7j --id n1")
