@@ -1,5 +1,5 @@
 import * as z from "zod"
-import { check, group, matches, rethrow, returns, same, show, subject, wrapAsExport } from "#suite"
+import { check, group, rethrow, returns, same, show, subject, wrapAsExport } from "#suite"
 import type { ServerId, Stepped } from "../../projects/03-planning/contract.ts"
 import { compose } from "../../projects/03-planning/given/kernel.ts"
 import type {
@@ -60,12 +60,19 @@ function handle(node: CallNode, event: CallEvent): Result {
   }
 }
 
+function formatEffect(result: CallEffect): string {
+  if (result.type === "opened") return result.type
+
+  const { type, from, to, round } = result.message
+  return `send ${type} from ${from} to ${to}, round ${round}`
+}
+
 function expectMeeting({ state, scenario }: Result, expected: Meeting): void {
   same(meetingOf(state), meetingOf(expected), scenario)
 }
 
 function expectEffects({ effects, scenario }: Result, ...expected: readonly CallEffect[]): void {
-  matches({ effects }, { effects: expected }, scenario)
+  same(effects.map(formatEffect), expected.map(formatEffect), `${scenario}\ncompared: the effects`)
 }
 
 group("3g", "Your first feature", () => {
@@ -119,7 +126,7 @@ group("3g", "Your first feature", () => {
     expectEffects(majority, opened)
   })
 
-  check("3g.7", [52], "a kernel rule opens the meeting, whatever the event was", () => {
+  check("3g.7", [52, 53], "a kernel rule opens the meeting, whatever the event was", () => {
     const alone = handle(server("n1", 1, { round: 0, present: [], isOpen: false }), call)
     expectMeeting(alone, { round: 1, present: ["n1"], isOpen: true })
     expectEffects(alone, opened)

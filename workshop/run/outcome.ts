@@ -5,6 +5,7 @@ import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import { type CheckInfo, type Failure, isUndecided } from "../suite/protocol.ts"
 import { asStored } from "../course/whose.ts"
+import { exerciseCheckedBy } from "../course/exercises.ts"
 
 export interface CheckOutcome extends CheckInfo {
   readonly failure: Failure | undefined
@@ -112,7 +113,7 @@ export function brokenRules(
     if (others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "shape")) return []
   }
 
-  if (failure?.kind === "mutated") {
+  if (failure?.kind === "mutated" && !exerciseCheckedBy(check)) {
     const aboutPurity = readSpec(stage).rules.filter(({ text }) => /^(Pure|Plain data)/.test(text))
     return aboutPurity.map(({ number }) => number)
   }

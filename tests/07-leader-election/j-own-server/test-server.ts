@@ -187,6 +187,6 @@ function withoutRealTimers<T>(body: () => T): T {
   return fail(
     "broken",
     "your server calls `setTimeout` or `setInterval`. Use `clock.every`, which the checks can move",
-    { rules: [26] },
+    { rules: [26, 28] },
   )
 }

@@ -146,6 +146,10 @@ test("a log is compacted when it is as large as the snapshot, or too large for m
 })
 
 test("when capacity becomes available, only as many clients are woken as will fit", async () => {
+  // A room shrinks if replies are slow, as they would be on a busy machine.
+  const now = vi.spyOn(performance, "now").mockReturnValue(0)
+  onTestFinished(() => now.mockRestore())
+
   const room = new Room()
   const tryToEnter = () => room.enter(1, () => undefined)
   const leaveFunctions = Array.from({ length: 100 }, tryToEnter)
