@@ -11,11 +11,11 @@ const inFlight: CallMessage[] = []
 
 /** A tiny shell: calls `step`, keeps the new state, and executes the effects. */
 function handle(id: string, event: CallEvent): void {
-  const node = nodes.get(id) ?? { ...initialNode(id, ids), round: 0, present: [], isOpen: false }
-  const { state, effects } = step(node, event)
+  const before = nodes.get(id) ?? { ...initialNode(id, ids), round: 0, present: [], isOpen: false }
+  const { state, effects } = step(before, event)
   nodes.set(id, state)
 
-  const results = state.present.join() === node.present.join() ? [] : [`present: ${state.present.join(" ")}`]
+  const results = state.present.join() === before.present.join() ? [] : [`present: ${state.present.join(" ")}`]
   for (const effect of effects) {
     if (effect.type === "send") inFlight.push(effect.message)
     results.push(effect.type === "send" ? `${effect.message.type} to ${effect.message.to}` : "the meeting opens")

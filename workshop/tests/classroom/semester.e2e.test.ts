@@ -67,5 +67,5 @@ testOnUnix("a bonus does not earn a green mark for a core that fails", async () 
   cpSync(join(clone.path, "solutions/03-planning"), join(clone.path, folder), { recursive: true })
   clone.write(`${folder}/node.ts`, clone.read(`${folder}/node.ts`).replace("twice !== undefined", "false"))
 
-  await clone.expectSuccess("grade bonus --stages 3 --on ours --out bonus-marks", /of 77 · eve 5\.\d+ of 5/)
+  await clone.expectSuccess("grade bonus --stages 3 --on ours --out bonus-marks", /core 29 of 30 .* of 77 · eve 6 of 5/)
 })

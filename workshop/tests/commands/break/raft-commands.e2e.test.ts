@@ -88,15 +88,12 @@ test("unwritten functions are taken from our solution and listed; --on mine turn
   const node = "projects/03-planning/node.ts"
   const skeleton = clone.read(node)
 
-  clone.write(
-    node,
-    skeleton.replace(/return notImplemented\("others".*/, "return node.voters.filter((id) => id !== node.id)"),
-  )
+  clone.write(node, skeleton.replace(/return notImplemented\("describe".*/, "return node.id"))
 
   const own = await clone.workshop("search", "--tools", "mine", "--schedules", "20")
   expect(own.code).toBe(0)
   expect(unwrap(own.out)).toMatch(
-    /your projects 3 to 7; .* from our solution: 3 functions in project 3, .*Tools: .* in project 8/,
+    /your projects 3 to 7; .* from our solution: isQuorum in project 3, .*Tools: .* in project 8/,
   )
 
   const alone = await clone.workshop("search", "--on", "mine")
