@@ -1,50 +1,38 @@
-import {
-  compose,
-  initialNode,
-  isMessage,
-  isQuorum,
-  others,
-  type Envelope,
-  type Feature,
-  type RaftNode,
-  type Step,
-} from "#03-planning"
+// Runs your roll call on three servers. The network is a list, and the replies of round 1 are slow.
+import { compose, initialNode, type Step } from "#03-planning"
+import type { CallEffect, CallEvent, CallMessage, CallNode } from "../../projects/03-planning/given/roll-call.ts"
+import { rollCall } from "../../projects/03-planning/roll-call.ts"
 
-type State = RaftNode & { present: string[]; isOpen: boolean }
-type Message = (Envelope & { type: "Who" }) | (Envelope & { type: "Me" })
-type Event = Message | { type: "call" }
-interface Effect {
-  type: "send"
-  message: Message
+const step: Step<CallNode, CallEvent, CallEffect> = compose(rollCall)
+
+const ids = ["n1", "n2", "n3"]
+const nodes = new Map<string, CallNode>()
+const inFlight: CallMessage[] = []
+
+/** A tiny shell: calls `step`, keeps the new state, and executes the effects. */
+function handle(id: string, event: CallEvent): void {
+  const before = nodes.get(id) ?? { ...initialNode(id, ids), round: 0, present: [], isOpen: false }
+  const { state, effects } = step(before, event)
+  nodes.set(id, state)
+
+  const results = state.present.join() === before.present.join() ? [] : [`present: ${state.present.join(" ")}`]
+  for (const effect of effects) {
+    if (effect.type === "send") inFlight.push(effect.message)
+    results.push(effect.type === "send" ? `${effect.message.type} to ${effect.message.to}` : "the meeting opens")
+  }
+
+  const what = event.type === "call" ? "calls" : `gets ${event.type} from ${event.from}, round ${event.round}`
+  console.log(`${id} ${what.padEnd(26)} -> ${results.join(", ") || "nothing"}`)
 }
 
-function send({ id, currentTerm }: State, type: Message["type"], to: string): Effect {
-  return { type: "send", message: { type, from: id, to, term: currentTerm } }
+function deliverAll(): void {
+  for (const message of inFlight.splice(0)) handle(message.to, message)
 }
 
-const rollCall: Feature<State, Event, Effect> = {
-  name: "rollCall",
-  guards: {
-    stranger: (node, event) => (isMessage(event) && !node.voters.includes(event.from) ? { stop: true } : undefined),
-  },
-  handlers: {
-    call: (node) => ({ set: { present: [node.id] }, effects: others(node).map((to) => send(node, "Who", to)) }),
-    Who: (node, { from }) => ({ effects: [send(node, "Me", from)] }),
-    Me: (node, { from }) => ({ set: { present: [...node.present, from] } }),
-  },
-  rules: {
-    open: (node) =>
-      !node.isOpen && isQuorum(node, (server) => node.present.includes(server)) ? { set: { isOpen: true } } : undefined,
-  },
-}
+handle("n1", { type: "call" })
+deliverAll()
 
-const step: Step<State, Event, Effect> = compose(rollCall)
-const n1 = { ...initialNode("n1", ["n1", "n2", "n3"]), present: [], isOpen: false }
-
-const called = step(n1, { type: "call" })
-for (const { message } of called.effects) console.log(message.type, "to", message.to)
-
-for (const from of ["n9", "n2"]) {
-  const { state, because } = step(called.state, { type: "Me", from, to: "n1", term: 0 })
-  console.log(from, "answers:", state.isOpen, because.join(" "))
-}
+console.log("\nThe replies are slow, so n1 tries again.\n")
+handle("n1", { type: "call" })
+deliverAll()
+deliverAll()

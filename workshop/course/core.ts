@@ -1,4 +1,5 @@
 /** Divides a project's checks into the core and the optional ("further") ones, and counts those that pass. */
+import { ownServer } from "./exercises.ts"
 import type { Spec } from "./spec.ts"
 
 interface Checked {
@@ -20,6 +21,15 @@ export function furtherRules({ rules }: Pick<Spec, "rules">): ReadonlySet<number
 /** A check is optional if any of its rules is. */
 export function isFurther(spec: Pick<Spec, "rules">, { rules }: Pick<Checked, "rules">): boolean {
   return spec.rules.some((rule) => rule.isFurther && rules.includes(rule.number))
+}
+
+/** Whether a check needs no code of the learner's. It passes from the start, so it must not be worth a point. */
+export function isOfGivenCode(
+  spec: Pick<Spec, "rules">,
+  check: Pick<Checked, "rules"> & { readonly points: number },
+): boolean {
+  const cited = spec.rules.filter(({ number }) => check.rules.includes(number))
+  return check.points === 0 && cited.every(({ isGiven }) => isGiven)
 }
 
 /**
@@ -59,8 +69,11 @@ export const isComplete = (checks: readonly Checked[]): boolean =>
 export function formatProgress({ core, further }: CoreAndFurther<Checked>): string {
   const share = (checks: readonly Checked[]): string => `${countPassed(checks)} of ${checks.length}`
   if (further.length === 0) return isComplete(core) ? "done" : `${share(core)} checks`
-  if (isComplete([...core, ...further])) return "done, including the further checks"
+
+  const isOwnServer = further.every((check) => groupOf(check) === ownServer.group)
+  if (isComplete([...core, ...further]))
+    return `done, including ${isOwnServer ? "your own server" : "the further checks"}`
 
   const coreProgress = isComplete(core) ? "done" : `${share(core)} checks`
-  return `core ${coreProgress} · further ${share(further)}`
+  return `core ${coreProgress} · ${isOwnServer ? "own server" : "further"} ${share(further)}`
 }

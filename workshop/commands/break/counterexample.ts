@@ -7,9 +7,10 @@ import { linkTesting } from "../../raft/link/link.ts"
 import { reference } from "../../run/code-source.ts"
 import type { SessionOptions } from "../../run/test-session.ts"
 import { nextToFix, type SuiteOutcome } from "../../run/outcome.ts"
-import { isDone, isStarted } from "../../run/progress.ts"
+import { canBuildOn, isStarted } from "../../run/progress.ts"
 import { laterProjects } from "../../run/stand-ins.ts"
 import { runWithin } from "../../suite/time-limit.ts"
+import { exerciseCheckedBy } from "../../course/exercises.ts"
 
 /** The CPU time limit in milliseconds. It is short because the student did not ask for this search. */
 const timeLimitMs = 2_000
@@ -40,7 +41,7 @@ export async function counterexample(
 
 function hasReproducibleFailure(outcome: SuiteOutcome): boolean {
   const next = nextToFix(outcome)
-  if (!next?.failure || !reproducibleId.test(next.id)) return false
+  if (!next?.failure || !reproducibleId.test(next.id) || exerciseCheckedBy(next)) return false
   return !["not-written", "hung", "load"].includes(next.failure.kind)
 }
 
@@ -51,7 +52,7 @@ function hasUnusedUnfinishedProject(tested: Stage): boolean {
   const isUsed = (stage: Stage): boolean =>
     stage === tested || (stage.n < tested.n && !laterProjects(tested).includes(stage))
 
-  return stagesOf([3, 4, 5, 6, 7]).some((stage) => isStarted(stage) && !isDone(stage) && !isUsed(stage))
+  return stagesOf([3, 4, 5, 6, 7]).some((stage) => isStarted(stage) && !canBuildOn(stage) && !isUsed(stage))
 }
 
 /**

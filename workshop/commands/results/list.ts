@@ -1,11 +1,12 @@
 /** The list of all checks, group by group. */
-import { groupOf, isFurther } from "../../course/core.ts"
+import { groupOf, isFurther, isOfGivenCode } from "../../course/core.ts"
 import { readSpec } from "../../course/spec.ts"
 import { bold, clip, columns, count, dim, mark, wrap } from "../../lib/text/style.ts"
 import { doesNotLoad, countsIfWrong, isWrong, type CheckOutcome } from "../../run/outcome.ts"
 import { type CheckInfo, type Failure, isUndecided } from "../../suite/protocol.ts"
 import type { RunRecord } from "./run-record.ts"
 import { describeFallback } from "./whose-code.ts"
+import { exerciseCheckedBy } from "../../course/exercises.ts"
 
 /** The column at which a check's title begins. */
 const titleIndent = 11
@@ -32,16 +33,22 @@ export function formatGroups({ checks, decided, session, outcome, selection }: R
     const heading = `${bold(group[0]?.group ?? "")}${isOptional ? " (further)" : ""}`
 
     if (groups.length > 1 && group.every(({ failure }) => failure?.kind === "not-written")) {
-      const what = isOptional ? `optional: ${describeFallback(session.stage)}` : "not written yet"
+      const fallback = group.some(exerciseCheckedBy) ? "for when the core is done" : describeFallback(session.stage)
+      const what = isOptional ? `optional: ${fallback}` : "not written yet"
       return `${heading}\n  ${mark.todo} ${count(group.length, "check")}: ${what}`
     }
     if (groups.length > 1 && heading.includes("(given)") && group.every(({ failure }) => !failure)) {
       return `${heading}\n  ${mark.pass} ${count(group.length, "check")}`
     }
 
+    const given = group.filter(
+      (check) => groups.length > 1 && !check.failure && isOfGivenCode(readSpec(session.stage), check),
+    )
     const lines = group
-      .filter((check) => !isLeftForLater(check))
+      .filter((check) => !isLeftForLater(check) && !given.includes(check))
       .map((check) => formatLine(check, !isOptional && goesFurther(check) ? " (further)" : "", wrong))
+    if (given.length > 0) lines.push(`  ${mark.pass} ${count(given.length, "check")} of given code`)
+
     return [heading, ...lines, ...formatLeftForLater(group.filter(isLeftForLater))].join("\n")
   })
 }
