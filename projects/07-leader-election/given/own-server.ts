@@ -4,10 +4,10 @@ import { once } from "node:events"
 import { mkdirSync, rmSync } from "node:fs"
 import { join, relative } from "node:path"
 import { createInterface } from "node:readline"
+import { parseArgs } from "node:util"
 import type { Clock } from "../../02-traffic-light/contract.ts"
 import { realClock } from "../../02-traffic-light/given/clock.ts"
 import type { ServerId } from "../../03-planning/contract.ts"
-import { readCluster, readFlags, runProgram, UsageError } from "../../03-planning/given/terminal.ts"
 
 export interface ServerOptions {
   readonly id: ServerId
@@ -36,7 +36,9 @@ export interface Exercise {
 
 // ---- You can stop reading here. ----
 
-const usage = "npx workshop run 7j --id n1 [--fresh] [--cluster FILE]"
+const usage = "npx workshop run 7j --id n1 [--fresh] [--port 7001]"
+
+const ids = ["n1", "n2", "n3"]
 
 /**
  * A message may carry 100 commands, and macOS limits a datagram to 9,216 bytes by default. A larger one would be lost on
@@ -46,27 +48,45 @@ const maxCommandBytes = 60
 
 /** `npx workshop run 7j`: gives a server a real socket, clock and folder, and the lines that are typed. */
 export async function runServer(startServer: Exercise["startServer"]): Promise<void> {
-  await runProgram(async () => {
-    const { file, id, more } = readFlags(usage, { fresh: { type: "boolean" } })
-    const members = Object.entries(readCluster(file, id))
-    const ports = Object.fromEntries(members.map(([member, { raft }]) => [member, raft.port]))
+  const { id, firstPort, isFresh } = readOptions()
+  const ports = Object.fromEntries(ids.map((server, i) => [server, firstPort + i]))
 
-    // The port comes first, so that a second start with the same id stops before it touches a running server's files.
-    const socket = await listen(id, ports[id])
+  // The port comes first, so that a second start with the same id stops before it touches a running server's files.
+  const socket = await listen(id, ports[id])
 
-    const folder = join(import.meta.dirname, "../../../.workshop/own-server", id)
-    if (more.fresh === true) rmSync(folder, { recursive: true, force: true })
-    mkdirSync(folder, { recursive: true })
+  const folder = join(import.meta.dirname, "../../../.workshop/own-server", id)
+  if (isFresh) rmSync(folder, { recursive: true, force: true })
+  mkdirSync(folder, { recursive: true })
 
-    console.log(`# ${id} saves in ${relative(".", folder)}. Type a command, or kill it with Ctrl-C.`)
-    const server = startOrExit(() => startServer({ id, ports, socket, clock: realClock(), folder, print: console.log }))
+  console.log(`# ${id} saves in ${relative(".", folder)}. Type a command, or kill it with Ctrl-C.`)
+  const server = startOrExit(() => startServer({ id, ports, socket, clock: realClock(), folder, print: console.log }))
 
-    createInterface({ input: process.stdin }).on("line", (line) => {
-      const isTooLong = Buffer.byteLength(JSON.stringify(line)) > maxCommandBytes
-      if (isTooLong) console.log(`# not proposed: a command may have ${String(maxCommandBytes)} bytes as JSON`)
-      else if (line !== "") server.propose(line)
-    })
+  createInterface({ input: process.stdin }).on("line", (line) => {
+    const isTooLong = Buffer.byteLength(JSON.stringify(line)) > maxCommandBytes
+    if (isTooLong) console.log(`# not proposed: a command may have ${String(maxCommandBytes)} bytes as JSON`)
+    else if (line !== "") server.propose(line)
   })
+}
+
+function readOptions(): { id: ServerId; firstPort: number; isFresh: boolean } {
+  try {
+    const options = { id: { type: "string" }, port: { type: "string" }, fresh: { type: "boolean" } } as const
+    const { id = "", port = "7001", fresh = false } = parseArgs({ options }).values
+
+    const firstPort = Number(port)
+    const isPort = Number.isInteger(firstPort) && firstPort >= 1 && firstPort <= 65_000
+    if (!isPort) throw new Error(`--port ${port}: expected the port of n1, from 1 to 65000`)
+    if (!ids.includes(id)) throw new Error("expected --id with n1, n2 or n3")
+
+    return { id, firstPort, isFresh: fresh }
+  } catch (error) {
+    return exitWithAdvice(`${error instanceof Error ? error.message : String(error)}; usage: ${usage}`)
+  }
+}
+
+function exitWithAdvice(message: string): never {
+  console.error(message)
+  process.exit(2)
 }
 
 async function listen(id: ServerId, port: number | undefined): Promise<Socket> {
@@ -75,11 +95,10 @@ async function listen(id: ServerId, port: number | undefined): Promise<Socket> {
   try {
     await once(socket, "listening")
     return socket
-  } catch (error) {
-    socket.close()
-    throw new UsageError(`cannot listen on UDP port ${String(port)}. Is ${id} running in another terminal?`, {
-      cause: error,
-    })
+  } catch {
+    return exitWithAdvice(
+      `cannot listen on UDP port ${String(port)}. Is ${id} running in another terminal? If not, give all three servers another --port`,
+    )
   }
 }
 

@@ -69,13 +69,9 @@ test("the server is offered after project 7 on both routes, and can be passed by
 
 test("three real servers keep their log when the leader is killed, and when all are", async () => {
   const ids = ["n1", "n2", "n3"]
-  const members = []
-  for (const id of ids) {
-    members.push({ id, raft: `127.0.0.1:${await freePort()}`, client: `127.0.0.1:${await freePort()}` })
-  }
-  clone.write("cluster.json", JSON.stringify(members))
+  const port = String(await freePort())
 
-  const start = (id: string) => new Terminal(clone.start("run", "7j", "--id", id, "--cluster", "cluster.json"))
+  const start = (id: string) => new Terminal(clone.start("run", "7j", "--id", id, "--port", port))
   const unwritten = start("n1")
   await unwritten.waitFor(/`startServer` is not written yet/)
   await unwritten.end()
