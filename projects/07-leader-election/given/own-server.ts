@@ -41,13 +41,18 @@ const usage = "npx workshop run 7j --id n1 [--fresh] [--port 7001]"
 const ids = ["n1", "n2", "n3"]
 
 /**
- * A message may carry 100 commands, and macOS limits a datagram to 9,216 bytes by default. A larger one would be lost on
- * every retry, and the follower would never catch up.
+ * A message may carry 100 commands, and macOS limits a datagram to 9,216 bytes by default. A larger one would be lost
+ * on every retry, and the follower would never catch up.
  */
 const maxCommandBytes = 60
 
 /** `npx workshop run 7j`: gives a server a real socket, clock and folder, and the lines that are typed. */
 export async function runServer(startServer: Exercise["startServer"]): Promise<void> {
+  if (process.argv.includes("--help")) {
+    console.log(`usage: ${usage}`)
+    return
+  }
+
   const { id, firstPort, isFresh } = readOptions()
   const ports = Object.fromEntries(ids.map((server, i) => [server, firstPort + i]))
 

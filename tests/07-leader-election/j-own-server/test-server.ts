@@ -111,10 +111,12 @@ export class TestServer {
 
   /** Waits until n1 starts an election, and returns its request to n2. */
   awaitElection(): Sent {
-    const count = this.sentToN2("RequestVote").length
-    this.wait(electionMs.max, () => this.sentToN2("RequestVote").length > count)
+    // A candidate may ask again, so only a request with a new term is a new election.
+    const lastTerm = this.sentToN2("RequestVote").at(-1)?.message.term ?? 0
+    const findRequest = () => this.sentToN2("RequestVote").find(({ message }) => message.term > lastTerm)
+    this.wait(electionMs.max, () => findRequest() !== undefined)
 
-    const request = this.sentToN2("RequestVote")[count]
+    const request = findRequest()
     if (request) return request
     return fail("broken", "no election was started", {
       scenario: `n1 is not the leader, and hears nothing for ${electionMs.max} ms`,
