@@ -71,8 +71,9 @@ export function formatProgress({ core, further }: CoreAndFurther<Checked>): stri
   if (further.length === 0) return isComplete(core) ? "done" : `${share(core)} checks`
 
   const isOwnServer = further.every((check) => groupOf(check) === ownServer.group)
-  if (isComplete([...core, ...further]))
+  if (isComplete([...core, ...further])) {
     return `done, including ${isOwnServer ? "your own server" : "the further checks"}`
+  }
 
   const coreProgress = isComplete(core) ? "done" : `${share(core)} checks`
   return `core ${coreProgress} · ${isOwnServer ? "own server" : "further"} ${share(further)}`

@@ -1,6 +1,6 @@
 /**
- * An exercise is a file of a project that nothing builds on. The project's `index.ts` does not export it, and its checks
- * load it on its own. So a mistake in it fails no other check, and our version never stands in for it: see ADR 57.
+ * An exercise is a file of a project that nothing builds on. The project's `index.ts` does not export it, and its
+ * checks load it on its own. So a mistake in it fails no other check, and our version never stands in for it (ADR 57).
  */
 import { folder, parseStage, type Stage } from "./stages.ts"
 
