@@ -36,6 +36,16 @@ test.each([3, 5])("no message moves any of %i servers", (servers) => {
   expect(layOut(servers, ...messages)).toMatchObject({ gap, height })
 })
 
+test("a heartbeat says in words what it is", () => {
+  const { drawing } = layOut(3, { ...message("n1", "n2"), carries: { prevIndex: 2, prevTerm: 1, entries: [] } })
+  expect(drawing).toMatch(/Hello.*prev: entry 2, term 1/)
+})
+
+test("a bubble names its sender if it lies beside another server", () => {
+  expect(layOut(3, message("n3", "n1")).drawing).toContain("from n3")
+  expect(layOut(3, message("n2", "n1")).drawing).not.toContain("from n2")
+})
+
 test("entries are drawn if the board has columns for them, and otherwise the words, escaped", () => {
   const drawingAfter = (prevIndex: number): string =>
     layOut(3, { ...message("n1", "n2"), carries: { prevIndex, entries: [{ label: "x=1" }] } }).drawing

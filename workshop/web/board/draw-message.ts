@@ -9,6 +9,7 @@ import {
   isNarrow,
   labelX,
   middleOf,
+  nameNumber,
   rowHeight,
   spanOf,
   truncate,
@@ -42,7 +43,7 @@ type Direction = number
 const touchesLane = (row: number, lane: number): boolean => Math.abs(row - lane) === (rowHeight + laneHeight) / 2
 
 export function drawMessage(message: ShownMessage, columns: Columns, route: Route): string {
-  const { from, to, label = `${from} to ${to}`, term, detail, words, carries, motion = "" } = message
+  const { from, to, label = `${from} to ${to}`, term, detail, carries, motion = "" } = message
   const labels = drawLabels(labelX - 8, [
     { words: label, style: "xs grey" },
     { words: term === undefined ? undefined : `term ${term}`, style: `xs ${termColour(term ?? 0)}` },
@@ -53,10 +54,17 @@ export function drawMessage(message: ShownMessage, columns: Columns, route: Rout
   const content =
     carries && fitsColumns(carries, columns)
       ? drawCarried(carries, columns, pointing)
-      : drawWords(words, columns, pointing)
+      : drawWords(wordsOnRoute(message, route), columns, pointing)
   const bubble = group(route.to > route.lane ? "bubble down" : "bubble up", content)
 
   return group(`in-flight ${motion}`.trim(), translate(0, route.lane, labels, bubble), drawArrow(route, message))
+}
+
+/** A bubble seems to pass between the two rows around it. If it does not, a free second line says so. */
+function wordsOnRoute({ from, to, words }: ShownMessage, route: Route): readonly string[] {
+  if (words.length > 1) return words
+  if (to === "client") return [...words, "to the client"]
+  return touchesLane(route.from, route.lane) ? words : [...words, `from ${from}`]
 }
 
 /** A faint line through an empty lane, which shows that the gap between two servers is the network. */
@@ -105,10 +113,14 @@ function drawCarried(carried: CarriedEntries, columns: Columns, pointing: Direct
 }
 
 function drawPrevious({ prevIndex, prevTerm }: CarriedEntries, columns: Columns): string {
-  const inFull = prevTerm === undefined ? ["after", `entry ${prevIndex}`] : ["prev", `term ${prevTerm}`]
+  const span = spanOf(columns, prevIndex)
+  const inFull =
+    prevTerm === undefined
+      ? ["after", nameNumber("entry", prevIndex, span)]
+      : ["prev", nameNumber("term", prevTerm, span)]
   const words = isNarrow(columns) ? [String(prevTerm ?? "")] : inFull
   const colour = prevTerm === undefined ? "grey" : termColour(prevTerm)
-  return group(colour, box(spanOf(columns, prevIndex), words, "dashed"))
+  return group(colour, box(span, words, "dashed"))
 }
 
 /** Estimates for a bubble's two lines, since text cannot be measured without a browser. */

@@ -19,8 +19,11 @@ const minPitch = 18
 const gap = 4
 const wideEntryWidth = widePitch - gap
 
+/** The narrowest entry that has room for "term 1". Five of them fit on a page's board. */
+const minWidthForTerm = 39
+
 /** Estimated widths of a character, since text cannot be measured without a browser. */
-const characterWidth = { index: 8, entry: 7.5, tag: 6.5 }
+const characterWidth = { index: 8, entry: 7.5, secondLine: 6.5, tag: 6.5 }
 
 /** All rows of a board have the same columns, so that entries with the same index are above each other. */
 export interface Columns {
@@ -58,7 +61,14 @@ export function columnsFor(
   return { width: left + logWidth + gap, left, first: last - count + 1, last, pitch }
 }
 
-export const isNarrow = ({ pitch }: Columns): boolean => pitch < widePitch
+/** Whether all entries show their term as a bare number. */
+export const isNarrow = ({ pitch }: Columns): boolean => pitch - gap < minWidthForTerm
+
+/** Such as "term 1", or only the number if a box has no room for both. */
+export function nameNumber(name: string, number: number, { width }: Span): string {
+  const inFull = `${name} ${number}`
+  return inFull.length * characterWidth.secondLine <= width ? inFull : String(number)
+}
 
 /** The left edge and the width of the entries from `index` to `upTo`. */
 export const spanOf = ({ left, first, pitch }: Columns, index: Index, upTo = index): Span => ({
@@ -195,13 +205,14 @@ export const truncate = (words: string, maxLength: number): string =>
   words.length > maxLength ? `${words.slice(0, maxLength - 1)}…` : words
 
 /** The text in an entry's box: the command above the term, as far as they fit. */
-function entryLines({ label, term }: ShownEntry, { width }: Span): readonly string[] {
+function entryLines({ label, term }: ShownEntry, span: Span): readonly string[] {
+  const { width } = span
   const maxLength = Math.floor(width / characterWidth.entry)
   const isWide = width >= wideEntryWidth
 
   const lines: string[] = []
   if (label !== undefined && (isWide || label.length <= maxLength)) lines.push(truncate(label, maxLength))
-  if (term !== undefined) lines.push(isWide && term < 100 ? `term ${term}` : String(term))
+  if (term !== undefined) lines.push(nameNumber("term", term, span))
   return lines
 }
 

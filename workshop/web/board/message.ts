@@ -17,6 +17,8 @@ export interface ShownMessage {
   readonly words: readonly string[]
   /** Drawn in place of the words, if the board has columns for them. */
   readonly carries?: CarriedEntries | undefined
+  /** For a page that lets the reader click on it: the value of its `data-message`. */
+  readonly id?: number
   /** A class by which a page animates it. */
   readonly motion?: "travels" | "arrives" | undefined
 }

@@ -1,6 +1,6 @@
 /** Decides where a page's board has lanes, and which messages get one. The others are only counted. */
 import { drawEmptyLane, drawMessage, laneHeight, laneOf, rowGap } from "./draw-message.ts"
-import { rowHeight, type Columns } from "./draw-row.ts"
+import { isNarrow, rowHeight, type Columns } from "./draw-row.ts"
 import type { ShownMessage } from "./message.ts"
 import type { Row } from "./row.ts"
 import { text } from "./shapes.ts"
@@ -45,9 +45,11 @@ export function layOutTraffic(rows: readonly Row[], messages: readonly ShownMess
     if (!byLane.has(lane)) byLane.set(lane, message)
   }
 
-  const parts = [...byLane].map(([lane, message]) =>
-    drawMessage(message, columns, { from: middleOf(message.from), to: middleOf(message.to), lane }),
-  )
+  const parts = [...byLane].map(([lane, message]) => {
+    const route = { from: middleOf(message.from), to: middleOf(message.to), lane }
+    const drawing = drawMessage(inWordsIfUnclear(message, columns), columns, route)
+    return message.id === undefined ? drawing : `<g data-message="${message.id}">${drawing}</g>`
+  })
   if (!isShared) {
     const lanes = servers.slice(0, -1).map(laneBelow)
     parts.push(...lanes.filter((lane) => !byLane.has(lane)).map(drawEmptyLane))
@@ -63,6 +65,18 @@ export function layOutTraffic(rows: readonly Row[], messages: readonly ShownMess
     drawn,
     drawing: parts.join(""),
   }
+}
+
+/** Unlike a picture, a board has no caption to explain a heartbeat's lone box, or boxes with bare numbers. */
+function inWordsIfUnclear(message: ShownMessage, columns: Columns): ShownMessage {
+  if (!message.carries) return message
+
+  const { prevIndex, prevTerm, entries } = message.carries
+  if (entries.length > 0 && !isNarrow(columns)) return message
+
+  const words = [...message.words]
+  if (prevIndex > 0 && prevTerm !== undefined) words.push(`prev: entry ${prevIndex}, term ${prevTerm}`)
+  return { ...message, words, carries: undefined }
 }
 
 function withCount(row: Row, messages: readonly ShownMessage[], drawn: readonly ShownMessage[]): Row {
