@@ -26,6 +26,13 @@ export function controlsView(node: RaftNode, state: ClusterState, next: string |
     <div class="moves">${actionsView(node, button)}</div>`
 }
 
+/** Takes the place of the buttons until a server is chosen. */
+export function promptView(state: ClusterState): Markup {
+  const hasMessages = deliverableMessages(state).length > 0
+  const target = hasMessages ? "a message to deliver or lose it, or a server" : "a server"
+  return html`<p class="prompt">Your turn: tap ${target} to see what it can do.</p>`
+}
+
 function actionsView(node: RaftNode, button: Button): readonly Markup[] {
   const { id, role } = node
   const buttons: Markup[] = []

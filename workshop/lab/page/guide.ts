@@ -27,6 +27,8 @@ export interface Guide {
   readonly isAsking: boolean
   /** The servers that are isolated at this point in the scene. */
   readonly isolated: readonly string[]
+  /** The step that "Back" leads to, in a scene with notes. */
+  readonly backTo: number | undefined
 }
 
 /** Where the current step lies among the scene's notes and the other steps that have something to tell. */
@@ -46,6 +48,8 @@ interface Narration {
   readonly endsAt: number
   /** The step that the "Next" button leads to. */
   readonly nextStop: number | undefined
+  /** The step from which "Next" leads here. Beyond the last stop, it is the step before. */
+  readonly previousStop: number
 }
 
 interface GuideContent extends Narration {
@@ -61,10 +65,11 @@ export function guideFor(session: LabSession): Guide {
   return {
     story: storyView(session, content),
     moves: movesView(session, content),
-    action: content.advice?.action ?? null,
+    action: session.chosenDelivery ?? content.advice?.action ?? null,
     isWatching: content.isWatching,
     isAsking: content.question !== null || content.noteAsks,
     isolated: isolatedIn(session),
+    backTo: content.hasNotes ? content.previousStop : undefined,
   }
 }
 
@@ -101,9 +106,13 @@ function narrationOf(session: LabSession): Narration {
   stops.push(brokenAt)
   if (endsAt !== -1) stops.push(Math.min(departsAt, endsAt), endsAt)
   if (isPredicting) stops.push(...requestsIn(replay.states))
-  const nextStop = stops.toSorted((a, b) => a - b).find((stop) => stop > at)
+  stops.sort((a, b) => a - b)
 
-  return { hasNotes: notes.length > 0, note, isAtNote, noteAsks, brokenAt, departsAt, endsAt, nextStop }
+  const nextStop = stops.find((stop) => stop > at)
+  const isBeyondStops = stops.every((stop) => stop < at)
+  const previousStop = isBeyondStops ? at - 1 : Math.max(0, ...stops.filter((stop) => stop < at))
+
+  return { hasNotes: notes.length > 0, note, isAtNote, noteAsks, brokenAt, departsAt, endsAt, nextStop, previousStop }
 }
 
 function nextQuestionView({ replay: { states, actions }, pendingAction, at }: LabSession): Markup | null {
@@ -178,10 +187,11 @@ function movesView(session: LabSession, content: GuideContent): Markup {
     </div>`
 }
 
-function continueView({ question, noteAsks, nextStop }: GuideContent): readonly Markup[] {
+function continueView({ question, noteAsks, nextStop, hasNotes, isWatching }: GuideContent): readonly Markup[] {
   if (question) return yesOrNo("guess")
   if (noteAsks) return yesOrNo("walk", nextStop)
   if (nextStop === undefined) return []
+  if (hasNotes && !isWatching) return [html`<button id="next" data-walk="${nextStop}">Go on with the scene</button>`]
   return [html`<button id="next" class="next" data-walk="${nextStop}">Next</button>`]
 }
 

@@ -2,7 +2,7 @@ import { createQueue } from "../../lib/concurrency.ts"
 import type { LabData } from "../lab-files.ts"
 import { isNotable } from "../../raft/scenes/replay.ts"
 import { firstDifference, notesBefore, type ReplayDifference } from "../story.ts"
-import type { Scene } from "../../raft/scenes/scene.ts"
+import { formatAction, type Scene } from "../../raft/scenes/scene.ts"
 import {
   currentBranch,
   commonPrefixLength,
@@ -44,6 +44,8 @@ export class LabSession {
   showsFields = false
   /** The server that the reader has chosen; `null` while they follow the suggested actions. */
   chosen: string | null = null
+  /** The action that delivers the message which the reader has chosen at this step. */
+  chosenDelivery: string | null = null
   /** Whether the reader is only watching. Applies as long as the scene has notes to show. */
   isWatching = true
   /** Whether to ask for a prediction before every reply. */
@@ -86,6 +88,7 @@ export class LabSession {
 
     this.running = null
     this.chosen = null
+    this.chosenDelivery = null
     this.isWatching = true
     // Notes that mention nextIndex, matchIndex or commitIndex need those fields on the screen.
     this.showsFields = scene.notes.some(({ text }) => text.includes("Index"))
@@ -117,6 +120,24 @@ export class LabSession {
     this.difference = null
   }
 
+  chooseServer(id: string): void {
+    this.chosen = id
+    this.chosenDelivery = null
+    this.draw()
+  }
+
+  /** Chooses a message and its receiver, by the message's index among those in flight. */
+  chooseMessage(index: number): void {
+    const state = this.replay.states[this.at]
+    const message = state?.inFlight[index]
+    if (!state || !message) return
+
+    this.isWatching = false
+    this.chosen = message.to
+    this.chosenDelivery = formatAction({ type: "deliver", message }, state)
+    this.draw()
+  }
+
   /** Performs an action. If predictions are on, a request is not delivered until the reader has predicted the reply. */
   async act(action: string): Promise<void> {
     if (this.isPredicting && requestDelivery.test(action)) {
@@ -138,6 +159,7 @@ export class LabSession {
   async goTo(to: Partial<ActionTree>): Promise<void> {
     this.tree = { ...this.tree, ...to }
     this.pendingAction = null
+    this.chosenDelivery = null
 
     const isReplayed = currentBranch(this.tree) === this.replay.actions
     if (isReplayed) this.draw()

@@ -64,11 +64,12 @@ function messagesInStory(
   return [...new Set([...usedLater, ...justSent])].filter((message) => inFlight.includes(message))
 }
 
-function toShown(message: Message, { frame }: ClusterState): ShownMessage {
+function toShown(message: Message, { frame, inFlight }: ClusterState): ShownMessage {
   const { from, to, term } = message
+  const id = inFlight.indexOf(message)
   const motion = frame?.sent.includes(message) ? "travels" : undefined
-  if (isOpaque(message)) return { from, to, term, motion, words: [message.name, message.text] }
-  return { ...shownMessage(message), motion }
+  if (isOpaque(message)) return { id, from, to, term, motion, words: [message.name, message.text] }
+  return { ...shownMessage(message), id, motion }
 }
 
 /** The read that the server has just answered or refused, or those that wait. */

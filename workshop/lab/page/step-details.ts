@@ -11,12 +11,21 @@ import { html, type Markup } from "../../web/markup.ts"
 import { reasonView } from "./reasons.ts"
 import { describeAction, fieldsOf, referencesView, paraphrase } from "./descriptions.ts"
 
-export const stepperView = ({ replay: { actions }, at }: LabSession): Markup =>
-  html`<div class="tools">
-    <button id="back" data-at="${at - 1}" aria-disabled="${String(at === 0)}">‹ Back</button>
-    <button id="forward" data-at="${at + 1}" aria-disabled="${String(at >= actions.length)}">One step ›</button>
+/** @param backTo  the step that undoes "Next", which may have taken several */
+export function stepperView({ replay: { actions }, at }: LabSession, backTo: number | undefined): Markup {
+  const isAtStart = String(at === 0)
+  const back =
+    backTo !== undefined && html`<button id="back" data-at="${backTo}" aria-disabled="${isAtStart}">« Back</button>`
+
+  return html`<div class="tools">
+    ${back}
+    <button id="backward" data-at="${at - 1}" aria-disabled="${isAtStart}" aria-label="Step backward">‹ Step</button>
+    <button id="forward" data-at="${at + 1}" aria-disabled="${String(at >= actions.length)}" aria-label="Step forward">
+      Step ›
+    </button>
     <small>${actions.length > 0 && `step ${at} of ${actions.length}`}</small>
   </div>`
+}
 
 /** Shows the last step and everything it changed. */
 export function stepView({ replay: { states, actions }, at, raft }: LabSession): Markup {

@@ -17,7 +17,7 @@ export interface Timeline {
 const columnWidth = 46
 const leftMargin = 34
 const rightMargin = 24
-const serverNameX = 12
+const serverNameX = 0
 
 const minColumns = 4
 
@@ -100,7 +100,7 @@ export function timelineView(timeline: Timeline): Markup {
 /** Marks the current position and dims the later steps. */
 export function cursorView(timeline: Timeline): Markup {
   const x = xOf(timeline, timeline.at)
-  const triangle = `M${x - 6} 0h12l-6 7z`
+  const triangle = `M${x - 6} -9h12l-6 7z` // above the diagram, clear of n1's labels
   const futureX = x + 13 // just past the circle of the current step
   const laterSteps = Math.max(0, visibleRange(timeline).last - timeline.at)
 
@@ -182,10 +182,12 @@ function arrowView(
   const to = pointOf(timeline, step, message.to)
 
   if (type === "drop") {
-    const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 }
+    // It ends between its receiver's line and the one before, so that it seems to reach no server.
+    const lineGap = yOf(timeline, "n2") - yOf(timeline, "n1")
+    const end = { x: to.x, y: to.y - (Math.sign(to.y - from.y) * lineGap) / 2 }
     return {
-      arrow: lineView(from, middle, message.term, "arrow drop"),
-      caption: textView(middle, textOffset.centred, "symbol", "✕"),
+      arrow: lineView(from, end, message.term, "arrow drop"),
+      caption: textView(end, textOffset.centred, "symbol", "✕"),
     }
   }
 
