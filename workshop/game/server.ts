@@ -5,6 +5,7 @@ import { stages } from "../course/stages.ts"
 import type { Files } from "../lib/files.ts"
 import { memoize } from "../lib/memoize.ts"
 import { root } from "../lib/root.ts"
+import { hasStartedNothing } from "../run/progress.ts"
 import { saveWin, wonLevels } from "../run/saved-results.ts"
 import { changedRafts, raftText } from "../raft/link/changed-rafts.ts"
 import { evaluateRaft } from "../raft/scenes/load-raft.ts"
@@ -21,6 +22,8 @@ import type { Neighbour } from "../lab/lab-server.ts"
 export interface GameData {
   /** Whether this is the built site, where Raft runs in the browser. */
   readonly isSite: boolean
+  /** Whether the learner had started no project when the server began. */
+  readonly isNewcomer?: boolean
   /** How a visitor gets the course, if its address is known. */
   readonly cloneCommands?: readonly string[]
   /** The names of the projects' folders, in order. */
@@ -54,7 +57,7 @@ export async function gameOnServer(): Promise<Neighbour> {
   }
 
   const hasRafts = changedRafts().length > 0
-  const files = hasRafts ? await gameFiles({ isSite: false }) : new Map()
+  const files = hasRafts ? await gameFiles({ isSite: false, isNewcomer: hasStartedNothing() }) : new Map()
   return { files, handle }
 }
 

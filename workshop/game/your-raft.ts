@@ -26,7 +26,7 @@ export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Mov
   const code = await loadCode(raftForLearner({ raft: level.real }))
   if (code.isOurs(project, name)) {
     return undecided(
-      `You have not written \`${name}\` in project ${project} yet. Come back when you have: this game is in its address.`,
+      `You have not written \`${name}\` in project ${project} yet, so there is nothing to try. To try these moves later, bookmark this page.`,
     )
   }
 

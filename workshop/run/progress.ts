@@ -45,6 +45,8 @@ export function isStarted(stage: Stage, tree?: string): boolean {
   return changedFiles(stage, tree).length > 0
 }
 
+export const hasStartedNothing = (): boolean => !stages.some((stage) => isStarted(stage))
+
 /**
  * Thrown if the student has not started the given stages, so only our code would run. Exits with 1, since the usage was
  * correct.

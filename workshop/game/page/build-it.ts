@@ -4,14 +4,26 @@ import { pageData } from "../../web/page/common.ts"
 import { panelView } from "../../web/page/frame.ts"
 import type { GameData } from "../server.ts"
 
-const { isSite, cloneCommands = [], projects } = pageData as GameData
+const { isSite, isNewcomer = false, cloneCommands = [], projects } = pageData as GameData
+
+const pageOf = (project: number): string => `../projects/${projects[project - 1] ?? ""}/`
+
+/** Stands above "Now build it", which would otherwise send a newcomer into the middle of the course unwarned. */
+export function whereToBeginView(project: number | undefined): Markup | false {
+  if (!isNewcomer || project === undefined) return false
+
+  return html`<p class="where-to-begin">
+    New here? Project ${project} comes later. Begin with <a href="../docs/learn/introduction.html">the introduction</a>,
+    then <a href="${pageOf(1)}">project 1</a>.
+  </p>`
+}
 
 /**
  * A learner is sent to the project's page. A visitor has no clone yet, and is told how to begin.
  * @param project  the number of the project that the game has just spoken of
  */
 export function buildItView(project = 1): Markup {
-  const page = `../projects/${projects[project - 1] ?? ""}/`
+  const page = pageOf(project)
   if (!isSite) return html`<a class="button" href="${page}">Now build it</a>`
 
   const commands = [...cloneCommands, "npm ci", "npm start"].join("\n")

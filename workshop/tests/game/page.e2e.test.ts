@@ -122,6 +122,17 @@ browserTest.for([phone, laptop])(
   },
 )
 
+browserTest("on a phone, Time out stays under the finger when more moves appear", async () => {
+  const page = await open("#vote-often")
+  await page.locator("#server-n1").tap()
+  const timeOut = page.getByRole("button", { name: "Time out" })
+  const place = await timeOut.boundingBox()
+
+  await timeOut.tap()
+  await waitForText(page, "Ask for the vote of")
+  expect(await timeOut.boundingBox()).toEqual(place)
+})
+
 browserTest("a level can be won by keyboard, and its messages travel", async () => {
   const page = await open("#1", { reducedMotion: "no-preference", hasTouch: false })
 
