@@ -48,7 +48,7 @@ export function playerView(source: PictureSource, play: Play, still: Markup | un
     >`
   })
 
-  const invitation = placement.isBeforeQuestion ? "Predict first, then play" : "What happens next?"
+  const invitation = placement.isBeforeQuestion ? "Answer the question below, then play" : "What happens next?"
   const isInLab = play.whatIf === undefined
   return html`<span class="picture player" id="${placement.id}" role="group" aria-label="A picture with steps">
     <span class="still">${still}</span>

@@ -5,6 +5,7 @@ import { staticCrossingFiles } from "../lab/lab-files.ts"
 import { serveLab, type Lab } from "../lab/lab-server.ts"
 import type { After } from "../lib/clean-up.ts"
 import { messageOf } from "../lib/text/style.ts"
+import { UsageError } from "../lib/usage-error.ts"
 import type { FindFile, ListenOptions } from "../web/http-server.ts"
 import { formatDocument, html, type Markup } from "../web/markup.ts"
 import { currentBook, type Book } from "./build.ts"
@@ -34,13 +35,27 @@ export async function serveCourse(after: After, place: ListenOptions, lab: Lab, 
 
 /** What the book links to in `lab/`, and the lab's server does not have. */
 const findBesideLab: FindFile = async (name) => {
-  if (name === "traffic-light.html" || name === "crossing.js") return (await staticCrossingFiles()).get(name)
+  if (name === "traffic-light.html" || name === "crossing.js") return await findInCrossing(name)
   if (name !== gamePage) return undefined
 
   return formatNotice(
     "The game is on your course's website",
     html`It needs the planted bugs, which this kit does not have. Your instructor has the site's address.`,
   )
+}
+
+/** Project 2's page embeds our traffic light and one with a planted bug. A kit may lack either. */
+const findInCrossing: FindFile = async (name) => {
+  try {
+    return (await staticCrossingFiles()).get(name)
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error
+
+    return formatNotice(
+      "Our traffic light is not in this kit",
+      html`Once you have written yours, see it with <code>npx workshop lab traffic-light</code>`,
+    )
+  }
 }
 
 /** How long a request waits for the build before it gets a page that says so, in milliseconds. */

@@ -1,5 +1,6 @@
-import { inBrowser } from "vitepress"
+import { inBrowser, onContentUpdated, type Theme } from "vitepress"
 import DefaultTheme from "vitepress/theme"
+import { restoreBookmark, saveBookmarkBeforeLab } from "../../../workshop/book/page/bookmark.ts"
 import { redirectOldLinks } from "../../../workshop/book/page/old-links.ts"
 import { enablePlayers } from "../../../workshop/book/page/player.ts"
 import "../../../workshop/book/page/player.css"
@@ -10,7 +11,8 @@ import "./site.css"
 if (inBrowser) {
   redirectOldLinks()
   enablePlayers()
+  saveBookmarkBeforeLab()
 }
 
 /** The default VitePress theme, plus a layout for the front page, pictures that play, and tables for a phone. */
-export default DefaultTheme
+export default { extends: DefaultTheme, setup: () => onContentUpdated(restoreBookmark) } satisfies Theme

@@ -10,7 +10,8 @@ const pauses = { first: 700, later: 3200 }
 const stoppers = new WeakMap<Element, () => void>()
 
 const stepsIn = (player: Element): readonly HTMLElement[] => [...player.querySelectorAll<HTMLElement>(".steps > *")]
-const positionOf = (player: Element): number => stepsIn(player).findIndex(({ dataset }) => dataset.time === "now")
+export const positionOf = (player: Element): number =>
+  stepsIn(player).findIndex(({ dataset }) => dataset.time === "now")
 const isAtEnd = (player: Element): boolean => positionOf(player) === stepsIn(player).length - 1
 
 /** Listens on the document, because VitePress replaces the page's content at every link. */
@@ -43,7 +44,7 @@ function stepByHand(player: Element, position: number): void {
   player.querySelector("[aria-live]")?.replaceChildren(caption ?? "")
 }
 
-function showStep(player: Element, position: number): void {
+export function showStep(player: Element, position: number): void {
   const steps = stepsIn(player)
   const current = steps[position]
   if (!current) return
@@ -64,6 +65,9 @@ function playAnswer({ target: answer }: Event): void {
 
   const player = answer.querySelector(".player")
   if (!player) return
+
+  // `bookmark.ts` has opened it, at the step where the reader left it.
+  if (answer.open && positionOf(player) > 0) return
 
   stoppers.get(player)?.()
   if (!answer.open) showStep(player, 0)

@@ -364,6 +364,13 @@ test("a kit without suites or solutions explains that the instructor has them", 
     "not in this kit: our solution to projects 3, 4, 5, 6 and 7",
   )
   await student.expectSuccess("solution 2 --yes", "")
+
+  // The book embeds this page. The lab has the same server, and waits for no build.
+  const lab = new Terminal(student.start("lab", "--no-open"))
+  const address = await lab.waitFor(/(http:\S+\/lab\/)/)
+  const trafficLight = await fetch(`${address}traffic-light.html`)
+  expect(await trafficLight.text()).toContain("Our traffic light is not in this kit")
+  await lab.end()
 })
 
 test.each([

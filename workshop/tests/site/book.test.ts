@@ -16,18 +16,21 @@ import { escape } from "../../web/markup.ts"
 import { expectClosed } from "../book/closed.ts"
 import { addPrivateFiles } from "../classroom/leaks.ts"
 import { browserTest, hasBrowser, laptop, launchBrowser, outOfSightScript, phone } from "../helpers/browser.ts"
-import { hangTimeoutMs, SharedClone } from "../helpers/clone.ts"
+import { hangTimeoutMs, SharedClone, Terminal } from "../helpers/clone.ts"
 
 /** Its folder has a # in its name, so the tests fail if private files or a learner's work cause a build. */
 const clone = new SharedClone()
+const newcomer = new SharedClone()
 const introduction = "docs/learn/introduction.html"
 let firstPage: string
 let browser: Browser
 
 beforeAll(async () => {
-  cpSync(join(scratch, "book.bin"), join(clone.path, ".workshop/book.bin"))
-  git(clone.path, ["init"])
-  git(clone.path, ["remote", "add", "origin", repositoryAddress() ?? "none"]) // the front page has this address
+  for (const { path } of [clone, newcomer]) {
+    cpSync(join(scratch, "book.bin"), join(path, ".workshop/book.bin"))
+    git(path, ["init"])
+    git(path, ["remote", "add", "origin", repositoryAddress() ?? "none"]) // the front page has this address
+  }
   addPrivateFiles(clone)
   if (hasBrowser) browser = await launchBrowser()
 
@@ -127,6 +130,19 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
     await expect.poll(() => page.evaluate(outOfSightScript("#picture-2")), { timeout: hangTimeoutMs }).toEqual([])
   })
 
+  browserTest("a visit to the lab keeps a picture's step, and an open answer", async () => {
+    const page = await visit(introduction, { viewport })
+    await page.locator("summary").first().click()
+    await page.locator("#answer-2").getByText("4 of 4").waitFor()
+    await page.locator("#answer-2 .backward").click()
+    await page.locator("#picture-2 .forward").click()
+
+    await page.locator("#picture-2 a").click()
+    await page.getByRole("link", { name: "Back to the text" }).click()
+    await page.locator("#picture-2").getByText("2 of 4").waitFor()
+    await page.locator("#answer-2").getByText("3 of 4").waitFor()
+  })
+
   browserTest("an answer plays by itself", async () => {
     const page = await visit("projects/07-leader-election/", { viewport, reducedMotion: "no-preference" })
     const answer = page.locator("details:has(.player)")
@@ -150,12 +166,30 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
       await page.locator("#reveal").click()
       await page.locator("#yours").click()
       await page.locator(".verdict.good").waitFor()
+      expect(await page.locator("#dock").innerText()).not.toContain("New here?")
 
       await page.getByRole("link", { name: "Now build it" }).click()
       await page.waitForURL(addressOf("projects/04-the-log/"))
       expect(await look()).toEqual(inGame)
     },
   )
+})
+
+browserTest("the terminal and the game tell somebody who has started nothing where to begin", async () => {
+  const terminal = new Terminal(newcomer.start("book", "--no-open", "--port", String(await freePort())))
+  const beginning = await terminal.waitFor(/Begin with the introduction: (http:\S+\.html)/)
+  const page = await browser.newPage({ reducedMotion: "reduce" })
+  onTestFinished(() => page.close())
+  page.setDefaultTimeout(hangTimeoutMs)
+
+  await page.goto(new URL(`/lab/play.html#hasty-promise/${findLevel("hasty-promise")?.solution ?? ""}`, beginning).href)
+  await page.locator("#reveal").click()
+  await page.locator("#yours").click()
+  await page.getByText("The level's flawed Raft, not yours").waitFor()
+
+  await page.getByText("Project 6 comes later").getByRole("link", { name: "the introduction" }).click()
+  await page.waitForURL(beginning)
+  await page.getByRole("heading", { name: "Raft in twenty minutes" }).waitFor()
 })
 
 browserTest("with reduced motion, an answer shows its end at once; paper gets the still pictures", async () => {
