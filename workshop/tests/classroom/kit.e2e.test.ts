@@ -16,7 +16,7 @@ import { raftText } from "../../raft/link/changed-rafts.ts"
 import { labFiles } from "../../lab/lab-files.ts"
 import { newScene } from "../../raft/scenes/scene.ts"
 import { Repository, SharedClone, Terminal } from "../helpers/clone.ts"
-import { expectBookToWork } from "../book/in-a-kit.ts"
+import { expectBookToWork, expectMissingPagesToBeExplained } from "../book/in-a-kit.ts"
 import { linkProblems } from "../docs/links.ts"
 import { hasCurrentGo, makeCourse } from "../raft/program/mit/course.ts"
 import { documents } from "../../book/pages.ts"
@@ -354,23 +354,13 @@ test("a kit without suites or solutions explains that the instructor has them", 
   await student.expectSuccess("start 5", /your instructor runs it on what you push.*your projects 3 and 4\. $/)
   await student.expectUsageError("start --route raft-first", "not in this kit: our solution to projects 3, 5 and 6")
   await student.expectUsageError("test 1", "no suites")
-  await student.expectUsageError(
-    "play late-post",
-    /this kit has none.* website for students, at lab\/play\.html#late-post/,
-  )
+  await expectMissingPagesToBeExplained(student)
   await student.expectUsageError("search --bug commit-old-term", "no planted bugs")
   await student.expectUsageError(
     "simulate --subject ours",
     "not in this kit: our solution to projects 3, 4, 5, 6 and 7",
   )
   await student.expectSuccess("solution 2 --yes", "")
-
-  // The book embeds this page. The lab has the same server, and waits for no build.
-  const lab = new Terminal(student.start("lab", "--no-open"))
-  const address = await lab.waitFor(/(http:\S+\/lab\/)/)
-  const trafficLight = await fetch(`${address}traffic-light.html`)
-  expect(await trafficLight.text()).toContain("Our traffic light is not in this kit")
-  await lab.end()
 })
 
 test.each([

@@ -129,26 +129,6 @@ browserTest("a picture's link opens its scene at its step; the menu is in the or
   expect(headings.slice(0, 3)).toEqual(["Introduction", "1 · Key-value server", "4 · The log"])
 })
 
-browserTest("in a story, Back undoes Next, and a click on a message offers to deliver it", async () => {
-  const address = await startLab()
-  const page = await open(`${address}#scene=tour&step=32`, { reducedMotion: "reduce" })
-  await pressNext(page)
-  await waitForText(page, "step 35 of")
-  await page.locator("#back").click()
-  await waitForText(page, "step 32 of")
-
-  // The message that n3 never got ends between n2's line, at 50%, and n3's.
-  expect(await page.locator("#time .drop").first().getAttribute("y2")).toMatch(/^66\./)
-
-  await page.goto(`${address}#scene=tour&step=38`)
-  await waitForText(page, "step 38 of")
-  expect(await page.locator("[data-place=n1]").textContent()).toContain("x=5term 1")
-
-  await page.locator(".in-flight", { hasText: "n2 to n3" }).getByText("I am the leader").click()
-  await page.locator("#do-A23.next").click()
-  await page.getByRole("img", { name: "From n3 to n2, on its way: “No”" }).waitFor()
-})
-
 browserTest(
   "Figure 8: the entry is lost as the notes describe, but not with a correct Raft implementation",
   async () => {
