@@ -43,9 +43,7 @@ export const exerciseCheckedBy = (check: { readonly id: string }): Exercise | un
 /** @param file  relative to the project's folder */
 export const isExerciseFile = (stage: Stage, file: string): boolean => exerciseIn(stage)?.file === file
 
-/** The learner's file, relative to the root. */
-export const sourcePathOf = ({ stage, file }: Exercise): string => `${folder("projects", stage)}/${file}`
-
+/** Relative to the root. */
 export const pagePathOf = ({ stage, page }: Exercise): string => `${folder("projects", stage)}/${page}`
 
 /** The name by which a bundle imports it, such as `#03-planning/roll-call.ts`. */

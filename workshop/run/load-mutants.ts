@@ -88,7 +88,7 @@ export function codeSourceOf(stage: Stage, mutant: Pick<Variant, "edit">): CodeS
 }
 
 /** Whether a mutant changes only an exercise, and so leaves Raft as it is. */
-const isInExercise = (stage: Stage, { edit }: Pick<Variant, "edit">): boolean =>
+export const isInExercise = (stage: Stage, { edit }: Pick<Variant, "edit">): boolean =>
   edit.every(({ file = "index.ts" }) => isExerciseFile(stage, file))
 
 /** The mutants that change what a project exports. */
