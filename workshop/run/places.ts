@@ -9,6 +9,7 @@ import { skeletonOf } from "../course/skeletons.ts"
 import { readSpec, rulesIn } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import { readFiles } from "../lib/files.ts"
+import { root } from "../lib/root.ts"
 import { skeletonIn } from "./language.ts"
 import { brokenRules, type CheckOutcome, type SuiteOutcome } from "./outcome.ts"
 
@@ -35,7 +36,7 @@ function linesIn(stage: Stage, files: Iterable<readonly [string, string | Buffer
   return lines
 }
 
-const ownLines = (stage: Stage): readonly Line[] => linesIn(stage, readFiles(ownFiles(stage)))
+const ownLines = (stage: Stage, tree: string): readonly Line[] => linesIn(stage, readFiles(ownFiles(stage, tree), tree))
 
 /** A function, a constant at the top level, a method, and a property that is a function. */
 const declarations = [
@@ -102,11 +103,11 @@ function suspectsOf(outcome: SuiteOutcome, check: CheckOutcome): readonly Task[]
  * Where the code threw, or the stub that it reached, or the function for the broken rule. Failing that, a file or the
  * folder.
  */
-export function placeToFix(outcome: SuiteOutcome, check: CheckOutcome): string {
+export function placeToFix(outcome: SuiteOutcome, check: CheckOutcome, tree = root): string {
   const { stage } = outcome
   const { place = "", kind, functionName = "" } = check.failure ?? {}
 
-  const [state] = check.passesAlone ? stateInModules(stage) : []
+  const [state] = check.passesAlone ? stateInModules(stage, tree) : []
   if (state) return state.place
 
   const isInProjects = /^projects\/\S+$/.test(place)
@@ -114,7 +115,7 @@ export function placeToFix(outcome: SuiteOutcome, check: CheckOutcome): string {
 
   const [task, rival] = kind === "load" ? [] : suspectsOf(outcome, check)
   // Search the suspect's file first.
-  const lines = ownLines(stage).toSorted((a, b) => Number(b.file === task?.file) - Number(a.file === task?.file))
+  const lines = ownLines(stage, tree).toSorted((a, b) => Number(b.file === task?.file) - Number(a.file === task?.file))
 
   const stub = `notImplemented("${functionName}"`
   const name = rival ? undefined : task?.name // with two suspects, point at neither function
@@ -138,8 +139,11 @@ const statePatterns = [
 ]
 
 /** The variables that the learner has added outside any function. Those that can be assigned come first. */
-export function stateInModules(stage: Stage): readonly { readonly name: string; readonly place: string }[] {
-  const lines = ownLines(stage)
+export function stateInModules(
+  stage: Stage,
+  tree = root,
+): readonly { readonly name: string; readonly place: string }[] {
+  const lines = ownLines(stage, tree)
   return statePatterns.flatMap((pattern) =>
     lines.flatMap(({ file, text, place }) => {
       const name = pattern.exec(text)?.[1]

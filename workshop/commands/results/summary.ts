@@ -122,7 +122,8 @@ function sharedStateBlocks(record: RunRecord): readonly Block[] {
   if (ids.length === 0) return []
 
   const shownFirst = ids.toSorted((a, b) => Number(b === shown) - Number(a === shown))
-  const variables = subject === "mine" ? [stage, ...projectsInUse(stage)].flatMap(stateInModules) : []
+  const variables =
+    subject === "mine" ? [stage, ...projectsInUse(stage)].flatMap((project) => stateInModules(project)) : []
   const names = variables.slice(0, 2).map(({ name, place }) => `\`${name}\` at ${place}`)
   const ending = names.length > 0 ? `: see ${names.join(" and ")}` : "."
 

@@ -1,8 +1,9 @@
 /**
- * `npm run bench`: benchmarks project 8's searches, project 9's hunts, the lab and real servers;
- * `npm run bench -- search lab` runs only those two. To evaluate a change, run the benchmarks before and after it, on
- * the same machine.
+ * `npm run bench`: benchmarks project 8's searches, project 9's hunts, the lab, real servers, and how well `test`
+ * explains a failure; `npm run bench -- search lab` runs only those two. To evaluate a change, run the benchmarks
+ * before and after it, on the same machine.
  */
+import { measureAllDiagnosis, measureDiagnosis } from "./diagnosis/diagnosis.ts"
 import { measureHunts, measureTickets } from "./hunt-speed.ts"
 import { measureLab } from "./lab-speed.ts"
 import { measureSearch } from "./search-speed.ts"
@@ -15,15 +16,21 @@ const benchmarks: Readonly<Record<string, () => Promise<void>>> = {
   lab: measureLab,
   servers: measureServers,
   snapshots: measureSnapshots,
+  diagnosis: measureDiagnosis,
 }
 
+/** These take too long to run unless they are asked for. */
+const longBenchmarks: typeof benchmarks = { "diagnosis-all": measureAllDiagnosis }
+
+const all = { ...benchmarks, ...longBenchmarks }
+
 const names = process.argv.slice(2)
-const unknown = names.find((name) => !Object.hasOwn(benchmarks, name))
+const unknown = names.find((name) => !Object.hasOwn(all, name))
 
 if (unknown === undefined) {
   const chosen = names.length > 0 ? names : Object.keys(benchmarks)
-  for (const name of chosen) await benchmarks[name]?.()
+  for (const name of chosen) await all[name]?.()
 } else {
-  process.stderr.write(`unknown benchmark ${unknown}; available: ${Object.keys(benchmarks).join(", ")}\n`)
+  process.stderr.write(`unknown benchmark ${unknown}; available: ${Object.keys(all).join(", ")}\n`)
   process.exitCode = 2
 }

@@ -1,0 +1,116 @@
+/**
+ * Measures whether the first failure that `test` shows leads to the mistake. Each planted bug has a known rule and a
+ * known place, so it is a question with an answer: see ADR 59.
+ */
+import { createHash } from "node:crypto"
+import { availableParallelism } from "node:os"
+import { stagesOf, type Stage } from "../../../course/stages.ts"
+import { withCleanUp } from "../../../lib/clean-up.ts"
+import { inParallel } from "../../../lib/concurrency.ts"
+import { print, progressLine } from "../../../lib/text/output.ts"
+import { removeTree } from "../../../lib/trees.ts"
+import { loadMutants, raftStages } from "../../../run/load-mutants.ts"
+import { SuiteRunner } from "../../../run/suite-runner.ts"
+import type { Bug } from "../../../suite/mutants.ts"
+import { median } from "../statistics.ts"
+import { plant } from "./planted-work.ts"
+import { coreRulesOf, judgeScreen, runCore, type Screen } from "./screens.ts"
+
+interface Question {
+  readonly stage: Stage
+  readonly bug: Bug
+}
+
+type Answer = Question & Screen
+
+const otherStages = stagesOf([1, 2, 3, 8, 9, 10, 11])
+
+/** How many bugs of each project are tried. */
+const sampleSizes = { daily: 12, weekly: 20 }
+
+/** A sample of projects 4 to 7. */
+export async function measureDiagnosis(): Promise<void> {
+  const questions = raftStages.flatMap((stage) => questionsOf(stage).slice(0, sampleSizes.daily))
+  await measure("a sample of projects 4 to 7", questions)
+}
+
+/** All of projects 4 to 7, and a sample of the others. */
+export async function measureAllDiagnosis(): Promise<void> {
+  await measure("projects 4 to 7", raftStages.flatMap(questionsOf))
+
+  const questions = otherStages.flatMap((stage) => questionsOf(stage).slice(0, sampleSizes.weekly))
+  await measure("a sample of the other projects", questions)
+}
+
+/** A number that looks random, and does not change when other bugs are added. */
+const hashOf = ({ id }: Bug): number => createHash("sha256").update(id).digest().readUInt32BE()
+
+/** Half of the bugs are never listed, so that nobody fits the screen to them. Their figures are the ones to report. */
+export const isHeldOut = (bug: Bug): boolean => hashOf(bug) % 2 === 1
+
+/** The bugs that a learner could make in a project's core, shuffled. */
+export function questionsOf(stage: Stage): readonly Question[] {
+  const isInGivenCode = ({ edit }: Bug): boolean => edit.some(({ file }) => file?.startsWith("given/"))
+  return loadMutants(stage)
+    .bugs.filter((bug) => coreRulesOf(stage, bug).length > 0 && !isInGivenCode(bug))
+    .toSorted((a, b) => hashOf(a) - hashOf(b))
+    .map((bug) => ({ stage, bug }))
+}
+
+async function measure(what: string, questions: readonly Question[]): Promise<void> {
+  const answers = await answerAll(questions)
+  const heldOut = answers.filter(({ bug }) => isHeldOut(bug))
+  const listed = answers.filter(({ bug }) => !isHeldOut(bug))
+
+  for (const answer of listed) if (!isRight(answer)) print(formatMiss(answer))
+  print(`diagnosis, ${what}, the listed half: ${formatFigures(listed)}`)
+  print(`diagnosis, ${what}, the other half: ${formatFigures(heldOut)}`)
+}
+
+async function answerAll(questions: readonly Question[]): Promise<readonly Answer[]> {
+  const answers = new Map<Question, Answer>()
+  const progress = progressLine()
+
+  await withCleanUp(async (after) => {
+    const runner = new SuiteRunner({ reuse: true })
+    after(() => runner.close())
+
+    await inParallel([...questions], availableParallelism(), async (question) => {
+      const { stage, bug } = question
+      const work = plant(stage, bug)
+      const screen = judgeScreen(await runCore(runner, stage, bug, work), bug, work)
+      removeTree(work.subject.tree)
+      if (!screen) throw new Error(`${bug.id} passes the core of project ${stage.n}: run npx workshop verify`)
+
+      answers.set(question, { ...question, ...screen })
+      progress.show(() => `${answers.size} of ${questions.length} bugs`)
+    })
+  })
+
+  progress.clear()
+  return questions.flatMap((question) => answers.get(question) ?? [])
+}
+
+const isRight = ({ isRuleRight, placeIs }: Screen): boolean => isRuleRight && placeIs === "right"
+
+function formatMiss({ bug, check, rules, isRuleRight, place, placeIs }: Answer): string {
+  const rule = isRuleRight ? "right" : `[${rules.join(" ")}] for [${bug.breaks.join(" ")}]`
+  return `  ${bug.id}: ${check}; rule ${rule}; place ${placeIs} (${place})`
+}
+
+export function formatFigures(screens: readonly Screen[]): string {
+  const share = (holds: (screen: Screen) => boolean): string => {
+    const { length } = screens.filter(holds)
+    return `${length} (${Math.round((100 * length) / screens.length)} %)`
+  }
+  const stories = screens.map(({ storyLength }) => storyLength)
+
+  return [
+    `${screens.length} bugs`,
+    `rule and place right ${share(isRight)}`,
+    `rule right ${share(({ isRuleRight }) => isRuleRight)}`,
+    `place right ${share(({ placeIs }) => placeIs === "right")}`,
+    `wrong function ${share(({ placeIs }) => placeIs === "wrong")}`,
+    `story of ${median(stories)} lines (at most ${Math.max(...stories)})`,
+  ].join(", ")
+}

@@ -1,0 +1,70 @@
+/** Runs `test` on a planted bug, and compares the failure that it shows with what is known about the bug. */
+import { isFurther, groupOf } from "../../../course/core.ts"
+import { readSpec, type Rule } from "../../../course/spec.ts"
+import type { Stage } from "../../../course/stages.ts"
+import { codeSourceFor } from "../../../run/code-source.ts"
+import { brokenRules, nextToFix, type SuiteOutcome } from "../../../run/outcome.ts"
+import { placeToFix } from "../../../run/places.ts"
+import type { SuiteRunner } from "../../../run/suite-runner.ts"
+import { inRunningOrder } from "../../../run/test-session.ts"
+import type { Bug } from "../../../suite/mutants.ts"
+import type { CheckInfo } from "../../../suite/protocol.ts"
+import { leadsTo } from "./functions.ts"
+import type { PlantedWork } from "./planted-work.ts"
+
+/** How well the screen explains one bug. */
+export interface Screen {
+  readonly check: string
+  readonly rules: readonly number[]
+  readonly place: string
+  /** Whether it shows a rule that the bug breaks, and at most one other. */
+  readonly isRuleRight: boolean
+  readonly placeIs: "right" | "wrong" | "only a file"
+  /** The lines of the scenario. */
+  readonly storyLength: number
+}
+
+const maxRulesShown = 2
+
+/** The required rules that a bug breaks. */
+export const coreRulesOf = (stage: Stage, { breaks }: Bug): readonly Rule[] =>
+  readSpec(stage).rules.filter(({ number, isFurther }) => breaks.includes(number) && !isFurther)
+
+/** Runs the core's checks. In project 11, the core is the chapter that has the bug. */
+export async function runCore(runner: SuiteRunner, stage: Stage, bug: Bug, work: PlantedWork): Promise<SuiteOutcome> {
+  const spec = readSpec(stage)
+  const chapter = coreRulesOf(stage, bug)[0]?.group
+  const isInCore = (check: CheckInfo): boolean =>
+    !isFurther(spec, check) && (!spec.hasChapters || groupOf(check) === chapter)
+
+  const checks = await runner.test(stage, codeSourceFor(work.subject, stage, "ours"), {
+    select: (all) => inRunningOrder(stage, all.filter(isInCore)),
+    maps: true,
+    retries: "first",
+    triesAlone: 1,
+  })
+  return { stage, subject: "mine", checks }
+}
+
+/** @returns `undefined` if no check has failed */
+export function judgeScreen(outcome: SuiteOutcome, bug: Bug, work: PlantedWork): Screen | undefined {
+  const check = nextToFix(outcome)
+  if (!check) return undefined
+
+  const rules = brokenRules(outcome, check)
+  const place = placeToFix(outcome, check, work.subject.tree)
+  return {
+    check: check.id,
+    rules,
+    place,
+    isRuleRight: rules.length <= maxRulesShown && rules.some((rule) => bug.breaks.includes(rule)),
+    placeIs: judgePlace(place, work),
+    storyLength: check.failure?.scenario?.split("\n").length ?? 0,
+  }
+}
+
+function judgePlace(place: string, { sources, edited }: PlantedWork): Screen["placeIs"] {
+  const [file = "", line] = place.split(":")
+  if (line === undefined) return "only a file"
+  return leadsTo(sources, { file, line: Number(line) }, edited) ? "right" : "wrong"
+}
