@@ -1,3 +1,4 @@
+import { fail } from "#suite"
 import type { Clock } from "../../projects/02-traffic-light/contract.ts"
 
 interface Timer {
@@ -10,11 +11,13 @@ interface Timer {
 export class FakeClock implements Clock {
   readonly #timers = new Set<Timer>()
   #now = 0
+  #wasUsed = false
 
   readonly every = (milliseconds: number, callback: () => void): (() => void) => {
     const interval = milliseconds >= 1 ? milliseconds : 1 // as in Node, also for NaN
     const timer = { interval, callback, due: this.#now + interval }
     this.#timers.add(timer)
+    this.#wasUsed = true
     return () => this.#timers.delete(timer)
   }
 
@@ -28,6 +31,8 @@ export class FakeClock implements Clock {
 
   /** Fires the timers that become due, in order. Stops early if `isDone` is true after one of them. */
   advance(milliseconds: number, isDone = () => false): void {
+    if (!this.#wasUsed) failWithoutTimer()
+
     const end = this.#now + milliseconds
 
     for (;;) {
@@ -46,4 +51,14 @@ export class FakeClock implements Clock {
   advanceSeconds(seconds: number): void {
     this.advance(seconds * 1000)
   }
+}
+
+/** A controller with a timer of its own would keep a check waiting for lights that change half a minute later. */
+function failWithoutTimer(): never {
+  return fail("broken", "the controller never calls `options.clock.every`", {
+    scenario: "the controller has started, and the check is about to move the clock that it was given",
+    expected: "a call of `options.clock.every`, for the ticks",
+    got: "none. A check cannot move a real timer, such as one from `setInterval`",
+    rules: [22],
+  })
 }

@@ -1,5 +1,5 @@
 // The shorthand for logs and messages is explained in `logs.ts`.
-import { check, group, isEqual, matches, rethrow, same, settings, show } from "#suite"
+import { check, citing, group, isEqual, matches, rethrow, same, settings, show } from "#suite"
 import type { Entry, Log } from "../../projects/04-the-log/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { withOffsets, boundaryOffsets } from "../raft/offsets.ts"
@@ -12,8 +12,8 @@ import {
   formatLog,
   logOf,
   sampledProject,
-  sameLog,
   sameObject,
+  sameResult,
   withCommand,
 } from "./logs.ts"
 
@@ -129,11 +129,10 @@ function requireMerged({ log: before, prevIndex, prevTerm, sent }: Case): void {
   if (success === shouldSucceed && isLogRight) return
 
   // Something is wrong. These slower assertions say what.
-  const scenario = formatCall(before, prevIndex, prevTerm, sent)
-  same(success, shouldSucceed, `${scenario}: result.success`)
-  sameLog(log, { ...before, entries: after }, scenario)
+  const call = { log: before, prevIndex, prevTerm, sent }
+  sameResult(call, { success, log }, { success: shouldSucceed, log: { ...before, entries: after } })
   // The contents are right, so the only fault left is that an unchanged log was copied.
-  sameObject(log, before, scenario)
+  citing([18], () => sameObject(log, before, formatCall(before, prevIndex, prevTerm, sent)))
 }
 
 /** Checks the functions other than `appendEntries` on one log. */
@@ -142,30 +141,33 @@ function requireRead(log: Log): void {
   const end = base.index + entries.length
   const last = entries.at(-1)?.term ?? base.term
   const scenario = `a log with ${formatLog(log)}`
-  same(
-    [sampledProject.lastIndex(log), sampledProject.lastTerm(log)],
-    [end, last],
-    `${scenario}: lastIndex and lastTerm`,
-  )
+  citing([1], () => {
+    same(sampledProject.lastIndex(log), end, `${scenario}: lastIndex`)
+    same(sampledProject.lastTerm(log), last, `${scenario}: lastTerm`)
+  })
 
   const edges = [base.index - 1, base.index, base.index + 1, end, end + 1].filter((index) => index >= 0)
   for (const index of edges) {
     const offset = index - base.index - 1
     const term = index === base.index ? base.term : (entries[offset]?.term ?? null)
-    same(sampledProject.termAt(log, index), term, `${scenario}: termAt ${index}`)
+    citing([2], () => same(sampledProject.termAt(log, index), term, `${scenario}: termAt ${index}`))
     if (index <= base.index) continue
 
-    for (const max of [0, 1, 3, 2 ** 31, 2 ** 32]) {
-      const expected = entries.slice(offset, offset + max)
-      matches(sampledProject.entriesFrom(log, index, max), expected, `${scenario}: entriesFrom ${index}, max ${max}`)
-    }
+    citing([3], () => {
+      for (const max of [0, 1, 3, 2 ** 31, 2 ** 32]) {
+        const expected = entries.slice(offset, offset + max)
+        matches(sampledProject.entriesFrom(log, index, max), expected, `${scenario}: entriesFrom ${index}, max ${max}`)
+      }
+    })
   }
 
-  matches(
-    sampledProject.appendNewCommand(log, last + 1, "x"),
-    { base, entries: [...entries, { term: last + 1, command: "x" }] },
-    `${scenario}: appendNewCommand, term ${last + 1}`,
-  )
+  citing([4], () => {
+    matches(
+      sampledProject.appendNewCommand(log, last + 1, "x"),
+      { base, entries: [...entries, { term: last + 1, command: "x" }] },
+      `${scenario}: appendNewCommand, term ${last + 1}`,
+    )
+  })
 }
 
 /** The same log and message, with each entry repeated `times` times. */
@@ -274,22 +276,34 @@ group("4g", "Properties of every log and every message", () => {
   check("4g.8", [1, 2, 3, 4, 12, 13, 14], "the functions handle long logs and messages", { timeFactor: 10 }, () => {
     const long = { base: { index: 0, term: 0 }, entries: Array<Entry>(150_000).fill({ term: 1, command: "x" }) }
     const scenario = "a log with 150,000 entries in term 1"
-    same(sampledProject.lastIndex(long), 150_000, `${scenario}: lastIndex`)
-    same(sampledProject.lastTerm(long), 1, `${scenario}: lastTerm`)
-    same(sampledProject.termAt(long, 150_000), 1, `${scenario}: termAt the last index`)
-    same(sampledProject.entriesFrom(long, 1).length, 150_000, `${scenario}: the number of entries from index 1 on`)
+    citing([1], () => {
+      same(sampledProject.lastIndex(long), 150_000, `${scenario}: lastIndex`)
+      same(sampledProject.lastTerm(long), 1, `${scenario}: lastTerm`)
+    })
+    citing([2], () => same(sampledProject.termAt(long, 150_000), 1, `${scenario}: termAt the last index`))
+    citing([3], () => {
+      same(sampledProject.entriesFrom(long, 1).length, 150_000, `${scenario}: the number of entries from index 1 on`)
+    })
 
-    const longer = sampledProject.appendNewCommand(long, 2, "new")
-    same(longer.entries.length, 150_001, `${scenario}, after appending a command: the number of entries`)
+    citing([4], () => {
+      const longer = sampledProject.appendNewCommand(long, 2, "new")
+      same(longer.entries.length, 150_001, `${scenario}, after appending a command: the number of entries`)
+    })
 
-    const { log } = sampledProject.appendEntries(long, 150_000, 1, entries(150_001, [2, 2]))
-    same(log.entries.length, 150_002, `${scenario} receives two more from the leader: the number of entries`)
+    citing([12], () => {
+      const { log } = sampledProject.appendEntries(long, 150_000, 1, entries(150_001, [2, 2]))
+      same(log.entries.length, 150_002, `${scenario} receives two more from the leader: the number of entries`)
+    })
 
-    const late = sampledProject.appendEntries(long, 0, 0, long.entries.slice(0, 12_000))
-    same(late.log.entries.length, 150_000, `${scenario} receives the first 12,000 again: the number of entries`)
+    citing([14], () => {
+      const late = sampledProject.appendEntries(long, 0, 0, long.entries.slice(0, 12_000))
+      same(late.log.entries.length, 150_000, `${scenario} receives the first 12,000 again: the number of entries`)
+    })
 
-    const cut = sampledProject.appendEntries(long, 10, 1, entries(11, [2]))
-    same(cut.log.entries.length, 11, `${scenario} receives a conflicting entry at index 11: the number of entries`)
+    citing([13], () => {
+      const cut = sampledProject.appendEntries(long, 10, 1, entries(11, [2]))
+      same(cut.log.entries.length, 11, `${scenario} receives a conflicting entry at index 11: the number of entries`)
+    })
 
     for (const example of sample(cases, { period: 499, offset: 0 })) requireMerged(stretched(example, 500))
 
@@ -297,11 +311,12 @@ group("4g", "Properties of every log and every message", () => {
     for (const sharedCount of [0, 6_000]) {
       // The log is built here, since on a full stack V8 would have no room to compile `logOf`.
       const before = logOf(1, ...Array<number>(sharedCount).fill(3), 4)
-      onFullStack(() => {
+      const appendAll = (): void => {
         const { success, log } = sampledProject.appendEntries(before, 1, 1, newEntries)
         const what = `12,000 term 3 entries, of which the log already has ${sharedCount}: success, and the number of entries`
         same([success, log.entries.length], [true, 12_001], what)
-      })
+      }
+      citing([12, 13], () => onFullStack(appendAll))
     }
   })
 })

@@ -12,11 +12,11 @@
  * the log 1 1 2 receives prevIndex 2, prevTerm 1 and one entry with term 3, and must become the log 1 1 3.
  */
 import * as z from "zod"
-import { fail, holds, isEqual, muted, returns, same, subject } from "#suite"
+import { citing, fail, holds, isEqual, muted, returns, same, subject } from "#suite"
 import type { AppendResult, Entry, Index, Log, Project, Term } from "../../projects/04-the-log/contract.ts"
 import { exported } from "../../workshop/suite/load-project.ts"
 import { entries } from "../raft/build.ts"
-import { termsOf } from "../raft/reference.ts"
+import { lastIndex, termsOf } from "../raft/reference.ts"
 import { intercept } from "../raft/intercept.ts"
 import { entry, log } from "../raft/shapes.ts"
 
@@ -67,18 +67,51 @@ export function append(before: Log, prevIndex: Index, prevTerm: Term, terms: rea
 
 /** Checks that the call succeeds and returns exactly `after`. */
 export function accepts(before: Log, prevIndex: Index, prevTerm: Term, terms: readonly Term[], after: Log): void {
-  const scenario = formatCall(before, prevIndex, prevTerm, entries(prevIndex + 1, terms))
-  const result = append(before, prevIndex, prevTerm, terms)
-  same(result.success, true, `${scenario}: result.success`)
-  sameLog(result.log, after, scenario)
+  const call = { log: before, prevIndex, prevTerm, sent: entries(prevIndex + 1, terms) }
+  sameResult(call, append(before, prevIndex, prevTerm, terms), { success: true, log: after })
 }
 
 /** Checks that the call is refused and leaves the log unchanged. */
 export function declines(before: Log, prevIndex: Index, prevTerm: Term, terms: readonly Term[]): void {
-  const scenario = formatCall(before, prevIndex, prevTerm, entries(prevIndex + 1, terms))
-  const result = append(before, prevIndex, prevTerm, terms)
-  same(result.success, false, `${scenario}: result.success`)
-  sameLog(result.log, before, scenario)
+  const call = { log: before, prevIndex, prevTerm, sent: entries(prevIndex + 1, terms) }
+  sameResult(call, append(before, prevIndex, prevTerm, terms), { success: false, log: before })
+}
+
+/** The arguments of `appendEntries`. */
+export interface AppendCall {
+  readonly log: Log
+  readonly prevIndex: Index
+  readonly prevTerm: Term
+  readonly sent: readonly Entry[]
+}
+
+/** Compares a call's result with the right one. A failure cites the rules for the part that differs. */
+export function sameResult(call: AppendCall, got: AppendResult, expected: AppendResult): void {
+  const scenario = formatCall(call.log, call.prevIndex, call.prevTerm, call.sent)
+  const aboutLog = expected.success ? ruleForChange(call, expected.log) : 10
+
+  // A message that brings nothing new may get the wrong answer for that reason.
+  const aboutSuccess = [ruleForMatch(call)]
+  if (call.sent.length === 0) aboutSuccess.push(11)
+  else if (aboutLog === 14) aboutSuccess.push(14)
+
+  citing(aboutSuccess, () => same(got.success, expected.success, `${scenario}: result.success`))
+  citing([aboutLog], () => sameLog(got.log, expected.log, scenario))
+}
+
+/** The rule that says whether a message matches the log. */
+function ruleForMatch({ log, prevIndex, prevTerm }: AppendCall): number {
+  if (prevIndex > lastIndex(log)) return 7
+  return prevIndex === 0 && prevTerm === 0 ? 9 : 8
+}
+
+/** The rule that says how a message that matches turns the log into `after`. */
+function ruleForChange({ log, sent }: AppendCall, after: Log): number {
+  if (sent.length === 0) return 11
+  if (isEqual(after, log)) return 14
+
+  const hasConflict = log.entries.some(({ term }, i) => after.entries[i]?.term !== term)
+  return hasConflict ? 13 : 12
 }
 
 /** Compares logs by the fields in the contract. If their terms differ, a failure shows only the terms. */

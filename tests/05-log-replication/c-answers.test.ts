@@ -25,6 +25,10 @@ group("5e", "What a leader learns from replies", () => {
       leader, log 1 1 2 5 5, nextIndex n2=4, matchIndex n2=2 | success false then answered heartbeat | entry 3 to n2
       leader, log 1 1 2 5 5, matchIndex n2=4                 | success false then answered heartbeat | entry 5 to n2
 
+    5e.14 [16] a retry after a refusal starts from the new nextIndex, not from the old one
+      leader, log 1 1 2 5 5, nextIndex n2=4 | success false | retries before 3
+      leader, log 1 1 2 5 5, nextIndex n2=2 | success false | retries before 1
+
     5e.5 [16] a refusal never changes matchIndex
       leader, log 1 1 2 5 5, matchIndex n2=2 | success false 5 | matchIndex n2=2 n3=0
       leader, log 1 1 2 5 5, matchIndex n2=5 | success false   | matchIndex n2=5 n3=0

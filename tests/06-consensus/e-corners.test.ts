@@ -1,5 +1,5 @@
 // The notation of the rows is explained in `tests/raft/rows.ts`.
-import { check, group, matches, same, show } from "#suite"
+import { check, citing, group, matches, same, show } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { Stepper } from "../raft/stepped-cluster.ts"
 import { blankCommands, logOf, server, withCommand } from "../raft/build.ts"
@@ -65,8 +65,8 @@ group("6f", "Corner cases in commitment", () => {
     "entries are committed and applied even if their commands are null, empty or equal",
     () => {
       const situations = [
-        { server: "leader, log 5 5", event: "success 2" },
-        { server: "log 5 5", event: "AppendEntries, prevLog 2/5, leaderCommit 2" },
+        { server: "leader, log 5 5", event: "success 2", rules: [1, 8] },
+        { server: "log 5 5", event: "AppendEntries, prevLog 2/5, leaderCommit 2", rules: [5, 8] },
       ]
 
       for (const command of blankCommands) {
@@ -75,11 +75,13 @@ group("6f", "Corner cases in commitment", () => {
           const node = { ...usual, log: withCommand(usual.log, command) }
           const event = eventOf(situation.event, node)
 
-          matches(
-            stepper.step(node, event).effects.filter(({ type }) => type === "apply"),
-            node.log.entries.map((entry, i) => ({ type: "apply", index: i + 1, entry })),
-            `both entries have the command ${show(command)}\n${formatStep(node, event)}\nthe apply effects`,
-          )
+          citing(situation.rules, () => {
+            matches(
+              stepper.step(node, event).effects.filter(({ type }) => type === "apply"),
+              node.log.entries.map((entry, i) => ({ type: "apply", index: i + 1, entry })),
+              `both entries have the command ${show(command)}\n${formatStep(node, event)}\nthe apply effects`,
+            )
+          })
         }
       }
     },

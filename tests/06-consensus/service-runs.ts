@@ -3,7 +3,7 @@
  * commits.
  */
 import * as z from "zod"
-import { show } from "#suite"
+import { showOnOneLine } from "#suite"
 import type { Effect, Index, Json } from "../../projects/03-planning/contract.ts"
 import type { Answer, Project, Service, StateMachine, Waiting } from "../../projects/06-consensus/contract.ts"
 import { lastIndex, termAt, termsOf } from "../raft/reference.ts"
@@ -92,7 +92,10 @@ class ServiceRun {
     this.#leaders = new Leaders(choose, 0)
 
     const { description, machine } = choose.chance(0.25) ? lastCommandMachine : checksumMachine
-    story.push(() => `the machine's state ${description}`)
+    story.push(
+      () =>
+        `the machine's state starts as ${initialState}, and then ${description}; a result is the state before the command`,
+    )
     this.#machine = machine
     this.state = machine.initial
     this.#service = project.startService(machine)
@@ -175,7 +178,7 @@ class ServiceRun {
     this.#story.push(() => {
       if (entries.length === 0) return `${call} gets only \`resetElectionTimer\``
 
-      const commands = show(entries.map(({ command }) => command))
+      const commands = showOnOneLine(entries.map(({ command }) => command))
       return `${call} gets \`apply\` from index ${first} on, with terms ${termsOf({ entries })} and commands ${commands}`
     })
 

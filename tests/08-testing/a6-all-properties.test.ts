@@ -63,12 +63,12 @@ group("8a", "Properties", () => {
     )
 
     verdictsOf("Log Matching").expectMentions(
-      ["n1", "n3", 4, 45 + shift],
+      ["n1", "n3", 4],
       momentOf({ before: [n1], after: { id: "n3", currentTerm, log: otherCommandAt(4, shiftedLog(41, 41, 41, 45)) } }),
     )
 
     verdictsOf("Log Matching").expectMentions(
-      ["n1", "n3", 45 + shift],
+      ["n1", "n3"],
       momentOf({ before: [n1], after: { id: "n3", currentTerm, log: shiftedLog(41, 44, 44, 45) } }),
     )
 
@@ -83,7 +83,7 @@ group("8a", "Properties", () => {
     )
 
     verdictsOf("State Machine Safety").expectMentions(
-      ["n3", 4, 46 + shift],
+      ["n3", 4],
       momentOf({
         before: [server("n3", { currentTerm, log: shiftedLog(41, 41, 41, 46), commitIndex: 4, lastApplied: 3 })],
         after: { id: "n3", lastApplied: 4 },

@@ -1,5 +1,5 @@
 import * as z from "zod"
-import { fail, returns, subject, deepFreeze, settings, show } from "#suite"
+import { fail, recordCall, returns, subject, deepFreeze, settings, show } from "#suite"
 import type { Action, Always, Moment, Project, Sometimes } from "../../projects/08-testing/contract.ts"
 import { exported } from "../../workshop/suite/load-project.ts"
 import { intercept } from "../raft/intercept.ts"
@@ -99,12 +99,14 @@ export const project: Project = intercept(unwrapped, (call, args) => {
 /** The student's `always` property with the given name. */
 export function alwaysProperty(name: string): Always {
   const property = project.properties.find((candidate) => candidate.name === name)
+  recordCall(name)
   if (property?.kind === "always") return property
   return fail("broken", `\`properties\` has no property of kind "always" named "${name}"`)
 }
 
 export function sometimesProperty(name: string): Sometimes {
   const property = project.properties.find((candidate) => candidate.name === name)
+  recordCall(name)
   if (property?.kind === "sometimes") return property
   return fail("broken", `\`properties\` has no property of kind "sometimes" named "${name}"`)
 }

@@ -1,20 +1,11 @@
 /** Compares steps of projects 5 to 7 with Figure 2, and generates random servers and events to compare. */
-import { CheckFailure, forSeeds, rethrow, settings, show } from "#suite"
+import { CheckFailure, forSeeds, lastCall, rethrow, settings } from "#suite"
 import type { Effect, RaftEvent, RaftNode, Stepped } from "../../projects/03-planning/contract.ts"
 import { pick, random } from "../../projects/08-testing/given/random.ts"
-import { formatActed, formatNode, formatStep } from "./format.ts"
-import { checkLaws } from "./history.ts"
+import { formatActed, formatStateAtThrow, formatStep } from "./format.ts"
+import { findFault } from "./faults.ts"
 import { withOffsets, boundaryOffsets } from "./offsets.ts"
-import {
-  brokenRule,
-  commitmentRules,
-  figure2,
-  hasWorkLeft,
-  replicationRules,
-  someSituation,
-  twoLeaders,
-  whyImpossible,
-} from "./reference.ts"
+import { hasWorkLeft, someSituation, twoLeaders, whyImpossible } from "./reference.ts"
 
 /**
  * A project's `step`. TypeScript checks method parameters less strictly, so declaring it as a method lets it accept
@@ -22,27 +13,6 @@ import {
  */
 export interface Stepper {
   step(node: RaftNode, event: RaftEvent): Stepped<RaftNode, Effect>
-}
-
-const upToCommitment = { ...replicationRules, ...commitmentRules }
-
-/** The Figure 2 rules that project 5, 6 or 7 implements. */
-function rulesIn(stage: number) {
-  if (stage === 5) return replicationRules
-  return stage === 6 ? upToCommitment : figure2
-}
-
-/** The end of a rule's text, such as "(5: 10, 11)": a project, and rules of its spec. */
-const citation = /\((\d): (.*)\)$/
-
-/** Checks that a server has done what Figure 2 specifies and nothing else. */
-export function requireFigure2(before: RaftNode, event: RaftEvent, after: RaftNode, effects: readonly Effect[]): void {
-  const broken = brokenRule(rulesIn(settings().stage), before, event, after, effects)
-  if (broken === null) return
-
-  const rule = broken.replace(citation, "(project $1, rules $2)")
-  const got = `${formatNode(after)}\neffects: ${show(effects)}`
-  throw new CheckFailure({ kind: "broken", summary: `this must be true of every step: ${rule}`, expected: rule, got })
 }
 
 /**
@@ -62,11 +32,14 @@ function checkStep(project: Stepper, before: RaftNode, event: RaftEvent): RaftNo
   try {
     const { state, effects, because } = project.step(before, event)
     acted = because
-    checkLaws({ before, after: state, effects })
-    requireFigure2(before, event, state, effects)
+
+    const fault = findFault({ before, event, after: state, effects })
+    if (fault) throw new CheckFailure(fault)
     return state
   } catch (failure) {
-    return rethrow(failure, formatStep(before, event) + formatActed(acted))
+    return rethrow(failure, formatStep(before, event) + formatActed(acted) + formatStateAtThrow(failure), {
+      trail: lastCall(),
+    })
   }
 }
 

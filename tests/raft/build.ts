@@ -29,9 +29,10 @@ const firstBlankIndex = 20
  * An entry whose command depends only on its index and term, as in any Raft cluster. In every hundred entries, those
  * from 20 to 31 have the blank commands, each twice in a row. So every long log has odd and equal commands, and short
  * ones are easy to read.
+ * @param position  decides in place of the index whether the command is blank
  */
-export function entryOf(index: Index, term: Term): Entry {
-  const offset = (index % 100) - firstBlankIndex
+export function entryOf(index: Index, term: Term, position = index): Entry {
+  const offset = (position % 100) - firstBlankIndex
   const blank = offset < 0 ? undefined : blankCommands[Math.floor(offset / 2)]
   return { term, command: blank === undefined ? `x=${index}.${term}` : blank }
 }

@@ -140,6 +140,14 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
     return { what: "the first entry in each message sent", got: areAllSent ? expected : firsts, expected }
   },
 
+  /** `retries before 3`: if it sends entries again at once, the earliest message has a prevLogIndex below 3. */
+  retries: ({ effects }, [_before, refused]) => {
+    const earliest = Math.min(...sentOf(effects, "AppendEntries").map(({ prevLogIndex }) => prevLogIndex))
+    const expected = `below ${refused}, which was refused`
+    const isRight = earliest === Infinity || earliest < Number(refused)
+    return { what: "the prevLogIndex of the retry", got: isRight ? expected : earliest, expected }
+  },
+
   /** `effects accepted apply`, or `effects none`: the types of all effects, in order. */
   effects: ({ effects }, types) => ({ what: "the effects", got: effects, expected: types.map((type) => ({ type })) }),
 }

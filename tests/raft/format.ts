@@ -1,7 +1,9 @@
 /** Formats servers, logs and events for failure messages. */
 import type { Log, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import { show, showOnOneLine } from "#suite"
+import { stepSoFar } from "../../workshop/suite/trail.ts"
 import { server } from "./build.ts"
+import * as shapes from "./shapes.ts"
 import { termsOf } from "./reference.ts"
 
 const maxCommandLength = 60
@@ -119,4 +121,15 @@ export function formatActed(because: unknown, event?: RaftEvent): string {
 
   const list = `; these parts acted, in this order: ${parts.join(", ")}`
   return isHandled ? list : `${list}; no handler did`
+}
+
+/**
+ * If a step has thrown after some of its parts acted, describes the state that they had made. The code that threw may
+ * be right, and that state wrong.
+ */
+export function formatStateAtThrow(failure: unknown): string {
+  const { state, because } = stepSoFar(failure instanceof Error ? failure.cause : undefined) ?? {}
+  const { data: node } = shapes.node.safeParse(state)
+  const acted = formatActed(because)
+  return node && acted !== "" ? `${acted}\nthe state when the error was thrown: ${formatNode(node)}` : ""
 }

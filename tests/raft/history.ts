@@ -24,12 +24,17 @@ export class History {
 
   /** Records one step of a server. Throws if the step breaks a law, or if the cluster now breaks a property. */
   step(step: Stepped): void {
+    checkLaws(step)
+    this.record(step)
+  }
+
+  /** Like `step`, for a step that is known to keep the laws. */
+  record(step: Stepped): void {
     const { before, after } = step
     this.#nodes.set(after.id, after)
     this.#history = remember(this.#history, after)
 
     const cluster = { before, after, effects: [], nodes: [...this.#nodes.values()], history: this.#history }
-    checkLaws(step)
     requireNone(inspect(figure3, cluster))
 
     for (const effect of step.effects) {

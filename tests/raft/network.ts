@@ -52,6 +52,14 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     this.#trace.push(what)
   }
 
+  /** Lets the story begin with the servers as they are now, since a reader does not need the steps that set them up. */
+  beginStory(): void {
+    if (inFull()) return
+
+    this.#trace.length = 0
+    for (const node of this.nodes) this.#trace.push(() => this.describe(node))
+  }
+
   get ids(): readonly ServerId[] {
     return [...this.#nodes.keys()]
   }

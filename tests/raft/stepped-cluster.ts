@@ -1,10 +1,11 @@
 import type { Effect, Json, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
-import { fail, rethrow, show } from "#suite"
-import { requireFigure2, type Stepper } from "./any-step.ts"
+import { CheckFailure, fail, inFull, lastCall, rethrow, show } from "#suite"
+import type { Stepper } from "./any-step.ts"
 import { accepted, restarted, sent } from "./build.ts"
 import { lastIndex, termAt } from "./reference.ts"
 import { Network } from "./network.ts"
-import { differing, formatActed, formatEvent, formatNode } from "./format.ts"
+import { differing, formatActed, formatEvent, formatNode, formatStateAtThrow, formatStep } from "./format.ts"
+import { findFault } from "./faults.ts"
 
 export type { Stepper }
 
@@ -34,19 +35,25 @@ export class Cluster extends Network<RaftNode, Message> {
     const before = this.node(id)
 
     let acted: readonly string[] | undefined
+    let isStepAtFault = true
     try {
       const { state, effects, because } = this.#project.step(before, event)
       acted = because
       this.set(state)
 
-      this.history.step({ before, after: state, effects })
-      requireFigure2(before, event, state, effects)
+      const fault = findFault({ before, event, after: state, effects })
+      if (fault) throw new CheckFailure(fault)
+
+      isStepAtFault = false
+      this.history.record({ before, after: state, effects })
 
       const messages = sent(effects)
       if (messages.length > 0) this.inFlight = [...this.inFlight, ...messages]
       return effects
     } catch (failure) {
-      return rethrow(failure, this.story() + formatActed(acted))
+      // The earlier steps were right, so a wrong one can be understood without them.
+      const story = isStepAtFault && !inFull() ? formatStep(before, event) : this.story()
+      return rethrow(failure, story + formatActed(acted) + formatStateAtThrow(failure), { trail: lastCall() })
     }
   }
 

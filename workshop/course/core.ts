@@ -23,6 +23,23 @@ export function isFurther(spec: Pick<Spec, "rules">, { rules }: Pick<Checked, "r
   return spec.rules.some((rule) => rule.isFurther && rules.includes(rule.number))
 }
 
+/**
+ * Names the piece of work that a check is for: the core, the optional parts, or in project 11 those of one chapter. A
+ * fault in one piece must not affect the checks of another.
+ */
+export function pieceOf(spec: Pick<Spec, "rules" | "hasChapters">, check: Pick<Checked, "id" | "rules">): string {
+  const kind = isFurther(spec, check) ? "further" : "core"
+  return spec.hasChapters ? `${groupOf(check)} ${kind}` : kind
+}
+
+/** The core's checks, and then the others, which may use up time or leave work behind that fails later. */
+export function coreFirst<C extends Pick<Checked, "rules">>(
+  spec: Pick<Spec, "rules">,
+  checks: readonly C[],
+): readonly C[] {
+  return checks.toSorted((a, b) => Number(isFurther(spec, a)) - Number(isFurther(spec, b)))
+}
+
 /** Whether a check needs no code of the learner's. It passes from the start, so it must not be worth a point. */
 export function isOfGivenCode(
   spec: Pick<Spec, "rules">,

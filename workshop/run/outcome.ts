@@ -1,6 +1,6 @@
 /** The results of a suite, and which failure the learner should look at next. */
 import { groupOf, pointsOf, splitCore, type CoreAndFurther } from "../course/core.ts"
-import { inPageOrder, waitsFor } from "../course/page-order.ts"
+import { inPageOrder, stepOf, waitsFor } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import { type CheckInfo, type Failure, isUndecided } from "../suite/protocol.ts"
@@ -11,6 +11,8 @@ export interface CheckOutcome extends CheckInfo {
   readonly failure: Failure | undefined
   /** Something that the check has measured, as a sentence. */
   readonly remark?: string | undefined
+  /** The guards, handlers and rules that acted in it, by their names in `because`. */
+  readonly acted?: readonly string[]
   /** Whether it is known to fail only after other checks: see `alone.ts`. */
   readonly passesAlone?: boolean
 }
@@ -64,36 +66,61 @@ export function countsIfWrong({ stage, subject }: SuiteOutcome, { rules }: Check
 }
 
 /**
- * The failure to fix next. The core comes first, in the order of its page, since code that is right so far also fails
- * the checks of later steps. Optional parts can be written in any order, so of those, one that has been begun comes
- * first.
+ * The failure to fix next. The core comes first. Optional parts can be written in any order, so of those, one that has
+ * been begun comes first.
  */
 export function nextToFix(outcome: SuiteOutcome): CheckOutcome | undefined {
   const { core, further } = splitOutcome(outcome)
-  const spec = readSpec(outcome.stage)
-
-  const failuresInOrder = (checks: readonly CheckOutcome[]): readonly CheckOutcome[] => {
-    const decided = checks.filter(({ failure }) => failure && !isUndecided(failure))
-    // A check is also placed by the rules that it has found broken.
-    const placed = decided.map((check) => ({
-      ...check,
-      check,
-      rules: [...check.rules, ...brokenRules(outcome, check)],
-    }))
-    return inPageOrder(spec, placed).map(({ check }) => check)
-  }
-
-  const [first] = failuresInOrder(core)
-  if (first) return first
 
   const begun = new Set(failuresOf(outcome).map(groupOf))
-  const optional = failuresInOrder(further)
-  const firstBegun = optional.find((check) => begun.has(groupOf(check)) && countsIfWrong(outcome, check))
-  return firstBegun ?? optional[0] ?? failuresOf(outcome)[0]
+  const inBegunParts = further.filter((check) => begun.has(groupOf(check)) && countsIfWrong(outcome, check))
+  return (
+    mostTelling(outcome, core) ??
+    mostTelling(outcome, inBegunParts) ??
+    mostTelling(outcome, further) ??
+    failuresOf(outcome)[0]
+  )
 }
 
-/** Whether `compose` has refused a feature, such as one whose rule never ends. */
-export const isFromKernel = ({ place }: Failure): boolean => /^\S*given\/kernel\.ts:\d+$/.test(place ?? "")
+/**
+ * Of these checks, the failure that best explains a mistake. Code that is right so far also fails the checks of later
+ * steps of the page, so it is about the first step that has a failure.
+ */
+function mostTelling(outcome: SuiteOutcome, checks: readonly CheckOutcome[]): CheckOutcome | undefined {
+  const spec = readSpec(outcome.stage)
+  const decided = checks.filter(({ failure }) => failure && !isUndecided(failure))
+  // A check is also placed by the rules that it has found broken.
+  const placed = decided.map((check) => ({ ...check, check, rules: [...check.rules, ...brokenRules(outcome, check)] }))
+
+  const inOrder = inPageOrder(spec, placed)
+  const [first] = inOrder
+  if (!first || !isWrong(first)) return first?.check
+
+  // A later check counts too if it has seen for itself that a rule up to this step is broken.
+  const reached = stepOf(spec, first)
+  const isReached = (rule: number): boolean => spec.rules.some(({ number, step }) => number === rule && step <= reached)
+  const isAboutStep = (other: typeof first): boolean =>
+    stepOf(spec, other) === reached || other.failure?.rules?.some(isReached) === true
+
+  const candidates = inOrder.filter((other) => isWrong(other) && isAboutStep(other)).map(({ check }) => check)
+  return candidates.toSorted((a, b) => obscurityOf(outcome, a) - obscurityOf(outcome, b))[0]
+}
+
+/** A learner can follow a scenario of this many lines, and read this many rules. */
+const easyToRead = { lines: 12, rules: 2 }
+
+/** A timeout explains less than a wrong value, a long run less than a short one, and many rules less than one. */
+function obscurityOf(outcome: SuiteOutcome, check: CheckOutcome): number {
+  const { kind, scenario = "", rules } = check.failure ?? {}
+  const isTimeout = kind === "late" || kind === "stuck"
+  const isLong = scenario.split("\n").length > easyToRead.lines
+  // A long run can fail for many reasons, whichever rules its check cites.
+  const isRuleUncertain = isLong && rules === undefined
+  const hasManyRules = isRuleUncertain || brokenRules(outcome, check).length > easyToRead.rules
+
+  // Each counts for more than those after it together.
+  return 4 * Number(isTimeout) + 2 * Number(isLong) + Number(hasManyRules)
+}
 
 /**
  * The rules that a failure is about. Usually they are the check's. Some mistakes fail whichever check runs first, and
@@ -105,7 +132,7 @@ export function brokenRules(
   check: CheckOutcome,
 ): readonly number[] {
   const { rules, failure } = check
-  if (failure && (failure.kind === "missing" || isFromKernel(failure))) return []
+  if (failure?.kind === "missing") return []
 
   if (failure?.kind === "shape") {
     // A wrong shape that fails the whole group is about no rule. If only some cases fail, it is about their rules.

@@ -17,16 +17,27 @@ const context = createContext({
   },
 })
 
+interface Timeouts {
+  waits: number
+  loops: number
+  /** The names of the functions that have looped. */
+  readonly looping: Set<string>
+}
+
+const noTimeouts = (): Timeouts => ({ waits: 0, loops: 0, looping: new Set() })
+
+/** Optional work must not shorten the limits of the core's checks, so the two are counted apart. */
+const allTimeouts = perProject(() => ({ core: noTimeouts(), further: noTimeouts() }))
+
 /**
  * What has timed out so far. One endless loop may be reached by forty checks, so later limits are shorter. A check that
  * reaches such a limit is undecided. Grading never shortens a limit.
  */
-export const timeouts = perProject(() => ({
-  waits: 0,
-  loops: 0,
-  /** The names of the functions that have looped. */
-  looping: new Set<string>(),
-}))
+export function timeouts(): Timeouts {
+  const { furtherRules = [] } = settings()
+  const isFurther = running.check.rules.some((rule) => furtherRules.includes(rule))
+  return isFurther ? allTimeouts().further : allTimeouts().core
+}
 
 const isTimedByParent = (): boolean => usedTime() !== undefined
 

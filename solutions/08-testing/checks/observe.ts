@@ -1,4 +1,4 @@
-// Works out what an event means for a server, such as "it wins the election", for the rules in `figure-2.ts`.
+// Works out what an event means for a server, such as "it wins the election", for the rules in `figure-2/`.
 
 import type {
   AppendEntries,
@@ -85,4 +85,9 @@ export function others({ id, voters, oldVoters }: RaftNode): readonly ServerId[]
 /** Whether a majority agrees. During a membership change, a majority of each list must agree (section 6). */
 export function isQuorum({ voters, oldVoters }: RaftNode, agrees: (server: ServerId) => boolean): boolean {
   return [voters, oldVoters].every((list) => list.length === 0 || list.filter(agrees).length * 2 > list.length)
+}
+
+/** The index of the last new entry (Figure 2, AppendEntries receiver, step 5). */
+export function lastNew({ prevLogIndex, entries }: AppendEntries): Index {
+  return prevLogIndex + entries.length
 }

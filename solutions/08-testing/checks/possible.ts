@@ -2,20 +2,20 @@
 
 import type { AppendEntries, RaftEvent, RaftNode } from "../../../projects/03-planning/contract.ts"
 import { lastIndex, termAt } from "../log.ts"
-import { brokenRule, commitmentRules, electionRules } from "./figure-2.ts"
+import { commitmentRules, electionRules, findBreach } from "./figure-2.ts"
 
 /** No correct cluster has these two situations, but some rules of the specs say what a server must do in them. */
 export const twoLeaders = "two servers lead in one term"
 export const refusalWithIndex = "a refusal has a matchIndex"
 
-const finishing = { ...commitmentRules, ...electionRules }
+const finishing = [...commitmentRules, ...electionRules]
 
 /**
  * Whether a correct server would already have become the leader, or committed or applied more entries. That is so if a
  * step that changes nothing would break one of the rules for those.
  */
 export const hasWorkLeft = (server: RaftNode): boolean =>
-  brokenRule(finishing, server, { type: "heartbeatTimeout" }, server, []) !== null
+  findBreach(finishing, server, { type: "heartbeatTimeout" }, server, []) !== null
 
 /** Returns the reason why a server in this state never receives this event, or `null` if it can. */
 export function whyImpossible(server: RaftNode, event: RaftEvent): string | null {

@@ -1,7 +1,7 @@
 import { exactly, holds, matches, same, show } from "#suite"
 import type { Effect, Index, RaftEvent, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, RespValue } from "../../../projects/10-the-system/contract.ts"
-import { brokenRule, figure2, lastIndex } from "../../raft/reference.ts"
+import { figure2, findBreach, lastIndex } from "../../raft/reference.ts"
 import { formatEvent, formatNode } from "../../raft/format.ts"
 import { addresses, Machine, project, sampledProject } from "../project.ts"
 import { formatReply, jsonOf } from "./rows.ts"
@@ -144,13 +144,13 @@ function requireStep(
     )
   }
 
-  const brokenRuleFrom = (node: RaftNode) => brokenRule(figure2, node, event, after, effects)
-  let broken = brokenRuleFrom(before)
+  const breachFrom = (node: RaftNode) => findBreach(figure2, node, event, after, effects)
+  let breach = breachFrom(before)
   // A replica may reset matchIndex to 0 before Raft sees a refusal (rule 50), so try that state too.
-  if (broken !== null && event.type === "AppendEntriesResponse" && !event.success) {
-    broken = brokenRuleFrom({ ...before, matchIndex: { ...before.matchIndex, [event.from]: 0 } })
+  if (breach !== null && event.type === "AppendEntriesResponse" && !event.success) {
+    breach = breachFrom({ ...before, matchIndex: { ...before.matchIndex, [event.from]: 0 } })
   }
-  if (broken !== null) {
-    holds(false, scenario, `the node and outputs of one step, in which ${broken}`, show({ node: after, outputs }))
+  if (breach !== null) {
+    holds(false, scenario, `the node and outputs of one step of Raft, with ${breach.expected}`, breach.got)
   }
 }

@@ -1,4 +1,4 @@
-import { fail, rethrow, same } from "#suite"
+import { fail, lastCall, rethrow, same } from "#suite"
 import type { Index, Json, RaftEvent, ServerId } from "../../../projects/03-planning/contract.ts"
 import type {
   FullEffect,
@@ -10,7 +10,7 @@ import type {
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { entryAt, type Stepped } from "../../raft/reference.ts"
 import { sent } from "../../raft/build.ts"
-import { formatActed } from "../../raft/format.ts"
+import { formatActed, formatStateAtThrow } from "../../raft/format.ts"
 import { Network } from "../../raft/network.ts"
 import type { DiskCluster } from "./disk-cluster.ts"
 import { Machines } from "./machines.ts"
@@ -82,7 +82,8 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       this.inFlight = [...this.inFlight, ...messages]
       return effects
     } catch (failure) {
-      return rethrow(failure, this.story() + formatActed(this.#acted.get(id)))
+      const story = this.story() + formatActed(this.#acted.get(id)) + formatStateAtThrow(failure)
+      return rethrow(failure, story, { trail: lastCall() })
     }
   }
 

@@ -1,5 +1,5 @@
 /** Formats servers and events for failure messages. */
-import { show } from "#suite"
+import { showOnOneLine } from "#suite"
 import type { RaftEvent } from "../../../projects/03-planning/contract.ts"
 import type { FullEvent, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { isFlowing } from "../../../projects/11-the-rest-of-raft/given/flowing.ts"
@@ -36,9 +36,9 @@ export function formatFullEvent(event: FullEvent): string {
   }
 
   const { type, ...fields } = event
-  if (!("from" in event)) return `${type} ${show(fields)}`
+  if (!("from" in event)) return `${type} ${showOnOneLine(fields)}`
 
   const { from, to, term, ...rest } = fields as typeof event
   const data = "data" in rest ? { ...rest, data: `${rest.data.length} characters` } : rest
-  return `${type} from ${from} to ${to} (term ${term}, ${show(data)})`
+  return `${type} from ${from} to ${to} (term ${term}, ${showOnOneLine(data)})`
 }

@@ -97,6 +97,8 @@ export const rowWith = (chapters: readonly Chapter[]) =>
   })
 
 function play(cluster: FullCluster, steps: readonly string[]): void {
+  cluster.beginStory()
+
   const row: RowState = { cluster, before: cluster.nodes, effects: [], last: undefined, request: undefined }
   for (let i = 0; i < steps.length; i += 2) {
     const [events = "", result = ""] = steps.slice(i, i + 2)

@@ -3,7 +3,7 @@
  * chapter's rules. A walk that fails is made as short as possible.
  */
 import fc from "fast-check"
-import { forAll, holds, rethrow, show } from "#suite"
+import { forAll, holds, lastCall, rethrow, show } from "#suite"
 import type { Index, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import type {
   Chapter,
@@ -269,7 +269,7 @@ export function runWalks({ chapters: modelled, meanwhile = [], lease = null, cou
           if (walk.node.role === "leader" && !mayStartElection(walk.node)) walk.handle({ type: "heartbeatTimeout" })
         }
       } catch (failure) {
-        rethrow(failure, walk.story())
+        rethrow(failure, walk.story(), { trail: lastCall() })
       }
     },
     () => `one server with the chapters ${show(chapters)}${leaseText}`,

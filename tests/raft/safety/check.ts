@@ -12,6 +12,7 @@ import {
   CheckFailure,
   fail,
   inFull,
+  lastCall,
   perProject,
   returns,
   settings,
@@ -21,6 +22,7 @@ import {
 import { safetyChecks, type SafetyId } from "../../../workshop/course/safety.ts"
 import { hasCode } from "../../../workshop/lib/files.ts"
 import { exported } from "../../../workshop/suite/load-project.ts"
+import type { Trail } from "../../../workshop/suite/protocol.ts"
 import { isInOneCall, runWithin } from "../../../workshop/suite/time-limit.ts"
 import { intercept } from "../intercept.ts"
 import { Choices, shrink, type Recording } from "./choices.ts"
@@ -95,7 +97,8 @@ export function checkSafety<T extends Observation>(
       const finding = survey().simplest(id)
       const danger = finding?.dangers.get(id)
       if (finding && danger !== undefined) {
-        return fail("broken", danger, { scenario: formatStory(finding.story), expected: title, got: danger })
+        const { story, trail } = finding
+        return fail("broken", danger, { scenario: formatStory(story), expected: title, got: danger, rules, trail })
       }
 
       if (exercised.has(id)) return
@@ -122,10 +125,15 @@ interface Finding<T> {
   readonly story: Story
   readonly steps: readonly T[]
   readonly dangers: ReadonlyMap<SafetyId, string>
+  /** The code that ran in the last step. */
+  readonly trail: Trail
 }
 
 const isWellFormed = ({ steps }: Finding<Observation>): boolean =>
   steps.every(({ shape, result }) => shape.safeParse(result).success)
+
+const shortestFirst = (a: Finding<Observation>, b: Finding<Observation>): number =>
+  a.story.length - b.story.length || a.choices.entryLoad - b.choices.entryLoad
 
 /** Each endless loop takes a long time to notice, so after this many, a check judges what it has seen so far. */
 const maxLoops = 3
@@ -203,7 +211,7 @@ class Survey<T extends Observation> {
   /** Shrinks the shortest run that fails a check. */
   simplest(id: SafetyId): Finding<T> | undefined {
     const failing = this.#findings.filter(({ dangers }) => dangers.has(id))
-    const first = failing.toSorted((a, b) => a.story.length - b.story.length).find(isWellFormed)
+    const first = failing.toSorted(shortestFirst).find(isWellFormed)
     if (!first || settings().isVerdictOnly) return first
 
     const reductions = [first]
@@ -237,7 +245,7 @@ class Survey<T extends Observation> {
           if (what !== null) dangers.set(id, what)
           if (!this.exercised.has(id) && work.isDone(seen)) this.exercised.add(id)
         }
-        if (dangers.size > 0) return { run, choices: choose, story, steps, dangers }
+        if (dangers.size > 0) return { run, choices: choose, story, steps, dangers, trail: lastCall() }
       }
     } catch (error) {
       if (!(error instanceof CheckFailure)) return undefined // a result of the wrong shape, which other checks report

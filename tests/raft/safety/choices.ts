@@ -46,6 +46,8 @@ export interface WeightedMove<Name extends string> {
 export class Choices {
   #row: number[] = []
   readonly made: number[][] = [this.#row]
+  /** Like `made`, but without the numbers from `derived`, which are no choices to repeat. */
+  readonly #drawn: number[][] = [[]]
   readonly #recording: Recording | undefined
   readonly #random: Random
 
@@ -81,6 +83,7 @@ export class Choices {
   newRow(): this {
     this.#row = []
     this.made.push(this.#row)
+    this.#drawn.push([])
     return this
   }
 
@@ -158,6 +161,13 @@ export class Choices {
     })
   }
 
+  /** A number that follows from earlier choices. It is recorded like one, so that it stays when those shrink. */
+  derived(value: number): number {
+    const kept = this.#recordedChoice() ?? value
+    this.#row.push(kept)
+    return kept
+  }
+
   #weightedIndex(weights: readonly number[]): number {
     const total = weights.reduce((sum, weight) => sum + weight)
     let roll = this.#random.next() * total
@@ -188,6 +198,7 @@ export class Choices {
     const wanted = this.#recordedChoice() ?? this.#repeatedChoice() ?? draw()
     const value = max > 0 ? Math.max(0, Math.min(wanted, max)) : 0
     this.#row.push(value)
+    this.#drawn.at(-1)?.push(value)
     return value
   }
 
@@ -203,8 +214,8 @@ export class Choices {
     const repeats = left > 0 && this.#random.chance(0.98)
     if (!repeats) return undefined
 
-    const row = this.made.at(-1 - period)
-    return row?.[this.#row.length]
+    const position = this.#drawn.at(-1)?.length ?? 0
+    return this.#drawn.at(-1 - period)?.[position]
   }
 }
 

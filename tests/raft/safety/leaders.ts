@@ -145,11 +145,15 @@ export class Leaders {
       count += hugeCommandsPerBatch + 1
     }
 
+    // Blank commands come at certain indexes. If they stayed there, a run that needs one could not become short.
+    const lastPosition = this.#choose.derived((lastIndex(log) + count) % 100)
+    const firstPosition = lastPosition + 1 - count + 100 * count // the same modulo 100, but never negative
+
     const entries = [...log.entries]
     for (let i = 0; i < count; i++) {
       if (isHuge && i < hugeCommandsPerBatch) entries.push({ term, command: hugeCommand })
       else if (command !== undefined && i < oddCommandsPerBatch) entries.push({ term, command })
-      else entries.push(entryOf(lastIndex(log) + 1 + i, term))
+      else entries.push(entryOf(lastIndex(log) + 1 + i, term, firstPosition + i))
     }
     return this.record(term, { base: log.base, entries })
   }

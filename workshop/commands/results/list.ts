@@ -90,7 +90,7 @@ function formatLine({ id, title, failure }: CheckOutcome, note: string, wrong: r
 
   if (!failure) return line(mark.pass)
   if (failure.kind === "not-written") return line(mark.todo)
-  if (isUndecided(failure)) return line(mark.todo, dim(" (undecided: stopped early, after another check's timeout)"))
+  if (isUndecided(failure)) return line(mark.todo, dim(" (undecided, after another check's timeout)"))
 
   const first = wrong.find((other) => other.failure && reasonOf(other.failure) === reasonOf(failure))
   if (first && first.id !== id) return line(mark.fail, dim(` (same as ${first.id})`))

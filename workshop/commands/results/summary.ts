@@ -23,7 +23,7 @@ import { type TypeProblem, explains } from "../../run/type-check.ts"
 import { formatShare, formatSummary } from "./report.ts"
 import { failureBlocks } from "./failure.ts"
 import type { Printed, RunRecord } from "./run-record.ts"
-import { stateInModules } from "../../run/places.ts"
+import { stateInModules } from "../../run/places/module-state.ts"
 import { projectsInUse } from "../../run/stand-ins.ts"
 import { isUndecided } from "../../suite/protocol.ts"
 

@@ -1,4 +1,5 @@
 /** Tells a learner whose code a project's checks use besides the project itself. `run/stand-ins.ts` decides that. */
+import { isExerciseFile } from "../../course/exercises.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { hasReference, kit } from "../../course/sealed/kit-info.ts"
 import { readSpec } from "../../course/spec.ts"
@@ -19,13 +20,31 @@ export async function describeWhoseCode(source: CodeSource, stage: Stage): Promi
   const stubbed = replaced.filter(({ state }) => state === "unfinished")
 
   const warnings = [
-    describeMissing(stage),
     stubbed.length > 0 ? [`${describeBegun(stubbed)}.`] : [],
+    await describeLeftoverStubs(stage, files),
+    describeMissing(stage),
     describeUnfinished(stage),
   ].flat()
   const notes = [describeLater(stage), describeNotYetPassing(replaced), await describeParts(stage, files)].flat()
 
   return [...warnings.map((text) => `${yellow("!")} ${wrap(text, 2)}`), ...notes.map((text) => dim(wrap(text, 0)))]
+}
+
+/** A function can pass its checks with a stub in a branch that they never reach. Other commands then do not run it. */
+async function describeLeftoverStubs(stage: Stage, files: StudentFiles): Promise<readonly string[]> {
+  if (wasDone(stage) === false || !hasReference(stage) || readSpec(stage).hasChapters) return []
+
+  const attempts = await files.attempts(stage)
+  const stubbed = attempts.filter(
+    ({ state, isBegun, isOptional, file }) =>
+      state === "unfinished" && isBegun && !isOptional && !isExerciseFile(stage, file),
+  )
+  if (stubbed.length === 0) return []
+
+  const names = formatList(stubbed.map(({ name }) => `\`${name}\``))
+  return [
+    `These checks run your ${names}. Other commands run ours in its place, because yours still calls notImplemented.`,
+  ]
 }
 
 function describeMissing(stage: Stage): readonly string[] {

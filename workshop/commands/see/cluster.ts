@@ -15,7 +15,7 @@ import { DataOrigin, withoutOperatorAdvice } from "../../raft/cluster/learner-da
 import { LocalCluster, type Ports, type ServerState } from "../../raft/cluster/local-cluster.ts"
 import { findCode } from "../../raft/link/find-code.ts"
 import { bundleServer } from "../../run/bundle.ts"
-import { describeFilledIn } from "../../run/compile/fill-in.ts"
+import { describeUnwritten, formatReplacedWork } from "../../run/compile/fill-in.ts"
 import { makeTree } from "../../lib/trees.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
@@ -60,7 +60,8 @@ export async function cluster(options: ClusterOptions): Promise<void> {
     const local = new LocalCluster({ ports, server, folder, fresh, onLine })
     after(() => local.close())
 
-    print(bold(`Cluster · ${ports.length} servers from project ${project} · ${subject}${describeFilledIn(filledIn)}`))
+    for (const warning of formatReplacedWork(filledIn)) print(warning)
+    print(bold(`Cluster · ${ports.length} servers from project ${project} · ${subject}${describeUnwritten(filledIn)}`))
     print(dim(`connect with: npx workshop cli -p ${options.port}\n${help}`))
     if (hasForeignData) print("starting without data: the last cluster had other code or servers, or did not start")
 

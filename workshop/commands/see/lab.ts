@@ -3,7 +3,7 @@ import { kit } from "../../course/sealed/kit-info.ts"
 import { parseStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bundleServer } from "../../run/bundle.ts"
-import { describeFilledIn } from "../../run/compile/fill-in.ts"
+import { describeUnwritten, formatReplacedWork } from "../../run/compile/fill-in.ts"
 import { makeTree } from "../../lib/trees.ts"
 import type { Whose } from "../../course/whose.ts"
 import { bold } from "../../lib/text/style.ts"
@@ -17,6 +17,7 @@ import { loadForPage, bundleReference } from "../../raft/link/find-code.ts"
 import { servePage, type PageCommandOptions } from "../../web/serve-page.ts"
 import { serveCourse } from "../../book/server.ts"
 import { refuseOtherSubject } from "../../raft/choose/choose.ts"
+import { print } from "../../lib/text/output.ts"
 import { findSubject } from "../../run/code-source.ts"
 
 export interface LabOptions extends PageCommandOptions, ProgramChoice {
@@ -113,7 +114,9 @@ async function bundleSystem({
   const stage = parseStage(project)
   return await loadForPage(subject, servers, stage, on, async (source, what) => {
     const { server, filledIn } = await bundleServer(stage, source, folder)
+    for (const warning of formatReplacedWork(filledIn)) print(warning)
+
     const ours = filledIn.length === 0 ? "" : ", and our code where yours is not written yet"
-    return { server, what: what + ours, filledIn: describeFilledIn(filledIn) }
+    return { server, what: what + ours, filledIn: describeUnwritten(filledIn) }
   })
 }

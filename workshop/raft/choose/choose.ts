@@ -7,7 +7,7 @@ import { skippedProjects } from "../../course/routes.ts"
 import { parseStage, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
-import { describeFilledIn, type FilledIn } from "../../run/compile/fill-in.ts"
+import { describeUnwritten, type FilledIn } from "../../run/compile/fill-in.ts"
 import { watchForUnwritten, withFrozenInput, withPlaces, mixRafts } from "../link/wrap-raft.ts"
 import { isUnusual, unusualCluster } from "../link/unusual.ts"
 import { filledInFor, linkRaft, raftIn } from "../link/link.ts"
@@ -34,6 +34,8 @@ export interface Chosen {
   readonly raft: Raft & Pick<RaftUnderTest, "consensus">
   /** Describes the Raft, for the heading of a report. */
   readonly what: string
+  /** Our code that stands in for the student's. */
+  readonly filledIn?: readonly FilledIn[]
   /** The command-line options that reproduce this selection. */
   readonly repeatOptions: string
   /** For a planted bug: what to try if no violation is found. */
@@ -137,10 +139,16 @@ async function loadMixed(subject: string, servers: number, on: Whose | undefined
 
   const labels = [...subjectByServer].map(([id, name]) => `${id}: ${name}`)
   if (subjectByServer.size < servers) labels.push(`the others: ${fallback.name}`)
-  const what = labels.join(", ") + describeFilledIn(all.flatMap(({ filledIn }) => filledIn))
+  const filledIn = all.flatMap((loaded) => loaded.filledIn)
+  const what = labels.join(", ") + describeUnwritten(filledIn)
 
   const pairs = [...subjectByServer].map(([id, name]) => `${id}=${name}`)
-  return { raft: { ...mixed, consensus: fallback.raft.consensus }, what, repeatOptions: ` --subject "${pairs.join()}"` }
+  return {
+    raft: { ...mixed, consensus: fallback.raft.consensus },
+    what,
+    filledIn,
+    repeatOptions: ` --subject "${pairs.join()}"`,
+  }
 }
 
 export function refuseOtherSubject({ bug, subject = "ours" }: Pick<Choice, "bug" | "subject">): void {
@@ -193,7 +201,7 @@ async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedS
   return {
     name,
     raft: { ...withFrozenInput(raft), consensus },
-    what: what + onOurs + describeFilledIn(filledIn),
+    what: what + onOurs + describeUnwritten(filledIn),
     filledIn,
   }
 }

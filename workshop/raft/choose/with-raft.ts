@@ -4,7 +4,7 @@ import type { Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bold, dim, wrap } from "../../lib/text/style.ts"
 import { chooseRaft, chooseTools, type Choice, type Chosen } from "./choose.ts"
-import { describeFilledIn } from "../../run/compile/fill-in.ts"
+import { describeUnwritten, formatReplacedWork } from "../../run/compile/fill-in.ts"
 import { filledInFor } from "../link/link.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
@@ -38,9 +38,11 @@ export async function withRaft<T, Tools extends object>(
 
     // What was filled in for other projects is listed on the line about the Raft.
     const filledIn = filledInFor(tools).filter(({ project }) => project === stage.n)
-    const facts = [`Raft: ${chosen.what}`, `Tools: ${what}${describeFilledIn(filledIn)}`].map((fact) => wrap(fact, 2))
+    const facts = [`Raft: ${chosen.what}`, `Tools: ${what}${describeUnwritten(filledIn)}`].map((fact) => wrap(fact, 2))
     const shown = chosen.program ? facts.slice(0, 1) : facts // a program's author may know nothing of our projects
-    process.stdout.write(`${bold(title)}\n${dim(shown.join("\n"))}\n\n`)
+    const warnings = formatReplacedWork([...(chosen.filledIn ?? []), ...filledIn])
+    const heading = [...warnings, bold(title), dim(shown.join("\n"))]
+    process.stdout.write(`${heading.join("\n")}\n\n`)
 
     const toolsOption = options.tools === undefined ? "" : ` --tools ${options.tools}`
     return await work({ ...chosen, repeatOptions: chosen.repeatOptions + toolsOption }, tools, source)

@@ -10,6 +10,7 @@ import type { CodeSource } from "../code-source.ts"
 import type { Promised } from "./promises.ts"
 import type { Attempt } from "./student-files.ts"
 import { formatList } from "../../lib/text/list.ts"
+import { wrap, yellow } from "../../lib/text/style.ts"
 import { isExerciseFile } from "../../course/exercises.ts"
 
 /** One of our exports that stands in for a student's. */
@@ -62,25 +63,37 @@ export function toReplace(source: CodeSource, stage: Stage, attempts: readonly A
   })
 }
 
-/**
- * Returns a trailing clause that lists what was filled in, or an empty string. Projects that the learner's route skips
- * are left out.
- */
+/** For a page: a trailing clause that lists all that was filled in, or an empty string. */
 export function describeFilledIn(all: readonly FilledIn[]): string {
+  const begun = all.filter(hasReplacedWork)
+  const replaced = begun.length > 0 ? `. ${describeBegun(begun)}` : ""
+  return describeUnwritten(all) + replaced
+}
+
+const hasReplacedWork = ({ isBegun, language }: FilledIn): boolean => isBegun && language === undefined
+
+/** For a terminal: the warning that a command prints before anything else, if ours replaces the student's work. */
+export function formatReplacedWork(all: readonly FilledIn[]): readonly string[] {
+  const begun = all.filter(hasReplacedWork)
+  return begun.length > 0 ? [`${yellow("!")} ${wrap(`${describeBegun(begun)}.`, 2)}`] : []
+}
+
+/**
+ * Returns a trailing clause that lists what was filled in because the student has not written it in TypeScript, or an
+ * empty string. Projects that the learner's route skips are left out.
+ */
+export function describeUnwritten(all: readonly FilledIn[]): string {
   const skipped = skippedProjects()
   const filledIn = all.filter(({ project, isUntouched }) => !isUntouched || !skipped.includes(project))
 
   const foreign = filledIn.filter(({ language, isUntouched }) => language !== undefined && !isUntouched)
-  const inTypeScript = filledIn.filter((item) => !foreign.includes(item))
-  const unwritten = inTypeScript.filter(({ isBegun }) => !isBegun)
-  const begun = inTypeScript.filter(({ isBegun }) => isBegun)
+  const unwritten = filledIn.filter((item) => !foreign.includes(item) && !item.isBegun)
 
   let text = ""
   if (unwritten.length > 0) text += `; not written yet, so taken from our solution: ${describeByProject(unwritten)}`
   for (const { name, project, language = "" } of foreign) {
     text += `; ${name} in project ${project} is ours, since only later projects in ${language} can build on yours`
   }
-  if (begun.length > 0) text += `. ${describeBegun(begun)}`
   return text
 }
 

@@ -169,11 +169,16 @@ export class Imports {
   async #facadeFor(path: string): Promise<OnResolveResult | undefined> {
     const { tree, fillIn, reference } = this.#source
     const at = projectFileAt(path, tree, "projects")
-    if (!at || fillIn === undefined || reference.includes(at.stage.n)) return undefined
+    if (!at || fillIn === undefined) return undefined
+
+    // If a whole project is ours, that also holds for an import of one of its files by a path.
+    const isOurs = reference.includes(at.stage.n)
+    if (isOurs && at.file.startsWith("given/")) return undefined
+    const attempts = isOurs ? await this.#files.attempts(at.stage) : await this.#replaced(at.stage)
 
     const replaced: Reexport[] = []
     let isDefaultReplaced = false
-    for (const attempt of await this.#replaced(at.stage)) {
+    for (const attempt of attempts) {
       if (attempt.state === "missing" || attempt.at.path !== path) continue
       replaced.push(this.#reexportOurs(at.stage, attempt, attempt.at.name))
       if (attempt.at.name === "default") isDefaultReplaced = true
@@ -226,7 +231,7 @@ export class Imports {
   }
 
   #reexportOurs(stage: Stage, attempt: Attempt, as: string): Reexport {
-    this.#taken.set(attempt, stage)
+    if (!this.#source.reference.includes(stage.n)) this.#taken.set(attempt, stage)
     return { what: formatSpecifier(attempt.name, as), from: resolveToOurs({ stage, file: attempt.file }) }
   }
 

@@ -80,9 +80,9 @@ async function answerAll(questions: readonly Question[]): Promise<readonly Answe
       const work = plant(stage, bug)
       const screen = judgeScreen(await runCore(runner, stage, bug, work), bug, work)
       removeTree(work.subject.tree)
-      if (!screen) throw new Error(`${bug.id} passes the core of project ${stage.n}: run npx workshop verify`)
 
-      answers.set(question, { ...question, ...screen })
+      // The core's checks run our code for the optional parts, so a bug in one of those has no screen.
+      if (screen) answers.set(question, { ...question, ...screen })
       progress.show(() => `${answers.size} of ${questions.length} bugs`)
     })
   })

@@ -4,9 +4,9 @@ import { readSpec, type Rule } from "../../../course/spec.ts"
 import type { Stage } from "../../../course/stages.ts"
 import { codeSourceFor } from "../../../run/code-source.ts"
 import { brokenRules, nextToFix, type SuiteOutcome } from "../../../run/outcome.ts"
-import { placeToFix } from "../../../run/places.ts"
+import { placeToFix } from "../../../run/places/place-to-fix.ts"
 import type { SuiteRunner } from "../../../run/suite-runner.ts"
-import { inRunningOrder } from "../../../run/test-session.ts"
+import { inRunningOrder, learnerOptions } from "../../../run/test-session.ts"
 import type { Bug } from "../../../suite/mutants.ts"
 import type { CheckInfo } from "../../../suite/protocol.ts"
 import { leadsTo } from "./functions.ts"
@@ -39,8 +39,7 @@ export async function runCore(runner: SuiteRunner, stage: Stage, bug: Bug, work:
 
   const checks = await runner.test(stage, codeSourceFor(work.subject, stage, "ours"), {
     select: (all) => inRunningOrder(stage, all.filter(isInCore)),
-    maps: true,
-    retries: "first",
+    ...learnerOptions,
     triesAlone: 1,
   })
   return { stage, subject: "mine", checks }

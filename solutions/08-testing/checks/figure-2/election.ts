@@ -1,0 +1,128 @@
+// Sections 5.1, 5.2 and 5.4.1; project 7.
+
+import { isDeepStrictEqual as same } from "node:util"
+import type { RaftNode, RequestVote, ServerId } from "../../../../projects/03-planning/contract.ts"
+import { lastIndex, termAt } from "../../log.ts"
+import { others, type Observed } from "../observe.ts"
+import { breachIn, formatSent, receivers, sent, type Breach, type Rule } from "./rule.ts"
+
+const breach = breachIn(7)
+
+export const electionRules: readonly Rule[] = [
+  changesTerm,
+  changesRole,
+  answersCandidate,
+  recordsVote,
+  requestsVotes,
+  resetsTimer,
+]
+
+const isFromNewerTerm = ({ before, now }: Observed): boolean => now.currentTerm > before.currentTerm
+
+/** Only an election or a message from a newer term changes the term. */
+function changesTerm(step: Observed): Breach | null {
+  const { now, after, startsElection } = step
+  const term = now.currentTerm + (startsElection ? 1 : 0)
+  if (after.currentTerm === term) return null
+
+  const differs = (rule: number): Breach =>
+    breach([rule], `currentTerm ${String(term)}`, `currentTerm ${String(after.currentTerm)}`)
+  if (isFromNewerTerm(step)) return differs(1)
+  if (startsElection) return differs(10)
+  return differs(step.event?.type === "electionTimeout" ? 12 : 5)
+}
+
+/** A timeout makes a candidate, a majority makes a leader, and a leader's message makes a follower. */
+function changesRole(step: Observed): Breach | null {
+  const { now, event, after, startsElection, wins, fromLeader } = step
+  const compare = (rules: readonly number[], role: RaftNode["role"]): Breach | null =>
+    after.role === role ? null : breach(rules, `role ${role}`, `role ${after.role}`)
+
+  const refused = event?.type === "RequestVoteResponse" && !event.voteGranted
+  // A candidate may give up after a refusal.
+  if (refused && now.role === "candidate" && after.role === "follower") return null
+
+  const hasOldVotes = startsElection && after.votesGranted.length > 1
+  if (hasOldVotes) return breach([10], `votes from ${after.id} only`, `votes from ${after.votesGranted.join(" ")}`)
+
+  if (isFromNewerTerm(step)) return compare([1], "follower")
+  if (now.role === "leader") return compare([20], "leader")
+  if (wins) return compare([15], "leader")
+  if (fromLeader) return compare([19], "follower")
+  if (startsElection) return compare(after.role === "leader" ? [15] : [10], "candidate")
+  return compare(after.role === "leader" ? [14, 15] : [1, 19], now.role) // the rules for winning, or for yielding
+}
+
+/** Whether the event is a request that the server must grant. */
+function mustGrant({ now, event }: Observed): boolean {
+  return event?.type === "RequestVote" && isFreeFor(event, now) && isUpToDate(event, now)
+}
+
+/** A server votes once per term, and only for a log at least as up to date as its own. */
+function answersCandidate(step: Observed): Breach | null {
+  const { now, event, messages } = step
+  const request = event?.type === "RequestVote" ? event : null
+  const grants = mustGrant(step)
+
+  const isWrong = sent(messages, "RequestVoteResponse").some(({ voteGranted }) => voteGranted !== grants)
+  if (isWrong) {
+    const rules = request ? rulesThatDecide(request, now) : [6]
+    return breach(rules, `a reply with voteGranted ${String(grants)}`, `voteGranted ${String(!grants)}`)
+  }
+
+  const answered = receivers(messages, "RequestVoteResponse")
+  if (!request || same(answered, [request.from])) return null
+  return breach(grants ? [6] : [9], `a reply to ${request.from}`, formatSent("reply", answered))
+}
+
+/** The rules that give the answer to a request. A refusal has one reason, but a vote needs two. */
+function rulesThatDecide(request: RequestVote, node: RaftNode): readonly number[] {
+  if (!isFreeFor(request, node)) return [6]
+
+  const aboutLogs = request.lastLogTerm === lastTermOf(node) ? 8 : 7
+  return isUpToDate(request, node) ? [6, aboutLogs] : [aboutLogs]
+}
+
+function recordsVote(step: Observed): Breach | null {
+  const { now, event, after, startsElection, fromLeader } = step
+  const compare = (rule: number, vote: ServerId | null): Breach | null =>
+    after.votedFor === vote ? null : breach([rule], `votedFor ${String(vote)}`, `votedFor ${String(after.votedFor)}`)
+
+  // Voting for an already elected leader is harmless.
+  if (fromLeader && now.votedFor === null && after.votedFor === fromLeader.from) return null
+  if (startsElection) return compare(10, after.id)
+
+  if (event?.type === "RequestVote") return mustGrant(step) ? compare(6, event.from) : compare(9, now.votedFor)
+  return compare(isFromNewerTerm(step) ? 1 : 5, now.votedFor)
+}
+
+function requestsVotes({ after, messages, startsElection }: Observed): Breach | null {
+  const mayAskAgain = !startsElection && after.role === "candidate"
+  if (mayAskAgain) return null
+
+  const asked = receivers(messages, "RequestVote")
+  const expected = startsElection ? others(after).toSorted() : []
+  if (same(asked, expected)) return null
+  return breach([11], formatSent("RequestVote", expected), formatSent("RequestVote", asked))
+}
+
+/** The timer restarts after the leader's message, a granted vote, or the start of an election. */
+function resetsTimer({ effects, messages, startsElection, fromLeader }: Observed): Breach | null {
+  const granted = sent(messages, "RequestVoteResponse").some(({ voteGranted }) => voteGranted)
+  const mustRestart = startsElection || fromLeader !== null || granted
+  const restarts = effects.some(({ type }) => type === "resetElectionTimer")
+  if (restarts === mustRestart) return null
+
+  if (mustRestart) return breach([21], "resetElectionTimer among the effects", "no resetElectionTimer")
+  return breach([22], "no resetElectionTimer", "resetElectionTimer among the effects")
+}
+
+const isFreeFor = ({ from }: RequestVote, { votedFor }: RaftNode): boolean => votedFor === null || votedFor === from
+
+const lastTermOf = ({ log }: RaftNode): number => termAt(log, lastIndex(log)) ?? 0
+
+/** Section 5.4.1. */
+function isUpToDate({ lastLogIndex, lastLogTerm }: RequestVote, node: RaftNode): boolean {
+  const lastTerm = lastTermOf(node)
+  return lastLogTerm === lastTerm ? lastLogIndex >= lastIndex(node.log) : lastLogTerm > lastTerm
+}

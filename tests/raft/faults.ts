@@ -1,0 +1,97 @@
+/** Compares a step of projects 5 to 7 with Figure 2 and the laws, and says which rules of the spec it breaks. */
+import { settings } from "#suite"
+import type { Effect, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
+import type { Failure } from "../../workshop/suite/protocol.ts"
+import { sent } from "./build.ts"
+import {
+  brokenLaw,
+  commitmentRules,
+  figure2,
+  findBreach,
+  findInconsistency,
+  replicationRules,
+  type Breach,
+} from "./reference.ts"
+
+export interface PlayedStep {
+  readonly before: RaftNode
+  readonly event: RaftEvent
+  readonly after: RaftNode
+  readonly effects: readonly Effect[]
+}
+
+/** Some rules of one project's spec. */
+type Citation = Pick<Breach, "project" | "rules">
+
+const upToCommitment = [...replicationRules, ...commitmentRules]
+
+/** The Figure 2 rules that project 5, 6 or 7 implements. */
+function rulesIn(stage: number) {
+  if (stage === 5) return replicationRules
+  return stage === 6 ? upToCommitment : figure2
+}
+
+/** @returns `undefined` if the server has done what Figure 2 specifies, and nothing else */
+export function findFault(step: PlayedStep): Failure | undefined {
+  const { stage } = settings()
+  const { before, event, after, effects } = step
+  const breach = findBreach(rulesIn(stage), before, event, after, effects) ?? findBrokenLaw(step)
+  if (!breach) return undefined
+
+  const { project, rules } = stage === 7 ? asElectionRules(step, breach) : breach
+  const isEarlier = project < stage && rules.length > 0
+  const expected = isEarlier ? `${breach.expected} (project ${project}, rule ${rules.join(" or ")})` : breach.expected
+
+  const { got } = breach
+  const summary = `expected ${expected}, got ${got}`
+  return { kind: "broken", summary, expected, got, rules: project === stage ? rules : [] }
+}
+
+/** The rules behind the laws that say more than the rules of Figure 2. */
+const rulesByLaw: Readonly<Record<string, Citation>> = {
+  "Committed entries stay in the log": { project: 6, rules: [7] },
+  "Committed entries are applied in order, each once": { project: 6, rules: [8, 9] },
+  "An accepted command is a new entry (project 5)": { project: 5, rules: [3] },
+  "A snapshot is needed only for compacted entries (project 5)": { project: 5, rules: [9] },
+}
+
+/** The rules that say what a message must contain. */
+const rulesByMessage: Readonly<Record<Message["type"], Citation>> = {
+  AppendEntries: { project: 5, rules: [5] },
+  AppendEntriesResponse: { project: 5, rules: [10, 11] },
+  RequestVote: { project: 7, rules: [11] },
+  RequestVoteResponse: { project: 7, rules: [6, 9] },
+}
+
+/** Project 5's rule that nothing else changes. It covers the laws about later projects' fields. */
+const noOtherChanges: Citation = { project: 5, rules: [20] }
+
+function findBrokenLaw(step: PlayedStep): Breach | undefined {
+  const violation = brokenLaw(step)
+  if (!violation) return undefined
+
+  const untrue = sent(step.effects).find((message) => findInconsistency(step.before, step.after, message) !== null)
+  const cited = rulesByLaw[violation.property] ?? (untrue && rulesByMessage[untrue.type])
+  const citation = cited && cited.project <= settings().stage ? cited : noOtherChanges
+  return { ...citation, expected: violation.property, got: violation.what }
+}
+
+/**
+ * Project 7 decides which messages the earlier projects see, and when a server leads. So some of its mistakes show as a
+ * breach of another rule than the one that the learner has overlooked.
+ */
+function asElectionRules({ before, event, after }: PlayedStep, breach: Breach): Citation {
+  const inProject7 = (rule: number): Citation => ({ project: 7, rules: [rule] })
+
+  const isFromOlderTerm = "term" in event && event.term < before.currentTerm
+  const isAboutTimer = breach.project === 7 && breach.rules.includes(22)
+  if (isFromOlderTerm && !isAboutTimer) return inProject7(event.type.endsWith("Response") ? 4 : 3)
+  if (breach.project === 7) return breach
+
+  const hasWon = before.role !== "leader" && after.role === "leader"
+  if (hasWon) return inProject7(breach.project === 6 ? 18 : 16)
+
+  const isFromNewerTerm = "term" in event && event.term > before.currentTerm
+  if (isFromNewerTerm && event.type !== "AppendEntries") return inProject7(1)
+  return event.type === "electionTimeout" ? inProject7(10) : breach
+}

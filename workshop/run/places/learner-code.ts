@@ -1,0 +1,110 @@
+/**
+ * Finds a function in a project's files by its name. This reads lines and not syntax, so that it works in every
+ * language.
+ */
+import { foreignSourceOf, ownFiles } from "../../course/project-files.ts"
+import type { Stage } from "../../course/stages.ts"
+import { readFiles } from "../../lib/files.ts"
+
+export interface Line {
+  readonly file: string
+  readonly text: string
+  /** `file:line` */
+  readonly place: string
+  /** The declaration at the top of the file that the line belongs to. */
+  readonly owner: string
+  /** `guards`, `handlers` or `rules`, if the line is in that table of a feature. */
+  readonly table: string | undefined
+}
+
+/** A guard, handler or rule. */
+export interface Part {
+  readonly line: Line
+  readonly table: Line["table"]
+}
+
+export const isGiven = (file: string): boolean => /\/given\/|\/(contract|not-implemented)\.ts|\.md$/.test(file)
+
+const topLevelDeclaration = /^(?:export )?(?:async )?(?:function|def|func|const|class)\b\W*(\w+)/
+
+const startOfTable = /^\s+(guards|handlers|rules): \{/
+
+/** A method, and a property that is a function. */
+const memberDeclarations = [
+  /^\s+(?:async |get )?(?!(?:if|for|while|switch)\b)(\w+)\(.*\)(?::.*)? \{$/,
+  /^\s+["']?(\w[\w -]*)["']?: (?:async )?(?:\(|function\b|\w+ =>)/,
+]
+
+export function declaredIn({ text }: Line): string | undefined {
+  return [topLevelDeclaration, ...memberDeclarations].map((pattern) => pattern.exec(text)?.[1]).find(Boolean)
+}
+
+/** The lines of those files that are the learner's to write. */
+export function linesIn(
+  stage: Stage,
+  files: Iterable<readonly [string, string | Buffer]>,
+  tree: string,
+): readonly Line[] {
+  const foreign = foreignSourceOf(stage, tree)
+  const lines: Line[] = []
+
+  for (const [file, contents] of files) {
+    const isLearners = foreign === undefined ? !isGiven(file) : file === foreign
+    if (!isLearners) continue
+
+    let owner = ""
+    let table: string | undefined
+    for (const [i, text] of String(contents).split(/\r?\n/).entries()) {
+      owner = topLevelDeclaration.exec(text)?.[1] ?? owner
+      const isTopLevel = /^\S/.test(text)
+      table = isTopLevel ? undefined : (startOfTable.exec(text)?.[1] ?? table)
+      lines.push({ file, text, place: `${file}:${i + 1}`, owner, table })
+    }
+  }
+
+  return lines
+}
+
+/** A learner's files for one project. */
+export class LearnerCode {
+  readonly tree: string
+  readonly lines: readonly Line[]
+
+  constructor(stage: Stage, tree: string) {
+    this.tree = tree
+    this.lines = linesIn(stage, readFiles(ownFiles(stage, tree), tree), tree)
+  }
+
+  /** A declaration at the top of a file. The learner may have moved it out of `file`. */
+  findTopLevel(name: string, file: string): Line | undefined {
+    const found = this.lines.filter(({ text }) => topLevelDeclaration.exec(text)?.[1] === name)
+    return found.find((line) => line.file === file) ?? found[0]
+  }
+
+  /** A function of an object or a class. If the object only lists it, as in `{ vote: onVote }`, its declaration. */
+  findMember({ file, owner }: Line, name: string): Part | undefined {
+    const inOwner = this.lines.filter((line) => line.file === file && line.owner === owner)
+    const declared = inOwner.find((line) => declaredIn(line) === name)
+    if (declared) return { line: declared, table: declared.table }
+
+    const listed = new RegExp(`(?:^|[{,])\\s*["']?${escaped(name)}["']?(?::\\s*(?<value>\\w*)|\\s*[,}]|$)`)
+    for (const line of inOwner) {
+      const match = listed.exec(line.text)
+      if (!match) continue
+
+      const declaration = this.findTopLevel(match.groups?.["value"] ?? name, file)
+      return { line: declaration ?? line, table: line.table }
+    }
+    return undefined
+  }
+
+  /** A guard, handler or rule, by its name in `because`, such as `election.becomeLeader`. */
+  findPart(qualifiedName: string): Part | undefined {
+    const [featureName = "", ...rest] = qualifiedName.split(".")
+    const naming = new RegExp(`\\bname: ["'\`]${escaped(featureName)}["'\`]`)
+    const feature = this.lines.find(({ text }) => naming.test(text))
+    return feature && this.findMember(feature, rest.join("."))
+  }
+}
+
+const escaped = (text: string): string => text.replace(/\W/g, "\\$&")

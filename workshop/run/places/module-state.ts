@@ -1,0 +1,31 @@
+/** Finds variables that can carry state from one check to the next: see `../alone.ts`. */
+import { skeletonOf } from "../../course/skeletons.ts"
+import type { Stage } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
+import { LearnerCode } from "./learner-code.ts"
+
+/**
+ * What looks like state that outlives a call: a `let`, an object that starts empty or comes from `new`, or a static
+ * field.
+ */
+const statePatterns = [
+  /^(?:export )?(?:let|var) (\w+)/,
+  /^\s+global (\w+)/, // Python
+  /^(?:export )?const (\w+)\b.*? = (?:new |\[\]|\{\})/,
+  /^\s+(?:private )?static (?:readonly )?(#?\w+)\s*[:=]/,
+  /^(\w+) = (?:\[\]|\{\}|set\(|dict\()/, // Python
+]
+
+/** The variables that the learner has added outside any function. Those that can be assigned come first. */
+export function stateInModules(
+  stage: Stage,
+  tree = root,
+): readonly { readonly name: string; readonly place: string }[] {
+  const lines = new LearnerCode(stage, tree).lines
+  return statePatterns.flatMap((pattern) =>
+    lines.flatMap(({ file, text, place }) => {
+      const name = pattern.exec(text)?.[1]
+      return name === undefined || skeletonOf(file).includes(text) ? [] : [{ name, place }]
+    }),
+  )
+}

@@ -1,0 +1,36 @@
+/** Says where a learner should look for a mistake. A wrong line is worse than none, so a line needs evidence. */
+import { workingFolderOf } from "../../course/project-files.ts"
+import { root } from "../../lib/root.ts"
+import type { CheckOutcome, SuiteOutcome } from "../outcome.ts"
+import { isGiven, LearnerCode } from "./learner-code.ts"
+import { stateInModules } from "./module-state.ts"
+import { findSuspects } from "./suspects.ts"
+
+/**
+ * Returns `file:line` for the line that threw, the stub that was reached, or the one function that a wrong result can
+ * come from. Otherwise, returns a file or the project's folder.
+ */
+export function placeToFix(outcome: SuiteOutcome, check: CheckOutcome, tree = root): string {
+  const { stage } = outcome
+  const { place = "", kind, functionName = "", trail } = check.failure ?? {}
+  const folder = `${workingFolderOf(stage, tree)}/`
+  const isInProjects = /^projects\/\S+$/.test(place)
+  if (kind === "load") return isInProjects ? place : folder
+
+  const [state] = check.passesAlone ? stateInModules(stage, tree) : []
+  if (state) return state.place
+
+  const code = new LearnerCode(stage, tree)
+  const stub = code.lines.find(({ text }) => text.includes(`notImplemented("${functionName}"`))
+  if (kind === "not-written" && stub) return stub.place
+
+  // If an earlier project throws after this one has changed the state, that state is the more likely cause.
+  const hasActed = trail?.acted.some((part) => code.findPart(part) !== undefined) === true
+  const isLearners = isInProjects && !isGiven(place)
+  if (isLearners && (place.startsWith(folder) || !hasActed)) return place
+
+  const { functions, file } = findSuspects(outcome, check, code)
+  const [only] = functions
+  if (only && functions.length === 1) return only.place
+  return code.lines.some((line) => line.file === file) ? (file ?? folder) : folder
+}

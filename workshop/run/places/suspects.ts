@@ -1,0 +1,89 @@
+/**
+ * Decides which function a wrong result most likely comes from. There are three kinds of evidence: the code that ran
+ * on the way to the failure, the rules that the skeleton gives to each function, and what ran in the other checks. See
+ * ADR 59.
+ */
+import type { Trail } from "../../suite/protocol.ts"
+import { brokenRules, type CheckOutcome, type SuiteOutcome } from "../outcome.ts"
+import { Evidence } from "./evidence.ts"
+import type { LearnerCode, Line } from "./learner-code.ts"
+import type { Task } from "./tasks.ts"
+
+const noTrail: Trail = { called: [], events: [], acted: [] }
+
+/** The functions that a failure may come from, and the file to name if they are not exactly one. */
+export interface Suspects {
+  readonly functions: readonly Line[]
+  readonly file: string | undefined
+}
+
+export function findSuspects(outcome: SuiteOutcome, check: CheckOutcome, code: LearnerCode): Suspects {
+  const { trail = noTrail, functionName = "" } = check.failure ?? {}
+  const evidence = new Evidence(outcome, check, code)
+
+  const tasks = evidence.tasksFor(brokenRules(outcome, check), trail)
+  const file = tasks[0]?.file ?? evidence.filesOfGroup[0]
+
+  const named = evidence.calledAs(functionName)
+  if (named.length === 1) return { functions: named, file }
+
+  const ran = evidence.ranIn(trail)
+  const responsible = responsibleFunctions(evidence, tasks, trail)
+  if (!responsible) return { functions: [], file }
+
+  // A part that the learner has added may have any job, so it is a suspect whenever it has acted.
+  const rivals = ran.filter((line) => evidence.isAdded(line))
+
+  // If the responsible function has done nothing, a guard may have kept the event from it.
+  const acted = evidence.actedIn(trail)
+  if (!acted.some(({ line }) => responsible.includes(line))) {
+    rivals.push(...acted.filter(({ table }) => table === "guards").map(({ line }) => line))
+  }
+
+  let functions = responsible.length > 0 ? [...new Set([...responsible, ...rivals])] : ran
+
+  // One mistake usually causes all the failures. A guard or a rule that does nothing leaves no trail, though.
+  functions = prefer(functions, (line) => !ran.includes(line) || evidence.ranInAllFailures(line))
+  if (!functions.some((line) => rivals.includes(line))) functions = prefer(functions, (line) => ran.includes(line))
+
+  // A function of the contract keeps no state, so a wrong result is from the last call. That is not so for methods.
+  const lastCalled = trail.called.at(-1) ?? ""
+  if (!lastCalled.includes(".")) functions = prefer(functions, (line) => evidence.calledAs(lastCalled).includes(line))
+
+  return { functions, file: functions[0]?.file ?? file }
+}
+
+/**
+ * The functions whose job it is to keep the broken rules. One that should have acted is a suspect even if it did not.
+ * @returns `undefined` if it is not clear which function has one of these tasks
+ */
+function responsibleFunctions(evidence: Evidence, tasks: readonly Task[], trail: Trail): readonly Line[] | undefined {
+  const ran = evidence.ranIn(trail)
+  const responsible: Line[] = []
+
+  for (const task of tasks) {
+    const functions = evidence.functionsFor(task, trail)
+    const hasRun = functions.some((line) => ran.includes(line))
+    if (functions.length === 0) return undefined
+
+    const siblings = evidence.addedBeside(task)
+    if (!hasRun && siblings.length > 0) {
+      const acting = siblings.filter((line) => ran.includes(line))
+      if (acting.length === 0) return undefined
+
+      responsible.push(...acting)
+      continue
+    }
+
+    // Guards and rules see every event. Any other function must be called, and there is no sign that it was.
+    const isBystander = task.table === undefined && !hasRun && trail.events.length > 0 && ran.length > 0
+    if (!isBystander) responsible.push(...functions)
+  }
+  return responsible
+}
+
+/** Keeps the lines that pass a test, unless none does. */
+function prefer(lines: readonly Line[], test: (line: Line) => boolean): readonly Line[] {
+  const preferred = lines.filter(test)
+  return preferred.length > 0 ? preferred : lines
+}

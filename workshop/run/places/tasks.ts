@@ -1,0 +1,55 @@
+/** A skeleton says beside each function which rules it is for. Such a function is a task. */
+import { languageOf } from "../../course/project-files.ts"
+import { rulesIn } from "../../course/spec.ts"
+import type { Stage } from "../../course/stages.ts"
+import { skeletonIn } from "../language.ts"
+import { declaredIn, linesIn, type LearnerCode, type Line } from "./learner-code.ts"
+
+export interface Task {
+  readonly file: string
+  /** The declaration at the top of the file that has the function, or is it. */
+  readonly owner: string
+  /** For a handler, this is the type of its event. `undefined` if the learner is to add the function, and name it. */
+  readonly name: string | undefined
+  /** The name that its stub reports. A check calls it by that name, if it calls it at all. */
+  readonly label: string | undefined
+  /** `undefined` if it is not a guard, handler or rule. */
+  readonly table: Line["table"]
+  readonly rules: readonly number[]
+}
+
+export function tasksOf(stage: Stage, tree: string): readonly Task[] {
+  const skeleton = linesIn(stage, Object.entries(skeletonIn(languageOf(stage, tree), stage)), tree)
+  // Matches a reference to the spec, such as `5, rules 1 to 4`, in a stub or in a comment that `//` begins.
+  const citation = new RegExp(`^\\s*(?![\\s*#]|/\\*).*?\\b${stage.n}[a-z]?, (rules? [^".]*)`)
+
+  const tasks: Task[] = []
+  let name: string | undefined
+  let previous: Line | undefined
+  for (const line of skeleton) {
+    const { file, owner, table, text } = line
+    const startsTable = table !== undefined && table !== previous?.table
+    name = startsTable ? undefined : (declaredIn(line) ?? name)
+    previous = line
+
+    const rules = citation.exec(text)?.[1]
+    if (rules === undefined) continue
+
+    const label = /notImplemented\("([^"]*)"/.exec(text)?.[1]
+    tasks.push({ file, owner, name, label, table: table ?? tableListing(skeleton, owner), rules: rulesIn(rules) })
+  }
+  return tasks
+}
+
+/** A kernel rule may be declared on its own, and only be listed in its feature. */
+function tableListing(skeleton: readonly Line[], name: string): Line["table"] {
+  const listing = skeleton.find(({ table, text }) => table === "rules" && text.split(/\W+/).includes(name))
+  return listing?.table
+}
+
+/** The learner's function for a task, if it still has the skeleton's name. */
+export function findTask(code: LearnerCode, { file, owner, name }: Task): Line | undefined {
+  const declaration = code.findTopLevel(owner, file)
+  if (!declaration || name === undefined) return undefined
+  return name === owner ? declaration : code.findMember(declaration, name)?.line
+}

@@ -1,0 +1,72 @@
+/**
+ * Records which of the learner's code a check runs. A wrong result has no stack trace, so this is the evidence for where
+ * the mistake is: see `run/places/`.
+ */
+import type { Trail } from "./protocol.ts"
+
+/** The guards, handlers and rules that have acted in this check. */
+const actedInCheck = new Set<string>()
+
+/** What has run since the check began, or since `forgetTrail`. */
+const recent = { called: new Set<string>(), events: new Set<string>(), acted: new Set<string>() }
+
+let last: { readonly name: string; readonly event: string | undefined; because: readonly string[] } | undefined
+
+export function startTrail(): void {
+  actedInCheck.clear()
+  forgetTrail()
+}
+
+/** Says that what has run so far cannot be the cause of a later failure, as at the start of each example. */
+export function forgetTrail(): void {
+  for (const names of Object.values(recent)) names.clear()
+  last = undefined
+}
+
+/** Records a call of an export or a method. A step's second argument is its event. */
+export function recordCall(name: string, [, second]: readonly unknown[] = []): void {
+  const type = fieldOf(second, "type")
+  const event = typeof type === "string" ? type : undefined
+
+  last = { name, event, because: [] }
+  recent.called.delete(name) // so that the latest call comes last
+  recent.called.add(name)
+  if (event !== undefined) recent.events.add(event)
+}
+
+/** Records the parts that have acted, if this is the result of a step. */
+export function recordResult(result: unknown): void {
+  const because = fieldOf(result, "because")
+  if (!last || !Array.isArray(because)) return
+
+  last.because = because.filter((part) => typeof part === "string")
+  for (const part of last.because) {
+    recent.acted.add(part)
+    actedInCheck.add(part)
+  }
+}
+
+/** What project 3's `compose` adds to an error: the state that the step had come to, and the parts that had acted. */
+export function stepSoFar(thrown: unknown): { readonly state: unknown; readonly because: unknown } | undefined {
+  const soFar = fieldOf(thrown, "soFar")
+  return soFar === undefined ? undefined : { state: fieldOf(soFar, "state"), because: fieldOf(soFar, "because") }
+}
+
+const fieldOf = (value: unknown, field: string): unknown =>
+  typeof value === "object" && value !== null ? Reflect.get(value, field) : undefined
+
+export const currentTrail = (): Trail => ({
+  called: [...recent.called],
+  events: [...recent.events],
+  acted: [...recent.acted],
+})
+
+/** The trail of the latest call alone, for a check that knows that this call was wrong. */
+export function lastCall(): Trail {
+  if (!last) return currentTrail()
+
+  const { name, event, because } = last
+  return { called: [name], events: event === undefined ? [] : [event], acted: [...new Set(because)] }
+}
+
+export const partsThatActed = (): readonly string[] => [...actedInCheck]
