@@ -15,12 +15,11 @@ import { watched } from "../raft/toy.ts"
 import { reloadProject } from "../../workshop/suite/load-project.ts"
 import { happens, noServer, observer, sometimesNames, stateProperty } from "./laws.ts"
 import { affectedServer, project } from "./project.ts"
-import { correct, withBug, withBugs } from "./rafts.ts"
+import { correct, withBugs } from "./rafts.ts"
+import { watchedFigure8 } from "./figure-8.ts"
 import { clocks } from "./toys.ts"
 import { formatSchedule } from "./format.ts"
 import { count } from "../../workshop/lib/text/style.ts"
-
-const figure8 = await withBug("commit-old-term")
 
 /** Planted bugs that violate a Figure 3 property and are found quickly, grouped by the number of servers. */
 const bugsByServers: Readonly<Record<number, readonly string[]>> = {
@@ -408,7 +407,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   check("8c.15", [26], "Figure 8 is found within 10,000 schedules (3 servers)", { timeFactor: 20, points: 3 }, () => {
     const what = "planted: commits an entry from an older term by counting replicas (Figure 8)"
     const { searched } = expectFinds(what, {
-      raft: figure8,
+      ...watchedFigure8(),
       servers: 3,
       seed: 1,
       schedules: 10_000,

@@ -116,8 +116,9 @@ export function formatActed(because: unknown, event?: RaftEvent): string {
 
   // A guard may have stopped the event before it reached a handler.
   const isHandled = !event || because.some((part) => String(part).endsWith(`.${event.type}`))
-  const parts = because.slice(0, maxPartsShown)
-  if (because.length > maxPartsShown) parts.push("…")
+  const withoutRepeats = because.filter((part, i) => part !== because[i - 1])
+  const parts = withoutRepeats.slice(0, maxPartsShown)
+  if (withoutRepeats.length > maxPartsShown) parts.push("…")
 
   const list = `; these parts acted, in this order: ${parts.join(", ")}`
   return isHandled ? list : `${list}; no handler did`

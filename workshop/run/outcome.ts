@@ -89,21 +89,20 @@ export function nextToFix(outcome: SuiteOutcome): CheckOutcome | undefined {
 function mostTelling(outcome: SuiteOutcome, checks: readonly CheckOutcome[]): CheckOutcome | undefined {
   const spec = readSpec(outcome.stage)
   const decided = checks.filter(({ failure }) => failure && !isUndecided(failure))
-  // A check is also placed by the rules that it has found broken.
   const placed = decided.map((check) => ({ ...check, check, rules: [...check.rules, ...brokenRules(outcome, check)] }))
-
   const inOrder = inPageOrder(spec, placed)
-  const [first] = inOrder
-  if (!first || !isWrong(first)) return first?.check
 
-  // A later check counts too if it has seen for itself that a rule up to this step is broken.
-  const reached = stepOf(spec, first)
-  const isReached = (rule: number): boolean => spec.rules.some(({ number, step }) => number === rule && step <= reached)
-  const isAboutStep = (other: typeof first): boolean =>
-    stepOf(spec, other) === reached || other.failure?.rules?.some(isReached) === true
+  // A check that has seen for itself which rules are broken is about their step, however late it comes.
+  const stepOfFailure = (check: (typeof placed)[number]): number => {
+    const seen = spec.rules.filter(({ number }) => check.failure?.rules?.includes(number))
+    return seen.length > 0 ? Math.max(...seen.map(({ step }) => step)) : stepOf(spec, check)
+  }
+  const reached = Math.min(...inOrder.map(stepOfFailure))
+  const inStep = inOrder.filter((check) => stepOfFailure(check) === reached).map(({ check }) => check)
 
-  const candidates = inOrder.filter((other) => isWrong(other) && isAboutStep(other)).map(({ check }) => check)
-  return candidates.toSorted((a, b) => obscurityOf(outcome, a) - obscurityOf(outcome, b))[0]
+  const [first] = inStep
+  if (!first || !isWrong(first)) return first
+  return inStep.filter(isWrong).toSorted((a, b) => obscurityOf(outcome, a) - obscurityOf(outcome, b))[0]
 }
 
 /** A learner can follow a scenario of this many lines, and read this many rules. */
@@ -111,15 +110,17 @@ const easyToRead = { lines: 12, rules: 2 }
 
 /** A timeout explains less than a wrong value, a long run less than a short one, and many rules less than one. */
 function obscurityOf(outcome: SuiteOutcome, check: CheckOutcome): number {
-  const { kind, scenario = "", rules } = check.failure ?? {}
+  const { kind, scenario = "", rules, trail } = check.failure ?? {}
   const isTimeout = kind === "late" || kind === "stuck"
   const isLong = scenario.split("\n").length > easyToRead.lines
   // A long run can fail for many reasons, whichever rules its check cites.
   const isRuleUncertain = isLong && rules === undefined
   const hasManyRules = isRuleUncertain || brokenRules(outcome, check).length > easyToRead.rules
 
+  const hasManyEvents = (trail?.events.length ?? 0) > 1
+
   // Each counts for more than those after it together.
-  return 4 * Number(isTimeout) + 2 * Number(isLong) + Number(hasManyRules)
+  return 8 * Number(isTimeout) + 4 * Number(isLong) + 2 * Number(hasManyRules) + Number(hasManyEvents)
 }
 
 /**

@@ -112,7 +112,8 @@ function hungFailure(): Failure {
   const [outer, ...inner] = running.calls
   const name = outer ? `\`${outer.name}\`` : "the check"
   const where = inner.length === 0 ? "" : `, last running \`${inner.at(-1)?.name ?? ""}\``
-  const summary = `${name} did not return${where}: an infinite loop, or too slow?`
+  const measured = running.check.remark === undefined ? "" : ` ${running.check.remark}`
+  const summary = `${name} did not return${where}: an infinite loop, or too slow?${measured}`
   return outer ? { kind: "hung", summary, functionName: outer.name } : { kind: "hung", summary }
 }
 

@@ -14,7 +14,8 @@ function reactTo(watched: WatchedEngine, trigger: string, body: () => void): voi
   }
 }
 
-group("10d", "The server", { timeFactor: 4 }, () => {
+// These checks need no sockets. Their weight makes them run before those that wait for whole servers.
+group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
   check(
     "10d.23",
     [26],

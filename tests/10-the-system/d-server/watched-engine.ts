@@ -188,7 +188,8 @@ export class WatchedEngine {
     if (this.#areTimersOn === shouldBeOn) return
 
     const expected = shouldBeOn ? "running" : "stopped"
-    this.#noteProblem(`options.timers to be ${expected} after \`${this.actions.at(-1)}\``, "the opposite")
+    const got = `no call of \`options.timers.${shouldBeOn ? "start" : "stop"}()\``
+    this.#noteProblem(`options.timers to be ${expected} after \`${this.actions.at(-1)}\``, got)
   }
 
   #recordExecuted(event: string): void {

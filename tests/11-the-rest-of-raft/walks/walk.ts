@@ -114,11 +114,14 @@ export class Walk {
     return this.#history.some(({ after }) => after.role === "leader" && after.currentTerm === this.node.currentTerm)
   }
 
-  /** Fails unless the last step did what `expected` says. */
-  require(isTrue: boolean, expected: string): void {
+  /**
+   * Fails unless the last step did what `expected` says.
+   * @param got  what it did instead. Default: its effects
+   */
+  require(isTrue: boolean, expected: string, got?: string): void {
     if (isTrue) return
     const effects = this.#history.at(-1)?.effects ?? []
-    holds(false, `now ${formatFullNode(this.node)}`, expected, formatEffects(effects) || "no effects")
+    holds(false, `now ${formatFullNode(this.node)}`, expected, got ?? (formatEffects(effects) || "no effects"))
   }
 
   story(): string {

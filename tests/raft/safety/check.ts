@@ -98,7 +98,7 @@ export function checkSafety<T extends Observation>(
       const danger = finding?.dangers.get(id)
       if (finding && danger !== undefined) {
         const { story, trail } = finding
-        return fail("broken", danger, { scenario: formatStory(story), expected: title, got: danger, rules, trail })
+        return fail("broken", danger, { scenario: formatStory(story), got: danger, rules, trail })
       }
 
       if (exercised.has(id)) return
