@@ -83,7 +83,7 @@ group("7f", "The election timer", () => {
       ${anyRole} | RequestVote, term 6, lastLog 3/3 | resetElectionTimer
       votedFor n2 | RequestVote                      | resetElectionTimer
 
-    7f.2 [21] a message from the leader of the current term resets the timer, even if it does not match the log
+    7f.2 [21] every message from the leader of the current term resets the timer, on a follower or a candidate
       ${anyRole}                 | AppendEntries, term 6, prevLog 3/3 or AppendEntries, term 6, prevLog 9/3 | resetElectionTimer
       ${followers} or ${candidate} | AppendEntries, from n3, prevLog 3/3 or AppendEntries, from n3, prevLog 9/3 | resetElectionTimer
 

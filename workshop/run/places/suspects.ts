@@ -31,15 +31,7 @@ export function findSuspects(outcome: SuiteOutcome, check: CheckOutcome, code: L
   const responsible = responsibleFunctions(evidence, tasks, trail)
   if (!responsible) return { functions: [], file }
 
-  // A part that the learner has added may have any job, so it is a suspect whenever it has acted.
-  const rivals = ran.filter((line) => evidence.isAdded(line))
-
-  // If the responsible function has done nothing, a guard may have kept the event from it.
-  const acted = evidence.actedIn(trail)
-  if (!acted.some(({ line }) => responsible.includes(line))) {
-    rivals.push(...acted.filter(({ table }) => table === "guards").map(({ line }) => line))
-  }
-
+  const rivals = rivalsOf(evidence, responsible, tasks, trail)
   let functions = responsible.length > 0 ? [...new Set([...responsible, ...rivals])] : ran
 
   // One mistake usually causes all the failures. A guard or a rule that does nothing leaves no trail, though.
@@ -80,6 +72,23 @@ function responsibleFunctions(evidence: Evidence, tasks: readonly Task[], trail:
     if (!isBystander) responsible.push(...functions)
   }
   return responsible
+}
+
+/** The functions that may have caused the failure, although the broken rules are not their job. */
+function rivalsOf(evidence: Evidence, responsible: readonly Line[], tasks: readonly Task[], trail: Trail): readonly Line[] {
+  // A part that the learner has added may have any job.
+  const ran = evidence.ranIn(trail)
+  const added = ran.filter((line) => evidence.isAdded(line))
+
+  const acted = evidence.actedIn(trail)
+  if (acted.some(({ line }) => responsible.includes(line))) return added
+
+  // The responsible function has done nothing. A guard may have kept the event from it. And a rule has nothing to react
+  // to if the handler has ignored the event.
+  const guards = acted.filter(({ table }) => table === "guards").map(({ line }) => line)
+  const idleHandlers = ran.filter((line) => line.table === "handlers" && !acted.some((part) => part.line === line))
+  const isRule = tasks.some(({ table }) => table === "rules")
+  return [...added, ...guards, ...(isRule ? idleHandlers : [])]
 }
 
 /** Keeps the lines that pass a test, unless none does. */
