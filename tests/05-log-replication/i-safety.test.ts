@@ -2,6 +2,7 @@
 import { group } from "#suite"
 import { sentOf } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"
+import { changedInPlace } from "../raft/safety/arguments.ts"
 import { anyOf, checkSafety, type Danger, type Work } from "../raft/safety/check.ts"
 import {
   anyStep,
@@ -72,6 +73,7 @@ group("5i", "Safety", () => {
       { id: "5i.5", danger: wrongConfirmation, work: stores },
       { id: "5i.6", danger: wrongMatchLater, work: learns },
       { id: "5i.7", danger: anyOf(forgottenTermOrVote, selfAppointment, wrongCommit, wrongApply), work: anyStep },
+      { id: "5i.8", danger: changedInPlace, work: anyStep },
     ],
   )
 })

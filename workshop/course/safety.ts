@@ -13,6 +13,7 @@ export interface SafetyCheck {
 
 const lostWrite = "a write that a client was told is saved"
 const differentData = "two servers can apply different commands at one index"
+const changedInPlace = `A server saves only what differs from its state before the step. A change that is made in that state is not saved, so ${lostWrite} can disappear.`
 
 export const safetyChecks = {
   "4i.1": {
@@ -55,6 +56,11 @@ export const safetyChecks = {
     title: "an entry that the leader also has is never removed",
     harm: `If a late message removes an entry that the leader has already counted, ${lostWrite} can disappear.`,
   },
+  "4i.9": {
+    rules: [18],
+    title: "the log that was passed in is never changed",
+    harm: changedInPlace,
+  },
   "5i.1": {
     rules: [1],
     title: "a new leader never counts copies from an earlier term as leader",
@@ -89,6 +95,11 @@ export const safetyChecks = {
     rules: [20],
     title: "replication never forgets a term or a vote, and makes no leader or commit without reason",
     harm: "A server that forgets its vote can vote twice, which allows two leaders in one term. An entry that is committed too early can be lost.",
+  },
+  "5i.8": {
+    rules: [20],
+    title: "the log, the term and the vote that were passed in are never changed",
+    harm: changedInPlace,
   },
   "6i.1": {
     rules: [1, 4],

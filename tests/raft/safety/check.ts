@@ -1,30 +1,16 @@
 /**
  * A safety check fails only for a result that can endanger data. Other checks demand the right result, so they also
- * fail if a server merely does too little, throws, returns the wrong shape or changes its arguments. Here, none of
- * those counts: see ADR 38.
+ * fail if a server merely does too little, throws, returns the wrong shape or changes an argument. Here, none of
+ * those counts in itself: see ADR 38.
  *
  * The checks of a project share generated runs, and each of them judges every step: see ADR 50.
  */
 import type * as z from "zod"
-import {
-  anything,
-  check,
-  CheckFailure,
-  fail,
-  inFull,
-  lastCall,
-  perProject,
-  returns,
-  settings,
-  subject,
-  type Shapes,
-} from "#suite"
+import { check, CheckFailure, fail, inFull, lastCall, perProject, settings } from "#suite"
 import { safetyChecks, type SafetyId } from "../../../workshop/course/safety.ts"
 import { hasCode } from "../../../workshop/lib/files.ts"
-import { exported } from "../../../workshop/suite/load-project.ts"
 import type { Trail } from "../../../workshop/suite/protocol.ts"
 import { isInOneCall, runWithin } from "../../../workshop/suite/time-limit.ts"
-import { intercept } from "../intercept.ts"
 import { Choices, shrink, type Recording } from "./choices.ts"
 
 /** The lines that describe a run. They are functions, so that they are formatted only for a failure. */
@@ -266,31 +252,4 @@ function endsInTime(body: () => void, timeFactor = 1): boolean {
 
   const limitMs = (timeFactor * timeLimits.computing) / 2
   return runWithin(body, limitMs) !== null
-}
-
-/** The shape of a function whose result is not checked when it returns. */
-export const unexamined = returns(anything)
-
-/**
- * The project under test. A function that changes its frozen arguments is called again, with copies that it may change.
- */
-export function lenientSubject<P extends object>(shapes: Shapes<P>): P {
-  return intercept(subject<P>(shapes, "sampled"), (call, args, name) => {
-    try {
-      return call(...args)
-    } catch (error) {
-      // `call` would freeze the copies too, so take the bare function from the project's exports.
-      const unwrapped: unknown = Reflect.get(exported(), name)
-      const isMutation = error instanceof CheckFailure && error.failure.kind === "mutated"
-      if (!isMutation || typeof unwrapped !== "function") throw error
-      return unwrapped(...args.map(mutableCopy))
-    }
-  })
-}
-
-/** Unlike `structuredClone`, this accepts functions, which a state machine has. */
-function mutableCopy(value: unknown): unknown {
-  if (typeof value !== "object" || value === null) return value
-  if (Array.isArray(value)) return value.map(mutableCopy)
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, mutableCopy(part)]))
 }

@@ -7,6 +7,7 @@ import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
 import { sentOf } from "../build.ts"
 import { entryAt, lastIndex, sameEntry, termAt } from "../reference.ts"
 import { formatLog, formatMessage } from "../format.ts"
+import { changedInPlace } from "./arguments.ts"
 import { anyOf, type Danger, type Work } from "./check.ts"
 import { findLoss, findMixture, startsWith, sharedUpTo } from "./logs.ts"
 import { everyVoter, hasQuorum } from "./members.ts"
@@ -201,4 +202,5 @@ export const wrongReplication = anyOf(
   wrongConfirmation,
   wrongMatch,
   forgottenTermOrVote,
+  changedInPlace,
 )
