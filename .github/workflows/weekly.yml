@@ -28,6 +28,22 @@ jobs:
       - run: npm ci --no-fund --no-audit
       - run: npm run soak -- --project 11 --minutes 30
 
+  diagnosis:
+    needs: whose
+    if: needs.whose.outputs.ours == 'true'
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
+          cache: npm
+      - run: npm ci --no-fund --no-audit
+      - run: npm run bench diagnosis-all
+
   # See docs/contributing/testing.md for details of this job.
   mutants:
     needs: whose

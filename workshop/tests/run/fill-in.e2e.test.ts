@@ -220,6 +220,20 @@ describe("what one has started is one's own", () => {
   })
 })
 
+test("an import of a skipped project by its path is like one by its name", async () => {
+  const files = edited(solved(10, "machine.ts"), "machine.ts", ['"#01-kv-server"', '"../01-kv-server/kv.ts"'])
+  const stage = stageOf("10")
+  const subject = treeOf(files, stage)
+
+  const attempts = await new StudentFiles(subject.tree).attempts(stage)
+  expect(attempts.find(({ name }) => name === "machine")?.state).toBe("finished")
+
+  for (const on of ["mine", "ours"] as const) {
+    const checks = await runner.test(stage, codeSourceFor(subject, stage, on), { select: onlyChecks("10a.1") })
+    expect(kindsOf(checks)).toEqual({ "10a.1": "passes" })
+  }
+})
+
 describe("what is done stays done", () => {
   test("an optional part that looks finished does not take away the core", async () => {
     const wrong = [/export function encode.*\n/, '$&  return Buffer.from("-no\\r\\n")\n'] as const

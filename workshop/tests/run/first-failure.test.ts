@@ -1,0 +1,103 @@
+/** Which failure a learner is shown, and which line it points to. `npm run bench diagnosis` measures both on real runs. */
+import { describe, expect, test } from "vitest"
+import { parseStage } from "../../course/stages.ts"
+import { layOut } from "../../run/code-source.ts"
+import { nextToFix, type CheckOutcome, type SuiteOutcome } from "../../run/outcome.ts"
+import { placeToFix } from "../../run/places/place-to-fix.ts"
+import { usualOptions, type Failure } from "../../suite/protocol.ts"
+
+const stage = parseStage("7")
+
+function checkOf(id: string, rules: readonly number[], failure?: Partial<Failure>): CheckOutcome {
+  const whole: Failure | undefined = failure && { kind: "broken", summary: "", ...failure }
+  return { ...usualOptions, id, title: "", group: "", rules, failure: whole }
+}
+
+const outcomeOf = (checks: readonly CheckOutcome[]): SuiteOutcome => ({ stage, subject: "mine", checks })
+
+describe("the failure that is shown", () => {
+  const shownOf = (...checks: readonly CheckOutcome[]) => nextToFix(outcomeOf(checks))?.id
+  const longRun = "a step\n".repeat(20)
+
+  test.each<[string, readonly number[], Partial<Failure>]>([
+    ["a timeout", [6], { kind: "late" }],
+    ["a long run", [6], { scenario: longRun, rules: [6] }],
+    ["a failure of many rules", [6, 7, 8], {}],
+  ])("a plain wrong value comes before %s", (_, rules, failure) => {
+    expect(shownOf(checkOf("7b.1", rules, failure), checkOf("7b.2", [6], {}))).toBe("7b.2")
+  })
+
+  test("but not before a failure in an earlier step of the page", () => {
+    expect(shownOf(checkOf("7a.1", [1], { kind: "late" }), checkOf("7b.2", [6], {}))).toBe("7a.1")
+  })
+
+  test("a late check that has seen an early rule broken is about that rule's step", () => {
+    expect(shownOf(checkOf("7c.1", [10], {}), checkOf("7g.13", [23], { rules: [8] }))).toBe("7g.13")
+  })
+
+  test("what is not written yet stays in the order of the page", () => {
+    expect(shownOf(checkOf("7b.1", [6, 7, 8], { kind: "not-written" }), checkOf("7b.2", [6], {}))).toBe("7b.1")
+  })
+})
+
+describe("the place", () => {
+  const file = "projects/07-leader-election/index.ts"
+
+  /** No function has the skeleton's name, except the handlers, which are named for their events. */
+  const renamed = `export const election = {
+  name: "voting",
+  guards: {
+    stepDown: (node, event) => undefined,
+    dropOld(node, event) {
+    },
+  },
+  handlers: {
+    RequestVote: answerCandidate,
+    RequestVoteResponse: (node, message) => undefined,
+  },
+  rules: { win },
+}
+function answerCandidate(node, message) {
+}
+const win = (node) => undefined`
+
+  const { tree } = layOut("mine", stage, new Map([[file, renamed]]))
+
+  const passing = [
+    { ...checkOf("7a.1", [1]), acted: ["voting.stepDown"] },
+    { ...checkOf("7a.5", [3]), acted: ["voting.dropOld"] },
+    { ...checkOf("7d.1", [15]), acted: ["voting.RequestVoteResponse", "voting.win"] },
+  ]
+
+  /** The line that is named for a failure of `rule`, in a step with this event in which these parts acted. */
+  function lineFor(rule: number, event: string, ...parts: readonly string[]): string | undefined {
+    const trail = { called: ["step"], events: [event], acted: parts.map((part) => `voting.${part}`) }
+    const failed = checkOf("7h.1", [rule], { trail })
+    const [named, line] = placeToFix(outcomeOf([...passing, failed]), failed, tree).split(":")
+
+    expect(named).toBe(file)
+    return line === undefined ? undefined : renamed.split("\n")[Number(line) - 1]
+  }
+
+  test("is the function behind a handler, although a guard has acted too", () => {
+    expect(lineFor(6, "RequestVote", "stepDown", "RequestVote")).toContain("function answerCandidate")
+  })
+
+  test("is the guard that keeps the rule in other checks, if none has acted", () => {
+    expect(lineFor(1, "RequestVote", "RequestVote")).toContain("stepDown")
+    expect(lineFor(3, "RequestVote", "RequestVote")).toContain("dropOld")
+  })
+
+  test("is the rule that should have followed the handler", () => {
+    expect(lineFor(15, "RequestVoteResponse", "RequestVoteResponse")).toContain("const win")
+  })
+
+  test("is the event's handler, for a rule that is no function's job", () => {
+    expect(lineFor(22, "RequestVoteResponse")).toContain("RequestVoteResponse:")
+  })
+
+  test("is only the file, if two functions may be at fault", () => {
+    expect(lineFor(15, "RequestVoteResponse")).toBeUndefined()
+    expect(lineFor(6, "RequestVote", "stepDown")).toBeUndefined()
+  })
+})

@@ -1,0 +1,51 @@
+/** What an infinite loop or a missing reply does to the other checks of a run. */
+import { afterAll, expect, test } from "vitest"
+import { isFurther } from "../../course/core.ts"
+import { readSpec } from "../../course/spec.ts"
+import { parseStage } from "../../course/stages.ts"
+import { codeSourceOf } from "../../run/load-mutants.ts"
+import { nextToFix } from "../../run/outcome.ts"
+import { SuiteRunner } from "../../run/suite-runner.ts"
+import { inRunningOrder } from "../../run/test-session.ts"
+import { isUndecided } from "../../suite/protocol.ts"
+import { onlyChecks } from "../helpers/fixtures.ts"
+
+const runner = new SuiteRunner()
+afterAll(() => runner.close())
+
+test("after a rule that never ends, the other checks are left undecided, and the loop is what is shown", async () => {
+  const stage = parseStage("5")
+  const edit = [{ find: "if (ready.length === 0) return undefined", replace: "if (ready.length === 0) return {}" }]
+
+  const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
+    select: onlyChecks("5b.1", "5b.2", "5c.1"),
+    maxWastedMs: 0,
+  })
+
+  expect(checks.map(({ failure }) => isUndecided(failure))).toEqual([false, true, true])
+  expect(nextToFix({ stage, subject: "mine", checks })?.failure?.trail?.acted).toEqual(["replication.sendNewEntries"])
+})
+
+test("an infinite loop in optional work leaves no check of the core undecided, even if it comes first", async () => {
+  const stage = parseStage("1")
+  const find = "export function encode(value: RespValue): Uint8Array {\n"
+  const edit = [{ file: "resp.ts", find, replace: `${find}for (;;);\n` }]
+
+  const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
+    select: onlyChecks("1a.1", "1a.2", "1b.1"),
+    maxWastedMs: 0,
+    config: { timeLimits: { computing: 400, waiting: 4000 } },
+  })
+
+  expect(checks.map(({ failure }) => failure && isUndecided(failure))).toEqual([false, true, undefined])
+})
+
+test("the core runs before the optional checks, and a check of the engine alone before those of whole servers", async () => {
+  const stage = parseStage("10")
+  const order = inRunningOrder(stage, await runner.list(stage))
+  const areOptional = order.map((check) => isFurther(readSpec(stage), check))
+  const ids = order.map(({ id }) => id)
+
+  expect(areOptional.lastIndexOf(false)).toBe(areOptional.indexOf(true) - 1)
+  expect(ids.indexOf("10d.23")).toBeLessThan(ids.indexOf("10d.1"))
+})
