@@ -3,13 +3,15 @@ import { startServer } from "#10-the-system"
 import { existsSync, statSync } from "node:fs"
 import { join } from "node:path"
 import type { ServerOptions } from "../contract.ts"
+import { requireFreeAddresses } from "./internal/free-addresses.ts"
 import { runServer } from "./internal/program.ts"
 
 const usage = "npx workshop run 10 --id <server> [--cluster <file>] [--data <folder>] [--new]"
 
-await runServer(usage, {}, (options) => {
+await runServer(usage, {}, async (options) => {
+  await requireFreeAddresses(options)
   if (options.isNew) requireNoJournal(options)
-  return startServer(options)
+  return await startServer(options)
 })
 
 /** `startServer` keeps a journal that is there (rule 42), so whoever expects an empty store would get the old one. */
@@ -18,7 +20,9 @@ function requireNoJournal({ data, id }: ServerOptions): void {
   if (existsSync(file) && statSync(file).size > 0) {
     throw new Error(
       `--new is only for the first start, and ${file} has been used. ` +
-        `To go on with it, start ${id} without --new. For a new cluster, give all servers another --data`,
+        `If all servers have their journals from the same cluster, start ${id} without --new. ` +
+        "For a new cluster, stop all servers and give all of them another --data: " +
+        "a journal of an earlier cluster can overwrite acknowledged writes",
     )
   }
 }

@@ -1,6 +1,7 @@
 /** Given: runs one of the cluster's servers as a process. */
 import * as code from "#11-the-rest-of-raft"
 import { UsageError, type Flags } from "../../03-planning/given/terminal.ts"
+import { requireFreeAddresses } from "../../10-the-system/given/internal/free-addresses.ts"
 import { runServer } from "../../10-the-system/given/internal/program.ts"
 import type { FullServerOptions } from "../contract.ts"
 import { backUp } from "./internal/folder/backup.ts"
@@ -33,7 +34,10 @@ await runServer(usage, more, async (options, flags) => {
     await backUp(code, options, backup)
     return null
   }
-  return await code.startFullServer(withFlags(options, flags))
+
+  const fullOptions = withFlags(options, flags)
+  await requireFreeAddresses(fullOptions)
+  return await code.startFullServer(fullOptions)
 })
 
 /** Adds this project's flags to the options that project 10 also has. */

@@ -209,8 +209,8 @@ test("of the backups of all folders, the latest has every write", longTimeout, a
 
   expect(lastIndexInBackup("n2")).toBeGreaterThan(lastIndexInBackup("n3"))
 
-  hideFiles(cluster, "n1")
-  cluster.start("n1", ["--restore", pathIn(cluster, "n2.backup")])
+  for (const id of cluster.ids) hideFiles(cluster, id) // this moves the backups too
+  cluster.start("n1", ["--restore", pathIn(cluster, "away-n2", "n2.backup")])
   await expectAllWrites(cluster)
 })
 

@@ -150,9 +150,12 @@ test("the folder of a trial restore is refused, and stops nobody if the operator
 
   const trial = withPorts(cluster, await Promise.all(cluster.ids.map(freePorts)))
   await backUp(trial, "n3", file) // a backup works at any address
-  hideFiles(cluster, "n3")
-  trial.start("n3", ["--restore", file])
+  const elsewhere = makeTree("operator-trial")
+  trial.start("n3", ["--restore", file, "--data", elsewhere]) // the last --data takes precedence
   await stop(trial, "n3")
+
+  hideFiles(cluster, "n3")
+  renameSync(join(elsewhere, "n3"), join(cluster.options.folder, "n3"))
 
   expect(await expectRefusal(cluster, "n3")).toContain("may be from another cluster")
 

@@ -7,11 +7,13 @@ import { createHash } from "node:crypto"
 import { once } from "node:events"
 import { existsSync } from "node:fs"
 import { connect } from "node:net"
+import { join } from "node:path"
 import type { Address, ServerOptions } from "../../../../10-the-system/contract.ts"
 import type { ServerCode } from "../../../contract.ts"
 import { adviceFor } from "./advice.ts"
 import { draftOf, readText, replaceText } from "./files.ts"
 import { limits, read, write } from "../../machine.ts"
+import { hasIdentity } from "../members/identity.ts"
 import { newMember } from "../members/names.ts"
 import { firstSaved, startNode } from "../../node.ts"
 import { readOwnDisk, type Beginning } from "./own-disk.ts"
@@ -48,18 +50,12 @@ export async function backUp(code: ServerCode, options: ServerOptions, file: str
 
 /**
  * Returns the beginning of a cluster that has the state in `file`, and this server as its only voter.
- * @throws Error if another server is still running, or the file is not a complete backup
+ * @throws Error if another server is still running or has its folder, or the file is not a complete backup
  */
-export async function restoreFrom(file: string, { cluster, id }: ServerOptions): Promise<Beginning> {
-  for (const [other, { client }] of Object.entries(cluster)) {
-    if (other !== id && (await isListening(client))) {
-      throw new Error(
-        `${other} is still running, so the cluster may still have writes that the backup lacks. ` +
-          `If only ${id}'s folder is lost, do not restore. ${adviceFor(id)} ` +
-          `To discard everything since the backup, stop all servers first: see "Backup and restore".`,
-      )
-    }
-  }
+export async function restoreFrom(file: string, options: ServerOptions): Promise<Beginning> {
+  const { data: folders, id } = options
+  // `openOwnDisk` refuses a used folder, with advice that suits a command that was repeated by mistake.
+  if (!hasIdentity(join(folders, id))) await requireOldClusterGone(options)
 
   const text = readText(file)
   const state = text.slice(text.indexOf("\n") + 1)
@@ -80,6 +76,25 @@ export async function restoreFrom(file: string, { cluster, id }: ServerOptions):
     snapshot: { ...snapshot, lastIncludedIndex: 1, lastIncludedTerm: 1, data },
   }
   return { option: "--restore", identity: { member, cluster: { founder: member }, founders: [] }, restored }
+}
+
+/** What is left of the old cluster could run next to the restored one. Folders on other machines cannot be seen. */
+async function requireOldClusterGone({ cluster, data, id }: ServerOptions): Promise<void> {
+  const refusal = (problem: string): Error =>
+    new Error(
+      `${problem}, so the cluster may have writes that the backup lacks. ` +
+        `If only ${id}'s folder is lost, or another server has been restored already, do not restore. ` +
+        `${adviceFor(id)} To discard everything since the backup, first stop all servers and move all their ` +
+        `folders out of the way: see "Backup and restore".`,
+    )
+
+  const others = Object.entries(cluster).filter(([name]) => name !== id)
+  for (const [name, { client }] of others) {
+    if (await isListening(client)) throw refusal(`${name} is still running`)
+
+    const folder = join(data, name)
+    if (hasIdentity(folder)) throw refusal(`${name} still has its folder, ${folder}`)
+  }
 }
 
 async function isListening(address: Address): Promise<boolean> {

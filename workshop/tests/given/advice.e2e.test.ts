@@ -1,0 +1,114 @@
+/** After an operator's slip, a server's data is unchanged, and the first advice of its error loses nothing. */
+import { once } from "node:events"
+import { readdirSync } from "node:fs"
+import { createServer } from "node:net"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { makeTree } from "../../lib/trees.ts"
+import { backUp, hideFiles, rejoin, stop } from "../../maintenance/soak/recipes.ts"
+import { freePorts, LocalCluster } from "../../raft/cluster/local-cluster.ts"
+import { inOrder } from "../helpers/text.ts"
+import {
+  afterTest,
+  expectAllWrites,
+  expectRefusal,
+  makeLeader,
+  programOf,
+  startCluster,
+  writeKeys,
+} from "./operator.ts"
+
+const longTimeout = { timeout: 600_000 }
+
+/** Returns a cluster of one server, with the same data folder and new ports. */
+async function atOtherPorts(old: LocalCluster): Promise<LocalCluster> {
+  const cluster = new LocalCluster({ ...old.options, ports: [await freePorts()], fresh: false })
+  afterTest(() => cluster.close())
+  return cluster
+}
+
+/** Starts n1 while another program has one of its ports, and checks that no file appears or disappears. */
+async function startOnBusyPort(
+  cluster: LocalCluster,
+  kind: "raft" | "client",
+  ...flags: readonly string[]
+): Promise<void> {
+  const port = cluster.options.ports[0]?.[kind]
+  const other = createServer().listen(port, "127.0.0.1")
+  afterTest(() => other.close())
+  await once(other, "listening")
+
+  const listFiles = () => readdirSync(cluster.options.folder, { recursive: true })
+  const before = listFiles()
+
+  expect(await expectRefusal(cluster, "n1", ...flags)).toContain(`127.0.0.1:${port}`)
+  expect(listFiles()).toEqual(before)
+}
+
+test.for([
+  { project: 10, kind: "raft" },
+  { project: 11, kind: "client" },
+] as const)(
+  "project $project: --new can be repeated after a busy $kind port",
+  longTimeout,
+  async ({ project, kind }) => {
+    const first = await LocalCluster.open(afterTest, await programOf(project), makeTree("operator-data"), {
+      ids: ["n1"],
+    })
+    await startOnBusyPort(first, kind, "--new")
+
+    const second = await atOtherPorts(first)
+    second.start("n1", ["--new"])
+    await writeKeys(second)
+  },
+)
+
+test("--moved and --restore record nothing on a busy port", longTimeout, async () => {
+  const first = await startCluster(11, { voters: 1 })
+  const file = join(first.options.folder, "store.backup")
+  await writeKeys(first)
+  await backUp(first, "n1", file)
+
+  const busy = await atOtherPorts(first)
+  await startOnBusyPort(busy, "client", "--moved")
+  hideFiles(first, "n1")
+  await startOnBusyPort(busy, "raft", "--restore", file)
+
+  first.start("n1", ["--restore", file])
+  await expectAllWrites(first)
+})
+
+test("a restore that forgets the other folders does not lead to two clusters", longTimeout, async () => {
+  const cluster = await startCluster(11)
+  const file = join(cluster.options.folder, "store.backup")
+  await makeLeader(cluster, "n1")
+  await writeKeys(cluster)
+  for (const id of ["n2", "n3"]) await stop(cluster, id)
+  await backUp(cluster, "n1", file)
+
+  hideFiles(cluster, "n1")
+  expect(await expectRefusal(cluster, "n1", "--restore", file)).toContain("n2 still has its folder")
+
+  // On other machines, the folders would be out of sight.
+  const bringBack = ["n2", "n3"].map((id) => hideFiles(cluster, id))
+  cluster.start("n1", ["--restore", file])
+  await cluster.leader(["n1"])
+  for (const undo of bringBack) undo()
+
+  for (const flags of [["--join"], ["--new"], ["--restore", file]]) {
+    const advice = inOrder(/has been restored/, /move the folder out of the way .* --join/, /start n2 without/)
+    expect(await expectRefusal(cluster, "n2", ...flags)).toMatch(advice)
+  }
+
+  await rejoin(cluster, ["n2", "n3"])
+  await stop(cluster, "n1")
+  await expectAllWrites(cluster)
+})
+
+test.for([10, 11] as const)("project %i: without data, --new is the last advice", longTimeout, async (project) => {
+  const cluster = await LocalCluster.open(afterTest, await programOf(project), makeTree("operator-data"))
+  const output = await expectRefusal(cluster, "n1")
+  const [beforeNew] = output.split("--new")
+
+  expect(beforeNew).toMatch(inOrder(/check --data/, /is lost/))
+})
