@@ -22,6 +22,7 @@ export interface Law extends Always {
  * Rules that no step may break, on any server, for any event, and with any set of project 11 chapters. All the tools
  * check these laws, as do the suites for projects 5 to 7 and 11. The Figure 3 properties cover the whole cluster, and a
  * lot may have to go wrong before one is violated. A law, by contrast, is broken as soon as the faulty step occurs.
+ * The most dangerous to break come first.
  */
 export const laws: readonly Law[] = [
   // Section 5.1.
@@ -99,11 +100,6 @@ export const laws: readonly Law[] = [
     return null
   }),
 
-  law("A snapshot is needed only for compacted entries (project 5)", ({ after, effects }) => {
-    if (after.log.base.index > 0 || !effects.some(({ type }) => type === "needSnapshot")) return null
-    return `${after.id} asks for a snapshot, but still has its whole log: ${formatLog(after.log)}`
-  }),
-
   // Figure 2.
   law("A message agrees with its sender's state", ({ before, after, effects }) => {
     for (const effect of effects) {
@@ -112,6 +108,11 @@ export const laws: readonly Law[] = [
       if (wrong !== null) return `${after.id} sends ${formatMessage(effect.message)}: ${wrong}`
     }
     return null
+  }),
+
+  law("A snapshot is needed only for compacted entries (project 5)", ({ after, effects }) => {
+    if (after.log.base.index > 0 || !effects.some(({ type }) => type === "needSnapshot")) return null
+    return `${after.id} asks for a snapshot, but still has its whole log: ${formatLog(after.log)}`
   }),
 ]
 

@@ -1,7 +1,7 @@
 /** What `search` and `simulate` have in common: how long they try, and what they say besides their verdict. */
 import type { Violation } from "../../../projects/08-testing/contract.ts"
 import { print } from "../../lib/text/output.ts"
-import { cyan, dim, wrap, yellow } from "../../lib/text/style.ts"
+import { cyan, dim, mark, wrap, yellow } from "../../lib/text/style.ts"
 import { isUnusual, unusualSeed } from "../../raft/link/unusual.ts"
 import type { Choice, Chosen } from "../../raft/choose/choose.ts"
 import type { Program } from "../../raft/program/index.ts"
@@ -43,6 +43,34 @@ export function announceUnusual({ canVary }: Chosen, seed: number, count: number
 
 export function printWarning(text: string): void {
   print(`${yellow("!")} ${wrap(text, 2)}`)
+}
+
+/**
+ * The fewest tries that earn a green mark. With three servers, half of the searches for Figure 8 need more than 56
+ * schedules (ADR 8), so about one in ten still misses it after 200.
+ */
+const enoughTries = { schedules: 200, runs: 50 }
+
+export interface Tried {
+  readonly unit: keyof typeof enoughTries
+  readonly count: number
+  readonly firstSeed: number
+}
+
+/** Prints that nothing was found, with a green mark only if enough was tried. */
+export function printNothingFound(text: string, { unit, count, firstSeed }: Tried): void {
+  // Tries in unusual clusters only add to the usual ones.
+  const isEnough = count >= enoughTries[unit] || isUnusual(firstSeed)
+  if (isEnough) {
+    print(`${mark.pass} ${wrap(text, 2)}`)
+    return
+  }
+
+  const option = unit === "schedules" ? "--schedules" : "--seeds"
+  printWarning(
+    `${text} That is too few to mean much: even a well-known bug may need ${enoughTries[unit]} ${unit}. ` +
+      `With ${option} ${enoughTries[unit]}, that many are tried, however long it takes.`,
+  )
 }
 
 export function printStoppedEarly(command: string): void {

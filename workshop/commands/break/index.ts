@@ -64,7 +64,7 @@ function addSearches(program: Command): void {
     .option("--messages <n>", "the maximum number of distinct messages in flight", integer(0, 100), 3)
     .option("--crashes <n>", "the maximum number of crashes", integer(0, 100), 0)
     .option("--rounds", "treat a whole election or replication round as one step: less exact, but faster")
-    .action(lazyAction(async () => (await import("./search.ts")).exhaust))
+    .action(lazyAction(async () => (await import("./exhaust.ts")).exhaust))
 }
 
 function addSimulations(program: Command): void {

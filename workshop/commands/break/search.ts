@@ -1,13 +1,4 @@
-import type {
-  Bounds,
-  Found,
-  Project as Testing,
-  Raft,
-  Searched,
-  SearchOptions,
-  Violation,
-} from "../../../projects/08-testing/contract.ts"
-import { isDeterministic } from "../../raft/scenes/saved-scenes.ts"
+import type { Found, Raft, Searched, SearchOptions, Violation } from "../../../projects/08-testing/contract.ts"
 import { inClusterOf, type Chosen } from "../../raft/choose/choose.ts"
 import { focusOn, kindOf, rankOf } from "../../raft/choose/findings.ts"
 import { linkTesting } from "../../raft/link/link.ts"
@@ -15,22 +6,17 @@ import type { TestingWithLaws } from "../../raft/link/with-laws.ts"
 import { isUnusual } from "../../raft/link/unusual.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
 import { parseStage } from "../../course/stages.ts"
-import { UsageError } from "../../lib/usage-error.ts"
 import type { CodeSource } from "../../run/code-source.ts"
-import { print, progressLine } from "../../lib/text/output.ts"
-import { bold, count, cyan, dim, wrapForTerminal, green, mark, red, wrap } from "../../lib/text/style.ts"
+import { print } from "../../lib/text/output.ts"
+import { bold, count, cyan, dim, wrapForTerminal, red, wrap } from "../../lib/text/style.ts"
 import { announceUnusual, effortFor, printBrokenLaw, printCoverage, printStoppedEarly, printWarning } from "./effort.ts"
-import { printStory } from "./story.ts"
 import { RandomSearch } from "./random-search.ts"
+import { printFound, printNoViolation } from "./verdict.ts"
 
 export interface RandomOptions extends ToolChoice {
   readonly seed: number
   readonly schedules: number | undefined
   readonly keepGoing?: boolean
-}
-
-export interface ExhaustOptions extends ToolChoice, Bounds {
-  readonly rounds?: boolean
 }
 
 const defaultSchedules = 20_000
@@ -63,7 +49,8 @@ function searchWith(options: RandomOptions, chosen: Chosen, testing: TestingWith
   if (!isFound) {
     // An unusual cluster may lack a quorum, so it is no surprise if some situations never occur there.
     const untested = isUnusual(options.seed) ? [] : never
-    passed = printNoViolation(`${searcher.formatProgress()}: no violation.`, untested)
+    const tried = { unit: "schedules", count: schedules, firstSeed: options.seed } as const
+    passed = printNoViolation(`${searcher.formatProgress()}: no violation.`, untested, tried)
   }
   if (passed) printCoverage(chosen.program)
 
@@ -86,27 +73,31 @@ function formatCommand({ servers, seed, schedules, keepGoing }: RandomOptions, {
   return command + repeatOptions
 }
 
-/** Returns the first violation of a safety property, or else the first broken law (a rule about a single step). */
+/** Returns the first violation of a safety property, or else the worst broken law (a rule about a single step). */
 function findFirst(
   searcher: RandomSearch,
   { servers, seed }: RandomOptions,
   chosen: Chosen,
   testing: TestingWithLaws,
 ): Found | null {
-  let lawSeed = seed
+  let worstLaw: Pick<Found, "violation" | "seed"> | undefined
 
   function onBrokenLaw(violation: Violation): void {
-    lawSeed = searcher.currentSeed
     searcher.line.clear()
-    printBrokenLaw(violation, lawSeed, chosen.program)
-    print(`  ${dim("The search goes on, to see whether that does harm…")}`)
+    printBrokenLaw(violation, searcher.currentSeed, chosen.program)
+    if (!worstLaw) print(`  ${dim("The search goes on, to see whether that does harm…")}`)
+
+    const isWorst = !worstLaw || rankOf(violation, testing) < rankOf(worstLaw.violation, testing)
+    if (isWorst) worstLaw = { violation, seed: searcher.currentSeed }
   }
 
   function searchFor(raft: Raft, { properties }: Pick<SearchOptions, "properties">): Pick<Searched, "found"> {
-    // The second call, if no safety property broke: repeat just the schedule that broke a law.
-    if (properties === testing.laws) {
+    // The second call, if no safety property broke: repeat just the schedule that broke the worst law.
+    if (properties === testing.laws && worstLaw) {
+      const { violation, seed: lawSeed } = worstLaw
+      const law = testing.laws.filter(({ name }) => name === violation.property)
       const cluster = inClusterOf({ ...chosen, raft }, servers, lawSeed)
-      return testing.search({ raft: cluster.raft, servers, seed: lawSeed, schedules: 1, properties })
+      return testing.search({ raft: cluster.raft, servers, seed: lawSeed, schedules: 1, properties: law })
     }
 
     const options = { raft, servers, seed, properties: testing.properties }
@@ -135,7 +126,11 @@ function reportFirst(
     ? `the broken rule with seed ${found.seed}, but no harm from it in ${summary}`
     : `in ${summary}, with seed ${found.seed}`
   print(wrapForTerminal(`${bold(red("Found"))} ${where}.`))
-  printFound(inClusterOf(chosen, servers, found.seed), testing, found, options)
+  // The schedule may break a lesser law first, which must not take over the story.
+  const focus = isLaw ? focusOn((kind) => kind === found.violation.property, testing, chosen.raft) : undefined
+  const subject = inClusterOf({ ...chosen, raft: focus?.raft ?? chosen.raft }, servers, found.seed)
+  printFound(subject, focus?.testing ?? testing, found, options)
+  chosen.program?.coverage().warnings.forEach(printWarning)
 
   const again = formatCommand({ ...options, seed: found.seed, schedules: isLaw ? 1 : undefined }, chosen)
   print(`${dim("To reproduce:")} ${cyan(again)}`)
@@ -181,94 +176,4 @@ function reportAll(searcher: RandomSearch, options: RandomOptions, chosen: Chose
   const command = formatCommand({ ...options, schedules: searcher.schedules }, chosen)
   print(`${dim("To reproduce:")} ${cyan(command)}`)
   return true
-}
-
-/** `workshop exhaust`: tries every schedule within the bounds. True if no property is violated. */
-export async function exhaust(options: ExhaustOptions): Promise<boolean> {
-  const heading = `Exhaustive search · ${options.servers} servers`
-  return withRaft(heading, parseStage("8"), options, link, (chosen, testing) => {
-    const { raft, advice } = chosen
-    const line = progressLine()
-    const started = performance.now()
-
-    const result = testing.exhaust({
-      raft,
-      bounds: options,
-      mode: options.rounds ? "rounds" : "messages",
-      onProgress: ({ states, depth }) => {
-        line.show(() => `… ${count(states, "state")}, depth ${depth}`)
-      },
-    })
-    line.clear()
-
-    const seconds = (performance.now() - started) / 1000
-    const what = `${count(result.states, "state")} up to depth ${result.depth}, in ${seconds.toFixed(1)} s`
-    if (!result.found) {
-      const all = result.complete
-        ? "These are all the states within the bounds: no violation"
-        : "There are more states, but no violation so far"
-      return printNoViolation(`${what}. ${all}.`, result.never, advice)
-    }
-
-    chosen.verify()
-    print(
-      wrapForTerminal(
-        `${bold(red("Found"))} after ${what}: no shorter schedule within the bounds leads to a violation.`,
-      ),
-    )
-    printFound(chosen, testing, result.found, options)
-    return false
-  })
-}
-
-/**
- * @param earlierCount  how many counterexamples for the same property have been printed already
- * @returns the violation in the shrunk schedule
- */
-function printFound(
-  chosen: Chosen,
-  testing: Testing,
-  found: Omit<Found, "seed">,
-  options: ToolChoice,
-  earlierCount = 0,
-): Violation {
-  const { raft, program } = chosen
-  const { property, what } = found.violation
-  if (isDeterministic(testing, raft, found.schedule)) {
-    return printStory(testing, chosen, found.schedule, options, earlierCount) ?? found.violation
-  }
-
-  if (program) {
-    throw new UsageError(
-      `the adapter is at fault, not the Raft: it is not deterministic. This happened only once: ${what}`,
-    )
-  }
-
-  print(`\n${bold(property + ":")} ${what}\n`)
-  const why = "`step` does not always return the same result for the same input. It must depend only on its input."
-  print(wrap(`Replaying the same actions causes no violation: ${why}`, 0))
-  return found.violation
-}
-
-/** Without a leader nothing is committed, so finding no violation proves nothing. */
-const leaderElected = "a leader is elected"
-
-/**
- * @param never  the situations that did not occur in any schedule
- * @returns whether the search tested anything
- */
-function printNoViolation(text: string, never: readonly string[], advice?: string): boolean {
-  const isTested = !never.includes(leaderElected)
-  print(`${isTested ? green("✔") : mark.fail} ${wrap(text, 2)}`)
-
-  if (!isTested) {
-    const why =
-      "no leader was ever elected. Does any server become a candidate, and do the others reply? Or are the bounds too small for an election?"
-    print("  " + wrap(`${red("But nothing was tested:")} ${why}`, 2))
-  } else if (never.length > 0) {
-    printWarning(`These cases never occurred, so they were not tested: ${never.join("; ")}.`)
-  }
-
-  if (advice !== undefined) printWarning(advice)
-  return isTested
 }

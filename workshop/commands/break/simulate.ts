@@ -34,6 +34,7 @@ import {
   effortFor,
   printBrokenLaw,
   printCoverage,
+  printNothingFound,
   printStoppedEarly,
   printWarning,
 } from "./effort.ts"
@@ -90,7 +91,8 @@ function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools): b
     return found === null
   }
 
-  print(`${mark.pass} ${formatEffort(tried, started)}: no failures.`)
+  const runs = tried.hunts + tried.longRuns
+  printNothingFound(`${formatEffort(tried, started)}: no failures.`, { unit: "runs", count: runs, firstSeed: seed })
   if (slow.length > 0) printWarning(`It stopped making progress with seed ${clip(slow.join(", "), 60)}. ${notJudged}`)
   printCoverage(chosen.program)
 
@@ -140,7 +142,7 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
 
   let current = seed
   /** The seed that first broke a law (a rule about a single step). It is run again if nothing worse is found. */
-  let lawSeed = seed
+  let lawSeed: number | undefined
   const onTime = (time: () => number) => line.show(() => `… seed ${current}: ${(time() / 1000).toFixed(0)} s simulated`)
 
   function runSeed(next: number, watched: Raft, wanted: Wanted, recent: Wanted): SimulationVerdict {
@@ -159,16 +161,16 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
     const run = (next: number) => runSeed(next, watched, wanted, recent)
 
     const isSingleRun = !untilFailure || wanted.properties === testing.laws
-    if (isSingleRun) return trySeeds(run, lawSeed, () => true)
+    if (isSingleRun) return trySeeds(run, lawSeed ?? seed, () => true)
 
     const finalSeed = seed + effort.maxTries - 1
     return trySeeds(run, seed, (last) => last === finalSeed || effort.isOver())
   }
 
   function onBrokenLaw(violation: Violation): void {
-    lawSeed = current
+    lawSeed ??= current
     line.clear()
-    printBrokenLaw(violation, lawSeed, program)
+    printBrokenLaw(violation, current, program)
   }
 
   const raft = program ? withRegularSnapshots(chosen.raft) : chosen.raft

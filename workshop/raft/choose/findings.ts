@@ -15,10 +15,12 @@ const isFailure = (property: string): boolean =>
 /** The kinds of violation, worst first. */
 const ranks = { figure3: 0, otherHarmToData: 1, serverStops: 2, ruleBrokenWithoutHarm: 3 }
 
-/** The worst violation has the lowest rank. */
+/** The worst violation has the lowest rank. Laws come last, in the order of their list. */
 export function rankOf({ property }: Violation, { laws }: TestingWithLaws): number {
   if (figure3Meanings.has(property)) return ranks.figure3
-  if (laws.some(({ name }) => name === property)) return ranks.ruleBrokenWithoutHarm
+
+  const position = laws.findIndex(({ name }) => name === property)
+  if (position !== -1) return ranks.ruleBrokenWithoutHarm + position
   return isFailure(property) ? ranks.serverStops : ranks.otherHarmToData
 }
 

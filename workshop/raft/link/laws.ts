@@ -7,6 +7,7 @@ export interface Law extends Always {
 
 /** What a search checks besides project 8's properties. */
 export interface Laws {
+  /** The most dangerous comes first. */
   readonly laws: readonly Law[]
   /** How many steps are checked against the laws, which is slow. */
   readonly watchedSteps: number

@@ -34,7 +34,7 @@ export interface TestingWithLaws extends Testing, Pick<ReferenceTesting, "sugges
    * Calls `search` for the safety properties. If it finds nothing, but a step has broken a law, calls it again for
    * `laws`.
    * @param search  checks the wanted properties (by default, project 8's). `found` is `null` if they all hold
-   * @param onBrokenLaw  called at once for the first step that breaks a law
+   * @param onBrokenLaw  called at once for each law, at the first step that breaks it
    */
   searchSafetyThenLaws<Result extends { readonly found: unknown }>(
     raft: Raft,
@@ -56,19 +56,24 @@ export function withLaws(ours: ReferenceTesting, tools: Testing = ours, chosen?:
   const safety = moreProperties ? [...tools.properties, ...moreProperties] : tools.properties
 
   const searchSafetyThenLaws: TestingWithLaws["searchSafetyThenLaws"] = (raft, search, onBrokenLaw) => {
-    let broken: Violation | null = null
+    const broken = new Set<string>()
     let steps = 0
 
     const watched = observeSteps(raft, (step) => {
-      if (broken !== null || steps >= watchedSteps) return
-
+      if (steps >= watchedSteps) return
       steps++
-      broken = ours.brokenLaw(step, laws)
-      if (broken !== null) onBrokenLaw?.(broken)
+
+      for (const law of laws) {
+        const violation = broken.has(law.name) ? null : ours.brokenLaw(step, [law])
+        if (violation === null) continue
+
+        broken.add(law.name)
+        onBrokenLaw?.(violation)
+      }
     })
 
     const result = search(watched, moreProperties ? { properties: safety } : {})
-    if (result.found !== null || broken === null) return result
+    if (result.found !== null || broken.size === 0) return result
     return search(raft, { properties: laws })
   }
 

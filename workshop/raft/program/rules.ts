@@ -33,6 +33,7 @@ const majority: Always = { kind: "always", of: "state", name: majorityFirst, bro
 
 /** A search stops at a broken property. After a broken law, it goes on to see whether a property breaks too. */
 export const rules: Laws = {
+  // A forgotten vote can elect two leaders. Figure 13 is last because breaking it rarely does harm (ADR 45).
   laws: [
     reportedLaw(votesStay),
     law("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),

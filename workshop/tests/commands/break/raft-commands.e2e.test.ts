@@ -67,6 +67,14 @@ test("a correct Raft passes in unusual clusters", async () => {
   )
 })
 
+test.each(["search --schedules 20", "search --schedules 20 --keep-going", "simulate --until-failure --seeds 2"])(
+  "%s gets no green mark, and says that it tried too little",
+  async (command) => {
+    const out = await expectSuccess(`${command} --subject ours`, "too few to mean much")
+    expect(out).not.toContain("✔")
+  },
+)
+
 test("the first step that breaks a rule is reported, even if no Figure 3 property is violated", async () => {
   const story = /Election Safety: broken.*First broken rule, at action \d: One vote per term: .* n\d voted for/
   await expectFailure("search --bug vote-twice", story)
@@ -80,7 +88,8 @@ test("the first step that breaks a rule is reported, even if no Figure 3 propert
     "simulate --servers 1 --seconds 2 --faults none",
   ]
   for (const args of commands) {
-    await expectFailure(`${args} --bug rep-repeated-command`, "An accepted command is a new entry (project 5): broken")
+    const story = /breaks a rule\. An accepted command .*An accepted command is a new entry \(project 5\): broken/
+    await expectFailure(`${args} --bug rep-repeated-command`, story)
   }
 })
 

@@ -94,6 +94,20 @@ for (const { what, seed, story, edits } of bugs) {
   })
 }
 
+test("a search names each rule that it saw broken, and puts a forgotten vote before Figure 13", async (context) => {
+  const savesNoVote = inRaft('store("promise", [epoch, backed])', 'store("promise", [epoch, None])')
+  const program = pythonAdapter(context, ...withSnapshots, inCompacting(conflicts, "if False:"), savesNoVote)
+  const search = "search --seed 17 --schedules 4"
+
+  const story =
+    /breaks a rule\. Entries after a .* breaks a rule\. A vote is .* A vote is never forgotten [^:]*: broken/
+  const out = await runWithProgram(program, search, exitCodes.failure, story)
+  await expectSameInLab({ program }, out)
+
+  const list = /2 findings .* 1\. A vote is never forgotten .* 2\. Entries after a snapshot/
+  await runWithProgram(program, `${search} --keep-going`, exitCodes.failure, list)
+})
+
 test("a correct Raft raises no alarm, even if it gives no term and no index", async (context) => {
   const out = await runWithProgram(
     pythonAdapter(context, ...withSnapshots),

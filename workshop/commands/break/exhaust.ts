@@ -1,0 +1,71 @@
+import type { Bounds, Exhausted, Violation } from "../../../projects/08-testing/contract.ts"
+import { parseStage } from "../../course/stages.ts"
+import { print, progressLine } from "../../lib/text/output.ts"
+import { bold, count, red, wrapForTerminal } from "../../lib/text/style.ts"
+import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
+import type { Chosen } from "../../raft/choose/choose.ts"
+import { linkTesting } from "../../raft/link/link.ts"
+import type { TestingWithLaws } from "../../raft/link/with-laws.ts"
+import type { CodeSource } from "../../run/code-source.ts"
+import { printWarning } from "./effort.ts"
+import { printFound, printNoViolation } from "./verdict.ts"
+
+export interface ExhaustOptions extends ToolChoice, Bounds {
+  readonly rounds?: boolean
+}
+
+const link = (source: CodeSource) => linkTesting(source)
+
+/** `workshop exhaust`: tries every schedule within the bounds. True if no property is violated. */
+export async function exhaust(options: ExhaustOptions): Promise<boolean> {
+  const heading = `Exhaustive search · ${options.servers} servers`
+  return withRaft(heading, parseStage("8"), options, link, (chosen, testing) => {
+    const started = performance.now()
+    const result = tryAll(options, chosen, testing)
+
+    const seconds = (performance.now() - started) / 1000
+    const what = `${count(result.states, "state")} up to depth ${result.depth}, in ${seconds.toFixed(1)} s`
+    if (!result.found) {
+      const all = result.complete
+        ? "These are all the states within the bounds: no violation"
+        : "There are more states, but no violation so far"
+      const isTested = printNoViolation(`${what}. ${all}.`, result.never)
+      if (chosen.advice !== undefined) printWarning(chosen.advice)
+      return isTested
+    }
+
+    chosen.verify()
+    print(
+      wrapForTerminal(
+        `${bold(red("Found"))} after ${what}: no shorter schedule within the bounds leads to a violation.`,
+      ),
+    )
+    printFound(chosen, testing, result.found, options)
+    return false
+  })
+}
+
+function tryAll(options: ExhaustOptions, { raft }: Chosen, testing: TestingWithLaws): Exhausted {
+  const line = progressLine()
+  const mode = options.rounds ? "rounds" : "messages"
+
+  function onProgress({ states, depth }: Pick<Exhausted, "states" | "depth">): void {
+    line.show(() => `… ${count(states, "state")}, depth ${depth}`)
+  }
+
+  function onBrokenLaw({ property, what }: Violation): void {
+    line.clear()
+    printWarning(`A step breaks a rule. ${property}: ${what}.`)
+  }
+
+  const result = testing.searchSafetyThenLaws(
+    raft,
+    (watched, wanted) => {
+      const { properties = testing.properties } = wanted
+      return testing.exhaust({ raft: watched, bounds: options, mode, properties, onProgress })
+    },
+    onBrokenLaw,
+  )
+  line.clear()
+  return result
+}
