@@ -53,15 +53,13 @@ const enoughTries = { schedules: 200, runs: 50 }
 
 export interface Tried {
   readonly unit: keyof typeof enoughTries
+  /** For the tries in unusual clusters that follow a search, this is the number of usual ones. */
   readonly count: number
-  readonly firstSeed: number
 }
 
 /** Prints that nothing was found, with a green mark only if enough was tried. */
-export function printNothingFound(text: string, { unit, count, firstSeed }: Tried): void {
-  // Tries in unusual clusters only add to the usual ones.
-  const isEnough = count >= enoughTries[unit] || isUnusual(firstSeed)
-  if (isEnough) {
+export function printNothingFound(text: string, { unit, count }: Tried): void {
+  if (count >= enoughTries[unit]) {
     print(`${mark.pass} ${wrap(text, 2)}`)
     return
   }

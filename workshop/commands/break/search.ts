@@ -36,7 +36,8 @@ export async function search(options: RandomOptions): Promise<boolean> {
   )
 }
 
-function searchWith(options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
+/** @param usualCount  how many schedules came before, if these are the additional ones in unusual clusters */
+function searchWith(options: RandomOptions, chosen: Chosen, testing: TestingWithLaws, usualCount?: number): boolean {
   const searcher = new RandomSearch(effortFor(options, options.schedules, defaultSchedules))
   const report = options.keepGoing ? reportAll : reportFirst
   const isFound = report(searcher, options, chosen, testing)
@@ -49,7 +50,7 @@ function searchWith(options: RandomOptions, chosen: Chosen, testing: TestingWith
   if (!isFound) {
     // An unusual cluster may lack a quorum, so it is no surprise if some situations never occur there.
     const untested = isUnusual(options.seed) ? [] : never
-    const tried = { unit: "schedules", count: schedules, firstSeed: options.seed } as const
+    const tried = { unit: "schedules", count: usualCount ?? schedules } as const
     passed = printNoViolation(`${searcher.formatProgress()}: no violation.`, untested, tried)
   }
   if (passed) printCoverage(chosen.program)
@@ -60,7 +61,9 @@ function searchWith(options: RandomOptions, chosen: Chosen, testing: TestingWith
   }
 
   const unusual = passed ? announceUnusual(chosen, options.seed, schedules / schedulesPerUnusual) : undefined
-  if (unusual) return searchWith({ ...options, seed: unusual.seed, schedules: unusual.count }, chosen, testing)
+  if (unusual) {
+    return searchWith({ ...options, seed: unusual.seed, schedules: unusual.count }, chosen, testing, schedules)
+  }
 
   if (!isFound && chosen.advice !== undefined) printWarning(chosen.advice)
   return passed

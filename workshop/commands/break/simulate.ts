@@ -1,7 +1,4 @@
-import { writeFileSync } from "node:fs"
 import type { Raft, SearchOptions, Violation } from "../../../projects/08-testing/contract.ts"
-import type { Statistics } from "../../../projects/09-simulation/contract.ts"
-import { formatHunt, huntLegend } from "../../raft/simulation/hunt/hunt-timeline.ts"
 import { linkHunting, linkSimulation, linkTesting } from "../../raft/link/link.ts"
 import type { TestingWithLaws } from "../../raft/link/with-laws.ts"
 import { inClusterOf, type Choice, type Chosen } from "../../raft/choose/choose.ts"
@@ -12,22 +9,20 @@ import { formatPlan, longRunEvery, planRun, usualServers, type SimulationRequest
 import {
   isAboutProgress,
   judgeRun,
-  parseEvent,
   trySeeds,
   type SimulationSetup,
   type SeedSearchResult,
   type SimulationVerdict,
 } from "../../raft/simulation/runs.ts"
-import { formatTimeline } from "../../raft/simulation/simulation-timeline.ts"
 import { onRecentEntries } from "../../raft/simulation/recent.ts"
-import { legend } from "../../raft/simulation/table.ts"
 import { requireWritable } from "../../lib/files.ts"
 import { parseStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { searchForScene } from "./counterexample.ts"
+import { notJudged, printRun, printVerdict } from "./run-report.ts"
 import { printHuntStory } from "./story.ts"
-import { bold, clip, count, cyan, dim, wrapForTerminal, green, mark, red, wrap } from "../../lib/text/style.ts"
+import { bold, clip, count, cyan, dim, red, wrap } from "../../lib/text/style.ts"
 import {
   announceUnusual,
   type Effort,
@@ -52,10 +47,6 @@ const defaultSeeds = 1_000
 /** After hunts that find nothing, one more runs in an unusual cluster for every so many. */
 const huntsPerUnusual = 3
 
-const timelineRows = 30
-const maxListedElections = 8
-const labelWidth = 14
-
 const link = (source: CodeSource, { raft }: Chosen) => linkSimulation(source, raft)
 
 interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
@@ -76,7 +67,8 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
   })
 }
 
-function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools): boolean {
+/** @param usualCount  how many runs came before, if these are the additional ones in unusual clusters */
+function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools, usualCount?: number): boolean {
   const { seed, untilFailure } = options
   const effort = effortFor(options, options.seeds, defaultSeeds)
   const started = performance.now()
@@ -92,7 +84,7 @@ function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools): b
   }
 
   const runs = tried.hunts + tried.longRuns
-  printNothingFound(`${formatEffort(tried, started)}: no failures.`, { unit: "runs", count: runs, firstSeed: seed })
+  printNothingFound(`${formatEffort(tried, started)}: no failures.`, { unit: "runs", count: usualCount ?? runs })
   if (slow.length > 0) printWarning(`It stopped making progress with seed ${clip(slow.join(", "), 60)}. ${notJudged}`)
   printCoverage(chosen.program)
 
@@ -104,7 +96,7 @@ function simulateWith(options: SimulateOptions, chosen: Chosen, tools: Tools): b
 
   const unusual = announceUnusual(chosen, seed, tried.hunts / huntsPerUnusual)
   if (!unusual) return true
-  return simulateWith({ ...options, faults: "nemesis", seed: unusual.seed, seeds: unusual.count }, chosen, tools)
+  return simulateWith({ ...options, faults: "nemesis", seed: unusual.seed, seeds: unusual.count }, chosen, tools, runs)
 }
 
 function reportLastRun(
@@ -231,9 +223,6 @@ function formatGivenOptions({ servers, seconds, faults }: SimulationRequest): st
     .join("")
 }
 
-const notJudged =
-  "That may be a bug, or the simulator's timers may not suit this Raft, so it does not count as a failure."
-
 function formatEffort({ hunts, longRuns }: SeedSearchResult, started: number): string {
   const runs: string[] = []
   if (hunts > 0) runs.push(count(hunts, "hunt"))
@@ -241,33 +230,6 @@ function formatEffort({ hunts, longRuns }: SeedSearchResult, started: number): s
 
   const seconds = (performance.now() - started) / 1000
   return `${runs.join(" and ")} in ${seconds.toFixed(1)} s`
-}
-
-function printRun(verdict: SimulationVerdict, trace: string | undefined): void {
-  const { result, hunted } = verdict
-  const { lines, hash } = verdict.trace()
-  if (trace !== undefined) writeFileSync(trace, lines.map((line) => `${line}\n`).join(""))
-
-  print(dim(wrap(hunted ? huntLegend : legend, 0)))
-  const timeline = hunted ? formatHunt(hunted, timelineRows) : formatTimeline(lines.map(parseEvent))
-  print(wrapForTerminal(timeline) + "\n")
-
-  print(formatStatistics(result.statistics, hash))
-  if (trace !== undefined) print(`${dim("trace".padEnd(labelWidth))}${trace}: the hash is the SHA-256 of this file`)
-}
-
-function printVerdict({ wrong, slow, notLive }: SimulationVerdict): void {
-  const [failure, ...details] = wrong
-  if (failure === undefined) {
-    const live =
-      notLive === null ? "Safe, live and linearizable." : `Safe and linearizable. Liveness was not checked: ${notLive}.`
-    print(`\n${mark.pass} ${green(slow === null ? live : "Safe and linearizable.")}`)
-  } else {
-    print(`\n${mark.fail} ${red(failure)}`)
-    for (const detail of details) print(`  ${wrap(detail, 2)}`)
-  }
-
-  if (slow !== null) printWarning(`${slow} ${notJudged}`)
 }
 
 /** A hunt is short enough to be shrunk to a counterexample. For any other run, a search may find one. */
@@ -288,21 +250,4 @@ function printCounterexample(
   const scene = chosen.unusual === undefined ? searchForScene(testing, chosen, choice) : []
   if (scene.length > 0) print("A search also finds a violation, which may have another cause.")
   scene.forEach(print)
-}
-
-function formatStatistics(statistics: Statistics, hash: string): string {
-  const { steps, messages, elections, unavailable, commits, messagesPerCommit, operations } = statistics
-  const ms = (time: number) => `${time.toFixed(0)} ms`
-  const ellipsis = elections.length > maxListedElections ? ", …" : ""
-  const listed = elections.slice(0, maxListedElections).map(ms).join(", ") + ellipsis
-
-  const facts: readonly (readonly [string, string])[] = [
-    ["steps", `${steps}; ${messages.sent} messages sent, ${messages.lost} lost`],
-    ["leader found", elections.length === 0 ? "never" : `${count(elections.length, "time")}, after ${listed}`],
-    ["unavailable", `${ms(unavailable)} without a leader`],
-    ["commits", `${commits}, ${messagesPerCommit === null ? "no" : messagesPerCommit.toFixed(1)} messages per commit`],
-    ["clients", `${operations.answered} requests answered, ${operations.gaveUp} abandoned`],
-    ["hash", hash],
-  ]
-  return facts.map(([name, what]) => dim(name.padEnd(labelWidth)) + wrap(what, labelWidth)).join("\n")
 }

@@ -67,7 +67,7 @@ test("a correct Raft passes in unusual clusters", async () => {
   )
 })
 
-test.each(["search --schedules 20", "search --schedules 20 --keep-going", "simulate --until-failure --seeds 2"])(
+test.each(["search --schedules 20", "search --schedules 20 --keep-going", "simulate --until-failure --seeds 4"])(
   "%s gets no green mark, and says that it tried too little",
   async (command) => {
     const out = await expectSuccess(`${command} --subject ours`, "too few to mean much")
