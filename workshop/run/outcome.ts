@@ -4,6 +4,7 @@ import { inPageOrder, stepOf, waitsFor } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import { type CheckInfo, type Failure, isUndecided } from "../suite/protocol.ts"
+import { prefer } from "../lib/prefer.ts"
 import { asStored } from "../course/whose.ts"
 import { exerciseCheckedBy } from "../course/exercises.ts"
 
@@ -102,25 +103,28 @@ function mostTelling(outcome: SuiteOutcome, checks: readonly CheckOutcome[]): Ch
 
   const [first] = inStep
   if (!first || !isWrong(first)) return first
-  return inStep.filter(isWrong).toSorted((a, b) => obscurityOf(outcome, a) - obscurityOf(outcome, b))[0]
+  return clearestOf(outcome, inStep.filter(isWrong))
 }
 
 /** A learner can follow a scenario of this many lines, and read this many rules. */
 const easyToRead = { lines: 12, rules: 2 }
 
 /** A timeout explains less than a wrong value, a long run less than a short one, and many rules less than one. */
-function obscurityOf(outcome: SuiteOutcome, check: CheckOutcome): number {
-  const { kind, scenario = "", rules, trail } = check.failure ?? {}
-  const isTimeout = kind === "late" || kind === "stuck"
-  const isLong = scenario.split("\n").length > easyToRead.lines
-  // A long run can fail for many reasons, whichever rules its check cites.
-  const isRuleUncertain = isLong && rules === undefined
-  const hasManyRules = isRuleUncertain || brokenRules(outcome, check).length > easyToRead.rules
+function clearestOf(outcome: SuiteOutcome, failed: readonly CheckOutcome[]): CheckOutcome | undefined {
+  const hasValue = ({ failure }: CheckOutcome): boolean => failure?.kind !== "late" && failure?.kind !== "stuck"
+  const isShort = ({ failure }: CheckOutcome): boolean =>
+    (failure?.scenario ?? "").split("\n").length <= easyToRead.lines
+  const hasOneEvent = ({ failure }: CheckOutcome): boolean => (failure?.trail?.events.length ?? 0) <= 1
 
-  const hasManyEvents = (trail?.events.length ?? 0) > 1
+  const hasFewRules = (check: CheckOutcome): boolean => {
+    // A long run can fail for many reasons, whichever rules its check cites.
+    const areCertain = isShort(check) || check.failure?.rules !== undefined
+    return areCertain && brokenRules(outcome, check).length <= easyToRead.rules
+  }
 
-  // Each counts for more than those after it together.
-  return 8 * Number(isTimeout) + 4 * Number(isLong) + 2 * Number(hasManyRules) + Number(hasManyEvents)
+  let clearest = failed
+  for (const isClear of [hasValue, isShort, hasFewRules, hasOneEvent]) clearest = prefer(clearest, isClear)
+  return clearest[0]
 }
 
 /**

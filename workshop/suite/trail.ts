@@ -1,6 +1,6 @@
 /**
- * Records which of the learner's code a check runs. A wrong result has no stack trace, so this is the evidence for where
- * the mistake is: see `run/places/`.
+ * Records which of the learner's code a check runs. A wrong result has no stack trace, so this is the evidence for
+ * where the mistake is: see `run/places/`.
  */
 import type { Trail } from "./protocol.ts"
 

@@ -1,4 +1,4 @@
-import { exactly, holds, matches, same, show } from "#suite"
+import { exactly, holds, matches, same } from "#suite"
 import type { Effect, Index, RaftEvent, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, RespValue } from "../../../projects/10-the-system/contract.ts"
 import { figure2, findBreach, lastIndex } from "../../raft/reference.ts"

@@ -1,7 +1,7 @@
 /**
- * Code that changes its arguments is judged by what that does to the data. To sort a list of votes in place is harmless.
- * But a log, a term and a vote are saved only if they differ from those before the step, so to change one of them in
- * place hides the change from the disk.
+ * Code that changes its arguments is judged by what that does to the data. To sort a list in place is harmless. But a
+ * log, a term and a vote are saved only if they differ from those before the step, so to change one of them in place
+ * hides the change from the disk.
  */
 import { anything, CheckFailure, isEqual, returns, show, subject, type Shapes } from "#suite"
 import { exported } from "../../../workshop/suite/load-project.ts"

@@ -3,6 +3,7 @@
  * on the way to the failure, the rules that the skeleton gives to each function, and what ran in the other checks. See
  * ADR 59.
  */
+import { prefer } from "../../lib/prefer.ts"
 import type { Trail } from "../../suite/protocol.ts"
 import { brokenRules, type CheckOutcome, type SuiteOutcome } from "../outcome.ts"
 import { Evidence } from "./evidence.ts"
@@ -50,32 +51,36 @@ export function findSuspects(outcome: SuiteOutcome, check: CheckOutcome, code: L
  * @returns `undefined` if it is not clear which function has one of these tasks
  */
 function responsibleFunctions(evidence: Evidence, tasks: readonly Task[], trail: Trail): readonly Line[] | undefined {
+  const byTask = tasks.map((task) => responsibleFor(evidence, task, trail))
+  return byTask.every((functions) => functions !== undefined) ? byTask.flat() : undefined
+}
+
+function responsibleFor(evidence: Evidence, task: Task, trail: Trail): readonly Line[] | undefined {
+  const functions = evidence.functionsFor(task, trail)
+  if (functions.length === 0) return undefined
+
   const ran = evidence.ranIn(trail)
-  const responsible: Line[] = []
+  if (functions.some((line) => ran.includes(line))) return functions
 
-  for (const task of tasks) {
-    const functions = evidence.functionsFor(task, trail)
-    const hasRun = functions.some((line) => ran.includes(line))
-    if (functions.length === 0) return undefined
-
-    const siblings = evidence.addedBeside(task)
-    if (!hasRun && siblings.length > 0) {
-      const acting = siblings.filter((line) => ran.includes(line))
-      if (acting.length === 0) return undefined
-
-      responsible.push(...acting)
-      continue
-    }
-
-    // Guards and rules see every event. Any other function must be called, and there is no sign that it was.
-    const isBystander = task.table === undefined && !hasRun && trail.events.length > 0 && ran.length > 0
-    if (!isBystander) responsible.push(...functions)
+  // The learner may have split the task, and kept its name for one of the halves.
+  const added = evidence.addedBeside(task)
+  if (added.length > 0) {
+    const acting = added.filter((line) => ran.includes(line))
+    return acting.length > 0 ? acting : undefined
   }
-  return responsible
+
+  // Guards and rules see every event. Any other function must be called, and there is no sign that it was.
+  const isBystander = task.table === undefined && trail.events.length > 0 && ran.length > 0
+  return isBystander ? [] : functions
 }
 
 /** The functions that may have caused the failure, although the broken rules are not their job. */
-function rivalsOf(evidence: Evidence, responsible: readonly Line[], tasks: readonly Task[], trail: Trail): readonly Line[] {
+function rivalsOf(
+  evidence: Evidence,
+  responsible: readonly Line[],
+  tasks: readonly Task[],
+  trail: Trail,
+): readonly Line[] {
   // A part that the learner has added may have any job.
   const ran = evidence.ranIn(trail)
   const added = ran.filter((line) => evidence.isAdded(line))
@@ -89,10 +94,4 @@ function rivalsOf(evidence: Evidence, responsible: readonly Line[], tasks: reado
   const idleHandlers = ran.filter((line) => line.table === "handlers" && !acted.some((part) => part.line === line))
   const isRule = tasks.some(({ table }) => table === "rules")
   return [...added, ...guards, ...(isRule ? idleHandlers : [])]
-}
-
-/** Keeps the lines that pass a test, unless none does. */
-function prefer(lines: readonly Line[], test: (line: Line) => boolean): readonly Line[] {
-  const preferred = lines.filter(test)
-  return preferred.length > 0 ? preferred : lines
 }
