@@ -4,6 +4,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import type { Class } from "./read-submission.ts"
 import { git, reasonOf } from "../../lib/git.ts"
 import { messageOf } from "../../lib/text/style.ts"
+import { describeWorkOnMain, type Branch } from "./pushed-to-main.ts"
 
 const courseBranches = ["HEAD", "main", "master"]
 
@@ -37,10 +38,10 @@ export function submissionsInBranches(clone: string, scratch: string): Class {
   if (submissions.length === 0 && fetchError !== undefined) throw new UsageError(`${clone}: ${fetchError}`)
 
   const skipped = branches.filter((branch) => !withProjects.includes(branch)).map(({ name }) => name)
-  return { submissions, skipped, fetchError }
+  return { submissions, skipped, fetchError, warnings: describeWorkOnMain(clone, withProjects) }
 }
 
-function parseRef(line: string): { readonly commit: string; readonly name: string } {
+function parseRef(line: string): Branch {
   const [commit = "", name = ""] = line.split(" ")
   return { commit, name }
 }

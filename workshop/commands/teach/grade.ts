@@ -146,7 +146,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   const trusted = trustedAmong(submissions, options)
 
   warnAbout(found.skipped, "skipped because they contain no submission")
-  for (const warning of [...(found.warnings ?? []), ...checkExtensions(found, scheme)]) warn(warning)
+  for (const warning of checkExtensions(found, scheme)) warn(warning)
 
   const before = allRecords(out)
   const line = progressLine()
@@ -184,6 +184,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   warnAboutDeadlines(students, before, scheme)
   warnAboutOthers(students, before, path)
   warnAboutExamOnly(examOnly)
+  for (const warning of found.warnings ?? []) warn(warning)
   warnIfStale(found)
   printNotGraded(students)
 

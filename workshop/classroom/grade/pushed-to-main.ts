@@ -1,0 +1,61 @@
+/** Finds work that was pushed to a class's `main`. Whoever cloned or pulled after that has it too. */
+import { isForwarder } from "../../course/project-files.ts"
+import { isForWriting } from "../../course/skeletons.ts"
+import { readCourseFiles } from "../../course/update/course-files.ts"
+import { historyOf, treeOf } from "../../course/update/git-files.ts"
+import { git, tryGit } from "../../lib/git.ts"
+import { formatList, oneLine } from "../../lib/text/style.ts"
+import { isWanted } from "../../run/cage/graded-files.ts"
+
+export interface Branch {
+  readonly name: string
+  readonly commit: string
+}
+
+const mainBranch = "refs/remotes/origin/main"
+
+/** Returns a warning for each file of somebody's work that is on `main`, or that was there and is in a branch. */
+export function describeWorkOnMain(clone: string, branches: readonly Branch[]): readonly string[] {
+  const main = tryGit(clone, ["rev-parse", "--verify", "--quiet", mainBranch])
+  if (main === undefined) return []
+
+  // The log of earlier fetches still has a commit that was removed from `main` by force.
+  const earlier = tryGit(clone, ["rev-list", "--walk-reflogs", mainBranch])?.match(/\w+/g) ?? []
+  const commits = [...new Set([main, ...earlier])]
+
+  const onMain = hashesIn(clone, main)
+  const students = branches.map(({ name, commit }) => ({ name, hashes: hashesIn(clone, commit) }))
+
+  const warnings: string[] = []
+  for (const { path, hash } of workIn(clone, main, commits)) {
+    const owners = students.filter(({ hashes }) => hashes.has(hash)).map(({ name }) => name)
+    if (owners.length === 0 && !onMain.has(hash)) continue
+
+    const text = git(clone, ["cat-file", "blob", hash])
+    if (text === "" || isForwarder(text)) continue // the same for everyone
+
+    const authors = git(clone, ["log", "--format=%an in commit %h", `--find-object=${hash}`, ...commits, "--"])
+    const author = authors.split("\n").at(-1) ?? ""
+    const pushed = oneLine(`${path} was pushed to main${author === "" ? "" : ` (by ${author})`}`)
+
+    if (owners.length === 0) warnings.push(`${pushed}, which is not graded. If it is a student's, it needs a branch`)
+    else warnings.push(`${pushed}, and the same file is in the work of ${formatList(owners)}. Ask who wrote it`)
+  }
+
+  return warnings
+}
+
+const hashesIn = (clone: string, commit: string): ReadonlySet<string> =>
+  new Set([...treeOf(clone, commit).values()].map(({ hash }) => hash))
+
+/** The versions of the files that students write which these commits have had, and which are not the course's. */
+function workIn(clone: string, main: string, commits: readonly string[]) {
+  // The path does not matter, since `start --language` copies the course's files.
+  const { history } = readCourseFiles(clone, main)
+  const ours = new Set([...history.values()].flatMap((hashes) => [...hashes]))
+
+  const pushed = historyOf(clone, ["--full-history", ...commits, "--", "projects"])
+  const written = [...pushed].filter(([path]) => /^projects\/[^/]+\//.test(path) && isForWriting(path))
+  const versions = written.flatMap(([path, hashes]) => [...hashes].map((hash) => ({ path, hash })))
+  return versions.filter(({ path, hash }) => !ours.has(hash) && isWanted(path))
+}

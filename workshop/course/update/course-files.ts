@@ -1,0 +1,131 @@
+/**
+ * Tells the course's own files from the others on its `main`. A class may share that repository, and a student may push
+ * their work to `main` by mistake. It must not reach their classmates, nor be taken for an old skeleton later.
+ */
+import { createHash } from "node:crypto"
+import { git, tryGit } from "../../lib/git.ts"
+import { isPlan, parseRecord, recordPath } from "../skeletons.ts"
+import { kitFile } from "../stages.ts"
+import { has, historyOf, toHistory, treeOf, type FileVersion, type History } from "./git-files.ts"
+
+export interface CourseFiles {
+  /** What a student who has changed nothing should have, by path. */
+  readonly latest: ReadonlyMap<string, FileVersion>
+  /** The versions that are nobody's work, so that nothing is lost by replacing them. */
+  readonly history: History
+  /** The files in which `main` differs from `latest`. */
+  readonly strays: readonly string[]
+}
+
+/** Whether the suites or the command cannot do without this file. */
+export const isNeeded = (path: string): boolean =>
+  /^(workshop|sealed|solutions|tests)\/|^projects\/[^/]+\/(given\/|contract\.ts$)/.test(path)
+
+/** An instructor may edit a document in the kit itself. Students write in their plan, so that is not one. */
+const isDocument = (path: string): boolean => path.endsWith(".md") && !isPlan(path)
+
+/** Whether the record of skeletons says what is in this file, and whether it exists at all. */
+const comesFromRecord = (path: string): boolean => /^projects\/[^/]+\//.test(path) && !isDocument(path)
+
+/** The record itself, the skeletons in other languages, and the files that all projects share. */
+function comesFromEdition(path: string): boolean {
+  const isShared = /^projects\/[^/]+$/.test(path) && !isDocument(path)
+  return isShared || path === recordPath || path.startsWith("workshop/languages/")
+}
+
+/** @param course  the latest commit on the course's `main` */
+export function readCourseFiles(repository: string, course: string): CourseFiles {
+  const editions = editionsOf(repository, course)
+  const onMain = treeOf(repository, course)
+  const latest = latestFiles(repository, editions.newest, onMain)
+
+  const pushed = historyOf(repository, [course, "--"])
+  const published = historyOf(repository, [...editions.selection, "--"])
+  const recorded = recordedVersions(repository, editions)
+
+  function versionsOf(path: string): ReadonlySet<string> | undefined {
+    if (comesFromRecord(path)) return recorded.get(path)
+    if (comesFromEdition(path) && path !== recordPath) return published.get(path)
+    if (isNeeded(path)) return pushed.get(path)
+
+    // If `main` has taken a change back, it may have been a student's, who must keep it.
+    const wanted = latest.get(path)
+    const isCode = /\.([cm]?[jt]s|py|go)$/.test(path)
+    const mayBeReverted = wanted === undefined || (isCode && has(published, path, wanted))
+    return mayBeReverted ? published.get(path) : pushed.get(path)
+  }
+
+  const paths = [...new Set([...pushed.keys(), ...latest.keys()])]
+  const history = new Map(paths.map((path) => [path, versionsOf(path) ?? new Set<string>()]))
+  const strays = paths.filter((path) => onMain.get(path)?.hash !== latest.get(path)?.hash).toSorted()
+  return { latest, history, strays }
+}
+
+/** The commits whose record of skeletons counts. */
+interface Editions {
+  readonly newest: string
+  /** Arguments for `git log` that select all of them. */
+  readonly selection: readonly string[]
+}
+
+/**
+ * In a kit, these are the commits that `workshop kit` made, since a student may have committed a changed record too.
+ * Only that command changes `sources` in `kit.json`. The full repository has no such mark, so every commit counts.
+ */
+function editionsOf(repository: string, course: string): Editions {
+  const options = ["--format=%H", "--no-patch", "--root", "--no-merges", "--full-history", "--date-order"]
+  const output = git(repository, ["log", ...options, "-Gsources", course, "--", kitFile])
+  const commits = output.split("\n").filter((commit) => commit !== "")
+
+  const [newest] = commits
+  if (newest === undefined) return { newest: course, selection: [course] }
+  return { newest, selection: ["--no-walk", ...commits] }
+}
+
+function latestFiles(
+  repository: string,
+  edition: string,
+  onMain: ReadonlyMap<string, FileVersion>,
+): ReadonlyMap<string, FileVersion> {
+  const latest = new Map([...onMain].filter(([path]) => !comesFromRecord(path) && !comesFromEdition(path)))
+
+  const inEdition = treeOf(repository, edition)
+  for (const [path, version] of inEdition) {
+    if (comesFromEdition(path)) latest.set(path, version)
+  }
+
+  const record = tryGit(repository, ["cat-file", "blob", `${edition}:${recordPath}`]) ?? ""
+  for (const { path, text } of parseRecord(record).filter((file) => comesFromRecord(file.path))) {
+    const version = inEdition.get(path)
+    const isAsRecorded = version?.hash === hashOf(text, edition)
+    latest.set(path, isAsRecorded ? version : store(repository, text))
+  }
+
+  return latest
+}
+
+/** Adds a text to git's objects, so that it can be checked out. */
+function store(repository: string, text: string): FileVersion {
+  return { mode: "100644", hash: git(repository, ["hash-object", "-w", "--stdin"], { input: text }) }
+}
+
+/** Every text that the record has had. Reading only the added lines is much quicker than reading each record. */
+function recordedVersions(repository: string, { newest, selection }: Editions): History {
+  const format = ["--format=", "--patch", "--unified=0", "--text", "--no-color", "--root", "-m", "--full-history"]
+  const patches = git(repository, ["log", ...format, ...selection, "--", recordPath])
+  const added = new Set(patches.match(/(?<=^\+)projects\/.*/gm))
+
+  const files = parseRecord([...added].join("\n"))
+  return toHistory(files.map(({ path, text }) => ({ path, hash: hashOf(text, newest) })))
+}
+
+const sha1Digits = 40
+
+/**
+ * The name that git gives to a file with this text.
+ * @param commit  any commit of the repository. Its length shows which hash function git uses there
+ */
+function hashOf(text: string, commit: string): string {
+  const hash = createHash(commit.length === sha1Digits ? "sha1" : "sha256")
+  return hash.update(`blob ${Buffer.byteLength(text)}\0${text}`).digest("hex")
+}
