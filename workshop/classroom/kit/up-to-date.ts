@@ -31,10 +31,9 @@ export function requireRecorded(ignoresChanges: boolean): string | undefined {
   const { corrections, work } = findUnrecorded(root)
   if (corrections.length > 0 && !ignoresChanges) {
     throw new UsageError(`these files have changed, but students would get the old ones:${formatLines(corrections)}
-To give students all of these changes, run: npm run skeletons
-For only some, run: npm run skeletons FILE …
-Then commit workshop/lib/skeletons.txt, and run this command again.
-To leave out the changes that remain, such as your own work, add --ignore-changes`)
+To go on without these changes, add --ignore-changes. They stay in your files.
+If one is a correction for students, and has none of your own answers, run: npm run skeletons FILE
+Then commit workshop/lib/skeletons.txt, and run this command again`)
   }
 
   if (corrections.length + work.length === 0) return undefined

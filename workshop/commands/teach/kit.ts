@@ -74,7 +74,8 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
     const added = release(out, existing, released)
     printRelease(folder, released, added)
     if (existing.sources !== hashSources()) {
-      print(yellow(`The rest of the kit is out of date. After you commit, run: npx workshop kit ${folder} --update`))
+      print(yellow("The rest of the kit is out of date, or was made from a newer version than this repository has."))
+      print(yellow(`After you commit, run git pull here, and then: npx workshop kit ${folder} --update`))
     }
   }
 }
@@ -92,6 +93,7 @@ async function bringUpToDate(out: string, contents: KitContents): Promise<void> 
     print(`If you host the website, build it again: ${cyan('npm run docs "--" --for students')}`)
   }
   printKept(kept, version)
+  if (kept.length > 0) print(`Run these commands in ${out}`)
 }
 
 function parseWithout(text: string | undefined): readonly string[] {
@@ -122,7 +124,10 @@ async function make(out: string, contents: KitContents): Promise<void> {
 
   const relativeOut = relative(process.cwd(), out)
   const isFarAway = relativeOut.startsWith(join("..", ".."))
-  print(`\nTo try it, run ${cyan("npm ci")} and then ${cyan("npm start")} in ${isFarAway ? out : relativeOut}`)
+  print(
+    `\nTo try it, clone ${isFarAway ? out : relativeOut}, and run ${cyan("npm ci")} and ${cyan("npm start")} in the clone.`,
+  )
+  print("Do not solve projects in the kit itself, since students get what you commit there.")
 }
 
 /** Builds a website with the student documentation. It can be served from any address. */

@@ -12,6 +12,13 @@ import { makeFolder } from "../helpers/folder.ts"
 
 const record = "workshop/lib/skeletons.txt"
 
+test("an answer in the plan is work, even if no code has been written", () => {
+  const plan = "projects/03-planning/PLAN.md"
+  const tree = makeFolder({ ...readSkeletons(), [record]: readFileSync(join(root, record)), [plan]: "My answer" })
+
+  expect(findUnrecorded(tree)).toEqual({ corrections: [], work: [plan] })
+})
+
 test("new, renamed and deleted files are corrections; a solution is recorded only if it is named", () => {
   const tree = makeFolder({ ...readSkeletons(), [record]: readFileSync(join(root, record)) })
   const four = "projects/04-the-log"

@@ -143,7 +143,7 @@ async function publishCorrections(): Promise<void> {
 
   await instructor.expectUsageError(
     `kit ${course} --update`,
-    /old ones: .*04-the-log\/README.md .*run: npm run skeletons/,
+    /old ones: .*04-the-log\/README.md .*add --ignore-changes.*run: npm run skeletons FILE/,
   )
   recordSkeletons(instructor.path, [])
   await instructor.expectSuccess(`kit ${course} --with-ours 4`, "The rest of the kit is out of date")
@@ -282,4 +282,11 @@ test("an update keeps work that is only in the last commit, only staged, or only
   expect(git(student.path, ["show", `HEAD:${inCommit}`])).toBe("mine")
   expect(git(student.path, ["show", `:${staged}`])).toBe("mine")
   expect(student.read(onDisk)).toBe("mine")
+})
+
+test("an instructor who has tried a project in the kit is not told to commit it", async () => {
+  const kit = cloneOf(newKit, "tried")
+  kit.write(log, "// solved\n")
+
+  await instructor.expectFailure(`kit ${kit.path} --update --ignore-changes`, /index.ts. Run git stash there/)
 })
