@@ -23,6 +23,11 @@ export function fileIn(language: string | undefined, stage: Stage): string | und
   return file?.replace(templates, "projects")
 }
 
+/** The path of our solution to a project in `language`. A kit has that file only after the release. */
+export function solutionIn(language: string, stage: Stage): string | undefined {
+  return fileIn(language, stage)?.replace("projects/", "solutions/")
+}
+
 /** The language of the last project the student started, if `stage` is also available in that language. */
 export function languageFor(stage: Stage): string | undefined {
   const previous = stages.findLast((other) => other.n < stage.n && isStarted(other))

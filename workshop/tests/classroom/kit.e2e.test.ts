@@ -320,13 +320,30 @@ describe("a release", () => {
 
     await instructor.expectSuccess(`kit ${student.path} --with-ours 4`, "project 4")
 
-    expect(filesIn("solutions", student.path)).toEqual(["solutions/04-the-log/index.ts"])
+    expect(filesIn("solutions", student.path)).toEqual([
+      "solutions/04-the-log/index.ts",
+      "solutions/go/the_log.go",
+      "solutions/python/the_log.py",
+    ])
     expect(student.read("projects/04-the-log/index.ts")).toBe("// mine\n")
     expect(student.read("README.md")).toBe("# My own notes\n")
     expect(commitsIn(student.path)).toHaveLength(1)
 
     await student.expectSuccess("solution 4 --yes", "solutions/04-the-log/index.ts")
     await student.expectSuccess("diff 4 --yes", "-// mine")
+  })
+
+  test("is compared in the student's language, or not at all", async () => {
+    const student = newStudent()
+    await student.expectSuccess("start 4 --language python", "the_log.py")
+    await instructor.expectSuccess(`kit ${student.path} --with-ours 4`, "project 4")
+
+    await student.expectSuccess("solution 4 --yes", "solutions/python/the_log.py")
+    await student.expectSuccess("diff 4 --yes", "a/projects/python/the_log.py b/solutions/python/the_log.py")
+
+    rmSync(join(student.path, "solutions/python"), { recursive: true }) // as release 4.0.0 left it
+    await student.expectSuccess("solution 4 --yes", "in TypeScript")
+    await student.expectUsageError("diff 4 --yes", "only in TypeScript")
   })
 
   test("reports a solution that was already released, and does not overwrite other files", async () => {
@@ -345,7 +362,7 @@ test("a kit without suites or solutions explains that the instructor has them", 
   const path = join(scratch, "bare")
   await instructor.expectSuccess(`kit ${path} --without tests,solutions --with-ours 1-2`, "")
   expect(filesIn("sealed", path)).toEqual([])
-  expect(readdirSync(join(path, "solutions"))).toEqual(["01-kv-server", "02-traffic-light"])
+  expect(readdirSync(join(path, "solutions"))).toEqual(["01-kv-server", "02-traffic-light", "python"])
 
   const student = new Repository(path)
   expect(student.read("README.md")).toMatch(/runs them on what you push/)
