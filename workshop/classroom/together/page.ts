@@ -1,6 +1,6 @@
 /** The results of `workshop together`, for a projector. */
 import { formatPage } from "../grade/html-reports.ts"
-import type { StudentOutcome } from "./together.ts"
+import { inAnotherLanguage, type StudentOutcome } from "./together.ts"
 import { html } from "../../web/markup.ts"
 
 export interface Cluster extends Pick<StudentOutcome, "verdict"> {
@@ -11,7 +11,8 @@ export interface Cluster extends Pick<StudentOutcome, "verdict"> {
 
 export function resultOf({ verdict }: Cluster): "pass" | "todo" | "fail" {
   if (verdict === null) return "pass"
-  return verdict === "not started" ? "todo" : "fail"
+  const wasNotTried = verdict === "not started" || verdict === inAnotherLanguage
+  return wasNotTried ? "todo" : "fail"
 }
 
 /** `n1 and n2 both led` becomes `ann's n1 and our n2 both led`. */

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs"
 import { join, dirname } from "node:path"
 import { promisify } from "node:util"
 import { withCleanUp } from "../../lib/clean-up.ts"
+import { isInAnotherLanguage } from "../../course/project-files.ts"
 import { parseStage, parseStages } from "../../course/stages.ts"
 import { bundleText, bundleProject } from "../../run/bundle.ts"
 import { limitBundler } from "../../run/compile/bundler-process.ts"
@@ -16,7 +17,17 @@ import type { ClusterTrial, TrialVerdict } from "./trial.ts"
 /** The result for a student's server: a violation, or the reason no search was run. */
 export interface StudentOutcome {
   readonly student: string
-  readonly verdict: TrialVerdict | "not started" | "does not load" | "does not finish"
+  readonly verdict: TrialVerdict | "does not finish" | NoSearch
+}
+
+type NoSearch = "not started" | "does not load" | typeof inAnotherLanguage
+
+/** The sandbox cannot run an interpreter or a compiler. */
+export const inAnotherLanguage = "not tried, since this command can run only TypeScript"
+
+/** The result for a cluster that has only students' servers. */
+export interface ClassOutcome extends Pick<StudentOutcome, "verdict"> {
+  readonly members: readonly string[]
 }
 
 /** The last of the projects that make up a Raft. */
@@ -31,14 +42,14 @@ const maxOutputBytes = 2 ** 26
 const maxServers = 9
 
 /**
- * Tests each student's Raft in a cluster with two of our servers, then combines all those that passed into a single
- * cluster.
+ * Tests each student's Raft in a cluster with two of our servers, then combines all those that passed into as few
+ * clusters as possible.
  */
 export async function tryTogether(
   submissions: readonly Submission[],
   schedules: number,
   onOutcome: (outcome: StudentOutcome) => void,
-): Promise<{ readonly members: readonly string[]; readonly verdict: StudentOutcome["verdict"] }> {
+): Promise<readonly ClassOutcome[]> {
   return await withCleanUp(async (after) => {
     after(await limitBundler())
 
@@ -56,11 +67,22 @@ export async function tryTogether(
       if (module !== null && verdict === null) passed.push({ student, module })
     }
 
-    const members = passed.slice(0, maxServers)
-    const modules = members.map(({ module }) => module)
-    const verdict = members.length < 2 ? null : await runTrial(program, { modules, schedules })
-    return { members: members.map(({ student }) => student), verdict }
+    if (passed.length < 2) return []
+
+    const outcomes: ClassOutcome[] = []
+    for (const members of splitIntoClusters(passed)) {
+      const verdict = await runTrial(program, { modules: members.map(({ module }) => module), schedules })
+      outcomes.push({ members: members.map(({ student }) => student), verdict })
+    }
+    return outcomes
   })
+}
+
+/** The sizes differ by at most one, so that nobody is left alone in the last cluster. */
+export function splitIntoClusters<T>(servers: readonly T[]): readonly (readonly T[])[] {
+  const clusters = Math.ceil(servers.length / maxServers)
+  const startOf = (cluster: number): number => Math.ceil((cluster * servers.length) / clusters)
+  return Array.from({ length: clusters }, (_, i) => servers.slice(startOf(i), startOf(i + 1)))
 }
 
 /** Keeps one submission of each group of partners, since they share a server. */
@@ -85,7 +107,7 @@ function describeAuthors(submission: Submission, all: readonly Submission[]): st
 async function bundleRaft(
   submission: Submission,
   folder: string,
-): Promise<{ readonly module: string | null; readonly problem?: "not started" | "does not load" }> {
+): Promise<{ readonly module: string | null; readonly problem?: NoSearch }> {
   const { files } = readSubmission(submission, parseStages("3-7"))
 
   return await withCleanUp(async (after) => {
@@ -93,6 +115,10 @@ async function bundleRaft(
     after(() => removeTree(subject.tree))
 
     if (!isStarted(lastStage, subject.tree)) return { module: null, problem: "not started" } as const
+
+    const isForeign = parseStages("4-7").some((stage) => isInAnotherLanguage(stage, subject.tree))
+    if (isForeign) return { module: null, problem: inAnotherLanguage } as const
+
     return await bundleProject(lastStage, codeSourceForTool(subject, lastStage, undefined), folder, { isFenced: true })
   }).catch(() => ({ module: null, problem: "does not load" }) as const)
 }

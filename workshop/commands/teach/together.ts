@@ -24,10 +24,12 @@ export async function together(path: string): Promise<void> {
     print(`${mark[resultOf(cluster)]} ${bold(cluster.title)}: ${describeVerdict(cluster)}`)
   }
 
-  const { members, verdict } = await tryTogether(submissions, schedulesPerCluster, ({ student, verdict }) => {
+  const combined = await tryTogether(submissions, schedulesPerCluster, ({ student, verdict }) => {
     add({ title: student, owners: [student, null, null], verdict })
   })
-  if (members.length > 1) add({ title: `one cluster of ${formatList(members)}`, owners: members, verdict })
+  for (const { members, verdict } of combined) {
+    add({ title: `one cluster of ${formatList(members)}`, owners: members, verdict })
+  }
 
   mkdirSync(scratch, { recursive: true })
   const file = join(scratch, "together.html")

@@ -4,9 +4,16 @@ import { join } from "node:path"
 import { beforeAll, expect, onTestFinished, test } from "vitest"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
 import { readSubmission, submissionsOf } from "../../classroom/grade/read-submission.ts"
-import { tryTogether, type StudentOutcome } from "../../classroom/together/together.ts"
+import { resultOf } from "../../classroom/together/page.ts"
+import {
+  inAnotherLanguage,
+  splitIntoClusters,
+  tryTogether,
+  type StudentOutcome,
+} from "../../classroom/together/together.ts"
 import { parseStages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
+import { skeletonIn } from "../../run/language.ts"
 import { makeFolder } from "../helpers/folder.ts"
 import { git as runGit } from "../../lib/git.ts"
 import { withVoteCondition } from "../helpers/election-edits.ts"
@@ -83,13 +90,38 @@ test("the submissions run in one cluster; a server that votes twice is found and
   const all = [
     ...submissionsOf([ann, { student: "Cy", id: "3", email: null }], { folder: ann.folder, submitted: null }),
     ...others,
+    { ...ann, student: "dee", id: "dee", folder: clone },
   ]
 
-  const { members } = await tryTogether(all, 30, (outcome) => outcomes.push(outcome))
+  const combined = await tryTogether(all, 30, (outcome) => outcomes.push(outcome))
 
   expect(outcomes).toMatchObject([
     { student: "ann & Cy", verdict: null },
     { student: "team/ben", verdict: { property: "Election Safety" } },
+    { student: "dee", verdict: null },
   ])
-  expect(members).toEqual(["ann & Cy"])
+  expect(combined).toEqual([{ members: ["ann & Cy", "dee"], verdict: null }])
+})
+
+test.each(["python", "go"])("a Raft in %s is not tried, and that is no failure", async (language) => {
+  const files = parseStages("4-7").flatMap((stage) => Object.entries(skeletonIn(language, stage)))
+  const pia = { student: "pia", id: null, email: null, folder: makeFolder(Object.fromEntries(files)), submitted: null }
+
+  const outcomes: StudentOutcome[] = []
+  await tryTogether([pia], 1, (outcome) => outcomes.push(outcome))
+
+  expect(outcomes).toEqual([{ student: "pia", verdict: inAnotherLanguage }])
+  expect(resultOf({ title: "pia", owners: [], verdict: inAnotherLanguage })).toBe("todo")
+})
+
+test.each([
+  { servers: 9, sizes: [9] },
+  { servers: 10, sizes: [5, 5] },
+  { servers: 19, sizes: [7, 6, 6] },
+])("each of $servers servers gets into a cluster", ({ servers, sizes }) => {
+  const all = Array.from({ length: servers }, (_, i) => i)
+  const clusters = splitIntoClusters(all)
+
+  expect(clusters.flat()).toEqual(all)
+  expect(clusters.map(({ length }) => length)).toEqual(sizes)
 })
