@@ -6,9 +6,10 @@ import { filesIn, writeAtomically } from "../../lib/files.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { formatJson, formatSome } from "../../lib/text/style.ts"
 import { formatCsv, type CsvRow } from "../csv.ts"
+import { compareWithClassList, savedClassList } from "./absent.ts"
 import { totalOf } from "./feedback.ts"
 import { person, personOf, type Person } from "./person.ts"
-import { matchRecords } from "./places.ts"
+import { matchLists } from "./places.ts"
 import { classRecords, isGraded, placesIn, projectsIn, refuseOutdatedRecords, type StudentRecord } from "./record.ts"
 
 const examMarks = z.object({
@@ -73,31 +74,46 @@ interface ExamColumn {
 export function writeGradesCsv(out: string, students: readonly StudentRecord[]): readonly Person[] {
   const graded = projectsIn(students)
   const exams = examsIn(out)
-  const { people, columns } = matchExams(students, exams)
+  const { entries, absent } = compareWithClassList(students, savedClassList(out))
+  const inClass = [...students, ...absent]
+  const { people, columns } = matchExams(students, absent, exams)
 
   const projectHead = ["commit", "submitted", ...graded.map((n) => `project ${n}`), "total", "of"]
   const head = ["student", "id", "email", ...projectHead, ...exams.flatMap(({ name }) => [name, `${name} of`])]
 
+  const [anyone] = students
+  const nothingHandedIn = ["", "", ...graded.map(() => ""), 0, anyone ? totalOf(anyone).worth : 0]
+
   const rows = people.map((person, i) => {
     const record = students[i]
-    const projects = record ? projectCells(record, graded) : projectHead.map(() => "")
+    const withoutRecord = absent.includes(person) ? nothingHandedIn : projectHead.map(() => "")
+    const projects = record ? projectCells(record, graded) : withoutRecord
+
+    const inExams = columns.map(({ byPerson }) => byPerson.get(person))
     const examCells = columns.flatMap(({ byPerson, worth }) => [byPerson.get(person)?.mark ?? "", worth])
-    return [...identityCells(person, columns), ...projects, ...examCells]
+    return [...identityCells(person, [entries.get(person), ...inExams]), ...projects, ...examCells]
   })
   writeAtomically(join(out, "grades.csv"), formatCsv([head, ...rows]))
 
   if (students.length === 0) return []
   const hasSat = (person: Person): boolean => columns.some(({ byPerson }) => (byPerson.get(person)?.mark ?? "") !== "")
-  return people.slice(students.length).filter(hasSat).map(personOf)
+  return people.slice(inClass.length).filter(hasSat).map(personOf)
 }
 
-/** Finds the row for each exam mark. `people` has the students, followed by those who appear only in an exam. */
-function matchExams(students: readonly Person[], exams: readonly ExamMarks[]) {
-  const people = [...students]
+/**
+ * Finds the row for each exam mark. `people` has the students, then the absent ones, and then those who appear only in
+ * an exam.
+ */
+function matchExams(students: readonly Person[], absent: readonly Person[], exams: readonly ExamMarks[]) {
+  const people = [...students, ...absent]
   const columns: ExamColumn[] = []
 
   for (const { marks, worth } of exams) {
-    const byPerson = marksOf(people, marks)
+    // The other rows come from class lists, whose ids may be of another kind than those of the submissions.
+    const ofStudents = matchLists(students, marks)
+    const remaining = marks.filter((mark) => ![...ofStudents.values()].includes(mark))
+    const byPerson = new Map([...ofStudents, ...matchLists(people.slice(students.length), remaining)])
+
     const matched = new Set(byPerson.values())
     for (const newcomer of marks.filter((mark) => !matched.has(mark))) {
       people.push(newcomer)
@@ -109,32 +125,15 @@ function matchExams(students: readonly Person[], exams: readonly ExamMarks[]) {
   return { people, columns }
 }
 
-/** The name, id and email. A folder of submissions has only names, but an exam's class list may have the rest. */
-function identityCells(person: Person, columns: readonly ExamColumn[]): CsvRow {
+/** The name, id and email. A folder of submissions has only names, but a class list may have the rest. */
+function identityCells(person: Person, inLists: readonly (Person | undefined)[]): CsvRow {
   let { id, email } = person
-  for (const { byPerson } of columns) {
-    id ??= byPerson.get(person)?.id ?? null
-    email ??= byPerson.get(person)?.email ?? null
+  for (const entry of inLists) {
+    id ??= entry?.id ?? null
+    email ??= entry?.email ?? null
   }
 
   return [person.student, id ?? "", email ?? ""]
-}
-
-/**
- * Matches marks to people. If the two lists have no id in common, their ids are of different kinds, such as a
- * university's and Moodle's, and are ignored.
- */
-function marksOf<T extends Person>(people: readonly Person[], marks: readonly T[]): Map<Person, T> {
-  const haveSameKind = people.some(({ id }) => id !== null && marks.some((mark) => mark.id === id))
-  const comparable = people.map((person) => (haveSameKind ? person : { ...person, id: null }))
-  const matched = matchRecords(comparable, marks)
-
-  const byPerson = new Map<Person, T>()
-  for (const [i, person] of people.entries()) {
-    const mark = matched.get(comparable[i] ?? person)
-    if (mark) byPerson.set(person, mark)
-  }
-  return byPerson
 }
 
 function projectCells(student: StudentRecord, graded: readonly number[]): CsvRow {

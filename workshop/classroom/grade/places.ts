@@ -49,10 +49,11 @@ const matchers: readonly ((person: Person, record: Person) => boolean)[] = [
 export function matchRecords<T extends Person>(
   people: readonly Person[],
   records: readonly T[],
+  ways = matchers,
 ): ReadonlyMap<Person, T> {
   const matched = new Map<Person, T>()
 
-  for (const fits of matchers) {
+  for (const fits of ways) {
     const used = new Set(matched.values())
     const unmatched = people.filter((person) => !matched.has(person))
     const free = records.filter((record) => !used.has(record))
@@ -67,4 +68,25 @@ export function matchRecords<T extends Person>(
   }
 
   return matched
+}
+
+/**
+ * Finds each person's entry in a class list. If the two have no id in common, their ids are of different kinds, such as
+ * a university's and Moodle's, and are ignored. So is the case of a name, since Ann's branch may be `ann`.
+ */
+export function matchLists<T extends Person>(people: readonly Person[], list: readonly T[]): ReadonlyMap<Person, T> {
+  const haveSameKind = people.some(({ id }) => id !== null && list.some((entry) => entry.id === id))
+  const comparable = people.map((person) => (haveSameKind ? person : { ...person, id: null }))
+  const matched = matchRecords(comparable, list, [...matchers, matchesInAnyCase])
+
+  const byPerson = new Map<Person, T>()
+  for (const [i, person] of people.entries()) {
+    const entry = matched.get(comparable[i] ?? person)
+    if (entry) byPerson.set(person, entry)
+  }
+  return byPerson
+}
+
+function matchesInAnyCase(a: Person, b: Person): boolean {
+  return compareIds(a, b) === "unknown" && foldCase(a.student) === foldCase(b.student)
 }

@@ -1,6 +1,7 @@
 /** What `workshop grade` tells the instructor besides the marks. */
 import { existsSync } from "node:fs"
 import { join } from "node:path"
+import { compareWithClassList } from "../../classroom/grade/absent.ts"
 import type { Scheme } from "../../classroom/grade/marks.ts"
 import { formatPerson, hasMoodleId, type Person } from "../../classroom/grade/person.ts"
 import { addsChecks, type PrivateFolder } from "../../classroom/grade/private.ts"
@@ -55,6 +56,21 @@ export function warnAboutOthers(
     before.some((then) => then.place === now.place && then.id !== now.id && [then, now].some(hasMoodleId)),
   )
   warnAbout(namesOf(byName), "Moodle has other ids in each assignment, so these were recognized by their names")
+}
+
+/** Names everyone, since a student whose work has another name is in both lists, and would get a wrong 0. */
+export function warnAboutAbsent(students: readonly StudentRecord[], classList: readonly Person[]): void {
+  if (classList.length === 0) return
+
+  const { entries, absent } = compareWithClassList(students, classList)
+  if (absent.length > 0) warn(`nothing was handed in, so grades.csv has 0 for: ${formatList(namesOf(absent))}`)
+
+  const unlisted = students.filter((student) => !entries.has(student))
+  if (unlisted.length > 0) {
+    warn(
+      `not on the class list, so they have rows of their own: ${formatList(namesOf(unlisted))}. If one is there under another name, see "Who is who" in docs/teach/grading.md`,
+    )
+  }
 }
 
 export function warnAboutExamOnly(people: readonly Person[]): void {

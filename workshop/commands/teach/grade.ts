@@ -2,6 +2,8 @@ import { rmSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { join, resolve, sep } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
+import { readClassList } from "../../classroom/exam/class-list.ts"
+import { saveClassList, savedClassList } from "../../classroom/grade/absent.ts"
 import { readIdentity, toClassroom50 } from "../../classroom/grade/classroom50.ts"
 import { formatTotal, coreAndFurtherOf, totalOf } from "../../classroom/grade/feedback.ts"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
@@ -47,6 +49,7 @@ import {
   printPrivate,
   warn,
   warnAbout,
+  warnAboutAbsent,
   warnAboutDeadlines,
   warnAboutExamOnly,
   warnAboutFiles,
@@ -60,6 +63,8 @@ interface GradeOptions {
   readonly out: string
   readonly jobs?: number
   readonly private?: string
+  /** The file with the class list. */
+  readonly students?: string
   readonly seconds: number
   readonly memory: number
   /** Everybody, or these students. */
@@ -141,6 +146,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
 
   const privateFolder = options.private === undefined ? nothingPrivate : openPrivate(options.private)
   const scheme = readScheme(options.private)
+  const classList = options.students === undefined ? undefined : readClassList(options.students)
   const submissions = assignPlaces(out, found.submissions)
   const isInClass = ({ place }: StudentRecord): boolean => submissions.some((submission) => submission.place === place)
   const trusted = trustedAmong(submissions, options)
@@ -154,6 +160,8 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   const results: GradeProgress[] = []
 
   function updateReports() {
+    if (classList) saveClassList(out, classList)
+
     const all = classRecords(out) // whoever misses a week stays in the reports
     const examOnly = writeReports(out, all, watch)
     return { students: all.filter(isInClass), examOnly }
@@ -183,6 +191,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   warnAboutFiles(students)
   warnAboutDeadlines(students, before, scheme)
   warnAboutOthers(students, before, path)
+  warnAboutAbsent(allRecords(out), savedClassList(out))
   warnAboutExamOnly(examOnly)
   for (const warning of found.warnings ?? []) warn(warning)
   warnIfStale(found)

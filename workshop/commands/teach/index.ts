@@ -116,6 +116,7 @@ function addGrade(program: Command): void {
     .option("--stages <which>", "the projects to grade, such as 1-7, 4 or 1,3-5", "1-7")
     .addOption(whoseOption("on", "which version of the earlier projects to use").default("mine"))
     .option("--out <dir>", "the output folder; unchanged submissions are not graded again", "grades")
+    .option("--students <file>", "the class list, as for exam; whoever has handed in nothing gets a row in grades.csv")
     .option("--jobs <n>", "how many submissions to grade in parallel (default: one per core)", integer(1))
     .option(
       "--private <dir>",

@@ -3,8 +3,9 @@ import { execFileSync } from "node:child_process"
 import { chmodSync, existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
+import { saveClassList } from "../../classroom/grade/absent.ts"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
-import { requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
+import { addExamMarks, requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
 import { findPeople, foldCase, formatPerson, type Person } from "../../classroom/grade/person.ts"
 import { assignPlaces } from "../../classroom/grade/places.ts"
 import { allRecords, writeRecord } from "../../classroom/grade/record.ts"
@@ -172,4 +173,19 @@ test.skipIf(process.platform === "win32")("grades.csv has ids and emails, and ma
 
   enrol(out, person("Cy"))
   expect(mail).toThrow('"Cy" has no email address')
+})
+
+test("everyone on the class list has one row, before and after an exam and their first submission", () => {
+  const out = makeFolder()
+  const list = [person("Ann", "17", "ann@example.edu"), person("Bo", "18")]
+  const rows = () => readFileSync(join(out, "grades.csv"), "utf8").trim().split(/\r?\n/).slice(1)
+
+  enrol(out, person("ann", "ann"))
+  saveClassList(out, list)
+  addExamMarks(out, { name: "exam", id: "1", worth: 9, marks: list.map((entry) => ({ ...entry, mark: 7 })) })
+  expect(rows()).toEqual(["ann,ann,ann@example.edu,,,0,0,7,9", "Bo,18,,,,0,0,7,9"])
+
+  enrol(out, person("bo", "bo"))
+  writeReports(out, allRecords(out))
+  expect(rows()).toEqual(["ann,ann,ann@example.edu,,,0,0,7,9", "bo,bo,,,,0,0,7,9"])
 })

@@ -1,0 +1,38 @@
+/**
+ * Finds the students on the class list who have handed in nothing. They get no record: the id of their first submission
+ * may be of another kind than the list's, and they would then have two.
+ */
+import { existsSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import * as z from "zod"
+import { writeAtomically } from "../../lib/files.ts"
+import { formatJson } from "../../lib/text/style.ts"
+import { person, type Person } from "./person.ts"
+import { matchLists } from "./places.ts"
+
+/** The list is kept with the marks, since later runs and `exam mark` write `grades.csv` again. */
+const listFile = (out: string): string => join(out, "class-list.json")
+
+export function saveClassList(out: string, list: readonly Person[]): void {
+  writeAtomically(listFile(out), formatJson(list))
+}
+
+/** Returns an empty list if `grade` was never given one. */
+export function savedClassList(out: string): readonly Person[] {
+  if (!existsSync(listFile(out))) return []
+  return z.array(person).parse(JSON.parse(readFileSync(listFile(out), "utf8")))
+}
+
+export interface Attendance {
+  /** Each student's entry in the list, if they have one. */
+  readonly entries: ReadonlyMap<Person, Person>
+  /** The entries that belong to no student. */
+  readonly absent: readonly Person[]
+}
+
+/** @param students  those who have handed in anything */
+export function compareWithClassList(students: readonly Person[], list: readonly Person[]): Attendance {
+  const entries = matchLists(students, list)
+  const present = new Set(entries.values())
+  return { entries, absent: list.filter((entry) => !present.has(entry)) }
+}
