@@ -29,7 +29,7 @@ export function findSubmissions(path: string): Class {
   )
   if (duplicate !== undefined) {
     throw new UsageError(
-      `${path}: ${formatPerson(duplicate)} appears twice; keep one, or give each student their own id and email in a list`,
+      `${path}: ${formatPerson(duplicate)} appears twice. If these are two students, give each their own id and email in a list. If not, move one submission elsewhere`,
     )
   }
 
@@ -70,9 +70,16 @@ function findInFolder(path: string): Class {
   if (isRepository && existsSync(join(path, ".git"))) {
     const found = submissionsInBranches(path, scratchRoot())
     if (found.submissions.length > 0) return found
+
+    // The folder above a course's clone has other clones, such as the instructor's, which would be taken for students.
+    throw new UsageError(
+      `${path}: no student has pushed a branch to its origin, and main is not graded. If this is one student's work, put it in a new folder, and name that folder`,
+    )
   }
   if (isRepository) {
-    throw new UsageError(`${path}: this is a single submission; use its parent folder, ${resolve(path, "..")}`)
+    throw new UsageError(
+      `${path}: this is a single submission; name a folder that has only submissions, one for each student`,
+    )
   }
 
   const entries = listFolder(Buffer.from(resolve(path))).filter(

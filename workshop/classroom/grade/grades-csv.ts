@@ -41,7 +41,7 @@ export function requireGradesFolder(option: string, out: string): void {
   const names = readdirSync(out)
   if (names.length > 0 && placesIn(out).length === 0 && !names.includes(examsFolder)) {
     throw new UsageError(
-      `the folder ${out} contains ${formatSome(names)}, but no earlier marks. Empty it, or name another folder with ${option}`,
+      `the folder ${out} contains ${formatSome(names)}, but no earlier marks. Name a new folder, or the one with the marks, with ${option}`,
     )
   }
 }

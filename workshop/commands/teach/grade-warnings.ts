@@ -9,6 +9,7 @@ import type { Class } from "../../classroom/grade/read-submission.ts"
 import {
   commonFailureOf,
   isGraded,
+  notGradedIn,
   projectsIn,
   type CheckRecord,
   type StageRecord,
@@ -19,7 +20,7 @@ import { specOf } from "../../course/spec.ts"
 import { stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
-import { count, formatList, formatSome, mark, yellow } from "../../lib/text/style.ts"
+import { bold, count, formatList, formatSome, mark, yellow } from "../../lib/text/style.ts"
 
 export const namesOf = (all: readonly Person[]): readonly string[] => all.map(formatPerson)
 
@@ -185,4 +186,27 @@ function privateChecksIn(students: readonly StudentRecord[], project: number): r
   const checks = records.flatMap((record) => record.checks).filter(({ isPrivate }) => isPrivate)
   const byId = new Map(checks.map((check) => [check.id, check]))
   return [...byId.values()]
+}
+
+export function printNotGraded(students: readonly StudentRecord[]): void {
+  const all = students.flatMap((record) =>
+    notGradedIn(record).map((result) => ({ student: formatPerson(record), ...result })),
+  )
+  if (all.length === 0) return
+
+  print(bold(yellow(`\nNot graded: ${count(all.length, "project")}. The next run that includes them tries again.`)))
+  for (const { student, stage, notGraded } of all) print(`  ${student}, project ${stage}: ${notGraded}`)
+
+  const names = new Set(all.filter(({ needsTrust }) => needsTrust).map(({ student }) => student))
+  if (names.size === 0) return
+
+  print("Python and Go cannot run in the sandbox, and --trust runs them with all your permissions.")
+  print(
+    `Read the students' code and docs/teach/grading.md, then add: --trust ${[...names].map(quoteForShell).join(" ")}`,
+  )
+}
+
+/** A student chooses the name of their branch, and a shell would run a `$(…)` in it even between double quotes. */
+export function quoteForShell(word: string): string {
+  return /^[\w.-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
 }

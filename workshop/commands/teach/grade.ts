@@ -15,14 +15,7 @@ import { findPeople, formatPerson } from "../../classroom/grade/person.ts"
 import { assignPlaces } from "../../classroom/grade/places.ts"
 import { nothingPrivate, openPrivate } from "../../classroom/grade/private.ts"
 import type { Class, Submission } from "../../classroom/grade/read-submission.ts"
-import {
-  allRecords,
-  classRecords,
-  isGraded,
-  notGradedIn,
-  projectsIn,
-  type StudentRecord,
-} from "../../classroom/grade/record.ts"
+import { allRecords, classRecords, isGraded, projectsIn, type StudentRecord } from "../../classroom/grade/record.ts"
 import { writeReports } from "../../classroom/grade/reports.ts"
 import { describeLimits } from "../../classroom/grade/safety.ts"
 import { formatProgress, isComplete } from "../../course/core.ts"
@@ -46,6 +39,7 @@ import { requireCage } from "../../run/cage/cage.ts"
 import type { Whose } from "../../course/whose.ts"
 import {
   namesOf,
+  printNotGraded,
   printPrivate,
   warn,
   warnAbout,
@@ -264,20 +258,4 @@ function formatTotalLine(student: StudentRecord): string {
   else if (earned === 0) sign = mark.fail
 
   return `  ${sign} ${formatPerson(student)} ${dim(formatTotal(student))}`
-}
-
-function printNotGraded(students: readonly StudentRecord[]): void {
-  const all = students.flatMap((record) =>
-    notGradedIn(record).map((result) => ({ student: formatPerson(record), ...result })),
-  )
-  if (all.length === 0) return
-
-  print(bold(yellow(`\nNot graded: ${count(all.length, "project")}. The next run that includes them tries again.`)))
-  for (const { student, stage, notGraded } of all) print(`  ${student}, project ${stage}: ${notGraded}`)
-
-  const names = new Set(all.filter(({ needsTrust }) => needsTrust).map(({ student }) => student))
-  const words = [...names].map((name) => (/^[\w.-]+$/.test(name) ? name : `"${name}"`)).join(" ")
-  if (names.size > 0) {
-    print(`Python and Go cannot run in the sandbox. Read docs/teach/grading.md, then add: --trust ${words}`)
-  }
 }

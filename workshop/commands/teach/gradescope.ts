@@ -64,7 +64,9 @@ function readPrivate(path: string): ReadonlyMap<string, Buffer> {
 
   const outside = files.find((file) => pathFrom(folder, file).startsWith("../"))
   if (outside !== undefined) {
-    throw new UsageError(`--private ${path}: a check needs ${outside}; move that file into the folder`)
+    throw new UsageError(
+      `--private ${path}: a check needs ${outside}; copy that file into the folder, and import the copy`,
+    )
   }
 
   return new Map(files.map((file) => [pathFrom(folder, file), readFileSync(file)]))

@@ -10,6 +10,7 @@ import { findPeople, foldCase, formatPerson, type Person } from "../../classroom
 import { assignPlaces } from "../../classroom/grade/places.ts"
 import { allRecords, writeRecord } from "../../classroom/grade/record.ts"
 import { writeReports } from "../../classroom/grade/reports.ts"
+import { quoteForShell } from "../../commands/teach/grade-warnings.ts"
 import { root } from "../../lib/root.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
@@ -188,4 +189,9 @@ test("everyone on the class list has one row, before and after an exam and their
   enrol(out, person("bo", "bo"))
   writeReports(out, allRecords(out))
   expect(rows()).toEqual(["ann,ann,ann@example.edu,,,0,0,7,9", "bo,bo,,,,0,0,7,9"])
+})
+
+test.skipIf(process.platform === "win32")("a name in the advice to add --trust starts no program", () => {
+  const name = "O'Neil $(echo ran) `echo ran`"
+  expect(execFileSync("sh", ["-c", `printf %s ${quoteForShell(name)}`], { encoding: "utf8" })).toBe(name)
 })

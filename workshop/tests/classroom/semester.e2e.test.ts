@@ -46,7 +46,10 @@ testOnUnix("Moodle's weeks are joined; a late penalty does not go unnoticed", as
   handIn("first", 1, "04-the-log")
   handIn("second", 2, "05-log-replication")
 
-  await clone.expectUsageError("grade first --stages 4 --on ours --out first/..", "but no earlier marks. Empty it")
+  await clone.expectUsageError(
+    "grade first --stages 4 --on ours --out first/..",
+    "but no earlier marks. Name a new folder",
+  )
   await clone.expectSuccess("grade first --stages 4 --on ours --out moodle", "10 of 10")
 
   const joined = /Totals of projects 4 and 5:.*Dan \(Participant 2\) 20 of 20.*recognized by their names/s

@@ -276,7 +276,7 @@ test("errors in a list of submissions include the line number", () => {
   expect(() => list("ada\t.\nada\t/tmp\n")).toThrow("ada appears twice")
 
   const one = makeFolder({ "projects/04-the-log/index.ts": "" })
-  expect(() => findSubmissions(one)).toThrow("this is a single submission; use its parent folder")
+  expect(() => findSubmissions(one)).toThrow("this is a single submission; name a folder that has only submissions")
 })
 
 test("links inside a submission are not followed", () => {

@@ -149,3 +149,8 @@ test("grade names those who have work that was on main, even after it was remove
   git(host, ["reset", "--quiet", "--hard", "HEAD~"])
   expect(warnings()).toEqual([expect.stringContaining("the same file is in the work of max and nia")])
 })
+
+test("before anybody has pushed a branch, grade says so, and does not send the instructor to the folder above", () => {
+  const { clone } = startClass()
+  expect(() => findSubmissions(clone())).toThrow("no student has pushed a branch")
+})
