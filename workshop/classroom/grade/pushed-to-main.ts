@@ -50,9 +50,10 @@ const hashesIn = (clone: string, commit: string): ReadonlySet<string> =>
 
 /** The versions of the files that students write which these commits have had, and which are not the course's. */
 function workIn(clone: string, main: string, commits: readonly string[]) {
-  // The path does not matter, since `start --language` copies the course's files.
+  // Only the hashes are compared, since `start --language` copies the course's files to other paths.
   const { history } = readCourseFiles(clone, main)
-  const ours = new Set([...history.values()].flatMap((hashes) => [...hashes]))
+  const shipped = [...history].filter(([path]) => /^(projects|workshop\/languages)\//.test(path))
+  const ours = new Set(shipped.flatMap(([, hashes]) => [...hashes]))
 
   const pushed = historyOf(clone, ["--full-history", ...commits, "--", "projects"])
   const written = [...pushed].filter(([path]) => /^projects\/[^/]+\//.test(path) && isForWriting(path))

@@ -141,7 +141,7 @@ test("grade names those who have work that was on main, even after it was remove
   git(host, ["branch", "pia"])
   expect(warnings()).toEqual([])
 
-  commit(host, { [log]: work })
+  commit(host, { [log]: work, "workshop/copy.ts": work })
   expect(warnings()).toEqual([expect.stringMatching(/index.ts was pushed to main \(by .*\), which is not graded/)])
 
   git(host, ["branch", "max"])
