@@ -333,19 +333,6 @@ describe("a release", () => {
     await student.expectSuccess("diff 4 --yes", "-// mine")
   })
 
-  test("is compared in the student's language, or not at all", async () => {
-    const student = newStudent()
-    await student.expectSuccess("start 4 --language python", "the_log.py")
-    await instructor.expectSuccess(`kit ${student.path} --with-ours 4`, "project 4")
-
-    await student.expectSuccess("solution 4 --yes", "solutions/python/the_log.py")
-    await student.expectSuccess("diff 4 --yes", "a/projects/python/the_log.py b/solutions/python/the_log.py")
-
-    rmSync(join(student.path, "solutions/python"), { recursive: true }) // as release 4.0.0 left it
-    await student.expectSuccess("solution 4 --yes", "in TypeScript")
-    await student.expectUsageError("diff 4 --yes", "only in TypeScript")
-  })
-
   test("reports a solution that was already released, and does not overwrite other files", async () => {
     const student = newStudent()
     await instructor.expectSuccess(`kit ${student.path} --with-ours 4`, "is now in")

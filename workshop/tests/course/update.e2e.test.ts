@@ -6,6 +6,9 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "n
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, expect, test } from "vitest"
+import { release } from "../../classroom/kit/make.ts"
+import { readKit } from "../../course/sealed/kit-info.ts"
+import { parseStages } from "../../course/stages.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { git } from "../../lib/git.ts"
 import { recordSkeletons } from "../../course/skeletons.ts"
@@ -289,4 +292,17 @@ test("an instructor who has tried a project in the kit is not told to commit it"
   kit.write(log, "// solved\n")
 
   await instructor.expectFailure(`kit ${kit.path} --update --ignore-changes`, /index.ts. Run git stash there/)
+})
+
+test("a released solution is compared in the student's language, or not at all", async () => {
+  const student = cloneOf(newKit, "in Python")
+  await student.expectSuccess("start 4 --language python", "the_log.py")
+  release(student.path, readKit(student.path) ?? expect.fail("not a kit"), parseStages("4"))
+
+  await student.expectSuccess("solution 4 --yes", "solutions/python/the_log.py")
+  await student.expectSuccess("diff 4 --yes", "a/projects/python/the_log.py b/solutions/python/the_log.py")
+
+  rmSync(join(student.path, "solutions/python"), { recursive: true }) // as release 4.0.0 left it
+  await student.expectSuccess("solution 4 --yes", "in TypeScript")
+  await student.expectUsageError("diff 4 --yes", "only in TypeScript")
 })
