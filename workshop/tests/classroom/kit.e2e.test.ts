@@ -320,11 +320,8 @@ describe("a release", () => {
 
     await instructor.expectSuccess(`kit ${student.path} --with-ours 4`, "project 4")
 
-    expect(filesIn("solutions", student.path)).toEqual([
-      "solutions/04-the-log/index.ts",
-      "solutions/go/the_log.go",
-      "solutions/python/the_log.py",
-    ])
+    const released = ["04-the-log/index.ts", "go/the_log.go", "python/the_log.py"]
+    expect(filesIn(".", join(student.path, "solutions"))).toEqual(released)
     expect(student.read("projects/04-the-log/index.ts")).toBe("// mine\n")
     expect(student.read("README.md")).toBe("# My own notes\n")
     expect(commitsIn(student.path)).toHaveLength(1)
