@@ -28,24 +28,24 @@ const isDocument = (path: string): boolean => path.endsWith(".md") && !isPlan(pa
 const comesFromRecord = (path: string): boolean => /^projects\/[^/]+\//.test(path) && !isDocument(path)
 
 /** The record itself, the skeletons in other languages, and the files that all projects share. */
-function comesFromEdition(path: string): boolean {
+function comesFromPublication(path: string): boolean {
   const isShared = /^projects\/[^/]+$/.test(path) && !isDocument(path)
   return isShared || path === recordPath || path.startsWith("workshop/languages/")
 }
 
 /** @param course  the latest commit on the course's `main` */
 export function readCourseFiles(repository: string, course: string): CourseFiles {
-  const editions = editionsOf(repository, course)
+  const publications = publicationsOf(repository, course)
   const onMain = treeOf(repository, course)
-  const latest = latestFiles(repository, editions.newest, onMain)
+  const latest = latestFiles(repository, publications.newest, onMain)
 
   const pushed = historyOf(repository, [course, "--"])
-  const published = historyOf(repository, [...editions.selection, "--"])
-  const recorded = recordedVersions(repository, editions)
+  const published = historyOf(repository, [...publications.selection, "--"])
+  const recorded = recordedVersions(repository, publications)
 
   function versionsOf(path: string): ReadonlySet<string> | undefined {
     if (comesFromRecord(path)) return recorded.get(path)
-    if (comesFromEdition(path) && path !== recordPath) return published.get(path)
+    if (comesFromPublication(path) && path !== recordPath) return published.get(path)
     if (isNeeded(path)) return pushed.get(path)
 
     // If `main` has taken a change back, it may have been a student's, who must keep it.
@@ -62,7 +62,7 @@ export function readCourseFiles(repository: string, course: string): CourseFiles
 }
 
 /** The commits whose record of skeletons counts. */
-interface Editions {
+interface Publications {
   readonly newest: string
   /** Arguments for `git log` that select all of them. */
   readonly selection: readonly string[]
@@ -72,7 +72,7 @@ interface Editions {
  * In a kit, these are the commits that `workshop kit` made, since a student may have committed a changed record too.
  * Only that command changes `sources` in `kit.json`. The full repository has no such mark, so every commit counts.
  */
-function editionsOf(repository: string, course: string): Editions {
+function publicationsOf(repository: string, course: string): Publications {
   const options = ["--format=%H", "--no-patch", "--root", "--no-merges", "--full-history", "--date-order"]
   const output = git(repository, ["log", ...options, "-Gsources", course, "--", kitFile])
   const commits = output.split("\n").filter((commit) => commit !== "")
@@ -84,20 +84,20 @@ function editionsOf(repository: string, course: string): Editions {
 
 function latestFiles(
   repository: string,
-  edition: string,
+  publication: string,
   onMain: ReadonlyMap<string, FileVersion>,
 ): ReadonlyMap<string, FileVersion> {
-  const latest = new Map([...onMain].filter(([path]) => !comesFromRecord(path) && !comesFromEdition(path)))
+  const latest = new Map([...onMain].filter(([path]) => !comesFromRecord(path) && !comesFromPublication(path)))
 
-  const inEdition = treeOf(repository, edition)
-  for (const [path, version] of inEdition) {
-    if (comesFromEdition(path)) latest.set(path, version)
+  const inPublication = treeOf(repository, publication)
+  for (const [path, version] of inPublication) {
+    if (comesFromPublication(path)) latest.set(path, version)
   }
 
-  const record = tryGit(repository, ["cat-file", "blob", `${edition}:${recordPath}`]) ?? ""
+  const record = tryGit(repository, ["cat-file", "blob", `${publication}:${recordPath}`]) ?? ""
   for (const { path, text } of parseRecord(record).filter((file) => comesFromRecord(file.path))) {
-    const version = inEdition.get(path)
-    const isAsRecorded = version?.hash === hashOf(text, edition)
+    const version = inPublication.get(path)
+    const isAsRecorded = version?.hash === hashOf(text, publication)
     latest.set(path, isAsRecorded ? version : store(repository, text))
   }
 
@@ -110,7 +110,7 @@ function store(repository: string, text: string): FileVersion {
 }
 
 /** Every text that the record has had. Reading only the added lines is much quicker than reading each record. */
-function recordedVersions(repository: string, { newest, selection }: Editions): History {
+function recordedVersions(repository: string, { newest, selection }: Publications): History {
   const format = ["--format=", "--patch", "--unified=0", "--text", "--no-color", "--root", "-m", "--full-history"]
   const patches = git(repository, ["log", ...format, ...selection, "--", recordPath])
   const added = new Set(patches.match(/(?<=^\+)projects\/.*/gm))

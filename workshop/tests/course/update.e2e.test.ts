@@ -67,7 +67,7 @@ function commitAll(path: string): void {
 }
 
 /** Commits changes to a kit's projects as `kit --update` would, which takes much longer. */
-function commitEdition(kit: Repository, ...paths: readonly string[]): void {
+function publishSkeletons(kit: Repository, ...paths: readonly string[]): void {
   recordSkeletons(kit.path, paths)
   kit.write("kit.json", kit.read("kit.json").replace('"sources": "', '"sources": "0'))
   commitAll(kit.path)
@@ -231,7 +231,7 @@ test("a correction that cannot be applied is named, and so is a new file whose n
 
   teacher.write(contract, `${teacher.read(contract)}// corrected again\n`)
   teacher.write("questions.md", "the teacher's")
-  commitEdition(teacher)
+  publishSkeletons(teacher)
 
   const { out } = await student.workshop("update", teacher.path)
 
@@ -254,7 +254,7 @@ test("an update keeps the files that a student has added, and an edited one that
 
   rmSync(join(teacher.path, removed))
   teacher.write("projects/04-the-log/README.md", "corrected")
-  commitEdition(teacher)
+  publishSkeletons(teacher)
   expect((await student.workshop("update", teacher.path)).out).toContain("3 files updated")
 
   for (const path of [...committed, ...untracked, ...ignored]) expect(student.read(path), path).toBe("mine")
@@ -279,7 +279,7 @@ test("an update keeps work that is only in the last commit, only staged, or only
   student.write(onDisk, "mine")
 
   for (const path of [inCommit, staged, onDisk]) appendFileSync(join(teacher.path, path), "// corrected\n")
-  commitEdition(teacher)
+  publishSkeletons(teacher)
   expect((await student.workshop("update", teacher.path)).out).toContain("Your work in them was kept")
 
   expect(git(student.path, ["show", `HEAD:${inCommit}`])).toBe("mine")
