@@ -1,6 +1,7 @@
 /** What `workshop grade` tells the instructor besides the marks. */
 import { existsSync } from "node:fs"
 import { join } from "node:path"
+import { compareWithClassList } from "../../classroom/grade/absent.ts"
 import type { Scheme } from "../../classroom/grade/marks.ts"
 import { formatPerson, hasMoodleId, type Person } from "../../classroom/grade/person.ts"
 import { addsChecks, type PrivateFolder } from "../../classroom/grade/private.ts"
@@ -8,6 +9,7 @@ import type { Class } from "../../classroom/grade/read-submission.ts"
 import {
   commonFailureOf,
   isGraded,
+  notGradedIn,
   projectsIn,
   type CheckRecord,
   type StageRecord,
@@ -18,7 +20,7 @@ import { specOf } from "../../course/spec.ts"
 import { stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
-import { count, formatList, formatSome, mark, yellow } from "../../lib/text/style.ts"
+import { bold, count, formatList, formatSome, mark, yellow } from "../../lib/text/style.ts"
 
 export const namesOf = (all: readonly Person[]): readonly string[] => all.map(formatPerson)
 
@@ -55,6 +57,21 @@ export function warnAboutOthers(
     before.some((then) => then.place === now.place && then.id !== now.id && [then, now].some(hasMoodleId)),
   )
   warnAbout(namesOf(byName), "Moodle has other ids in each assignment, so these were recognized by their names")
+}
+
+/** Names everyone, since a student whose work has another name is in both lists, and would get a wrong 0. */
+export function warnAboutAbsent(students: readonly StudentRecord[], classList: readonly Person[]): void {
+  if (classList.length === 0) return
+
+  const { entries, absent } = compareWithClassList(students, classList)
+  if (absent.length > 0) warn(`nothing was handed in, so grades.csv has 0 for: ${formatList(namesOf(absent))}`)
+
+  const unlisted = students.filter((student) => !entries.has(student))
+  if (unlisted.length > 0) {
+    warn(
+      `not on the class list, so they have rows of their own: ${formatList(namesOf(unlisted))}. If one is there under another name, see "Who is who" in docs/teach/grading.md`,
+    )
+  }
 }
 
 export function warnAboutExamOnly(people: readonly Person[]): void {
@@ -169,4 +186,27 @@ function privateChecksIn(students: readonly StudentRecord[], project: number): r
   const checks = records.flatMap((record) => record.checks).filter(({ isPrivate }) => isPrivate)
   const byId = new Map(checks.map((check) => [check.id, check]))
   return [...byId.values()]
+}
+
+export function printNotGraded(students: readonly StudentRecord[]): void {
+  const all = students.flatMap((record) =>
+    notGradedIn(record).map((result) => ({ student: formatPerson(record), ...result })),
+  )
+  if (all.length === 0) return
+
+  print(bold(yellow(`\nNot graded: ${count(all.length, "project")}. The next run that includes them tries again.`)))
+  for (const { student, stage, notGraded } of all) print(`  ${student}, project ${stage}: ${notGraded}`)
+
+  const names = new Set(all.filter(({ needsTrust }) => needsTrust).map(({ student }) => student))
+  if (names.size === 0) return
+
+  print("Python and Go cannot run in the sandbox, and --trust runs them with all your permissions.")
+  print(
+    `Read the students' code and docs/teach/grading.md, then add: --trust ${[...names].map(quoteForShell).join(" ")}`,
+  )
+}
+
+/** A student chooses the name of their branch, and a shell would run a `$(…)` in it even between double quotes. */
+export function quoteForShell(word: string): string {
+  return /^[\w.-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
 }

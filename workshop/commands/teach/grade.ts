@@ -2,6 +2,8 @@ import { rmSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { join, resolve, sep } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
+import { readClassList } from "../../classroom/exam/class-list.ts"
+import { saveClassList, savedClassList } from "../../classroom/grade/absent.ts"
 import { readIdentity, toClassroom50 } from "../../classroom/grade/classroom50.ts"
 import { formatTotal, coreAndFurtherOf, totalOf } from "../../classroom/grade/feedback.ts"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
@@ -13,14 +15,7 @@ import { findPeople, formatPerson } from "../../classroom/grade/person.ts"
 import { assignPlaces } from "../../classroom/grade/places.ts"
 import { nothingPrivate, openPrivate } from "../../classroom/grade/private.ts"
 import type { Class, Submission } from "../../classroom/grade/read-submission.ts"
-import {
-  allRecords,
-  classRecords,
-  isGraded,
-  notGradedIn,
-  projectsIn,
-  type StudentRecord,
-} from "../../classroom/grade/record.ts"
+import { allRecords, classRecords, isGraded, projectsIn, type StudentRecord } from "../../classroom/grade/record.ts"
 import { writeReports } from "../../classroom/grade/reports.ts"
 import { describeLimits } from "../../classroom/grade/safety.ts"
 import { formatProgress, isComplete } from "../../course/core.ts"
@@ -44,9 +39,11 @@ import { requireCage } from "../../run/cage/cage.ts"
 import type { Whose } from "../../course/whose.ts"
 import {
   namesOf,
+  printNotGraded,
   printPrivate,
   warn,
   warnAbout,
+  warnAboutAbsent,
   warnAboutDeadlines,
   warnAboutExamOnly,
   warnAboutFiles,
@@ -60,6 +57,8 @@ interface GradeOptions {
   readonly out: string
   readonly jobs?: number
   readonly private?: string
+  /** The file with the class list. */
+  readonly students?: string
   readonly seconds: number
   readonly memory: number
   /** Everybody, or these students. */
@@ -141,12 +140,13 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
 
   const privateFolder = options.private === undefined ? nothingPrivate : openPrivate(options.private)
   const scheme = readScheme(options.private)
+  const classList = options.students === undefined ? undefined : readClassList(options.students)
   const submissions = assignPlaces(out, found.submissions)
   const isInClass = ({ place }: StudentRecord): boolean => submissions.some((submission) => submission.place === place)
   const trusted = trustedAmong(submissions, options)
 
   warnAbout(found.skipped, "skipped because they contain no submission")
-  for (const warning of [...(found.warnings ?? []), ...checkExtensions(found, scheme)]) warn(warning)
+  for (const warning of checkExtensions(found, scheme)) warn(warning)
 
   const before = allRecords(out)
   const line = progressLine()
@@ -154,6 +154,8 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   const results: GradeProgress[] = []
 
   function updateReports() {
+    if (classList) saveClassList(out, classList)
+
     const all = classRecords(out) // whoever misses a week stays in the reports
     const examOnly = writeReports(out, all, watch)
     return { students: all.filter(isInClass), examOnly }
@@ -183,7 +185,9 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   warnAboutFiles(students)
   warnAboutDeadlines(students, before, scheme)
   warnAboutOthers(students, before, path)
+  warnAboutAbsent(allRecords(out), savedClassList(out))
   warnAboutExamOnly(examOnly)
+  for (const warning of found.warnings ?? []) warn(warning)
   warnIfStale(found)
   printNotGraded(students)
 
@@ -254,20 +258,4 @@ function formatTotalLine(student: StudentRecord): string {
   else if (earned === 0) sign = mark.fail
 
   return `  ${sign} ${formatPerson(student)} ${dim(formatTotal(student))}`
-}
-
-function printNotGraded(students: readonly StudentRecord[]): void {
-  const all = students.flatMap((record) =>
-    notGradedIn(record).map((result) => ({ student: formatPerson(record), ...result })),
-  )
-  if (all.length === 0) return
-
-  print(bold(yellow(`\nNot graded: ${count(all.length, "project")}. The next run that includes them tries again.`)))
-  for (const { student, stage, notGraded } of all) print(`  ${student}, project ${stage}: ${notGraded}`)
-
-  const names = new Set(all.filter(({ needsTrust }) => needsTrust).map(({ student }) => student))
-  const words = [...names].map((name) => (/^[\w.-]+$/.test(name) ? name : `"${name}"`)).join(" ")
-  if (names.size > 0) {
-    print(`Python and Go cannot run in the sandbox. Read docs/teach/grading.md, then add: --trust ${words}`)
-  }
 }

@@ -320,7 +320,8 @@ describe("a release", () => {
 
     await instructor.expectSuccess(`kit ${student.path} --with-ours 4`, "project 4")
 
-    expect(filesIn("solutions", student.path)).toEqual(["solutions/04-the-log/index.ts"])
+    const released = ["04-the-log/index.ts", "go/the_log.go", "python/the_log.py"]
+    expect(filesIn(".", join(student.path, "solutions"))).toEqual(released)
     expect(student.read("projects/04-the-log/index.ts")).toBe("// mine\n")
     expect(student.read("README.md")).toBe("# My own notes\n")
     expect(commitsIn(student.path)).toHaveLength(1)
@@ -345,7 +346,7 @@ test("a kit without suites or solutions explains that the instructor has them", 
   const path = join(scratch, "bare")
   await instructor.expectSuccess(`kit ${path} --without tests,solutions --with-ours 1-2`, "")
   expect(filesIn("sealed", path)).toEqual([])
-  expect(readdirSync(join(path, "solutions"))).toEqual(["01-kv-server", "02-traffic-light"])
+  expect(readdirSync(join(path, "solutions"))).toEqual(["01-kv-server", "02-traffic-light", "python"])
 
   const student = new Repository(path)
   expect(student.read("README.md")).toMatch(/runs them on what you push/)

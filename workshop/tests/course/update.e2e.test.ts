@@ -6,6 +6,9 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "n
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, expect, test } from "vitest"
+import { release } from "../../classroom/kit/make.ts"
+import { readKit } from "../../course/sealed/kit-info.ts"
+import { parseStages } from "../../course/stages.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { git } from "../../lib/git.ts"
 import { recordSkeletons } from "../../course/skeletons.ts"
@@ -61,6 +64,13 @@ async function followGuide(heading: string, person: Repository): Promise<string>
 function commitAll(path: string): void {
   git(path, ["add", "--all"])
   git(path, ["commit", "--quiet", "--message", "work"])
+}
+
+/** Commits changes to a kit's projects as `kit --update` would, which takes much longer. */
+function publishSkeletons(kit: Repository, ...paths: readonly string[]): void {
+  recordSkeletons(kit.path, paths)
+  kit.write("kit.json", kit.read("kit.json").replace('"sources": "', '"sources": "0'))
+  commitAll(kit.path)
 }
 
 function cloneOf(from: string, name: string): Repository {
@@ -136,7 +146,7 @@ async function publishCorrections(): Promise<void> {
 
   await instructor.expectUsageError(
     `kit ${course} --update`,
-    /old ones: .*04-the-log\/README.md .*run: npm run skeletons/,
+    /old ones: .*04-the-log\/README.md .*add --ignore-changes.*run: npm run skeletons FILE/,
   )
   recordSkeletons(instructor.path, [])
   await instructor.expectSuccess(`kit ${course} --with-ours 4`, "The rest of the kit is out of date")
@@ -221,7 +231,7 @@ test("a correction that cannot be applied is named, and so is a new file whose n
 
   teacher.write(contract, `${teacher.read(contract)}// corrected again\n`)
   teacher.write("questions.md", "the teacher's")
-  commitAll(teacher.path)
+  publishSkeletons(teacher)
 
   const { out } = await student.workshop("update", teacher.path)
 
@@ -244,8 +254,8 @@ test("an update keeps the files that a student has added, and an edited one that
 
   rmSync(join(teacher.path, removed))
   teacher.write("projects/04-the-log/README.md", "corrected")
-  commitAll(teacher.path)
-  expect((await student.workshop("update", teacher.path)).out).toContain("1 file updated")
+  publishSkeletons(teacher)
+  expect((await student.workshop("update", teacher.path)).out).toContain("3 files updated")
 
   for (const path of [...committed, ...untracked, ...ignored]) expect(student.read(path), path).toBe("mine")
   for (const path of committed) expect(git(student.path, ["show", `HEAD:${path}`])).toBe("mine")
@@ -269,11 +279,30 @@ test("an update keeps work that is only in the last commit, only staged, or only
   student.write(onDisk, "mine")
 
   for (const path of [inCommit, staged, onDisk]) appendFileSync(join(teacher.path, path), "// corrected\n")
-  recordSkeletons(teacher.path, [])
-  commitAll(teacher.path)
+  publishSkeletons(teacher)
   expect((await student.workshop("update", teacher.path)).out).toContain("Your work in them was kept")
 
   expect(git(student.path, ["show", `HEAD:${inCommit}`])).toBe("mine")
   expect(git(student.path, ["show", `:${staged}`])).toBe("mine")
   expect(student.read(onDisk)).toBe("mine")
+})
+
+test("an instructor who has tried a project in the kit is not told to commit it", async () => {
+  const kit = cloneOf(newKit, "tried")
+  kit.write(log, "// solved\n")
+
+  await instructor.expectFailure(`kit ${kit.path} --update --ignore-changes`, /index.ts. Run git stash there/)
+})
+
+test("a released solution is compared in the student's language, or not at all", async () => {
+  const student = cloneOf(newKit, "in Python")
+  await student.expectSuccess("start 4 --language python", "the_log.py")
+  release(student.path, readKit(student.path) ?? expect.fail("not a kit"), parseStages("4"))
+
+  await student.expectSuccess("solution 4 --yes", "solutions/python/the_log.py")
+  await student.expectSuccess("diff 4 --yes", "a/projects/python/the_log.py b/solutions/python/the_log.py")
+
+  rmSync(join(student.path, "solutions/python"), { recursive: true }) // as release 4.0.0 left it
+  await student.expectSuccess("solution 4 --yes", "in TypeScript")
+  await student.expectUsageError("diff 4 --yes", "only in TypeScript")
 })
