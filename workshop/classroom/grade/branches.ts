@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { UsageError } from "../../lib/usage-error.ts"
 import type { Class } from "./read-submission.ts"
 import { git, reasonOf } from "../../lib/git.ts"
-import { messageOf } from "../../lib/text/style.ts"
+import { formatList, messageOf, oneLine } from "../../lib/text/style.ts"
 import { describeWorkOnMain, type Branch } from "./pushed-to-main.ts"
 
 const courseBranches = ["HEAD", "main", "master"]
@@ -38,8 +38,27 @@ export function submissionsInBranches(clone: string, scratch: string): Class {
   if (submissions.length === 0 && fetchError !== undefined) throw new UsageError(`${clone}: ${fetchError}`)
 
   const skipped = branches.filter((branch) => !withProjects.includes(branch)).map(({ name }) => name)
-  return { submissions, skipped, fetchError, warnings: describeWorkOnMain(clone, withProjects) }
+  const warnings = [...describeWorkOnMain(clone, withProjects), ...describeSharedBranches(clone, withProjects)]
+  return { submissions, skipped, fetchError, warnings }
 }
+
+/** A student can commit to a classmate's branch by mistake, and the mark would then be for the wrong person's work. */
+function describeSharedBranches(clone: string, branches: readonly Branch[]): readonly string[] {
+  const shared: string[] = []
+
+  for (const { name, commit } of branches) {
+    // Without what is on `main`, and without the merges that `update` makes.
+    const ownCommits = ["--no-merges", "--ignore-missing", commit, "--not", ...courseBranches.map(remoteRef)]
+    const log = git(clone, ["log", "--format=%an", ...ownCommits, "--", "projects"])
+    const authors = [...new Set(log.split("\n"))]
+    if (authors.length > 1) shared.push(oneLine(`${name} (${authors.join(", ")})`))
+  }
+
+  if (shared.length === 0) return []
+  return [`these branches have work by several authors, so check that it is the student's own: ${formatList(shared)}`]
+}
+
+const remoteRef = (branch: string): string => `refs/remotes/origin/${branch}`
 
 function parseRef(line: string): Branch {
   const [commit = "", name = ""] = line.split(" ")

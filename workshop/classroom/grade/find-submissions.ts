@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer"
-import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, statSync, symlinkSync } from "node:fs"
+import { copyFileSync, cpSync, existsSync, mkdtempSync, readFileSync, statSync, symlinkSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
 import { folder as folderOf, stages } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -147,12 +147,14 @@ function groupByStudent(entries: ReturnType<typeof listFolder>): Class {
 
     // Collect the student's loose files in a temporary folder, since the instructor's folders must not change.
     const known = people.get(key)?.folder
-    const folder = known?.startsWith(scratch) === true ? known : join(scratch, String(people.size))
+    const folder = known?.startsWith(scratch) === true ? known : mkdtempSync(join(scratch, "student-"))
     people.set(key, { student, id, folder })
-    mkdirSync(folder, { recursive: true })
 
-    // A student may have both a folder and a file, such as `ada/` and `ada.zip`.
-    if (known !== undefined && known !== folder) cpSync(known, join(folder, "folder"), { recursive: true })
+    // A student may have both a folder and a file, such as `ada/` and `ada.zip`. The times decide which is graded.
+    if (known !== undefined && known !== folder) {
+      cpSync(known, join(folder, "folder"), { recursive: true, preserveTimestamps: true })
+    }
+
     // Canvas adds a number to resubmitted files.
     copyFileSync(source, join(folder, file.replace(/^(\w+)-\d+\.ts$/, "$1.ts")))
   }

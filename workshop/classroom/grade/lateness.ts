@@ -3,7 +3,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { count, formatSome } from "../../lib/text/style.ts"
 import type { Extension, Scheme } from "./marks.ts"
 import { findPeople, formatPerson } from "./person.ts"
-import type { Class, Submission } from "./read-submission.ts"
+import { authorsOf, type Class, type Submission } from "./read-submission.ts"
 import type { CheckRecord, StageRecord, Version } from "./record.ts"
 
 const msPerMinute = 60_000
@@ -15,8 +15,7 @@ const msPerDay = minutesPerDay * msPerMinute
  * @param all  the class, since a name may mean someone else in it
  */
 export function extensionsOf(submission: Submission, all: readonly Submission[], scheme: Scheme): readonly Extension[] {
-  const { folder, partners = [] } = submission
-  const authors = partners.length === 0 ? [submission] : all.filter((other) => other.folder === folder)
+  const authors = authorsOf(submission, all)
   return scheme.extensions.filter(({ student }) => findPeople(all, student).some((person) => authors.includes(person)))
 }
 

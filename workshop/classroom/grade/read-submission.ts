@@ -35,6 +35,16 @@ export function submissionsOf(people: readonly Person[], work: Omit<Submission, 
   return people.map((person) => ({ ...person, ...work, partners: people.filter((other) => other !== person) }))
 }
 
+/** The submissions of a student and of their partners, in the order of `all`. */
+export function authorsOf(submission: Submission, all: readonly Submission[]): readonly Submission[] {
+  const { folder, partners = [] } = submission
+  return partners.length === 0 ? [submission] : all.filter((other) => other.folder === folder)
+}
+
+/** Keeps one submission of each group of partners. */
+export const withoutPartners = (all: readonly Submission[]): readonly Submission[] =>
+  all.filter((submission) => authorsOf(submission, all)[0] === submission)
+
 /** A class's submissions, and the names of any other files in the folder. */
 export interface Class {
   readonly submissions: readonly Submission[]
@@ -83,7 +93,7 @@ export function readSubmission(
   const isGraded = ({ path }: SubmittedFile): boolean => wanted.some(({ name }) => path.includes(name))
   const gradedFirst = [...all.filter(isGraded), ...all.filter((file) => !isGraded(file))]
   const files = readSources(gradedFirst, mappings, remarks)
-  remarks.push(...describeChangedGivenFiles(files))
+  remarks.push(...describeChangedGivenFiles(files), ...describeCopies(files))
 
   const sortedFiles = [...files].toSorted(([a], [b]) => (a < b ? -1 : 1))
   return {
@@ -152,6 +162,18 @@ function describeChangedGivenFiles(files: ProjectFiles): readonly string[] {
   return [
     `your ${names} was used, but the course has another version; unless you changed it, run \`npx workshop update\``,
   ]
+}
+
+/** What browsers and file managers add to a name that is taken: `index (1).ts`, `index 2.ts`, `index - Copy.ts`. */
+const copySuffix = /( ?\(\d+\)| \d+|( -)? copy( \d+)?)(?=\.\w+$)/i
+
+/** A student who uploads a correction may not notice that it has landed beside the old file. */
+function describeCopies(files: ProjectFiles): readonly string[] {
+  return [...files.keys()].flatMap((path) => {
+    const original = path.replace(copySuffix, "")
+    if (original === path || !files.has(original)) return []
+    return [`${path} seems to be a copy, and does not replace ${original}; if it is newer, give it that name`]
+  })
 }
 
 /** Changes the word `sourceMappingURL`, since the bundler would open any file that such a comment points to. */

@@ -11,7 +11,7 @@ import { cagedCommand, environment, openCage } from "../../run/cage/cage.ts"
 import { makeTree, removeTree } from "../../lib/trees.ts"
 import { codeSourceForTool, reference, layOut } from "../../run/code-source.ts"
 import { isStarted } from "../../run/progress.ts"
-import { readSubmission, type Submission } from "../grade/read-submission.ts"
+import { authorsOf, withoutPartners, readSubmission, type Submission } from "../grade/read-submission.ts"
 import type { ClusterTrial, TrialVerdict } from "./trial.ts"
 
 /** The result for a student's server: a violation, or the reason no search was run. */
@@ -85,18 +85,9 @@ export function splitIntoClusters<T>(servers: readonly T[]): readonly (readonly 
   return Array.from({ length: clusters }, (_, i) => servers.slice(startOf(i), startOf(i + 1)))
 }
 
-/** Keeps one submission of each group of partners, since they share a server. */
-const withoutPartners = (all: readonly Submission[]): readonly Submission[] =>
-  all.filter(
-    ({ folder, partners = [] }, i) => partners.length === 0 || all.findIndex((other) => other.folder === folder) === i,
-  )
-
 /** The page is for a projector, so students of one name are numbered, and their ids are not shown. */
 function describeAuthors(submission: Submission, all: readonly Submission[]): string {
-  const { folder, partners = [] } = submission
-  const authors = partners.length === 0 ? [submission] : all.filter((other) => other.folder === folder)
-
-  const names = authors.map((author) => {
+  const names = authorsOf(submission, all).map((author) => {
     const namesakes = all.filter(({ student }) => student === author.student)
     return namesakes.length === 1 ? author.student : `${author.student} ${namesakes.indexOf(author) + 1}`
   })

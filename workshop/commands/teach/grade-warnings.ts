@@ -5,7 +5,7 @@ import { compareWithClassList } from "../../classroom/grade/absent.ts"
 import type { Scheme } from "../../classroom/grade/marks.ts"
 import { formatPerson, hasMoodleId, type Person } from "../../classroom/grade/person.ts"
 import { addsChecks, type PrivateFolder } from "../../classroom/grade/private.ts"
-import type { Class } from "../../classroom/grade/read-submission.ts"
+import { authorsOf, withoutPartners, type Class, type Submission } from "../../classroom/grade/read-submission.ts"
 import {
   commonFailureOf,
   isGraded,
@@ -109,6 +109,25 @@ function describeMatching(
   }
 
   return descriptions
+}
+
+/**
+ * A new result replaces the old one, even if the student has only reset or overwritten their work by mistake.
+ * @param before  the records as they were before this run
+ */
+export function warnAboutLostPoints(students: readonly StudentRecord[], before: readonly StudentRecord[]): void {
+  const worse = describeMatching(students, before, ({ points }, earlier) => points < (earlier?.points ?? 0))
+  if (worse.length > 0) warn(`the work earns fewer points than in the last run: ${formatList(worse)}`)
+}
+
+/** Two lines of a list may have the same path by mistake. */
+export function warnAboutPartners(submissions: readonly Submission[]): void {
+  const groups = withoutPartners(submissions).map((submission) => authorsOf(submission, submissions))
+  const teams = groups.filter((authors) => authors.length > 1)
+  if (teams.length === 0) return
+
+  const names = teams.map((team) => namesOf(team).join(" & "))
+  print(`${mark.todo} these have one submission together: ${formatList(names)}`)
 }
 
 /** @param before  the records as they were before this run */

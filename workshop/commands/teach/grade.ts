@@ -47,7 +47,9 @@ import {
   warnAboutDeadlines,
   warnAboutExamOnly,
   warnAboutFiles,
+  warnAboutLostPoints,
   warnAboutOthers,
+  warnAboutPartners,
   warnIfStale,
 } from "./grade-warnings.ts"
 
@@ -183,6 +185,8 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   }
   printPrivate(students, stages, privateFolder)
   warnAboutFiles(students)
+  warnAboutPartners(submissions)
+  warnAboutLostPoints(students, before)
   warnAboutDeadlines(students, before, scheme)
   warnAboutOthers(students, before, path)
   warnAboutAbsent(allRecords(out), savedClassList(out))

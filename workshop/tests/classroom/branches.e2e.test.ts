@@ -71,6 +71,21 @@ test("each branch except the main one is fetched as a student's submission", () 
   expect(students()).toHaveLength(2)
 })
 
+test("a branch with work by two authors is reported", () => {
+  onTestFinished(() => {
+    git("reset", "--quiet", "--hard", "origin/main")
+    git("push", "--quiet", "origin", ":cat")
+  })
+
+  for (const author of ["Cat", "Dan"]) {
+    writeFileSync(join(clone, election), `// by ${author}`)
+    git("commit", "--quiet", "--all", "--message", "work", `--author=${author} <${author}@example.org>`)
+  }
+  git("push", "--quiet", "origin", "HEAD:cat")
+
+  expect(findSubmissions(clone).warnings).toContainEqual(expect.stringMatching(/several authors.*: cat \(Dan, Cat\)$/))
+})
+
 test("without a network, the branches that were fetched last are used, and the error is reported", () => {
   git("remote", "set-url", "origin", join(scratch, "nowhere"))
   onTestFinished(() => {

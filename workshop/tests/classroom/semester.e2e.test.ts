@@ -65,6 +65,18 @@ testOnUnix("Moodle's weeks are joined; a late penalty does not go unnoticed", as
   await clone.expectSuccess("grade late.tsv --stages 4 --on ours --out moodle", "an earlier late penalty is gone: Dan")
 })
 
+testOnUnix("a wrong path in a list does not change a mark unnoticed", async () => {
+  clone.write("repos/hal/index.ts", clone.read("projects/04-the-log/index.ts"))
+  clone.write("repos/ida/index.ts", clone.read("solutions/04-the-log/index.ts"))
+  const command = "grade list.tsv --stages 4 --on ours --out listed"
+
+  clone.write("list.tsv", "Hal\trepos/hal\nIda\trepos/ida\n")
+  await clone.expectSuccess(command, "Ida 10 of 10")
+
+  clone.write("list.tsv", "Hal\trepos/hal\nIda\trepos/hal\n")
+  await clone.expectSuccess(command, /one submission together: Hal & Ida.*fewer points .*: Ida in project 4/s)
+})
+
 testOnUnix("a bonus does not earn a green mark for a core that fails", async () => {
   const folder = "bonus/eve/projects/03-planning"
   cpSync(join(clone.path, "solutions/03-planning"), join(clone.path, folder), { recursive: true })

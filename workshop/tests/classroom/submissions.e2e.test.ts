@@ -105,6 +105,27 @@ test("a folder and an archive from the same student are combined", () => {
   expect(files).toEqual([[index, "projects/05-log-replication/index.ts"]])
 })
 
+test("a student with an old folder and a new archive is graded on the archive, and nobody else gets either", () => {
+  const folder = makeFolder({
+    [`eve/${index}`]: "old",
+    "eve.zip": zip({ [index]: "new" }),
+    "fay.zip": zip({ [index]: "Fay's" }),
+  })
+  utimesSync(join(folder, "eve", index), 0, 0)
+
+  const { submissions } = findSubmissions(folder)
+  const [eve, fay] = submissions.map((submission) => readProject4(submission.folder))
+
+  expect(String(eve?.files.get(index))).toBe("new")
+  expect(String(fay?.files.get(index))).toBe("Fay's")
+  expect(fay?.remarks).toEqual([])
+})
+
+test.each(["index (1).ts", "index 2.ts", "index copy.ts", "index - Copy.ts"])("%s is reported as a copy", (name) => {
+  const { remarks } = readProject4(makeFolder({ [index]: "old", [`projects/04-the-log/${name}`]: "new" }))
+  expect(remarks).toEqual([expect.stringContaining(`${name} seems to be a copy, and does not replace ${index}`)])
+})
+
 test("projects in several archives and folders are combined; the newest version is used", () => {
   const archive = (path: string, text: string, year: number): Buffer => {
     const packed = new AdmZip()
