@@ -2,6 +2,7 @@
  * Records which of the learner's code a check runs. A wrong result has no stack trace, so this is the evidence for
  * where the mistake is: see `run/places/`.
  */
+import { fieldOf } from "./field-of.ts"
 import type { Trail } from "./protocol.ts"
 
 /** The guards, handlers and rules that have acted in this check. */
@@ -51,9 +52,6 @@ export function stepSoFar(thrown: unknown): { readonly state: unknown; readonly 
   const soFar = fieldOf(thrown, "soFar")
   return soFar === undefined ? undefined : { state: fieldOf(soFar, "state"), because: fieldOf(soFar, "because") }
 }
-
-const fieldOf = (value: unknown, field: string): unknown =>
-  typeof value === "object" && value !== null ? Reflect.get(value, field) : undefined
 
 export const currentTrail = (): Trail => ({
   called: [...recent.called],

@@ -5,6 +5,7 @@
  */
 import { anything, CheckFailure, isEqual, returns, show, subject, type Shapes } from "#suite"
 import { exported } from "../../../workshop/suite/load-project.ts"
+import { fieldOf } from "../../../workshop/suite/field-of.ts"
 import { formatLog } from "../format.ts"
 import { intercept } from "../intercept.ts"
 import * as shapes from "../shapes.ts"
@@ -69,6 +70,3 @@ function describeChangedLog(given: unknown, left: unknown): string | null {
 
   return `it changes the log that it was given, which is now ${after ? `the ${formatLog(after)}` : "not a log"}`
 }
-
-const fieldOf = (value: unknown, field: string): unknown =>
-  typeof value === "object" && value !== null ? Reflect.get(value, field) : undefined
