@@ -55,7 +55,10 @@ group("11c", "Snapshots", () => {
 
     // The network heals. The leader's messages still start below n2's base.
     cluster.propose("n1", "later")
-    cluster.beat("n1")
+
+    // A correct leader may send only one entry with each heartbeat.
+    const hasCaughtUp = () => cluster.node("n2").lastApplied === cluster.node("n1").log.entries.length
+    cluster.beat("n1", 120, hasCaughtUp)
 
     const scenario = `${cluster.story()}\nn2's lastApplied`
     same(cluster.node("n2").lastApplied, cluster.node("n1").lastApplied, scenario)
