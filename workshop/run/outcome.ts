@@ -1,6 +1,6 @@
 /** The results of a suite, and which failure the learner should look at next. */
 import { groupOf, pointsOf, splitCore, type CoreAndFurther } from "../course/core.ts"
-import { inPageOrder, stepOf, waitsFor } from "../course/page-order.ts"
+import { inPageOrder, stepOf, waitsFor, type OrderedCheck } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import { type CheckInfo, type Failure, isUndecided } from "../suite/protocol.ts"
@@ -88,22 +88,34 @@ export function nextToFix(outcome: SuiteOutcome): CheckOutcome | undefined {
  * steps of the page, so it is about the first step that has a failure.
  */
 function mostTelling(outcome: SuiteOutcome, checks: readonly CheckOutcome[]): CheckOutcome | undefined {
-  const spec = readSpec(outcome.stage)
   const decided = checks.filter(({ failure }) => failure && !isUndecided(failure))
-  const placed = decided.map((check) => ({ ...check, check, rules: [...check.rules, ...brokenRules(outcome, check)] }))
-  const inOrder = inPageOrder(spec, placed)
+  const placed = decided.map((check) => placeOnPage(outcome, check))
+
+  const firstStep = Math.min(...placed.map(({ step }) => step))
+  const inFirstStep = placed.filter(({ step }) => step === firstStep)
+  const candidates = inPageOrder(readSpec(outcome.stage), inFirstStep).map(({ check }) => check)
+
+  const [first] = candidates
+  if (!first || !isWrong(first)) return first
+  return clearestOf(outcome, candidates.filter(isWrong))
+}
+
+/** A failed check and the step that its failure is about. `rules` has those that it cites, and those that were broken. */
+interface PlacedFailure extends OrderedCheck {
+  readonly check: CheckOutcome
+  readonly step: number
+}
+
+function placeOnPage(outcome: SuiteOutcome, check: CheckOutcome): PlacedFailure {
+  const spec = readSpec(outcome.stage)
+  const { id, timeFactor, failure } = check
+  const ordered = { id, timeFactor, rules: [...check.rules, ...brokenRules(outcome, check)] }
 
   // A check that has seen for itself which rules are broken is about their step, however late it comes.
-  const stepOfFailure = (check: (typeof placed)[number]): number => {
-    const seen = spec.rules.filter(({ number }) => check.failure?.rules?.includes(number))
-    return seen.length > 0 ? Math.max(...seen.map(({ step }) => step)) : stepOf(spec, check)
-  }
-  const reached = Math.min(...inOrder.map(stepOfFailure))
-  const inStep = inOrder.filter((check) => stepOfFailure(check) === reached).map(({ check }) => check)
+  const seen = spec.rules.filter(({ number }) => failure?.rules?.includes(number))
+  const step = seen.length > 0 ? Math.max(...seen.map((rule) => rule.step)) : stepOf(spec, ordered)
 
-  const [first] = inStep
-  if (!first || !isWrong(first)) return first
-  return clearestOf(outcome, inStep.filter(isWrong))
+  return { ...ordered, check, step }
 }
 
 /** A learner can follow a scenario of this many lines, and read this many rules. */

@@ -65,17 +65,19 @@ export function toReplace(source: CodeSource, stage: Stage, attempts: readonly A
 
 /** For a page: a trailing clause that lists all that was filled in, or an empty string. */
 export function describeFilledIn(all: readonly FilledIn[]): string {
-  const begun = all.filter(hasReplacedWork)
-  const replaced = begun.length > 0 ? `. ${describeBegun(begun)}` : ""
-  return describeUnwritten(all) + replaced
+  const replaced = describeReplacedWork(all)
+  return replaced === undefined ? describeUnwritten(all) : `${describeUnwritten(all)}. ${replaced}`
 }
-
-const hasReplacedWork = ({ isBegun, language }: FilledIn): boolean => isBegun && language === undefined
 
 /** For a terminal: the warning that a command prints before anything else, if ours replaces the student's work. */
 export function formatReplacedWork(all: readonly FilledIn[]): readonly string[] {
-  const begun = all.filter(hasReplacedWork)
-  return begun.length > 0 ? [`${yellow("!")} ${wrap(`${describeBegun(begun)}.`, 2)}`] : []
+  const replaced = describeReplacedWork(all)
+  return replaced === undefined ? [] : [`${yellow("!")} ${wrap(`${replaced}.`, 2)}`]
+}
+
+function describeReplacedWork(all: readonly FilledIn[]): string | undefined {
+  const begun = all.filter(({ isBegun, language }) => isBegun && language === undefined)
+  return begun.length > 0 ? describeBegun(begun) : undefined
 }
 
 /**

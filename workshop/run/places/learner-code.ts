@@ -5,6 +5,7 @@
 import { foreignSourceOf, ownFiles } from "../../course/project-files.ts"
 import type { Stage } from "../../course/stages.ts"
 import { readFiles } from "../../lib/files.ts"
+import { escapeRegExp } from "../../lib/text/escape-regexp.ts"
 
 export interface Line {
   readonly file: string
@@ -87,7 +88,7 @@ export class LearnerCode {
     const declared = inOwner.find((line) => declaredIn(line) === name)
     if (declared) return { line: declared, table: declared.table }
 
-    const listed = new RegExp(`(?:^|[{,])\\s*["']?${escaped(name)}["']?(?::\\s*(?<value>\\w*)|\\s*[,}]|$)`)
+    const listed = new RegExp(`(?:^|[{,])\\s*["']?${escapeRegExp(name)}["']?(?::\\s*(?<value>\\w*)|\\s*[,}]|$)`)
     for (const line of inOwner) {
       const match = listed.exec(line.text)
       if (!match) continue
@@ -101,10 +102,8 @@ export class LearnerCode {
   /** A guard, handler or rule, by its name in `because`, such as `election.becomeLeader`. */
   findPart(qualifiedName: string): Part | undefined {
     const [featureName = "", ...rest] = qualifiedName.split(".")
-    const naming = new RegExp(`\\bname: ["'\`]${escaped(featureName)}["'\`]`)
+    const naming = new RegExp(`\\bname: ["'\`]${escapeRegExp(featureName)}["'\`]`)
     const feature = this.lines.find(({ text }) => naming.test(text))
     return feature && this.findMember(feature, rest.join("."))
   }
 }
-
-const escaped = (text: string): string => text.replace(/\W/g, "\\$&")

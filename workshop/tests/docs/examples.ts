@@ -3,6 +3,7 @@ import { spawn } from "node:child_process"
 import { closeSync, openSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { Document } from "../../book/markdown.ts"
+import { escapeRegExp } from "../../lib/text/escape-regexp.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { childEnvironment, runToEnd } from "../helpers/clone.ts"
 import { wordsOf } from "./shell.ts"
@@ -94,7 +95,7 @@ export async function runExample(
  * lines.
  */
 export function patternOf(shown: string): RegExp {
-  const escaped = normalizeOutput(shown).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")
+  const escaped = escapeRegExp(normalizeOutput(shown))
   const omittedLines = /\n…(?=\n|$)/g
   const pattern = escaped.replace(omittedLines, "(\n.*)*").replaceAll("…", ".*")
 
