@@ -65,7 +65,8 @@ function requireEffect(flags: Flags["more"]): void {
 
   if (passed("voters").length > 0 && !modes.includes("--new")) {
     throw new UsageError(
-      "--voters is only for the first start, with --new. Leave it out, and change the voters with RAFT members",
+      "--voters is only for the first start, with --new. " +
+        "If the cluster has run before, leave it out, and change the voters with RAFT members. Otherwise, add --new",
     )
   }
 

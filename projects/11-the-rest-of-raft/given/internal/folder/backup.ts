@@ -84,8 +84,10 @@ async function requireOldClusterGone({ cluster, data, id }: ServerOptions): Prom
     new Error(
       `${problem}, so the cluster may have writes that the backup lacks. ` +
         `If only ${id}'s folder is lost, or another server has been restored already, do not restore. ` +
-        `${adviceFor(id)} To discard everything since the backup, first stop all servers and move all their ` +
-        `folders out of the way: see "Backup and restore".`,
+        `${adviceFor(id)} ` +
+        'If most folders are lost, back up the others first: see "Recovering from the remaining folders". ' +
+        "To discard everything since the backup, first stop all servers and move all their folders out of the way: " +
+        'see "Backup and restore".',
     )
 
   const others = Object.entries(cluster).filter(([name]) => name !== id)

@@ -47,7 +47,8 @@ export function describeWait({ identity }: Gate, directory: Directory, node: Ful
   if (first === name) return null
   return (
     `${name} is waiting for ${first} to begin the cluster. ` +
-    `Check that ${first} was first started with --new and the same --voters`
+    `Check that ${first} was first started with --new and the same --voters. ` +
+    'If it was not, and the cluster has never run, see "Starting over" in docs/reference/operating.md'
   )
 }
 
