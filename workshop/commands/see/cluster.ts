@@ -59,6 +59,8 @@ export async function cluster(options: ClusterOptions): Promise<void> {
     }
     const local = new LocalCluster({ ports, server, folder, fresh, onLine })
     after(() => local.close())
+    // If its output is closed early, as by `head`, this process exits without cleaning up.
+    process.once("exit", () => local.ids.forEach((id) => local.kill(id)))
 
     for (const warning of formatReplacedWork(filledIn)) print(warning)
     print(bold(`Cluster · ${ports.length} servers from project ${project} · ${subject}${describeUnwritten(filledIn)}`))
