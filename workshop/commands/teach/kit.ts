@@ -19,6 +19,8 @@ export interface KitOptions {
   readonly ignoreChanges?: boolean
 }
 
+const buildSiteCommand = 'npm run docs "--" --for students'
+
 export async function kit(folder: string, options: KitOptions): Promise<void> {
   const work = chooseWork(folder, options)
   const leftOut = requireRecorded(options.ignoreChanges === true)
@@ -51,9 +53,10 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
     }
   }
 
-  if (without !== undefined || site !== undefined) {
-    throw new UsageError(`${folder} is already a kit: --${site === undefined ? "without" : "site"} needs a new folder`)
+  if (site !== undefined) {
+    throw new UsageError(`${folder} is already a kit. To build its website, run: ${buildSiteCommand}`)
   }
+  if (without !== undefined) throw new UsageError(`${folder} is already a kit: --without needs a new folder`)
 
   if (update) {
     const contents = {
@@ -67,7 +70,7 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
 
   if (released.length === 0 || address !== undefined) {
     throw new UsageError(
-      `${folder} is already a kit. To add a solution, use --with-ours N. To update it or change its address, add --update`,
+      `${folder} is already a kit. To update it or change its address, add --update. To hand out a solution, use --with-ours N`,
     )
   }
   return () => {
@@ -90,7 +93,7 @@ async function bringUpToDate(out: string, contents: KitContents): Promise<void> 
 
   const changesSite = [...changes.keys()].some((path) => /^(docs|projects)\//.test(path))
   if (changesSite) {
-    print(`If you host the website, build it again: ${cyan('npm run docs "--" --for students')}`)
+    print(`If you host the website, build it again: ${cyan(buildSiteCommand)}`)
   }
   printKept(kept, version)
   if (kept.length > 0) print(`Run these commands in ${out}`)

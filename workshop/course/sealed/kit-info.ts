@@ -30,9 +30,12 @@ export type Kit = Readonly<z.infer<typeof schema>>
 /** @returns `undefined` if the folder is not a kit */
 export function readKit(folder: string): Kit | undefined {
   const file = join(folder, kitFile)
-  if (!existsSync(file)) return undefined
+  return existsSync(file) ? parseKit(readFileSync(file, "utf8"), file) : undefined
+}
 
-  const parsed = schema.safeParse(JSON.parse(readFileSync(file, "utf8")))
+/** @param file  where the text is from, for an error */
+export function parseKit(text: string, file: string): Kit {
+  const parsed = schema.safeParse(JSON.parse(text))
   if (!parsed.success) throw new UsageError(`${file} is corrupt: ${parsed.error.issues[0]?.message ?? ""}`)
   return parsed.data
 }

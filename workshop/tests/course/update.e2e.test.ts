@@ -294,6 +294,32 @@ test("an instructor who has tried a project in the kit is not told to commit it"
   await instructor.expectFailure(`kit ${kit.path} --update --ignore-changes`, /index.ts. Run git stash there/)
 })
 
+test("a solution that was released by mistake is not handed out with the next one", async () => {
+  const kit = cloneOf(newKit, "mistyped")
+  const releaseCommand = (n: number) => `kit ${kit.path} --with-ours ${n} --ignore-changes`
+  await instructor.expectSuccess(releaseCommand(2), "project 2")
+
+  const advice = /our solution to project 2, which is not committed. If .* run git stash --include-untracked/
+  await instructor.expectFailure(releaseCommand(1), advice)
+  await instructor.expectFailure(`kit ${kit.path} --update --ignore-changes`, advice)
+
+  git(kit.path, ["stash", "--include-untracked"])
+  await instructor.expectSuccess(releaseCommand(1), "project 1")
+  expect(readKit(kit.path)?.released).toEqual([1])
+  expect(existsSync(join(kit.path, "solutions/02-traffic-light"))).toBe(false)
+})
+
+test.each(["--with-ours 1", "--update"])("kit %s does not write to a student's branch", async (option) => {
+  const kit = cloneOf(newKit, `reading before ${option}`)
+  git(kit.path, ["update-ref", "refs/remotes/origin/ann", "HEAD"])
+  git(kit.path, ["switch", "--quiet", "ann"])
+
+  const { code, err } = await instructor.workshop("kit", kit.path, ...wordsOf(option), "--ignore-changes")
+
+  expect(code).toBe(1)
+  expect(err).toContain("is on the branch ann")
+})
+
 test("a released solution is compared in the student's language, or not at all", async () => {
   const student = cloneOf(newKit, "in Python")
   await student.expectSuccess("start 4 --language python", "the_log.py")
