@@ -26,7 +26,7 @@ export function readClassList(file: string): readonly Person[] {
   const duplicate = people.find((person, i) => people.slice(0, i).some((other) => isSamePerson(person, other)))
   if (duplicate) {
     throw new UsageError(
-      `${file}: ${formatPerson(duplicate)} appears twice. For two students of one name, use a CSV file with the headings name,id,email`,
+      `${file}: ${formatPerson(duplicate)} appears twice. For two students of one name, give each an id or an email, in a CSV file with the headings name,id,email`,
     )
   }
 
@@ -40,8 +40,8 @@ function hasHeading(text: string): boolean {
   return patterns.some((pattern) => cells.some((cell) => pattern.test(cell)))
 }
 
-/** A comma counts only before an id or an email address, since "Lovelace, Ada" is one name. */
-const severalColumns = /[\t;]|,.*[\d@]/
+/** A comma counts only next to an id or an email address, since "Lovelace, Ada" is one name. */
+const severalColumns = /[\t;]|,.*[\d@]|[\d@].*,/
 
 function peopleInLines(file: string, text: string): readonly Person[] {
   const names = text
@@ -52,7 +52,7 @@ function peopleInLines(file: string, text: string): readonly Person[] {
   const suspect = names.find((name) => severalColumns.test(name))
   if (suspect !== undefined) {
     throw new UsageError(
-      `${file}: "${oneLine(suspect)}" seems to have several columns. Add a first line that names them, such as name,id,email`,
+      `${file}: "${oneLine(suspect)}" seems to have several columns. Add a first line that names them in their order, such as name,email or id,name,email`,
     )
   }
 

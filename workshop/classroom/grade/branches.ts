@@ -38,24 +38,41 @@ export function submissionsInBranches(clone: string, scratch: string): Class {
   if (submissions.length === 0 && fetchError !== undefined) throw new UsageError(`${clone}: ${fetchError}`)
 
   const skipped = branches.filter((branch) => !withProjects.includes(branch)).map(({ name }) => name)
-  const warnings = [...describeWorkOnMain(clone, withProjects), ...describeSharedBranches(clone, withProjects)]
+  const warnings = [...describeWorkOnMain(clone, withProjects), ...describeAuthors(clone, withProjects)]
   return { submissions, skipped, fetchError, warnings }
 }
 
-/** A student can commit to a classmate's branch by mistake, and the mark would then be for the wrong person's work. */
-function describeSharedBranches(clone: string, branches: readonly Branch[]): readonly string[] {
-  const shared: string[] = []
+/** A student can push to a classmate's branch by mistake, and the mark would then be for the wrong person's work. */
+function describeAuthors(clone: string, branches: readonly Branch[]): readonly string[] {
+  const authorsByBranch = new Map<string, readonly string[]>()
+  const branchesByAuthor = new Map<string, readonly string[]>()
 
   for (const { name, commit } of branches) {
-    // Without what is on `main`, and without the merges that `update` makes.
-    const ownCommits = ["--no-merges", "--ignore-missing", commit, "--not", ...courseBranches.map(remoteRef)]
-    const log = git(clone, ["log", "--format=%an", ...ownCommits, "--", "projects"])
-    const authors = [...new Set(log.split("\n"))]
-    if (authors.length > 1) shared.push(oneLine(`${name} (${authors.join(", ")})`))
+    const authors = authorsOfWork(clone, commit)
+    authorsByBranch.set(name, authors)
+    for (const author of authors) branchesByAuthor.set(author, [...(branchesByAuthor.get(author) ?? []), name])
   }
 
-  if (shared.length === 0) return []
-  return [`these branches have work by several authors, so check that it is the student's own: ${formatList(shared)}`]
+  return [
+    ...describeSeveral("these branches have work by several authors", authorsByBranch),
+    ...describeSeveral("these authors have work on several branches", branchesByAuthor),
+  ]
+}
+
+/** Leaves out what is on `main`, and the merges that `update` makes. */
+function authorsOfWork(clone: string, commit: string): readonly string[] {
+  const ownCommits = ["--no-merges", "--ignore-missing", commit, "--not", ...courseBranches.map(remoteRef)]
+  const log = git(clone, ["log", "--format=%an", ...ownCommits, "--", "projects"])
+  return [...new Set(log.split("\n"))].filter((author) => author !== "")
+}
+
+/** Returns one warning that names all lists with more than one item, or none if there are no such lists. */
+function describeSeveral(problem: string, lists: ReadonlyMap<string, readonly string[]>): readonly string[] {
+  const withSeveral = [...lists].filter(([, items]) => items.length > 1)
+  if (withSeveral.length === 0) return []
+
+  const described = withSeveral.map(([name, items]) => oneLine(`${name} (${items.join(", ")})`))
+  return [`${problem}, so check that each mark is for the student's own: ${formatList(described)}`]
 }
 
 const remoteRef = (branch: string): string => `refs/remotes/origin/${branch}`

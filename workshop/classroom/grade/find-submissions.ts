@@ -76,7 +76,9 @@ function findInFolder(path: string): Class {
       `${path}: no student has pushed a branch to its origin, and main is not graded. If this is one student's work, put it in a new folder, and name that folder`,
     )
   }
-  if (isRepository) {
+
+  const isProjectsFolder = stages.some(({ name }) => existsSync(join(path, name, "index.ts")))
+  if (isRepository || isProjectsFolder) {
     throw new UsageError(
       `${path}: this is a single submission; name a folder that has only submissions, one for each student`,
     )

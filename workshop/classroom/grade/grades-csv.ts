@@ -7,6 +7,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { formatJson, formatSome } from "../../lib/text/style.ts"
 import { formatCsv, type CsvRow } from "../csv.ts"
 import { compareWithClassList, savedClassList } from "./absent.ts"
+import { replaceGradesFile } from "./edited-grades.ts"
 import { totalOf } from "./feedback.ts"
 import { person, personOf, type Person } from "./person.ts"
 import { matchLists } from "./places.ts"
@@ -93,7 +94,7 @@ export function writeGradesCsv(out: string, students: readonly StudentRecord[]):
     const examCells = columns.flatMap(({ byPerson, worth }) => [byPerson.get(person)?.mark ?? "", worth])
     return [...identityCells(person, [entries.get(person), ...inExams]), ...projects, ...examCells]
   })
-  writeAtomically(join(out, "grades.csv"), formatCsv([head, ...rows]))
+  replaceGradesFile(out, formatCsv([head, ...rows]))
 
   if (students.length === 0) return []
   const hasSat = (person: Person): boolean => columns.some(({ byPerson }) => (byPerson.get(person)?.mark ?? "") !== "")

@@ -22,6 +22,7 @@ import {
   toCheckRecords,
   writeRecord,
   type CheckRecord,
+  type RecordedOptions,
   type StageRecord,
   type StageResult,
   type Version,
@@ -142,7 +143,7 @@ async function gradeStudent(
       if (version) knownVersions.unshift(version)
 
       const current = toVersion(submitted, files.digest, run.checks)
-      result = marked(stage, run, versionThatCounts(current, knownVersions))
+      result = { ...marked(stage, run, versionThatCounts(current, knownVersions)), options: optionsToRecord(context) }
     } catch (error) {
       const notGraded = error instanceof NotGraded ? error.message : `the grader failed: ${messageOf(error)}`
       const needsTrust = error instanceof NeedsTrust
@@ -167,6 +168,10 @@ function toStageRecord(stage: Stage, run: Run, version: Version, scheme: Scheme,
 
   const marks = markOf(stage, run.checks, version.submitted, extended)
   return { ...run, stage: stage.n, version, due, ...marks }
+}
+
+export function optionsToRecord(options: Pick<GradeOptions, "on" | "private">): RecordedOptions {
+  return { on: options.on, hasPrivateFolder: options.private.folder !== "" }
 }
 
 const usesSecrets = (options: GradeOptions, stage: Stage): boolean =>

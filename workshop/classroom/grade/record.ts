@@ -58,6 +58,9 @@ const marks = z.object({
  */
 const version = z.object({ submitted: z.number().nullable(), digest: z.string(), failed: z.array(z.string()) })
 
+/** The options of `grade` that change a mark, and that are easy to forget from one week to the next. */
+const recordedOptions = z.object({ on: z.enum(["mine", "ours"]), hasPrivateFolder: z.boolean() })
+
 const stageRecord = marks.extend({
   stage: z.number(),
   /** A hash of everything that the result depends on. If it has not changed, the project is not run again. */
@@ -70,6 +73,8 @@ const stageRecord = marks.extend({
   hasSecrets: z.boolean().optional(),
   /** The student's deadline, in milliseconds since 1970. */
   due: z.object({ time: z.number(), isExtended: z.boolean() }).optional(),
+  /** Release 4.0.0 did not record them. */
+  options: recordedOptions.optional(),
 })
 
 /** A project that has no mark, for a reason that is not the submission's fault. The next run tries again. */
@@ -92,6 +97,7 @@ const studentRecord = person.extend({
 })
 
 export type Version = z.infer<typeof version>
+export type RecordedOptions = z.infer<typeof recordedOptions>
 export type Marks = z.infer<typeof marks>
 export type CheckRecord = z.infer<typeof check>
 export type StageRecord = z.infer<typeof stageRecord>

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
+import { compareWithClassList, savedClassList } from "./absent.ts"
 import { formatReportPage, formatWallPage } from "./html-reports.ts"
 import { formatFeedback, formatOverview, formatStageFeedback, formatProjectHeading, totalOf } from "./feedback.ts"
 import { writeGradesCsv } from "./grades-csv.ts"
@@ -15,8 +16,7 @@ import { formatJson } from "../../lib/text/style.ts"
  */
 export function writeReports(out: string, students: readonly StudentRecord[], isLive = false): readonly Person[] {
   const stages = projectsIn(students)
-  const addresses = students.map(({ place, email }) => `${place}\t${email ?? ""}\n`)
-  writeFileSync(join(out, "addresses.tsv"), addresses.join(""))
+  writeFileSync(join(out, "addresses.tsv"), formatAddresses(students, savedClassList(out)))
   writeFileSync(join(out, "report.html"), formatReportPage(students, stages, isLive))
   if (isLive) writeFileSync(join(out, "wall.html"), formatWallPage(students, stages))
 
@@ -30,6 +30,13 @@ export function writeReports(out: string, students: readonly StudentRecord[], is
   }
 
   return writeGradesCsv(out, students)
+}
+
+/** A branch or a folder has no email address, but the class list may. */
+function formatAddresses(students: readonly StudentRecord[], classList: readonly Person[]): string {
+  const { entries } = compareWithClassList(students, classList)
+  const lines = students.map((student) => `${student.place}\t${student.email ?? entries.get(student)?.email ?? ""}\n`)
+  return lines.join("")
 }
 
 /** Gradescope's format, with a test for each project: https://gradescope-autograders.readthedocs.io/en/latest/specs/ */

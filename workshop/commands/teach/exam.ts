@@ -27,7 +27,7 @@ import { bold, count, cyan, dim, formatJson, formatList, mark as sign, oneLine }
 import { parseTopics } from "../../exam/paper.ts"
 import { pointsField, totalPoints } from "../../exam/questions.ts"
 import { loadExamRafts, type ExamRafts } from "../../exam/rafts.ts"
-import { namesOf, warn, warnAbout, warnAboutExamOnly } from "./grade-warnings.ts"
+import { namesOf, warn, warnAbout, warnAboutEditedGrades, warnAboutExamOnly } from "./grade-warnings.ts"
 
 /** A shorter seed could be guessed. */
 const minSeedLength = 12
@@ -138,6 +138,7 @@ export async function mark(
   warnAbout(namesOf(absent), "no answers, so no mark")
   warnAbout(unusedFields(entries, exam), "no student has an answer to these; is a column missing?")
   warnAboutExamOnly(examOnly)
+  warnAboutEditedGrades(grades)
 
   for (const note of notes) warn(note)
   for (const problem of refused) print(`${sign.fail} not marked: ${problem}`)

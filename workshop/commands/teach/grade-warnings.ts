@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { compareWithClassList } from "../../classroom/grade/absent.ts"
+import { editedCopiesIn } from "../../classroom/grade/edited-grades.ts"
 import type { Scheme } from "../../classroom/grade/marks.ts"
 import { formatPerson, hasMoodleId, type Person } from "../../classroom/grade/person.ts"
 import { addsChecks, type PrivateFolder } from "../../classroom/grade/private.ts"
@@ -12,12 +13,13 @@ import {
   notGradedIn,
   projectsIn,
   type CheckRecord,
+  type RecordedOptions,
   type StageRecord,
   type StudentRecord,
 } from "../../classroom/grade/record.ts"
 import { isFurther } from "../../course/core.ts"
 import { specOf } from "../../course/spec.ts"
-import { stages, type Stage } from "../../course/stages.ts"
+import { formatProjects, stages, stagesOf, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, count, formatList, formatSome, mark, yellow } from "../../lib/text/style.ts"
@@ -32,7 +34,10 @@ export function warnAbout(names: readonly string[], what: string): void {
 
 export function warnAboutFiles(students: readonly StudentRecord[]): void {
   const withRemarks = students.filter(({ remarks }) => remarks.length > 0)
-  warnAbout(namesOf(withRemarks), "some files were ignored, submitted twice or out of date; see the students' feedback")
+  warnAbout(
+    namesOf(withRemarks),
+    "some files were missing, ignored, submitted twice or out of date; see the students' feedback",
+  )
 
   const unloadable = students.filter(({ stages }) => stages.filter(isGraded).some((record) => commonFailureOf(record)))
   warnAbout(namesOf(unloadable), "a project failed before any check could run; see the students' feedback")
@@ -47,7 +52,7 @@ export function warnAboutOthers(
   const others = before.filter(({ place }) => !students.some((student) => student.place === place))
   warnAbout(
     namesOf(others),
-    `not in ${path}, so they keep their earlier marks (to remove a student, delete their folder in records/)`,
+    `not in ${path}, so they keep their earlier marks (to remove a student and their marks, move their folder out of records/)`,
   )
 
   const namesakes = students.filter(({ student }) => others.some((other) => other.student === student))
@@ -90,11 +95,15 @@ export function warnIfStale({ fetchError }: Class): void {
 /** A condition on a student's result for a project, and on the result that it replaces. */
 type ResultFilter = (record: StageRecord, earlier?: StageRecord) => boolean
 
-/** Returns a text such as `Ada in project 4, 5` for each student who has matching results. */
+/**
+ * Returns a text such as `Ada in project 4, 5` for each student who has matching results.
+ * @param formatNote  returns what follows a project's number
+ */
 function describeMatching(
   students: readonly StudentRecord[],
   before: readonly StudentRecord[],
   matches: ResultFilter,
+  formatNote: (earlier?: StageRecord) => string = () => "",
 ): readonly string[] {
   const descriptions: string[] = []
 
@@ -104,7 +113,7 @@ function describeMatching(
     const found = student.stages.filter(isGraded).filter((record) => matches(record, earlierOf(record)))
     if (found.length === 0) continue
 
-    const projects = found.map(({ stage }) => stage).join(", ")
+    const projects = found.map((record) => `${record.stage}${formatNote(earlierOf(record))}`).join(", ")
     descriptions.push(`${formatPerson(student)} in project ${projects}`)
   }
 
@@ -116,8 +125,34 @@ function describeMatching(
  * @param before  the records as they were before this run
  */
 export function warnAboutLostPoints(students: readonly StudentRecord[], before: readonly StudentRecord[]): void {
-  const worse = describeMatching(students, before, ({ points }, earlier) => points < (earlier?.points ?? 0))
+  const hasLostPoints: ResultFilter = ({ points }, earlier) => points < (earlier?.points ?? 0)
+  const worse = describeMatching(students, before, hasLostPoints, (earlier) => ` (had ${earlier?.mark ?? 0})`)
   if (worse.length > 0) warn(`the work earns fewer points than in the last run: ${formatList(worse)}`)
+}
+
+/** @param before  the records as they were before this run */
+export function warnAboutOtherOptions(now: RecordedOptions, before: readonly StudentRecord[]): void {
+  const results = before.flatMap(({ stages }) => stages.filter(isGraded))
+  const gradedWith = (matches: (options: RecordedOptions) => boolean): readonly Stage[] =>
+    stagesOf(results.filter(({ options }) => options && matches(options)).map(({ stage }) => stage))
+
+  const onOthers = gradedWith(({ on }) => on !== now.on)
+  if (onOthers.length > 0) {
+    const other = now.on === "mine" ? "ours" : "mine"
+    warn(`this run has --on ${now.on}, but an earlier one graded ${formatProjects(onOthers)} with --on ${other}`)
+  }
+
+  const withPrivate = gradedWith(({ hasPrivateFolder }) => hasPrivateFolder)
+  if (withPrivate.length > 0 && !now.hasPrivateFolder) {
+    warn(`this run has no --private, but an earlier one graded ${formatProjects(withPrivate)} with it`)
+  }
+}
+
+export function warnAboutEditedGrades(out: string): void {
+  const copies = editedCopiesIn(out)
+  if (copies.length === 0) return
+
+  warn(`grades.csv is written anew in each run, so it lacks your changes. They are kept in ${formatList(copies)}`)
 }
 
 /** Two lines of a list may have the same path by mistake. */

@@ -7,7 +7,7 @@ import { saveClassList, savedClassList } from "../../classroom/grade/absent.ts"
 import { readIdentity, toClassroom50 } from "../../classroom/grade/classroom50.ts"
 import { formatTotal, coreAndFurtherOf, totalOf } from "../../classroom/grade/feedback.ts"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
-import { gradeSubmissions, type GradeProgress } from "../../classroom/grade/grading.ts"
+import { gradeSubmissions, optionsToRecord, type GradeProgress } from "../../classroom/grade/grading.ts"
 import { requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
 import { checkExtensions } from "../../classroom/grade/lateness.ts"
 import { readScheme } from "../../classroom/grade/marks.ts"
@@ -45,9 +45,11 @@ import {
   warnAbout,
   warnAboutAbsent,
   warnAboutDeadlines,
+  warnAboutEditedGrades,
   warnAboutExamOnly,
   warnAboutFiles,
   warnAboutLostPoints,
+  warnAboutOtherOptions,
   warnAboutOthers,
   warnAboutPartners,
   warnIfStale,
@@ -186,11 +188,13 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   printPrivate(students, stages, privateFolder)
   warnAboutFiles(students)
   warnAboutPartners(submissions)
+  warnAboutOtherOptions(optionsToRecord(gradeOptions), before)
   warnAboutLostPoints(students, before)
   warnAboutDeadlines(students, before, scheme)
   warnAboutOthers(students, before, path)
   warnAboutAbsent(allRecords(out), savedClassList(out))
   warnAboutExamOnly(examOnly)
+  warnAboutEditedGrades(out)
   for (const warning of found.warnings ?? []) warn(warning)
   warnIfStale(found)
   printNotGraded(students)

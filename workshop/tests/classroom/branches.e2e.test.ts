@@ -86,6 +86,19 @@ test("a branch with work by two authors is reported", () => {
   expect(findSubmissions(clone).warnings).toContainEqual(expect.stringMatching(/several authors.*: cat \(Dan, Cat\)$/))
 })
 
+test("work that was pushed to the branch of a classmate who has none is reported", () => {
+  onTestFinished(() => {
+    git("reset", "--quiet", "--hard", "origin/main")
+    git("push", "--quiet", "origin", ":eve", ":fay")
+  })
+
+  writeFileSync(join(clone, election), "// by Eve")
+  git("commit", "--quiet", "--all", "--message", "work", "--author=Eve <eve@example.org>")
+  git("push", "--quiet", "origin", "HEAD:eve", "HEAD:fay")
+
+  expect(findSubmissions(clone).warnings).toContainEqual(expect.stringMatching(/several branches.*: Eve \(eve, fay\)$/))
+})
+
 test("without a network, the branches that were fetched last are used, and the error is reported", () => {
   git("remote", "set-url", "origin", join(scratch, "nowhere"))
   onTestFinished(() => {

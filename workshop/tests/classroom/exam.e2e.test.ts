@@ -55,6 +55,7 @@ describe("a class list", () => {
   test.each([
     ["ada\nada", "ada appears twice"],
     ["ada,17,ada@x.edu", "Add a first line"],
+    ["17,ada", "Add a first line"],
     ["name,id\n", "no students"],
     ["PK\u0003\u0004\0", "Save a spreadsheet as CSV"],
   ])("%j is refused", (text, reason) => {

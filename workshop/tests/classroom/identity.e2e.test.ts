@@ -11,6 +11,7 @@ import { assignPlaces } from "../../classroom/grade/places.ts"
 import { allRecords, writeRecord } from "../../classroom/grade/record.ts"
 import { writeReports } from "../../classroom/grade/reports.ts"
 import { quoteForShell } from "../../commands/teach/grade-warnings.ts"
+import { git } from "../../lib/git.ts"
 import { root } from "../../lib/root.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
@@ -174,6 +175,24 @@ test.skipIf(process.platform === "win32")("grades.csv has ids and emails, and ma
 
   enrol(out, person("Cy"))
   expect(mail).toThrow('"Cy" has no email address')
+
+  saveClassList(out, [person("Cy", null, "c@x")])
+  expect(mail()).toContain("c@x # Cy: 0 of 0")
+})
+
+test.skipIf(process.platform === "win32")("push.sh pushes nothing to a repository that students share", () => {
+  const folder = makeFolder({
+    "grades/students/ann/feedback.md": "# ann: 1 of 2",
+    "grades/students/bo/feedback.md": "# bo: 2 of 2",
+  })
+  git(folder, ["init", "--quiet", "--bare", "class.git"])
+  for (const name of ["ann", "bo"]) git(folder, ["clone", "--quiet", "class.git", `clones/${name}`])
+
+  const script = join(root, "workshop/classroom/grade/ready/feedback/push.sh")
+  const push = () => execFileSync("sh", [script, "grades", "clones"], { cwd: folder, stdio: "pipe" })
+
+  expect(push).toThrow("several students share this repository")
+  expect(git(join(folder, "class.git"), ["branch"])).toBe("")
 })
 
 test("everyone on the class list has one row, before and after an exam and their first submission", () => {

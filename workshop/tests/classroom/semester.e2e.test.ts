@@ -74,7 +74,33 @@ testOnUnix("a wrong path in a list does not change a mark unnoticed", async () =
   await clone.expectSuccess(command, "Ida 10 of 10")
 
   clone.write("list.tsv", "Hal\trepos/hal\nIda\trepos/hal\n")
-  await clone.expectSuccess(command, /one submission together: Hal & Ida.*fewer points .*: Ida in project 4/s)
+  await clone.expectSuccess(
+    command,
+    /one submission together: Hal & Ida.*fewer points .*: Ida in project 4 \(had 10\)/s,
+  )
+})
+
+testOnUnix("an option that was forgotten in the second week does not go unnoticed", async () => {
+  clone.write("weekly/joe/projects/04-the-log/index.ts", clone.read("projects/04-the-log/index.ts"))
+  clone.write("points/grading.json", '{ "worth": { "5": 20 } }')
+  await clone.expectSuccess("grade weekly --stages 4 --out weekly-marks --on ours --private points", "joe 0 of 10")
+
+  const warnings = /has --on mine, but .* project 4 with --on ours.*has no --private, but .* project 4 with it/s
+  await clone.expectSuccess("grade weekly --stages 5 --out weekly-marks", warnings)
+})
+
+testOnUnix("a mark that was corrected by hand is kept, and every later run says where", async () => {
+  clone.write("by-hand/kim/notes.txt", "")
+  const command = "grade by-hand --stages 4 --out corrected"
+  await clone.expectSuccess(command, "kim 0 of 10")
+
+  const corrected = clone.read("corrected/grades.csv").replace(",0,0,10", ",7,7,10")
+  clone.write("corrected/grades.csv", corrected)
+
+  const warning = /lacks your changes\. They are kept in corrected.grades-edited-1\.csv\s+1 result/
+  await clone.expectSuccess(command, warning)
+  await clone.expectSuccess(command, warning)
+  expect(clone.read("corrected/grades-edited-1.csv")).toBe(corrected)
 })
 
 testOnUnix("a bonus does not earn a green mark for a core that fails", async () => {

@@ -126,6 +126,16 @@ test.each(["index (1).ts", "index 2.ts", "index copy.ts", "index - Copy.ts"])("%
   expect(remarks).toEqual([expect.stringContaining(`${name} seems to be a copy, and does not replace ${index}`)])
 })
 
+test.each(["04-the-log-v2", "04-the-log (1)", "Copy of 04-the-log"])("the folder %s is reported as a copy", (name) => {
+  const { remarks } = readProject4(makeFolder({ [index]: "old", [`projects/${name}/index.ts`]: "new" }))
+  expect(remarks).toEqual([expect.stringContaining(`${name}/index.ts seems to be a copy`)])
+})
+
+test("one student's projects are not taken for a class", () => {
+  const projects = join(makeFolder({ [index]: "" }), "projects")
+  expect(() => findSubmissions(projects)).toThrow("this is a single submission")
+})
+
 test("projects in several archives and folders are combined; the newest version is used", () => {
   const archive = (path: string, text: string, year: number): Buffer => {
     const packed = new AdmZip()

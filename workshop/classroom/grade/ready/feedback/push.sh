@@ -4,6 +4,8 @@
 set -eu
 grades=${1:?expected the folder with the grades}
 submissions=${2:?expected the folder with the clones}
+shared=$(for folder in "$submissions"/*/; do git -C "$folder" remote get-url origin; done | sort | uniq -d)
+[ -z "$shared" ] || { echo "$shared: several students share this repository, and could read each other's feedback. Use mail.sh" >&2; exit 1; }
 for folder in "$submissions"/*/; do
   name=$(basename "$folder")
   # A student's folder in GRADES can have another name than their clone, so the feedback is found by its heading.
