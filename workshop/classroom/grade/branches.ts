@@ -2,6 +2,8 @@ import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { UsageError } from "../../lib/usage-error.ts"
 import type { Class } from "./read-submission.ts"
+import { parseKit } from "../../course/sealed/kit-info.ts"
+import { kitFile } from "../../course/stages.ts"
 import { git, reasonOf } from "../../lib/git.ts"
 import { formatList, messageOf, oneLine } from "../../lib/text/style.ts"
 import { describeWorkOnMain, type Branch } from "./pushed-to-main.ts"
@@ -39,7 +41,15 @@ export function submissionsInBranches(clone: string, scratch: string): Class {
 
   const skipped = branches.filter((branch) => !withProjects.includes(branch)).map(({ name }) => name)
   const warnings = [...describeWorkOnMain(clone, withProjects), ...describeAuthors(clone, withProjects)]
-  return { submissions, skipped, fetchError, warnings }
+  return { submissions, skipped, fetchError, warnings, released: releasedOnMain(clone) }
+}
+
+function releasedOnMain(clone: string): readonly number[] {
+  try {
+    return parseKit(git(clone, ["show", `${remoteRef("main")}:${kitFile}`]), kitFile).released
+  } catch {
+    return [] // the repository is not a kit, or somebody has damaged the file, which grading can do without
+  }
 }
 
 /** A student can push to a classmate's branch by mistake, and the mark would then be for the wrong person's work. */

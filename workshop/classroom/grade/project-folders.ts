@@ -1,4 +1,5 @@
 /** Finds the projects among a submission's files. Students upload them at any depth, and sometimes more than once. */
+import { posix } from "node:path"
 import { stages, type Stage } from "../../course/stages.ts"
 import { formatSome, oneLine } from "../../lib/text/style.ts"
 import { depthOf } from "../../run/cage/graded-files.ts"
@@ -45,7 +46,7 @@ export function mapProjectFolders(
 
   for (const [project, parents] of findCopies(all)) {
     const [best = "", ...others] = sortByPreference(parents)
-    remarks.push(...describeChoice(project, best, others))
+    remarks.push(...describeChoice(project, best, others), ...describeRenamedCopies(all, project, best))
 
     chosenParents.add(best)
     mappings.push({ from: `${best}${project}/`, to: `projects/${project}/` })
@@ -113,13 +114,21 @@ function enclosingFolders(path: string): readonly string[] {
 }
 
 function describeChoice(project: string, best: string, others: readonly string[]): readonly string[] {
-  const rivals = others.filter((parent) => rankOf(parent) === rankOf(best))
+  // A whole repository also has each project in `solutions/` and `tests/`, which is not worth a remark.
+  const rivals = others.filter((parent) => rankOf(parent) === rankOf(best) || rankOf(parent) === ranks.other)
   const remarks = rivals.map((parent) => describeIgnored(parent + project, `${best}${project} was used instead`))
 
   if (rankOf(best) === ranks.solutionsOrTests) {
     remarks.push(`${oneLine(best + project)} was used because it is the only copy of ${project}`)
   }
   return remarks
+}
+
+/** A folder such as `04-the-log-v2/` is not taken for the project, but it may have the student's latest work. */
+function describeRenamedCopies(all: readonly SubmittedFile[], project: string, best: string): readonly string[] {
+  const inRenamedFolder = new RegExp(`${project}[^/]+/index\\.ts$`)
+  const copies = all.filter(({ path }) => inRenamedFolder.test(path))
+  return copies.map(({ path }) => describeIgnored(posix.dirname(path), `${best}${project} was used instead`))
 }
 
 /** If only one project is being graded, treats a standalone `index.ts` as that project. */

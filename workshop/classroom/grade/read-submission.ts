@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readFileSync, statSync } from "node:fs"
 import { basename, join, posix } from "node:path"
-import { stages, type Stage } from "../../course/stages.ts"
+import type { Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { messageOf, formatSome } from "../../lib/text/style.ts"
 import { isArchive, openArchive, type SubmittedFile, type Unpacked, listFolder } from "./unpack.ts"
@@ -51,6 +51,8 @@ export interface Class {
   readonly skipped: readonly string[]
   /** What else the instructor should know about them. */
   readonly warnings?: readonly string[]
+  /** The projects whose solutions the students can read, if that is known. */
+  readonly released?: readonly number[]
   /** Whether the class has other students too, as in an autograder. */
   readonly isPartOfClass?: boolean
   /** Why the branches of a clone may be out of date. */
@@ -170,17 +172,10 @@ const copySuffix = /( ?\(\d+\)| \d+|( -)? copy( \d+)?)(?=\.\w+$)/i
 /** A student who uploads a correction may not notice that it has landed beside the old file. */
 function describeCopies(files: ProjectFiles): readonly string[] {
   return [...files.keys()].flatMap((path) => {
-    const original = originalOf(path)
+    const original = path.replace(copySuffix, "")
     if (original === path || !files.has(original)) return []
     return [`${path} seems to be a copy, and does not replace ${original}; if it is newer, give it that name`]
   })
-}
-
-/** Of a copied folder, such as `04-the-log-v2/`, only `index.ts` counts as a copy, so that there is one remark. */
-function originalOf(path: string): string {
-  const folder = /^projects\/([^/]+)\/index\.ts$/.exec(path)?.[1]
-  const project = stages.find(({ name }) => folder?.includes(name))
-  return project ? `projects/${project.name}/index.ts` : path.replace(copySuffix, "")
 }
 
 /** Changes the word `sourceMappingURL`, since the bundler would open any file that such a comment points to. */

@@ -120,14 +120,34 @@ function describeMatching(
   return descriptions
 }
 
+const formatEarlierMark = (earlier?: StageRecord): string => ` (had ${earlier?.mark ?? 0})`
+
 /**
  * A new result replaces the old one, even if the student has only reset or overwritten their work by mistake.
  * @param before  the records as they were before this run
  */
 export function warnAboutLostPoints(students: readonly StudentRecord[], before: readonly StudentRecord[]): void {
-  const hasLostPoints: ResultFilter = ({ points }, earlier) => points < (earlier?.points ?? 0)
-  const worse = describeMatching(students, before, hasLostPoints, (earlier) => ` (had ${earlier?.mark ?? 0})`)
+  const hasLost: ResultFilter = ({ points }, earlier) => earlier !== undefined && points < earlier.points
+  const worse = describeMatching(students, before, hasLost, formatEarlierMark)
   if (worse.length > 0) warn(`the work earns fewer points than in the last run: ${formatList(worse)}`)
+}
+
+/**
+ * The instructor may have included a project by mistake, after its deadline.
+ * @param before  the records as they were before this run
+ */
+export function warnAboutGainedPoints(students: readonly StudentRecord[], before: readonly StudentRecord[]): void {
+  const hasGained: ResultFilter = ({ points }, earlier) => earlier !== undefined && points > earlier.points
+  const better = describeMatching(students, before, hasGained, formatEarlierMark)
+  if (better.length > 0) print(`${mark.todo} the work earns more points than in the last run: ${formatList(better)}`)
+}
+
+/** @param graded  the projects of this run */
+export function warnAboutReleased({ released = [] }: Class, graded: readonly Stage[]): void {
+  const readable = graded.filter(({ n }) => released.includes(n))
+  if (readable.length === 0) return
+
+  warn(`the class already has our solution to ${formatProjects(readable)}, so students may have handed in a copy of it`)
 }
 
 /** @param before  the records as they were before this run */

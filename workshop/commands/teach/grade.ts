@@ -48,10 +48,12 @@ import {
   warnAboutEditedGrades,
   warnAboutExamOnly,
   warnAboutFiles,
+  warnAboutGainedPoints,
   warnAboutLostPoints,
   warnAboutOtherOptions,
   warnAboutOthers,
   warnAboutPartners,
+  warnAboutReleased,
   warnIfStale,
 } from "./grade-warnings.ts"
 
@@ -190,6 +192,8 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
   warnAboutPartners(submissions)
   warnAboutOtherOptions(optionsToRecord(gradeOptions), before)
   warnAboutLostPoints(students, before)
+  if (!watch) warnAboutGainedPoints(students, before) // that is what a watcher expects
+  warnAboutReleased(found, stages)
   warnAboutDeadlines(students, before, scheme)
   warnAboutOthers(students, before, path)
   warnAboutAbsent(allRecords(out), savedClassList(out))

@@ -78,6 +78,9 @@ testOnUnix("a wrong path in a list does not change a mark unnoticed", async () =
     command,
     /one submission together: Hal & Ida.*fewer points .*: Ida in project 4 \(had 10\)/s,
   )
+
+  clone.write("list.tsv", "Hal\trepos/ida\n")
+  await clone.expectSuccess(command, "more points than in the last run: Hal in project 4 (had 0)")
 })
 
 testOnUnix("an option that was forgotten in the second week does not go unnoticed", async () => {

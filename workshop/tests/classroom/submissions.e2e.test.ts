@@ -126,10 +126,13 @@ test.each(["index (1).ts", "index 2.ts", "index copy.ts", "index - Copy.ts"])("%
   expect(remarks).toEqual([expect.stringContaining(`${name} seems to be a copy, and does not replace ${index}`)])
 })
 
-test.each(["04-the-log-v2", "04-the-log (1)", "Copy of 04-the-log"])("the folder %s is reported as a copy", (name) => {
-  const { remarks } = readProject4(makeFolder({ [index]: "old", [`projects/${name}/index.ts`]: "new" }))
-  expect(remarks).toEqual([expect.stringContaining(`${name}/index.ts seems to be a copy`)])
-})
+test.each(["04-the-log", "final/04-the-log-v2", "projects/04-the-log (1)", "projects/Copy of 04-the-log"])(
+  "a second copy of a project in %s is reported as ignored",
+  (copy) => {
+    const { remarks } = readProject4(makeFolder({ [index]: "old", [`${copy}/index.ts`]: "new" }))
+    expect(remarks).toEqual([`${copy} was ignored: projects/04-the-log was used instead`])
+  },
+)
 
 test("one student's projects are not taken for a class", () => {
   const projects = join(makeFolder({ [index]: "" }), "projects")

@@ -309,6 +309,18 @@ test("a solution that was released by mistake is not handed out with the next on
   expect(existsSync(join(kit.path, "solutions/02-traffic-light"))).toBe(false)
 })
 
+test.skipIf(process.platform === "win32")("grade says that the class already has a solution", async () => {
+  const host = join(scratch, "released.git")
+  git(scratch, ["clone", "--quiet", "--bare", newKit, host])
+  const kit = cloneOf(host, "released")
+  release(kit.path, readKit(kit.path) ?? expect.fail("not a kit"), parseStages("4"))
+  commitAll(kit.path)
+  git(kit.path, ["push", "--quiet", "origin", "main", "main:ann"])
+
+  const command = `grade ${kit.path} --stages 4 --out ${join(scratch, "grades")}`
+  await instructor.expectSuccess(command, "the class already has our solution to project 4")
+})
+
 test.each(["--with-ours 1", "--update"])("kit %s does not write to a student's branch", async (option) => {
   const kit = cloneOf(newKit, `reading before ${option}`)
   git(kit.path, ["update-ref", "refs/remotes/origin/ann", "HEAD"])
