@@ -106,7 +106,7 @@ export function formatStageFeedback(record: StageResult, all: readonly StageResu
   if (commonFailure !== undefined) {
     const same = earlier.find((result) => commonFailureOf(result) === commonFailure)
     if (same) return `${head}\nNo check could run, for the same reason as in project ${same.stage}.\n`
-    return `${head}\nNo check could run:\n\n${quoted(commonFailure)}\n`
+    return `${head}\nNo check could run:\n\n${quoted(commonFailure)}\n${formatOnOurs(record, commonFailure)}`
   }
 
   const sections = [head, ...formatLimitFeedback(record), ...formatCauses(record, earlier)]
@@ -114,6 +114,15 @@ export function formatStageFeedback(record: StageResult, all: readonly StageResu
   if (unwritten === checks.length) sections.push("Not started.\n")
   else if (unwritten > 0) sections.push(`Checks for code that is not written yet: ${unwritten}.\n`)
   return sections.join("\n")
+}
+
+/** A project may load at home and not here, if it imports something that the student has added to an earlier one. */
+function formatOnOurs({ stage, options }: StageRecord, failure: string): string {
+  const isAboutOurs = options?.on === "ours" && failure.includes("solutions/")
+  if (!isAboutOurs) return ""
+
+  const why = "This project was graded on our earlier projects, which lack any exports that you have added to yours."
+  return `\n${why} To see the same, run \`npx workshop test ${stage} --on ours\`.\n`
 }
 
 /**

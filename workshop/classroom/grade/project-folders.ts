@@ -1,5 +1,6 @@
 /** Finds the projects among a submission's files. Students upload them at any depth, and sometimes more than once. */
 import { posix } from "node:path"
+import { languages } from "../../course/project-files.ts"
 import { stages, type Stage } from "../../course/stages.ts"
 import { formatSome, oneLine } from "../../lib/text/style.ts"
 import { depthOf } from "../../run/cage/graded-files.ts"
@@ -46,13 +47,14 @@ export function mapProjectFolders(
 
   for (const [project, parents] of findCopies(all)) {
     const [best = "", ...others] = sortByPreference(parents)
-    remarks.push(...describeChoice(project, best, others), ...describeRenamedCopies(all, project, best))
+    remarks.push(...describeChoice(project, best, others))
 
     chosenParents.add(best)
     mappings.push({ from: `${best}${project}/`, to: `projects/${project}/` })
     for (const parent of others.filter(isFolder)) mappings.push({ from: `${parent}${project}/`, to: null })
   }
   if (mappings.length === 0) return mapLoneIndex(all, wanted, remarks)
+  remarks.push(...describeLooseFiles(all))
 
   // Files next to the projects, which several projects may share.
   for (const parent of chosenParents) {
@@ -124,11 +126,26 @@ function describeChoice(project: string, best: string, others: readonly string[]
   return remarks
 }
 
-/** A folder such as `04-the-log-v2/` is not taken for the project, but it may have the student's latest work. */
-function describeRenamedCopies(all: readonly SubmittedFile[], project: string, best: string): readonly string[] {
-  const inRenamedFolder = new RegExp(`${project}[^/]+/index\\.ts$`)
-  const copies = all.filter(({ path }) => inRenamedFolder.test(path))
-  return copies.map(({ path }) => describeIgnored(posix.dirname(path), `${best}${project} was used instead`))
+const languageFolder = new RegExp(`(^|/)projects/(${languages.join("|")})/`)
+
+/** The other folders of a repository that was handed in whole. */
+const courseFolder = /(^|\/)(workshop|docs|tests|solutions|sealed)\//
+
+/**
+ * Names the code outside the projects that has the name of a file in them. It may be a correction that was uploaded
+ * beside the old archive, or be in a copy such as `04-the-log-v2/`.
+ */
+function describeLooseFiles(all: readonly SubmittedFile[]): readonly string[] {
+  const code = all.map(({ path }) => path).filter((path) => /\.(ts|py|go)$/.test(path))
+  const isInProject = (path: string): boolean => projectFolder.test(path) || languageFolder.test(path)
+  const names = new Set(code.filter(isInProject).map((path) => posix.basename(path)))
+
+  const outside = code.filter((path) => !isInProject(path) && !courseFolder.test(path))
+  const loose = outside.filter((path) => names.has(posix.basename(path)))
+  if (loose.length === 0) return []
+
+  const list = formatSome(loose.map((path) => oneLine(path)))
+  return [`outside the projects' folders, ${list} cannot replace a file in them; move any correction there`]
 }
 
 /** If only one project is being graded, treats a standalone `index.ts` as that project. */

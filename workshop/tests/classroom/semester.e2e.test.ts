@@ -106,6 +106,19 @@ testOnUnix("a mark that was corrected by hand is kept, and every later run says 
   expect(clone.read("corrected/grades-edited-1.csv")).toBe(corrected)
 })
 
+testOnUnix("a project that needs the student's own earlier one is told why it does not load on ours", async () => {
+  const folder = "own-export/lea/projects"
+  const replication = clone.read("solutions/05-log-replication/index.ts")
+  clone.write(`${folder}/04-the-log/index.ts`, "export const nextFree = () => 1")
+  clone.write(
+    `${folder}/05-log-replication/index.ts`,
+    `${replication}\nimport { nextFree } from "#04-the-log"\nnextFree()`,
+  )
+
+  await clone.expectSuccess("grade own-export --stages 5 --on ours --out on-ours", "failed before any check could run")
+  expect(clone.read("on-ours/students/lea/feedback.md")).toContain("run `npx workshop test 5 --on ours`")
+})
+
 testOnUnix("a bonus does not earn a green mark for a core that fails", async () => {
   const folder = "bonus/eve/projects/03-planning"
   cpSync(join(clone.path, "solutions/03-planning"), join(clone.path, folder), { recursive: true })

@@ -126,13 +126,24 @@ test.each(["index (1).ts", "index 2.ts", "index copy.ts", "index - Copy.ts"])("%
   expect(remarks).toEqual([expect.stringContaining(`${name} seems to be a copy, and does not replace ${index}`)])
 })
 
-test.each(["04-the-log", "final/04-the-log-v2", "projects/04-the-log (1)", "projects/Copy of 04-the-log"])(
-  "a second copy of a project in %s is reported as ignored",
-  (copy) => {
-    const { remarks } = readProject4(makeFolder({ [index]: "old", [`${copy}/index.ts`]: "new" }))
-    expect(remarks).toEqual([`${copy} was ignored: projects/04-the-log was used instead`])
+test.each(["04-the-log", "projects/Copy of 04-the-log"])("a second copy in %s is reported as ignored", (copy) => {
+  const { remarks } = readProject4(makeFolder({ [index]: "old", [`${copy}/index.ts`]: "new" }))
+  expect(remarks).toEqual([`${copy} was ignored: projects/04-the-log was used instead`])
+})
+
+test.each(["index.ts", "projects/index.ts", "fix/index.ts", "projects/04-the-log-v2/index.ts"])(
+  "a correction in %s is reported",
+  (path) => {
+    const { remarks } = readProject4(makeFolder({ [index]: "old", [path]: "new" }))
+    expect(remarks).toEqual([expect.stringContaining(`folders, ${path} cannot replace a file`)])
   },
 )
+
+test("the course's own files are not taken for corrections", () => {
+  const paths = [index, "workshop/game/index.ts", "solutions/04-the-log/index.ts", "vitest.config.ts"]
+  const { remarks } = readProject4(makeFolder(Object.fromEntries(paths.map((path) => [path, ""]))))
+  expect(remarks).toEqual([])
+})
 
 test("one student's projects are not taken for a class", () => {
   const projects = join(makeFolder({ [index]: "" }), "projects")
