@@ -97,7 +97,8 @@ function parseRef(line: string): Branch {
  */
 function fetchInto(clone: string): string | undefined {
   try {
-    git(clone, ["fetch", "--quiet", "--prune", "origin"])
+    // The branches are named, since a clone made with `--depth` or `--single-branch` would fetch only `main`.
+    git(clone, ["fetch", "--quiet", "--prune", "origin", `+refs/heads/*:${remoteRef("*")}`])
     return undefined
   } catch (error) {
     return reasonOf(error)

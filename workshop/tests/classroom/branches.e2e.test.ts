@@ -1,6 +1,7 @@
 /** Tests the submissions of a class that shares a repository, with a branch for each student. */
 import { cpSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
+import { pathToFileURL } from "node:url"
 import { beforeAll, expect, onTestFinished, test } from "vitest"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
 import { readSubmission, submissionsOf } from "../../classroom/grade/read-submission.ts"
@@ -69,6 +70,13 @@ test("each branch except the main one is fetched as a student's submission", () 
 
   git("push", "--quiet", "origin", ":cleo")
   expect(students()).toHaveLength(2)
+})
+
+test("the branches are also fetched into a shallow clone", () => {
+  const address = pathToFileURL(join(scratch, "origin.git")).href // git ignores --depth for a plain path
+  runGit(scratch, ["clone", "--quiet", "--depth", "1", "--branch", "main", address, "shallow"])
+
+  expect(findSubmissions(join(scratch, "shallow")).submissions).toHaveLength(2)
 })
 
 test("a branch with work by two authors is reported", () => {
