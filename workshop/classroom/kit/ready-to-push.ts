@@ -1,9 +1,9 @@
 /** After `kit` has changed a kit, the instructor commits and pushes. That must hand out nothing else. */
-import { parseKit, readKit } from "../../course/sealed/kit-info.ts"
-import { formatProjects, kitFile, stagesOf, type Stage } from "../../course/stages.ts"
+import { formatProjects, kitFile, stages, type Stage } from "../../course/stages.ts"
 import { CannotUpdate } from "../../course/update/update.ts"
 import { git, tryGit } from "../../lib/git.ts"
 import { formatSome } from "../../lib/text/style.ts"
+import { referenceFiles } from "./contents.ts"
 
 /**
  * An instructor may have switched to a student's branch to read it. A branch that is not on the code host yet is their
@@ -20,21 +20,22 @@ export function requireOwnBranch(kit: string): void {
 }
 
 /**
- * An instructor who has typed the wrong number may release the right one next, and would then commit both.
- * @param wanted  the projects that are being released now
+ * An instructor who has typed the wrong number may release the right one next, and would then commit both. The files
+ * decide, and not `kit.json`, since `git restore` and `git reset --hard` undo only that file.
+ * @param exempt  the projects that are meant to be committed now
  */
-export function requireReleasesCommitted(kit: string, wanted: readonly Stage[] = []): void {
-  const inLastCommit = tryGit(kit, ["show", `HEAD:./${kitFile}`])
-  if (inLastCommit === undefined) return
+export function requireReleasesCommitted(kit: string, exempt: readonly Stage[] = []): void {
+  const untracked = tryGit(kit, ["ls-files", "--others", "--exclude-standard", "--", "solutions"]) ?? ""
+  const staged = tryGit(kit, ["diff", "--name-only", "--cached", "--diff-filter=A", "--", "solutions"]) ?? ""
+  const newFiles = `${untracked}\n${staged}`.split("\n")
 
-  const committed = parseKit(inLastCommit, kitFile).released
-  const released = stagesOf(readKit(kit)?.released ?? [])
-  const others = released.filter((stage) => !committed.includes(stage.n) && !wanted.includes(stage))
-  if (others.length === 0) return
+  const isPending = (stage: Stage): boolean => [...referenceFiles(stage).keys()].some((path) => newFiles.includes(path))
+  const pending = stages.filter((stage) => !exempt.includes(stage) && isPending(stage))
+  if (pending.length === 0) return
 
   throw new CannotUpdate(
-    `${kit} has our solution to ${formatProjects(others)}, which is not committed. ` +
-      "If students should not get it yet, run git stash --include-untracked there. " +
+    `${kit} has a solution to ${formatProjects(pending)}, which is not committed. ` +
+      "If you did not mean to release it, or have undone that, run git stash --include-untracked there. " +
       `Otherwise, add solutions/ and ${kitFile} there, and commit`,
   )
 }

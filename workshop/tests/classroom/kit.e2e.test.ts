@@ -337,7 +337,9 @@ describe("a release", () => {
 
     mkdirSync(join(student.path, "solutions/05-log-replication"))
     student.write("solutions/05-log-replication/index.ts", "// somebody's\n")
-    await instructor.expectUsageError(`kit ${student.path} --with-ours 5`, "was not created by this command")
+    git(student.path, ["add", "solutions", "kit.json"])
+    git(student.path, ["commit", "--quiet", "--message", "by hand"])
+    await instructor.expectUsageError(`kit ${student.path} --with-ours 5`, "already exists, but is not released")
     expect(student.read("solutions/05-log-replication/index.ts")).toBe("// somebody's\n")
   })
 })

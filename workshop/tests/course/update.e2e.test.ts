@@ -299,9 +299,12 @@ test("a solution that was released by mistake is not handed out with the next on
   const releaseCommand = (n: number) => `kit ${kit.path} --with-ours ${n} --ignore-changes`
   await instructor.expectSuccess(releaseCommand(2), "project 2")
 
-  const advice = /our solution to project 2, which is not committed. If .* run git stash --include-untracked/
+  const advice = /a solution to project 2, which is not committed. If .* run git stash --include-untracked/
   await instructor.expectFailure(releaseCommand(1), advice)
   await instructor.expectFailure(`kit ${kit.path} --update --ignore-changes`, advice)
+
+  git(kit.path, ["reset", "--quiet", "--hard"]) // this leaves the new files behind
+  await instructor.expectFailure(releaseCommand(1), advice)
 
   git(kit.path, ["stash", "--include-untracked"])
   await instructor.expectSuccess(releaseCommand(1), "project 1")
