@@ -100,7 +100,7 @@ function mostTelling(outcome: SuiteOutcome, checks: readonly CheckOutcome[]): Ch
   return clearestOf(outcome, candidates.filter(isWrong))
 }
 
-/** A failed check and the step that its failure is about. `rules` has those that it cites, and those that were broken. */
+/** A failed check and the step that its failure is about. `rules` has the cited and the broken ones. */
 interface PlacedFailure extends OrderedCheck {
   readonly check: CheckOutcome
   readonly step: number

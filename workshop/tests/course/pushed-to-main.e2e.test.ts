@@ -147,7 +147,10 @@ test("grade names those who have work that was on main, even after it was remove
   git(host, ["branch", "max"])
   git(host, ["branch", "nia"])
   git(host, ["reset", "--quiet", "--hard", "HEAD~"])
-  expect(warnings()).toEqual([expect.stringContaining("the same file is in the work of max and nia")])
+  expect(warnings()).toEqual([
+    expect.stringContaining("the same file is in the work of max and nia"),
+    expect.stringMatching(/work on several branches.*\(max, nia\)/),
+  ])
 })
 
 test("before anybody has pushed a branch, grade says so, and does not send the instructor to the folder above", () => {
