@@ -28,22 +28,39 @@ export function findSuspects(outcome: SuiteOutcome, check: CheckOutcome, code: L
   const named = evidence.calledAs(functionName)
   if (named.length === 1) return { functions: named, file }
 
-  const ran = evidence.ranIn(trail)
   const responsible = responsibleFunctions(evidence, tasks, trail)
   if (!responsible) return { functions: [], file }
 
   const rivals = rivalsOf(evidence, responsible, tasks, trail)
-  let functions = responsible.length > 0 ? [...new Set([...responsible, ...rivals])] : ran
+  const candidates = responsible.length > 0 ? [...new Set([...responsible, ...rivals])] : evidence.ranIn(trail)
+  const functions = mostLikely(evidence, candidates, rivals, trail)
+  return { functions, file: functions[0]?.file ?? file }
+}
+
+/** Narrows the candidates down by what has run. A step that would leave none of them has no effect. */
+function mostLikely(
+  evidence: Evidence,
+  candidates: readonly Line[],
+  rivals: readonly Line[],
+  trail: Trail,
+): readonly Line[] {
+  const ran = evidence.ranIn(trail)
+  const hasRun = (line: Line): boolean => ran.includes(line)
 
   // One mistake usually causes all the failures. A guard or a rule that does nothing leaves no trail, though.
-  functions = prefer(functions, (line) => !ran.includes(line) || evidence.ranInAllFailures(line))
-  if (!functions.some((line) => rivals.includes(line))) functions = prefer(functions, (line) => ran.includes(line))
+  const mayExplainAll = (line: Line): boolean => !hasRun(line) || evidence.ranInAllFailures(line)
+  let functions = prefer(candidates, mayExplainAll)
+
+  const hasRival = functions.some((line) => rivals.includes(line))
+  if (!hasRival) functions = prefer(functions, hasRun)
 
   // A function of the contract keeps no state, so a wrong result is from the last call. That is not so for methods.
   const lastCalled = trail.called.at(-1) ?? ""
-  if (!lastCalled.includes(".")) functions = prefer(functions, (line) => evidence.calledAs(lastCalled).includes(line))
+  const isMethod = lastCalled.includes(".")
+  if (isMethod) return functions
 
-  return { functions, file: functions[0]?.file ?? file }
+  const inLastCall = evidence.calledAs(lastCalled)
+  return prefer(functions, (line) => inLastCall.includes(line))
 }
 
 /**
