@@ -34,6 +34,14 @@ export function tryGit(cwd: string, args: readonly string[]): string | undefined
   }
 }
 
+/** The full name under which a clone keeps a branch of its `origin`. */
+export const remoteRef = (branch: string): string => `refs/remotes/origin/${branch}`
+
+/** The commit at which a branch of `origin` was last fetched, or `undefined` if it never was. */
+export function remoteCommit(clone: string, branch: string): string | undefined {
+  return tryGit(clone, ["rev-parse", "--verify", "--quiet", remoteRef(branch)])
+}
+
 /** The reason that git gave for an error, in one line. */
 export function reasonOf(error: unknown): string {
   const text = error instanceof Error ? error.message : String(error)

@@ -4,7 +4,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import type { Class } from "./read-submission.ts"
 import { parseKit } from "../../course/sealed/kit-info.ts"
 import { kitFile } from "../../course/stages.ts"
-import { git, reasonOf } from "../../lib/git.ts"
+import { git, reasonOf, remoteRef } from "../../lib/git.ts"
 import { formatList, messageOf, oneLine } from "../../lib/text/style.ts"
 import { describeWorkOnMain, type Branch } from "./pushed-to-main.ts"
 
@@ -84,8 +84,6 @@ function describeSeveral(problem: string, lists: ReadonlyMap<string, readonly st
   const described = withSeveral.map(([name, items]) => oneLine(`${name} (${items.join(", ")})`))
   return [`${problem}, so check that each mark is for the student's own: ${formatList(described)}`]
 }
-
-const remoteRef = (branch: string): string => `refs/remotes/origin/${branch}`
 
 function parseRef(line: string): Branch {
   const [commit = "", name = ""] = line.split(" ")

@@ -3,7 +3,7 @@ import { isForwarder } from "../../course/project-files.ts"
 import { isForWriting } from "../../course/skeletons.ts"
 import { readCourseFiles } from "../../course/update/course-files.ts"
 import { historyOf, treeOf } from "../../course/update/git-files.ts"
-import { git, tryGit } from "../../lib/git.ts"
+import { git, remoteCommit, remoteRef, tryGit } from "../../lib/git.ts"
 import { formatList, oneLine } from "../../lib/text/style.ts"
 import { isWanted } from "../../run/cage/graded-files.ts"
 
@@ -12,15 +12,13 @@ export interface Branch {
   readonly commit: string
 }
 
-const mainBranch = "refs/remotes/origin/main"
-
 /** Returns a warning for each file of somebody's work that is on `main`, or that was there and is in a branch. */
 export function describeWorkOnMain(clone: string, branches: readonly Branch[]): readonly string[] {
-  const main = tryGit(clone, ["rev-parse", "--verify", "--quiet", mainBranch])
+  const main = remoteCommit(clone, "main")
   if (main === undefined) return []
 
   // The log of earlier fetches still has a commit that was removed from `main` by force.
-  const earlier = tryGit(clone, ["rev-list", "--walk-reflogs", mainBranch])?.match(/\w+/g) ?? []
+  const earlier = tryGit(clone, ["rev-list", "--walk-reflogs", remoteRef("main")])?.match(/\w+/g) ?? []
   const commits = [...new Set([main, ...earlier])]
 
   const onMain = hashesIn(clone, main)

@@ -1,9 +1,9 @@
 /** After `kit` has changed a kit, the instructor commits and pushes. That must hand out nothing else. */
 import { formatProjects, kitFile, stages, type Stage } from "../../course/stages.ts"
 import { CannotUpdate } from "../../course/update/update.ts"
-import { git, tryGit } from "../../lib/git.ts"
+import { git, remoteCommit, tryGit } from "../../lib/git.ts"
 import { formatSome } from "../../lib/text/style.ts"
-import { referenceFiles } from "./contents.ts"
+import { referencePaths } from "./contents.ts"
 
 /**
  * An instructor may have switched to a student's branch to read it. A branch that is not on the code host yet is their
@@ -13,7 +13,7 @@ export function requireOwnBranch(kit: string): void {
   const branch = tryGit(kit, ["branch", "--show-current"])
   if (branch === undefined || branch === "main") return
 
-  const isOnHost = tryGit(kit, ["rev-parse", "--verify", "--quiet", `refs/remotes/origin/${branch}`]) !== undefined
+  const isOnHost = remoteCommit(kit, branch) !== undefined
   if (isOnHost) {
     throw new CannotUpdate(`${kit} is on the branch ${branch}, which may be a student's. Run git switch main there`)
   }
@@ -29,7 +29,7 @@ export function requireReleasesCommitted(kit: string, exempt: readonly Stage[] =
   const staged = tryGit(kit, ["diff", "--name-only", "--cached", "--diff-filter=A", "--", "solutions"]) ?? ""
   const newFiles = `${untracked}\n${staged}`.split("\n")
 
-  const isPending = (stage: Stage): boolean => [...referenceFiles(stage).keys()].some((path) => newFiles.includes(path))
+  const isPending = (stage: Stage): boolean => referencePaths(stage).some((path) => newFiles.includes(path))
   const pending = stages.filter((stage) => !exempt.includes(stage) && isPending(stage))
   if (pending.length === 0) return
 
