@@ -1,7 +1,9 @@
 import { spawn } from "node:child_process"
 import { once } from "node:events"
+import { renameSync } from "node:fs"
+import { join } from "node:path"
 import { stripVTControlCharacters } from "node:util"
-import { expect, onTestFinished, test } from "vitest"
+import { expect, onTestFailed, onTestFinished, test } from "vitest"
 import { Clone, childEnvironment, hangTimeoutMs } from "../../helpers/clone.ts"
 import { inOrder } from "../../helpers/text.ts"
 
@@ -12,8 +14,16 @@ const withLastTerm = clone
   .read(index)
   .replace(/return notImplemented\("lastTerm".*/, "return log.entries.at(-1)?.term ?? log.base.term")
 
-const writeLastIndex = (code: string): void =>
-  clone.write(index, withLastTerm.replace(/return notImplemented\("lastIndex".*/, code))
+/**
+ * Replaces the project's file in one step. A plain write empties it first, and on a busy machine `--watch` may test the
+ * empty file, which changes what the next screen says. The draft is outside `projects/`, where it would start a run.
+ */
+function save(text: string): void {
+  clone.write("draft.ts", text)
+  renameSync(join(clone.path, "draft.ts"), join(clone.path, index))
+}
+
+const writeLastIndex = (code: string): void => save(withLastTerm.replace(/return notImplemented\("lastIndex".*/, code))
 
 /** Watch mode sends this before it draws each screen. */
 const cursorHome = "\x1b[H"
@@ -35,6 +45,11 @@ function startInTerminal(...args: readonly string[]) {
 
   const screens = (): readonly string[] =>
     output.split(cursorHome).map((text) => stripVTControlCharacters(text).replaceAll("\r", "").trimEnd())
+
+  // A test that runs out of time would not say what it was waiting for.
+  let errors = ""
+  child.stderr.setEncoding("utf8").on("data", (text: string) => (errors += text))
+  onTestFailed(() => console.error(`The last screen:\n${screens().at(-1) ?? ""}\n${errors}`))
 
   const waitFor = (pattern: RegExp): Promise<void> =>
     expect.poll(() => screens().at(-1), { timeout: hangTimeoutMs, interval: 50 }).toMatch(pattern)
@@ -78,7 +93,7 @@ test("--watch shows what has changed, the first failure and its output on one sc
   writeLastIndex("return 7")
   await waitFor(/✘ 4a\.1 and 4a\.2 no longer pass[^]*Next: make 4a\.1/)
 
-  clone.solve("04-the-log")
+  save(clone.read("solutions/04-the-log/index.ts"))
   await waitFor(/pass now[^]* (\d+) of \1 checks pass/)
 
   child.stdin.write("q")
