@@ -19,7 +19,7 @@ const turnstile: Feature<State, Event, Effect> = {
     coin: (state) => ({ set: { coins: state.coins + 1 } }),
     push: () => ({ set: { isOpen: false }, effects: ["lock"] }),
   },
-  rules: {
+  triggers: {
     open: (state) => {
       if (state.isOpen || state.coins === 0) return undefined
 

@@ -23,7 +23,7 @@ export const rollCall: Feature<CallNode, CallEvent, CallEffect> = {
       return { set: { present: [...node.present, from] } }
     },
   },
-  rules: {
+  triggers: {
     open: (node) => {
       if (node.isOpen) return undefined
       if (!isQuorum(node, (server) => node.present.includes(server))) return undefined

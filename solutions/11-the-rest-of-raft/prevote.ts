@@ -36,7 +36,7 @@ export const prevote: Part<PreVoteEvent> = {
       isVoteRequest(event) && (node.role === "leader" || node.heard) ? { stop: true } : undefined,
 
     /**
-     * Refuses a PreVote from an older term and tells the sender the current term. Project 7's rule does not handle this
+     * Refuses a PreVote from an older term and tells the sender the current term. Project 7's guard does not handle this
      * message type.
      */
     askedFromThePast: (node, event) =>
@@ -79,7 +79,7 @@ export const prevote: Part<PreVoteEvent> = {
     InstallSnapshotResponse: markActive,
     ConfirmResponse: markActive,
   },
-  rules: {
+  triggers: {
     stand: (node) =>
       isPreVoting(node) && isQuorum(node, (server) => node.preVote.granted.includes(server))
         ? startElection(node)

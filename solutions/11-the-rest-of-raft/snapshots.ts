@@ -21,7 +21,7 @@ export const snapshots: Part<SnapshotEvent> = {
   guards: {
     /**
      * Replies with the current term if the message is from an older one; otherwise, the sender would retry forever.
-     * Project 7's rule does not handle snapshot messages.
+     * Project 7's guard does not handle snapshot messages.
      */
     fromThePast: (node, event) =>
       isPart(event) && event.term < node.currentTerm
@@ -64,7 +64,7 @@ export const snapshots: Part<SnapshotEvent> = {
         : undefined
     },
   },
-  rules: {
+  triggers: {
     /** A follower that needs compacted entries is sent the latest snapshot, from the beginning. */
     beginToSend: (node) => {
       if (node.role !== "leader") return undefined

@@ -43,7 +43,7 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
         ? { set: { transfer: null }, effects: [declined(`${transfer.to} did not take over in time`)] }
         : undefined,
   },
-  rules: {
+  triggers: {
     /** The successor must have the whole log; otherwise, it might not win, or entries would be lost. */
     handOver: (node) => {
       const { role, transfer, matchIndex, log, id, currentTerm } = node

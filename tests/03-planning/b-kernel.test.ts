@@ -27,11 +27,11 @@ function reporting(name: string): Part {
   }
 }
 
-/** A rule that increments `commitIndex` until it reaches `target`. */
+/** A trigger that increments `commitIndex` until it reaches `target`. */
 const climb = (name: string, target: number): Part => ({
   name,
   handlers: idle,
-  rules: {
+  triggers: {
     climb: (state) => {
       if (state.commitIndex >= target) return undefined
 
@@ -41,11 +41,11 @@ const climb = (name: string, target: number): Part => ({
   },
 })
 
-/** A rule that applies committed entries, one at a time. It fires whenever `climb` has fired. */
+/** A trigger that applies committed entries, one at a time. It fires whenever `climb` has fired. */
 const apply: Part = {
   name: "apply",
   handlers: idle,
-  rules: {
+  triggers: {
     next: ({ commitIndex, lastApplied }) =>
       lastApplied < commitIndex
         ? { set: { lastApplied: lastApplied + 1 }, effects: [`apply ${lastApplied + 1}`] }
@@ -79,7 +79,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
     same(step(node, { type: "elsewhere" }).effects, ["saw elsewhere", "handled"], "another feature's event")
   })
 
-  check("3b.3", [8], "when a guard stops an event, no later guard or handler sees it; the rules still run", () => {
+  check("3b.3", [8], "when a guard stops an event, no later guard or handler sees it; the triggers still run", () => {
     const node = newNode()
     const strict: Part = {
       name: "strict",
@@ -124,7 +124,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
     same(went.state.currentTerm, 33, "the term after two handlers have each appended a digit to it")
   })
 
-  check("3b.5", [10], "rules run in rounds until none of them fires", () => {
+  check("3b.5", [10], "triggers run in rounds until none of them fires", () => {
     const node = newNode()
     // `apply` comes first in each round, so it does not fire until the round after `climb` has fired.
     const step = project.compose<RaftNode, string, [Go, Go]>(apply, climb("climb", 2))
@@ -133,10 +133,10 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
       effects: ["climb 1", "apply 1", "climb 2", "apply 2"],
       because: ["climb.climb", "apply.next", "climb.climb", "apply.next"],
     }
-    matches(step(node, stay), expected, "a rule that triggers another rule twice")
+    matches(step(node, stay), expected, "a trigger that makes another trigger fire twice")
   })
 
-  check("3b.6", [10], "after a step, the rules have settled, so an ignored event changes nothing", () => {
+  check("3b.6", [10], "after a step, the triggers have settled, so an ignored event changes nothing", () => {
     const node = newNode()
     const step = project.compose<RaftNode, string, [Go, Go]>(climb("climb", 3), apply)
     const { state } = step(node, stay)
@@ -145,16 +145,16 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
     matches(again, { effects: [], because: [] }, "the same step again")
   })
 
-  check("3b.7", [11], "rules that never stop firing cause an error that lists them", () => {
+  check("3b.7", [11], "triggers that never stop firing cause an error that lists them", () => {
     const node = newNode()
     const flip: Part = {
       name: "flip",
       handlers: idle,
-      rules: { flop: ({ currentTerm }) => ({ set: { currentTerm: 1 - currentTerm } }) },
+      triggers: { flop: ({ currentTerm }) => ({ set: { currentTerm: 1 - currentTerm } }) },
     }
 
     const step = project.compose<RaftNode, string, [Go, Go]>(climb("climb", 1), flip)
-    refuses(() => step(node, stay), ["flip.flop"], "a rule that always fires")
+    refuses(() => step(node, stay), ["flip.flop"], "a trigger that always fires")
   })
 
   check("3b.8", [12], "`because` lists the parts that acted, and no others", () => {
@@ -163,14 +163,14 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
       name: "half",
       guards: { never: () => undefined, always: () => ({}) },
       handlers: { go: () => ({ effects: ["x"] }), stay: () => undefined },
-      rules: { rest: () => undefined },
+      triggers: { rest: () => undefined },
     }
 
     const step = project.compose<RaftNode, string, [Go, Go, Go]>(half, climb("climb", 1), apply)
     const { state, because } = step(node, go)
     const acted = ["half.always", "half.go", "climb.climb", "apply.next"]
-    same(because, acted, "a guard that does nothing, one that acts, a handler, and rules")
-    same(step(state, stay).because, ["half.always"], "an event whose handler does nothing, when no rule fires")
+    same(because, acted, "a guard that does nothing, one that acts, a handler, and triggers")
+    same(step(state, stay).because, ["half.always"], "an event whose handler does nothing, when no trigger fires")
   })
 
   check("3b.9", [13], "a step does not modify its arguments; the same input gives the same result", () => {

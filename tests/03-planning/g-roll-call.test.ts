@@ -126,7 +126,7 @@ group("3g", "Your first feature", () => {
     expectEffects(majority, opened)
   })
 
-  check("3g.7", [52, 53], "a kernel rule opens the meeting, whatever the event was", () => {
+  check("3g.7", [52, 53], "a trigger opens the meeting, whatever the event was", () => {
     const alone = handle(server("n1", 1, { round: 0, present: [], isOpen: false }), call)
     expectMeeting(alone, { round: 1, present: ["n1"], isOpen: true })
     expectEffects(alone, opened)

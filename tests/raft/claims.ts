@@ -12,7 +12,7 @@ export interface RowOutcome {
   readonly event?: RaftEvent
   readonly state: RaftNode
   readonly effects: readonly Effect[]
-  /** The guards, handlers and rules that acted in the last step. */
+  /** The guards, handlers and triggers that acted in the last step. */
   readonly because?: readonly string[]
   readonly scenario: string
 }

@@ -108,7 +108,7 @@ export function formatEventAt({ voters, oldVoters }: RaftNode, event: RaftEvent)
 }
 
 /**
- * Lists the guards, handlers and rules that acted in a step, to help locate a bug or a missing rule. Those of earlier
+ * Lists the guards, handlers and triggers that acted in a step, to help locate a bug or a missing rule. Those of earlier
  * projects may come from the reference solution.
  */
 export function formatActed(because: unknown, event?: RaftEvent): string {

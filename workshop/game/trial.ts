@@ -11,7 +11,7 @@ import { narrate, type Story } from "./story.ts"
 export interface TurningPoint extends FlawDifference {
   /** The move, counted from 0. */
   readonly at: number
-  /** The guards, handlers and rules that acted in the step. */
+  /** The guards, handlers and triggers that acted in the step. */
   readonly because: readonly string[]
 }
 

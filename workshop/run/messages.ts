@@ -29,7 +29,7 @@ export type SuiteReport =
       readonly ran: string
       readonly failure: Failure | undefined
       readonly remark: string | undefined
-      /** The guards, handlers and rules that acted in the check. */
+      /** The guards, handlers and triggers that acted in the check. */
       readonly acted: readonly string[]
       readonly ms: number
       /** How many calls of `console.log` and the like were not forwarded. */

@@ -12,7 +12,7 @@ export interface CheckOutcome extends CheckInfo {
   readonly failure: Failure | undefined
   /** Something that the check has measured, as a sentence. */
   readonly remark?: string | undefined
-  /** The guards, handlers and rules that acted in it, by their names in `because`. */
+  /** The guards, handlers and triggers that acted in it, by their names in `because`. */
   readonly acted?: readonly string[]
   /** Whether it is known to fail only after other checks: see `alone.ts`. */
   readonly passesAlone?: boolean

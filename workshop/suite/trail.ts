@@ -5,7 +5,7 @@
 import { fieldOf } from "./field-of.ts"
 import type { Trail } from "./protocol.ts"
 
-/** The guards, handlers and rules that have acted in this check. */
+/** The guards, handlers and triggers that have acted in this check. */
 const actedInCheck = new Set<string>()
 
 /** What has run since the check began, or since `forgetTrail`. */

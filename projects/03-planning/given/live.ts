@@ -131,7 +131,7 @@ class LiveServer {
       log: { usage: "log", help: "this server's log, with committed entries marked", run: () => formatLog(this.#node) },
       why: {
         usage: "why",
-        help: "recent events and the guards, handlers and kernel rules that acted",
+        help: "recent events and the guards, handlers and triggers that acted",
         run: () => this.#history.slice(-recentEvents).join("\n"),
       },
     }

@@ -14,7 +14,7 @@ export type Part<I extends Typed> = Feature<FullNode, I, FullEffect>
 export const ownEntry: Part<never> = {
   name: "ownEntry",
   handlers: {},
-  rules: {
+  triggers: {
     begin: ({ role, log, currentTerm }) =>
       role === "leader" && lastTerm(log) < currentTerm
         ? { set: { log: appendNewCommand(log, currentTerm, null) } }

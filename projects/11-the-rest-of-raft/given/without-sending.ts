@@ -13,7 +13,7 @@ export const withoutSending: typeof replication = {
     AppendEntriesResponse: (node, event) => silenced(node, replication.handlers.AppendEntriesResponse(node, event)),
     heartbeatTimeout: () => undefined,
   },
-  rules: {},
+  triggers: {},
 }
 
 type Result = Change<RaftNode, Effect> | undefined

@@ -37,7 +37,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
   readonly rounds = new Set<number>()
   /** The number of reads so far, which is also the id of the latest read. */
   reads = 0
-  /** For each server, the guards, handlers and rules that acted in its last step. */
+  /** For each server, the guards, handlers and triggers that acted in its last step. */
   readonly #acted = new Map<ServerId, readonly string[]>()
   readonly #step: FullStep
   readonly #snapshotLength: number

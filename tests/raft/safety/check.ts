@@ -126,7 +126,7 @@ const maxLoops = 3
 
 /** Whether project 3's `compose` gave up on a feature that never settles, or a call to Python or Go timed out. */
 const isLoop = ({ cause }: CheckFailure): boolean =>
-  hasCode(cause, ["ENDLESS_RULES"]) || (cause instanceof Error && cause.name === "TimeoutError")
+  hasCode(cause, ["ENDLESS_TRIGGERS"]) || (cause instanceof Error && cause.name === "TimeoutError")
 
 const minShrinkTries = 30
 

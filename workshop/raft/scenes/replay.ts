@@ -18,7 +18,7 @@ export interface Frame {
   /** The index of the message removed from `inFlight`, or -1 if none was removed. */
   readonly removed: number
   readonly sent: readonly Message[]
-  /** The guards, handlers and rules that applied. */
+  /** The guards, handlers and triggers that applied. */
   readonly because: readonly string[]
   readonly reads: readonly ReadResult[]
   /** The property that the action violates: one of Figure 3, or Fresh Reads. */

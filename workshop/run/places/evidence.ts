@@ -15,7 +15,7 @@ export class Evidence {
   readonly filesOfGroup: readonly string[]
   readonly #checks: readonly CheckOutcome[]
   readonly #tasks: ReadonlyMap<Task, Line | undefined>
-  /** The guards, handlers and rules that have acted in any check, by their names in `because`. */
+  /** The guards, handlers and triggers that have acted in any check, by their names in `because`. */
   readonly #parts = new Map<string, Part>()
 
   constructor({ stage, checks }: SuiteOutcome, check: CheckOutcome, code: LearnerCode) {
@@ -96,7 +96,7 @@ export class Evidence {
     return parts.map(({ line }) => line).filter((line) => this.isAdded(line))
   }
 
-  /** The guards, handlers and rules that have acted. */
+  /** The guards, handlers and triggers that have acted. */
   actedIn({ acted }: Trail): readonly Part[] {
     return acted.flatMap((name) => this.#parts.get(name) ?? [])
   }

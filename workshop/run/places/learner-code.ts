@@ -14,11 +14,11 @@ export interface Line {
   readonly place: string
   /** The declaration at the top of the file that the line belongs to. */
   readonly owner: string
-  /** `guards`, `handlers` or `rules`, if the line is in that table of a feature. */
+  /** `guards`, `handlers` or `triggers`, if the line is in that table of a feature. */
   readonly table: string | undefined
 }
 
-/** A guard, handler or rule. */
+/** A guard, handler or trigger. */
 export interface Part {
   readonly line: Line
   readonly table: Line["table"]
@@ -28,7 +28,7 @@ export const isGiven = (file: string): boolean => /\/given\/|\/(contract|not-imp
 
 const topLevelDeclaration = /^(?:export )?(?:async )?(?:function|def|func|const|class)\b\W*(\w+)/
 
-const startOfTable = /^\s+(guards|handlers|rules): \{/
+const startOfTable = /^\s+(guards|handlers|triggers): \{/
 
 /** A method, and a property that is a function. */
 const memberDeclarations = [
@@ -99,7 +99,7 @@ export class LearnerCode {
     return undefined
   }
 
-  /** A guard, handler or rule, by its name in `because`, such as `election.becomeLeader`. */
+  /** A guard, handler or trigger, by its name in `because`, such as `election.becomeLeader`. */
   findPart(qualifiedName: string): Part | undefined {
     const [featureName = "", ...rest] = qualifiedName.split(".")
     const naming = new RegExp(`\\bname: ["'\`]${escapeRegExp(featureName)}["'\`]`)

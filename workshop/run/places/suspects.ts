@@ -47,7 +47,7 @@ function mostLikely(
   const ran = evidence.ranIn(trail)
   const hasRun = (line: Line): boolean => ran.includes(line)
 
-  // One mistake usually causes all the failures. A guard or a rule that does nothing leaves no trail, though.
+  // One mistake usually causes all the failures. A guard or a trigger that does nothing leaves no trail, though.
   const mayExplainAll = (line: Line): boolean => !hasRun(line) || evidence.ranInAllFailures(line)
   let functions = prefer(candidates, mayExplainAll)
 
@@ -86,7 +86,7 @@ function responsibleFor(evidence: Evidence, task: Task, trail: Trail): readonly 
     return acting.length > 0 ? acting : undefined
   }
 
-  // Guards and rules see every event. Any other function must be called, and there is no sign that it was.
+  // Guards and triggers see every event. Any other function must be called, and there is no sign that it was.
   const isBystander = task.table === undefined && trail.events.length > 0 && ran.length > 0
   return isBystander ? [] : functions
 }
@@ -109,6 +109,6 @@ function rivalsOf(
   // to if the handler has ignored the event.
   const guards = acted.filter(({ table }) => table === "guards").map(({ line }) => line)
   const idleHandlers = ran.filter((line) => line.table === "handlers" && !acted.some((part) => part.line === line))
-  const isRule = tasks.some(({ table }) => table === "rules")
-  return [...added, ...guards, ...(isRule ? idleHandlers : [])]
+  const isTrigger = tasks.some(({ table }) => table === "triggers")
+  return [...added, ...guards, ...(isTrigger ? idleHandlers : [])]
 }

@@ -13,7 +13,7 @@ export interface Task {
   readonly name: string | undefined
   /** The name that its stub reports. A check calls it by that name, if it calls it at all. */
   readonly label: string | undefined
-  /** `undefined` if it is not a guard, handler or rule. */
+  /** `undefined` if it is not a guard, handler or trigger. */
   readonly table: Line["table"]
   readonly rules: readonly number[]
 }
@@ -41,9 +41,9 @@ export function tasksOf(stage: Stage, tree: string): readonly Task[] {
   return tasks
 }
 
-/** A kernel rule may be declared on its own, and only be listed in its feature. */
+/** A trigger may be declared on its own, and only be listed in its feature. */
 function tableListing(skeleton: readonly Line[], name: string): Line["table"] {
-  const listing = skeleton.find(({ table, text }) => table === "rules" && text.split(/\W+/).includes(name))
+  const listing = skeleton.find(({ table, text }) => table === "triggers" && text.split(/\W+/).includes(name))
   return listing?.table
 }
 

@@ -213,7 +213,7 @@ describe("a student", () => {
     expect(await postToApi("real")).toMatchObject({ broken: null })
     expect(await postToApi("yours")).toMatchObject({ outcome: "holds" })
 
-    // Minifying keeps the names of a Raft's guards and rules.
+    // Minifying keeps the names of a Raft's guards and triggers.
     const raftCode = /\b(olderTerm|sendNewEntries|becomeLeader)\b/
     expect(await raftText("solutions")).toMatch(raftCode)
 

@@ -8,7 +8,7 @@ const text = `export const feature = {
     propose: (node) => helper(node),
     heartbeatTimeout: (node) => undefined,
   },
-  rules: { sendMore },
+  triggers: { sendMore },
 }
 export const step = compose(feature)
 function sendMore(node) {

@@ -55,7 +55,7 @@ describe("the place", () => {
     RequestVote: answerCandidate,
     RequestVoteResponse: (node, message) => undefined,
   },
-  rules: { win },
+  triggers: { win },
 }
 function answerCandidate(node, message) {
 }

@@ -169,7 +169,7 @@ export const election: Feature<RaftNode, ElectionEvent, Effect> = {
     RequestVote: (node, message) => new Elector(node).vote(message),
     RequestVoteResponse: (node, message) => new Elector(node).count(message),
   },
-  rules: { win: (node) => new Elector(node).win() },
+  triggers: { win: (node) => new Elector(node).win() },
 }
 
 /** Given: one server's reaction to one event. Terms are compared before anything else sees a message. */

@@ -95,9 +95,9 @@ function isFunction(node: ts.Node): boolean {
   return ts.isFunctionLike(hasValue ? node.initializer : node)
 }
 
-/** A feature's `guards`, `handlers` or `rules`. */
+/** A feature's `guards`, `handlers` or `triggers`. */
 function isTableOfParts(node: ts.Node): node is ts.PropertyAssignment {
-  return ts.isPropertyAssignment(node) && ["guards", "handlers", "rules"].includes(node.name.getText())
+  return ts.isPropertyAssignment(node) && ["guards", "handlers", "triggers"].includes(node.name.getText())
 }
 
 /** The functions that a feature lists by name, as in `rules: { applyCommitted }`. */

@@ -81,7 +81,7 @@ test("a hint is about the rules of the failing check, or says that there is none
   for (let i = 0; i < 2; i++) await clone.expectSuccess("hint 6", /Did the message match\? \(hint 1 of 1 for 6b\.6\)/)
 
   edit("projects/06-consensus/commitment.ts", "if (commitIndex <= lastApplied) return undefined", "")
-  expect(await clone.expectFailure("test 6a.1", "these kernel rules are still firing")).not.toMatch(
+  expect(await clone.expectFailure("test 6a.1", "these triggers are still firing")).not.toMatch(
     /kernel\.ts|Majority commit/,
   )
   await clone.expectSuccess("hint 6", "There is no hint for this failure")

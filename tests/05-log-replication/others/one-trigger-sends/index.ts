@@ -1,4 +1,4 @@
-// Handlers only mark a follower as due, and one rule sends. One batch is in flight; only replies move nextIndex.
+// Handlers only mark a follower as due, and one trigger sends. One batch is in flight; only replies move nextIndex.
 import { compose, others } from "#03-planning"
 import { appendEntries, appendNewCommand, entriesFrom, lastIndex, termAt } from "#04-the-log"
 import type { Change, Effect, Feature, RaftNode, Step } from "../../../../projects/03-planning/contract.ts"
@@ -111,7 +111,7 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
       return { set: { nextIndex: { ...node.nextIndex, [from]: guess }, ...mark(node, [from], "due") } }
     },
   },
-  rules: {
+  triggers: {
     flush: (node) => {
       if (node.role !== "leader") return undefined
       const due = Object.entries(node.nextIndex).find(([id]) => statusOf(node, id) === "due")
