@@ -2,7 +2,7 @@ import { setTimeout as wait } from "node:timers/promises"
 import { connectCluster } from "#10-the-system"
 
 const addresses = [8001, 8002, 8003].map((port) => ({ host: "127.0.0.1", port }))
-const client = connectCluster({ addresses, patience: 60_000 })
+const client = connectCluster({ addresses, timeoutMs: 60_000 })
 
 await client.command("SET", "count", "0")
 for (let sent = 1; sent <= 1_000; sent++) {

@@ -29,7 +29,7 @@ console.log("n3 has caught up.")
 await Promise.all([n1.close(), n3.close()])
 
 async function writeValues(): Promise<void> {
-  const client = connectCluster({ addresses: [8001, 8002].map((port) => ({ host, port })), patience: 60_000 })
+  const client = connectCluster({ addresses: [8001, 8002].map((port) => ({ host, port })), timeoutMs: 60_000 })
 
   while (written < count) {
     written++

@@ -9,7 +9,7 @@ import type {
 } from "../../projects/03-planning/contract.ts"
 import { formatAddress } from "./addresses.ts"
 
-export function netCommands({ id, net, patience = 1000 }: PingOptions): NetCommands {
+export function netCommands({ id, net, timeoutMs = 1000 }: PingOptions): NetCommands {
   /** Pings waiting for a Pong, keyed by nonce. */
   const waiting = new Map<number, { readonly server: ServerId; readonly answered: () => void }>()
   // Start with a random nonce, so that a late Pong meant for an earlier process with this id does not count as a reply.
@@ -24,7 +24,7 @@ export function netCommands({ id, net, patience = 1000 }: PingOptions): NetComma
         resolve(alive)
       }
 
-      const timer = setTimeout(done, patience, false)
+      const timer = setTimeout(done, timeoutMs, false)
       waiting.set(mine, {
         server,
         answered: () => {
@@ -45,7 +45,7 @@ export function netCommands({ id, net, patience = 1000 }: PingOptions): NetComma
       if (!peers.includes(server)) return `unknown server ${server}; ${choices}`
 
       const start = performance.now()
-      if (!(await isAlive(server))) return `${server} does not answer (waited ${String(patience / 1000)} s)`
+      if (!(await isAlive(server))) return `${server} does not answer (waited ${String(timeoutMs / 1000)} s)`
       return `${server} is alive (${(performance.now() - start).toFixed(1)} ms)`
     },
   }

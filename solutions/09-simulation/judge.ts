@@ -39,17 +39,17 @@ export class LivenessJudge {
   /** A leader must be elected by this time, and clients must receive replies from then on. */
   readonly deadline: Millis
   readonly #recovery: Millis
-  readonly #patience: Millis
+  readonly #clientTimeoutMs: Millis
   /**
    * For each client, the number of consecutive requests it has given up on. Only requests made after the deadline
    * count.
    */
   readonly #failures = new Map<string, number>()
 
-  constructor(lastFaultEnds: Millis, recovery: Millis, patience: Millis) {
+  constructor(lastFaultEnds: Millis, recovery: Millis, clientTimeoutMs: Millis) {
     this.deadline = lastFaultEnds + recovery
     this.#recovery = recovery
-    this.#patience = patience
+    this.#clientTimeoutMs = clientTimeoutMs
   }
 
   /** Call this at the deadline. */
@@ -71,7 +71,7 @@ export class LivenessJudge {
 
     const count = (this.#failures.get(client) ?? 0) + 1
     this.#failures.set(client, count)
-    if (count * this.#patience < this.#recovery) return
+    if (count * this.#clientTimeoutMs < this.#recovery) return
 
     const what = `${client} got no reply to its last ${String(count)} requests, although all faults have ended`
     throw new Broken("Every client is answered", what)

@@ -81,7 +81,7 @@ class Simulation {
 
   #startClients(lastFaultEnds: number): void {
     const { workload, recovery } = this.#settings
-    const liveness = new LivenessJudge(lastFaultEnds, recovery, workload?.patience ?? 0)
+    const liveness = new LivenessJudge(lastFaultEnds, recovery, workload?.timeoutMs ?? 0)
     this.#clock.at(liveness.deadline, () => {
       liveness.expectLeader(this.#tally.hadLeaderSince(lastFaultEnds))
     })

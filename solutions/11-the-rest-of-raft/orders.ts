@@ -8,7 +8,7 @@ import { error } from "../../projects/11-the-rest-of-raft/given/replies.ts"
 import { isHeardSince } from "./followers.ts"
 
 /** How many heartbeats the servers that an order needs may take to respond. */
-const patience = 10
+const maxHeartbeats = 10
 
 /** The reply to an operator, and the event for Raft unless the order is refused. */
 interface Decision {
@@ -38,7 +38,9 @@ export function decide<C>(options: ReplicaOptions, replica: FullReplica<C>, pend
   const needed = order.type === "transferLeadership" ? [order.to] : order.voters
   if (!isQuorum({ ...node, voters: needed, oldVoters: [] }, counts)) {
     const silent = needed.filter((server) => !counts(server)).join(", ")
-    return beats - since < patience ? null : refuse(`this cannot succeed while there is no response from ${silent}`)
+    return beats - since < maxHeartbeats
+      ? null
+      : refuse(`this cannot succeed while there is no response from ${silent}`)
   }
 
   if (order.type === "transferLeadership") return start(order, "started; run `leader` to see the current leader")
@@ -49,7 +51,9 @@ export function decide<C>(options: ReplicaOptions, replica: FullReplica<C>, pend
   // Without a successor, a removed leader's clients would wait forever (dissertation, 3.10 and 4.2.2).
   const [to] = staying.filter(responds).toSorted((a, b) => (node.matchIndex[b] ?? 0) - (node.matchIndex[a] ?? 0))
   if (to === undefined) {
-    return beats - since < patience ? null : refuse(`no response from ${staying.join(", ")}, which would have to lead`)
+    return beats - since < maxHeartbeats
+      ? null
+      : refuse(`no response from ${staying.join(", ")}, which would have to lead`)
   }
 
   const handOver = { type: "transferLeadership", to } as const

@@ -32,20 +32,20 @@ export const prevote: Part<PreVoteEvent> = {
     /**
      * Section 6: a server that has recently heard from a leader ignores vote requests and does not adopt their terms.
      */
-    loyal: (node, event) =>
+    leaderStickiness: (node, event) =>
       isVoteRequest(event) && (node.role === "leader" || node.heard) ? { stop: true } : undefined,
 
     /**
      * Refuses a PreVote from an older term and tells the sender the current term. Project 7's guard does not handle this
      * message type.
      */
-    askedFromThePast: (node, event) =>
+    refuseStalePreVote: (node, event) =>
       event.type === "PreVote" && isPreVote(event) && event.term < node.currentTerm
         ? { stop: true, effects: [answer(node, event, false)] }
         : undefined,
 
     /** Before starting an election, a server asks whether it could win. Its term does not change. */
-    askFirst: (node, { type }) =>
+    preVoteFirst: (node, { type }) =>
       type === "electionTimeout" && node.role !== "leader" ? startPreVote(node) : undefined,
 
     /**
@@ -80,13 +80,13 @@ export const prevote: Part<PreVoteEvent> = {
     ConfirmResponse: markActive,
   },
   triggers: {
-    stand: (node) =>
+    becomeCandidate: (node) =>
       isPreVoting(node) && isQuorum(node, (server) => node.preVote.granted.includes(server))
         ? startElection(node)
         : undefined,
 
     /** A new leader starts with no replies and has a full timeout to collect them. */
-    beginToCount: (node) => (node.role !== "leader" && node.active.length > 0 ? { set: { active: [] } } : undefined),
+    resetActive: (node) => (node.role !== "leader" && node.active.length > 0 ? { set: { active: [] } } : undefined),
   },
 }
 

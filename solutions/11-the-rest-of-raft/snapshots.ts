@@ -23,7 +23,7 @@ export const snapshots: Part<SnapshotEvent> = {
      * Replies with the current term if the message is from an older one; otherwise, the sender would retry forever.
      * Project 7's guard does not handle snapshot messages.
      */
-    fromThePast: (node, event) =>
+    refuseStaleTerm: (node, event) =>
       isPart(event) && event.term < node.currentTerm
         ? { stop: true, effects: [answerTo(node, event, 0, false)] }
         : undefined,
@@ -45,7 +45,7 @@ export const snapshots: Part<SnapshotEvent> = {
       if (!Object.hasOwn(node.nextIndex, answer.from)) return undefined // it has been removed since
 
       const installing = node.installing[answer.from]
-      if (!isUnderWay(node, installing, answer.lastIncludedIndex)) return undefined
+      if (!isInProgress(node, installing, answer.lastIncludedIndex)) return undefined
       if (answer.installed) return installed(node, answer.from, answer.lastIncludedIndex)
 
       // A probe is an empty part, sent with each heartbeat and numbered like the last real part (`sent`). It travels
@@ -71,7 +71,7 @@ export const snapshots: Part<SnapshotEvent> = {
 
       const { lastIncludedIndex } = node.snapshot
       const peer = Object.keys(node.nextIndex).find(
-        (peer) => needsSnapshot(node, peer) && !isUnderWay(node, node.installing[peer], lastIncludedIndex),
+        (peer) => needsSnapshot(node, peer) && !isInProgress(node, node.installing[peer], lastIncludedIndex),
       )
       return peer === undefined ? undefined : sendPart(node, peer, 0)
     },
@@ -86,7 +86,7 @@ function needsSnapshot({ nextIndex, log }: FullNode, peer: ServerId): boolean {
 type Installing = FullNode["installing"][string]
 
 /** Whether this leader is sending its latest snapshot, and that is the one up to `lastIncludedIndex`. */
-function isUnderWay(
+function isInProgress(
   { role, currentTerm, snapshot }: FullNode,
   installing: Installing | undefined,
   lastIncludedIndex: number,

@@ -14,7 +14,7 @@ export const transfer: Part<TransferLeadership | TimeoutNow | ElectionTimeout> =
   name: "transfer",
   guards: {
     /** New entries would keep delaying the transfer, because the successor needs all of them first. */
-    takeNothingNew: ({ role, transfer }, { type }) =>
+    refuseProposals: ({ role, transfer }, { type }) =>
       role === "leader" && transfer !== null && type === "propose"
         ? { stop: true, effects: [{ type: "refused", leader: null }] }
         : undefined,

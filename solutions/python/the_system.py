@@ -18,7 +18,7 @@ from the_log import lastIndex
 # In seconds.
 heartbeatInterval = 0.05
 electionTimeout = (0.2, 0.4)
-patience = 5  # how long a client's command may take
+clientTimeout = 5  # how long a client's command may take
 
 maxQueuedMessages = 1000  # for each peer
 maxSessions = 1000
@@ -99,7 +99,7 @@ class Server:
         client = queue.Queue()
         self.inputs.put([{"type": "propose", "command": request}, client])
         try:
-            answer = client.get(timeout=patience)
+            answer = client.get(timeout=clientTimeout)
         except queue.Empty:
             return b"-UNKNOWN the command was not committed in time; it may still be applied later\r\n"
 

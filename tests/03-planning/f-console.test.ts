@@ -27,7 +27,7 @@ interface Console extends NetCommands {
 
 /** n1's console, on a fake network that only records what is sent; `onSend` may reply immediately. */
 function fakeConsole(
-  { peers = [peer("n2"), peer("n3")], patience = 10_000 }: { peers?: readonly PeerStatus[]; patience?: number } = {},
+  { peers = [peer("n2"), peer("n3")], timeoutMs = 10_000 }: { peers?: readonly PeerStatus[]; timeoutMs?: number } = {},
   onSend?: (ping: Ping) => void,
 ): Console {
   const sent: Ping[] = []
@@ -36,7 +36,7 @@ function fakeConsole(
     onSend?.(ping)
   }
 
-  const made = project.netCommands({ id: "n1", net: { send, peers: () => peers }, patience })
+  const made = project.netCommands({ id: "n1", net: { send, peers: () => peers }, timeoutMs })
   return {
     commands: made.commands,
     onPing: (ping) => made.onPing(ping),
@@ -146,13 +146,13 @@ group("3f", "The console", () => {
   })
 
   check("3f.5", [39], "`ping` reports that a server did not respond", async () => {
-    const console = fakeConsole({ patience: 5 })
+    const console = fakeConsole({ timeoutMs: 5 })
     requireSilent(await console.run("ping n2"), "n2", "“ping n2” gets no Pong; the timeout is 5 ms")
     requireSilent(await console.run("ping n3"), "n3", "then “ping n3” gets no Pong")
   })
 
   check("3f.6", [39], "`ping` ignores a Pong with the wrong nonce or from the wrong server", async () => {
-    const wrong = fakeConsole({ patience: 250 })
+    const wrong = fakeConsole({ timeoutMs: 250 })
     const answer = wrong.run("ping n2")
     const ping = await lastPing(wrong, 1, "“ping n2”")
 
@@ -167,7 +167,7 @@ group("3f", "The console", () => {
   })
 
   check("3f.7", [39], "a late Pong is not matched to a later ping; a duplicate is harmless", async () => {
-    const console = fakeConsole({ patience: 150 })
+    const console = fakeConsole({ timeoutMs: 150 })
     requireSilent(await console.run("ping n2"), "n2", "the first “ping n2” gets no Pong")
 
     const late = await lastPing(console, 1, "the first “ping n2”")
@@ -218,7 +218,7 @@ group("3f", "The console", () => {
   })
 
   check("3f.10", [41], "a Ping that arrives while `ping` is waiting does not count as the reply", async () => {
-    const console = fakeConsole({ patience: 150 })
+    const console = fakeConsole({ timeoutMs: 150 })
     const answer = console.run("ping n2")
     const ping = await lastPing(console, 1, "“ping n2”")
     console.onPing({ type: "Ping", from: "n2", to: "n1", nonce: ping.nonce })
@@ -316,6 +316,6 @@ async function startConsole(id: string, after: After, cluster: Cluster): Promise
   })
   after(() => net.close())
 
-  made.console = project.netCommands({ id, net, patience: 3000 })
+  made.console = project.netCommands({ id, net, timeoutMs: 3000 })
   return made.console
 }

@@ -40,7 +40,7 @@ group("9e", "The run", () => {
   check("9e.31", [40, 43], "a client also thinks after giving up, and sends nothing after `until`", () => {
     expectRun(
       protocols.silent,
-      { servers: 1, workload: { patience: 90, until: 700 } },
+      { servers: 1, workload: { timeoutMs: 90, until: 700 } },
       { invoked: every(140, { from: 50, to: 610 }), answered: 0, gaveUp: 5 },
     )
   })
@@ -154,7 +154,7 @@ group("9e", "The run", () => {
     ]
 
     for (const { seed, what, options } of cases) {
-      const workload = { ...oneClient, patience: 20_000, until: 20_000 }
+      const workload = { ...oneClient, timeoutMs: 20_000, until: 20_000 }
       const { history, statistics } = run({ seed, ...options, workload, duration: 50_000 })
       const scenario = `n1 and n2 ${what}, n3 applies everything; timeout 20,000 ms, seed ${seed}`
       holds(history.length > 5, scenario, "many requests", String(history.length))
@@ -191,7 +191,7 @@ group("9e", "The run", () => {
   check("9e.38", [43, 44], "a client that has given up ignores a late reply and does not retry", () => {
     expectRun(
       protocols.instant,
-      { servers: 1, latency: 40, workload: { patience: 30 } },
+      { servers: 1, latency: 40, workload: { timeoutMs: 30 } },
       {
         propose: { n1: every(80, { from: 90, to: 970 }) },
         invoked: every(80, { from: 50, to: 930 }),
@@ -203,15 +203,15 @@ group("9e", "The run", () => {
     // The first request arrives at 150 + 40 ms. A cycle takes 210 ms: 60 to give up, and 150 to think.
     expectRun(
       protocols.refusing,
-      { servers: 1, latency: 40, workload: { think: constant(150), patience: 60 } },
+      { servers: 1, latency: 40, workload: { think: constant(150), timeoutMs: 60 } },
       { propose: { n1: every(210, { from: 190, to: 820 }) } },
     )
 
     const { what, node } = protocols.refusing
-    const workload = { ...oneClient, think: constant(2_000), patience: 300 }
+    const workload = { ...oneClient, think: constant(2_000), timeoutMs: 300 }
     const result = run({ node, servers: 1, workload, duration: 30_000 })
     const asked = stepTimes(result, "n1", "propose")
-    const lastArrivalMs = 306 // the client's patience, 5 ms of latency, and 1 ms to spare
+    const lastArrivalMs = 306 // the client's timeout, 5 ms of latency, and 1 ms to spare
     const isDuringRequest = (at: number) =>
       result.history.some(({ invoked }) => at >= invoked && at <= invoked + lastArrivalMs)
     const late = asked.filter((at) => !isDuringRequest(at))
@@ -226,7 +226,7 @@ group("9e", "The run", () => {
         servers: 1,
         heartbeat: 200,
         duration: 690,
-        workload: { think: constant(100), patience: 600 },
+        workload: { think: constant(100), timeoutMs: 600 },
         faults: [crash("n1", { at: 150, for: 20 })],
       },
       { invoked: [100], returned: [null] },
@@ -279,7 +279,7 @@ group("9e", "The run", () => {
 
   const ordered = "the history lists every request once, in the order sent, with the times seen by the client"
   check("9e.41", [44], ordered, () => {
-    const workload = { clients: 5, keys: 2, think: between(5, 60), patience: 40, until: 2_000 }
+    const workload = { clients: 5, keys: 2, think: between(5, 60), timeoutMs: 40, until: 2_000 }
     const node = toy((self, event) => (stepsOf(self) % 4 === 3 ? undefined : applyAtOnce(self, event)))
     const network = { latency: between(1, 30) }
     const { history, events } = run({ node, servers: 1, workload, network, duration: 2_010 })

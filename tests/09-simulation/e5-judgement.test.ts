@@ -203,7 +203,7 @@ group("9e", "The run", () => {
         heartbeat: 500,
         recovery: 5000,
         duration: 40000,
-        workload: { think: constant(100), patience: 1000 },
+        workload: { think: constant(100), timeoutMs: 1000 },
       },
       { violation: { at: 11000, property: "Every client is answered" } },
     )
@@ -215,7 +215,7 @@ group("9e", "The run", () => {
         heartbeat: 500,
         recovery: 5000,
         duration: 40000,
-        workload: { think: constant(100), patience: 1000 },
+        workload: { think: constant(100), timeoutMs: 1000 },
         faults: [pause("n1", { at: 100, for: 1400 })],
       },
       { violation: { at: 12100, property: "Every client is answered" } },
@@ -228,7 +228,7 @@ group("9e", "The run", () => {
         heartbeat: 500,
         recovery: 5000,
         duration: 40000,
-        workload: { think: constant(100), patience: 2600 },
+        workload: { think: constant(100), timeoutMs: 2600 },
       },
       { violation: { at: 10800, property: "Every client is answered" } },
     )
@@ -240,7 +240,7 @@ group("9e", "The run", () => {
         heartbeat: 500,
         recovery: 5000,
         duration: 10900,
-        workload: { think: constant(100), patience: 1000 },
+        workload: { think: constant(100), timeoutMs: 1000 },
       },
       { violation: null },
     )
@@ -254,7 +254,7 @@ group("9e", "The run", () => {
         heartbeat: 500,
         recovery: 5000,
         duration: 60000,
-        workload: { think: constant(100), patience: 1000 },
+        workload: { think: constant(100), timeoutMs: 1000 },
       },
       { violation: null, answered: 13 },
     )
@@ -266,7 +266,7 @@ group("9e", "The run", () => {
         heartbeat: 500,
         recovery: 5000,
         duration: 10000,
-        workload: { clients: 4, think: constant(100), patience: 1000 },
+        workload: { clients: 4, think: constant(100), timeoutMs: 1000 },
       },
       { violation: null },
     )
@@ -278,7 +278,7 @@ group("9e", "The run", () => {
         heartbeat: 500,
         recovery: 5000,
         duration: 40000,
-        workload: { clients: 3, mix: { read: 0, write: 1, cas: 0 }, think: constant(100), patience: 1000 },
+        workload: { clients: 3, mix: { read: 0, write: 1, cas: 0 }, think: constant(100), timeoutMs: 1000 },
       },
       { violation: { at: 11000, property: "Every client is answered" } },
     )
@@ -290,7 +290,7 @@ group("9e", "The run", () => {
         heartbeat: 500,
         recovery: 5000,
         duration: 40000,
-        workload: { clients: 3, mix: { read: 0, write: 1, cas: 0 }, think: constant(100), patience: 1000 },
+        workload: { clients: 3, mix: { read: 0, write: 1, cas: 0 }, think: constant(100), timeoutMs: 1000 },
       },
       { violation: { at: 11000, property: "Every client is answered" } },
     )
@@ -361,7 +361,7 @@ group("9e", "The run", () => {
       ["workload.keys", { workload: { keys: 0 } }],
       ["workload.mix", { workload: { mix: { read: -1, write: 2, cas: 1 } } }],
       ["workload.think", { workload: { think: zero } }],
-      ["workload.patience", { workload: { patience: -1 } }],
+      ["workload.timeoutMs", { workload: { timeoutMs: -1 } }],
       ["workload.until", { workload: { until: Number.NaN } }],
       ["recovery", { recovery: -1 }],
       ["faults", { faults: [crash("n1", { at: -1, for: 10 })] }],

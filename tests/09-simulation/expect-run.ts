@@ -37,7 +37,7 @@ export const oneClient: Partial<Workload> = {
   clients: 1,
   keys: 1,
   think: constant(50),
-  patience: 500,
+  timeoutMs: 500,
   until: 1_000_000,
 }
 

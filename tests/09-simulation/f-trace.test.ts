@@ -23,7 +23,7 @@ const eventful: SimulateOptions = {
   timers: { heartbeat: 60 },
   network: { latency: between(1, 30), loss: 0.2, duplicate: 0.2, reorder: 0.2 },
   disk: between(0, 5),
-  workload: { clients: 2, patience: 100 },
+  workload: { clients: 2, timeoutMs: 100 },
   faults: [crash("n2", { at: 500, for: 400 }), partition, pause("n3", { at: 2_000, for: 200 })],
 }
 
@@ -142,7 +142,7 @@ group("9f", "The trace", () => {
   })
 
   check("9f.5", [55], "the trace has faults, requests and results; a violation is on the second-to-last line", () => {
-    const workload = { clients: 1, think: constant(50), patience: 500, until: 400 }
+    const workload = { clients: 1, think: constant(50), timeoutMs: 500, until: 400 }
     const { events } = run({
       node: instantApplier,
       servers: 1,

@@ -23,7 +23,7 @@ const onlyTheThird: CreateNemesis =
       return getsThrough ? { kind: "delay", message, by: 0 } : { kind: "drop", message }
     })
 
-/** Delays all requests, so that a second server stands, and loses all that a leader sends. */
+/** Delays all requests, so that a second server campaigns, and loses all that a leader sends. */
 const secondCandidate: CreateNemesis =
   () =>
   ({ event, after, sent }) => {

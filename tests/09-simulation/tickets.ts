@@ -130,7 +130,7 @@ const ticketB: Ticket = {
     },
     {
       what: "it stood ten times in a row, and the other not once",
-      hint: "As soon as the other server stands, it wins. Who must time out first, every time, even after your nemesis has had to stop? Read the end of the ticket again.",
+      hint: "As soon as the other server campaigns, it wins. Who must time out first, every time, even after your nemesis has had to stop? Read the end of the ticket again.",
       find: (run) => {
         let inARow = 0
         return findStep(afterLeadersDeath(run), (seen) => {

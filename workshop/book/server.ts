@@ -59,11 +59,11 @@ const findInCrossing: FindFile = async (name) => {
 }
 
 /** How long a request waits for the build before it gets a page that says so, in milliseconds. */
-const patience = 1000
+const maxBuildWaitMs = 1000
 
 async function findInBook(building: Promise<Book>, path: string): ReturnType<FindFile> {
   try {
-    const book = await Promise.race([building, wait(patience, undefined, { ref: false })])
+    const book = await Promise.race([building, wait(maxBuildWaitMs, undefined, { ref: false })])
     // Release 4 served the game at the top. The book's script sends such links on.
     if (book) return book.files.get(path === gamePage ? "index.html" : path)
   } catch (error) {

@@ -85,10 +85,10 @@ class LiveCluster {
   constructor(after: After, cluster: LocalCluster, connect: Connect) {
     const { addresses } = cluster
     this.#cluster = cluster
-    this.#client = connect({ addresses, patience: Infinity }) // the cluster may be healed much later
+    this.#client = connect({ addresses, timeoutMs: Infinity }) // the cluster may be healed much later
     after(() => this.#client.close())
 
-    this.#load = new Load(after, { connect, addresses, pause, patience: Infinity })
+    this.#load = new Load(after, { connect, addresses, pause, timeoutMs: Infinity })
     void this.#checkUntilStopped()
   }
 

@@ -134,7 +134,7 @@ export function requireWorkload(name: string, workload: Workload): void {
   requirePositive(`${name}.mix`, read + write + cas)
 
   requireLasting(`${name}.think`, workload.think)
-  requirePositive(`${name}.patience`, workload.patience)
+  requirePositive(`${name}.timeoutMs`, workload.timeoutMs)
   requireTime(`${name}.until`, workload.until)
 }
 

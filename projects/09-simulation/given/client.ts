@@ -65,7 +65,7 @@ export class Client {
 
     const command = this.#chooseCommand()
     const operation = started(this.#name, command, clock.now)
-    const cancelTimeout = this.#later(workload.patience, () => {
+    const cancelTimeout = this.#later(workload.timeoutMs, () => {
       this.#leader = null
       this.#end(operation)
     })

@@ -71,7 +71,7 @@ function defaultWorkload(duration: Millis): Workload {
     keys: 3,
     mix: { read: 3, write: 2, cas: 1 },
     think: uniform(20, 200),
-    patience: 1_000,
+    timeoutMs: 1_000,
     until: Math.max(0, duration - 1_000),
   }
 }

@@ -1,6 +1,6 @@
 import type { Timing } from "../contract.ts"
 
-export const defaultTiming: Timing = { heartbeat: 50, election: [150, 300], patience: 5_000 }
+export const defaultTiming: Timing = { heartbeat: 50, election: [150, 300], timeoutMs: 5_000 }
 
 export type TimerName = "electionTimeout" | "heartbeatTimeout"
 

@@ -44,7 +44,7 @@ class Hunt {
       duration: attackTime,
       disk: { kind: "uniform", from: 1, to: 3 },
       // A leader may last for only a moment, so clients soon try elsewhere.
-      workload: { clients: 2, patience: 100, think: { kind: "uniform", from: 20, to: 120 }, until: attackTime },
+      workload: { clients: 2, timeoutMs: 100, think: { kind: "uniform", from: 20, to: 120 }, until: attackTime },
     })
 
     const random = createRandom(options.seed)

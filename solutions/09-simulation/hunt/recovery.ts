@@ -50,7 +50,7 @@ function awaitReply(parts: Parts, clients: Clients): void {
       keys: 1,
       mix: { read: 1, write: 1, cas: 0 },
       think: { kind: "constant", ms: 1 },
-      patience: 1_000,
+      timeoutMs: 1_000,
       // The first request is sent after 1 ms of `think`, just in time. A second one would be too late.
       until: parts.clock.now + 1,
     }

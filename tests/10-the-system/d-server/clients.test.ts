@@ -36,7 +36,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   check("10d.2", [26], "replies are in command order, however many commands are sent at once", async ({ after }) => {
-    const test = await TestCluster.start(after, 3, { ...relaxedTiming, patience: 10_000 })
+    const test = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 10_000 })
     const counts = Array.from({ length: 40 }, (_, i) => i + 1)
     const expected = counts.flatMap((i) => (i % 10 === 0 ? [`:${i}\r\n`, "+PONG\r\n"] : [`:${i}\r\n`]))
 
@@ -163,8 +163,8 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     holds(answer.includes(follower), "RAFT stepdown, at a follower", "a reply that names the follower", show(answer))
   })
 
-  check("10d.10", [31], "without a majority, a client gets UNKNOWN when `patience` runs out", async ({ after }) => {
-    const test = await TestCluster.start(after, 3, { ...relaxedTiming, patience: 150 })
+  check("10d.10", [31], "without a majority, a client gets UNKNOWN when `timeoutMs` runs out", async ({ after }) => {
+    const test = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 150 })
     const leader = await test.leader()
     const wire = await test.connect(leader)
     for (const id of test.ids.filter((other) => other !== leader)) await test.stop(id)
@@ -172,12 +172,12 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     wire.send(request("SET", "k", "v"))
     let reply: string | undefined
     void wire.reply().then((text) => (reply = text))
-    // Many short waits, since a busy machine delays them as much as the server. They end before the default `patience`.
+    // Many short waits, since a busy machine delays them as much as the server. They end before the default `timeoutMs`.
     for (let i = 0; i < 120 && reply === undefined; i++) await wait(25)
     requirePrefix(
       reply ?? "no reply in 3 s",
       "-UNKNOWN ",
-      "SET k v with both followers stopped and a `patience` of 150 ms",
+      "SET k v with both followers stopped and a `timeoutMs` of 150 ms",
     )
   })
 
@@ -262,9 +262,9 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   )
 
   check("10d.34", [26], "a server uses the timing that it is given, and defaults for the rest", async ({ after }) => {
-    const patient = await TestCluster.start(after, 1, { election: [600_000, 700_000] })
+    const withLongTimeout = await TestCluster.start(after, 1, { election: [600_000, 700_000] })
     const spread = await TestCluster.start(after, 1, { election: [1, 2e9] })
-    const usual = await TestCluster.start(after, 1, { patience: 30_000 })
+    const usual = await TestCluster.start(after, 1, { timeoutMs: 30_000 })
     const silent = await TestCluster.start(after, 2, { heartbeat: 600_000, election: [90, 130] })
 
     let firstLeadersTerm = Infinity
@@ -281,7 +281,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     await Promise.all([replaced, defaultTimeoutsPassed])
 
     const scenario = "a single server whose election timeout is ten minutes: its role"
-    same((await fetchStatus(patient, "n1")).role, "follower", scenario)
+    same((await fetchStatus(withLongTimeout, "n1")).role, "follower", scenario)
     same(
       (await fetchStatus(spread, "n1")).role,
       "follower",
@@ -291,7 +291,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
   check("10d.18", [43], "writes that could not be saved are not acknowledged", async ({ after }) => {
     const writeWithFullFollowers = async () => {
-      const { test, diskOf } = await startOnDisks(after, { ...relaxedTiming, patience: 1_500 })
+      const { test, diskOf } = await startOnDisks(after, { ...relaxedTiming, timeoutMs: 1_500 })
       const leader = await test.leader()
       const wire = await test.connect(leader)
       same(await wire.command("SET", "k", "1"), "+OK\r\n", "SET k 1 at the leader")
@@ -315,7 +315,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
   })
 
   check("10d.19", [26, 44], "a leader with hundreds of pending writes answers them all", async ({ after }) => {
-    const test = await TestCluster.start(after, 3, { ...relaxedTiming, patience: 30_000 })
+    const test = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 30_000 })
     const expected = Array.from({ length: 200 }, (_, i) => `:${i + 1}\r\n`)
 
     let tries = 0
@@ -335,7 +335,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     project.handleAll(addresses, project.startReplica<string>(leader("n1")), [])
     if (!(await passesInputsTogether(after))) return
 
-    const { test, diskOf } = await startOnDisks(after, { ...relaxedTiming, patience: 30_000 })
+    const { test, diskOf } = await startOnDisks(after, { ...relaxedTiming, timeoutMs: 30_000 })
     const wire = await test.connect(await test.leader())
     await wire.command("SET", "n", "0")
 

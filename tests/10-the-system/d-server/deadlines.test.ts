@@ -5,12 +5,12 @@ import { WatchedEngine } from "./watched-engine.ts"
 
 /**
  * Some checks must act before a deadline passes. If a busy machine makes them late, they pass without having seen
- * anything. So they are repeated with twice the `patience` until they are in time, four times in all at most.
+ * anything. So they are repeated with twice the `timeoutMs` until they are in time, four times in all at most.
  *
  * @param attempt  throws if the engine is wrong, and otherwise returns whether it was in time
  */
-async function untilInTime(patience: number, attempt: (patience: number) => Promise<boolean>): Promise<void> {
-  for (const factor of [1, 2, 4, 8]) if (await attempt(patience * factor)) return
+async function untilInTime(timeoutMs: number, attempt: (timeoutMs: number) => Promise<boolean>): Promise<void> {
+  for (const factor of [1, 2, 4, 8]) if (await attempt(timeoutMs * factor)) return
 }
 
 function blockEventLoop(milliseconds: number): void {
@@ -21,18 +21,18 @@ function blockEventLoop(milliseconds: number): void {
 }
 
 group("10d", "The server", { timeFactor: 4 }, () => {
-  check("10d.28", [31], "a request is given up when its own `patience` has run out", async ({ after }) => {
-    await untilInTime(60, async (patience) => {
-      const watched = new WatchedEngine(after, { patience })
+  check("10d.28", [31], "a request is given up when its own `timeoutMs` has run out", async ({ after }) => {
+    await untilInTime(60, async (timeoutMs) => {
+      const watched = new WatchedEngine(after, { timeoutMs })
       const askedAt = new Map<string, number>()
       const waited = new Map<string, number>()
       watched.onEvent = (event) => {
         const [, name] = /^handle giveUp (.+)$/.exec(event) ?? []
         if (name !== undefined) waited.set(name, performance.now() - (askedAt.get(name) ?? 0))
       }
-      watched.actions.push(`the timeout is ${patience} ms`)
+      watched.actions.push(`the timeout is ${timeoutMs} ms`)
 
-      /** Sends a request after `delay`, and requires a giveUp for it when its `patience` has run out. */
+      /** Sends a request after `delay`, and requires a giveUp for it when its `timeoutMs` has run out. */
       const requireGiveUp = async (name: string, delay: number): Promise<void> => {
         await wait(delay)
         askedAt.set(name, performance.now())
@@ -41,35 +41,35 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
         // Timers fire in order, however busy the machine is. So the engine's timer fires before these waits end.
         await wait(2)
-        await wait(patience + 5)
-        watched.actions.push(`${patience} ms have passed since request ${name}`)
+        await wait(timeoutMs + 5)
+        watched.actions.push(`${timeoutMs} ms have passed since request ${name}`)
         await watched.settle()
 
         const time = waited.get(name)
         const got = time === undefined ? "none yet" : `one after ${Math.round(time)} ms`
-        const hasWaitedInFull = time !== undefined && time > patience - 3
-        holds(hasWaitedInFull, watched.scenario, `a giveUp for ${name} after ${patience} ms`, got)
+        const hasWaitedInFull = time !== undefined && time > timeoutMs - 3
+        holds(hasWaitedInFull, watched.scenario, `a giveUp for ${name} after ${timeoutMs} ms`, got)
       }
 
-      // The attempt is in time if it would have noticed two mistakes: a deadline of half the `patience`, and a deadline
+      // The attempt is in time if it would have noticed two mistakes: a deadline of half the `timeoutMs`, and a deadline
       // that `slow-b` restarts.
       const start = performance.now()
-      const hasEndedBy = (share: number) => () => performance.now() - start < patience * share
+      const hasEndedBy = (share: number) => () => performance.now() - start < timeoutMs * share
       const [wouldSeeEarly, wouldSeeLate] = await Promise.all([
-        wait(patience * 0.6)
+        wait(timeoutMs * 0.6)
           .then(turns)
           .then(hasEndedBy(0.9)),
         requireGiveUp("slow-a", 0).then(hasEndedBy(1.45)),
-        requireGiveUp("slow-b", patience / 2),
+        requireGiveUp("slow-b", timeoutMs / 2),
       ])
       return wouldSeeEarly && wouldSeeLate
     })
   })
 
   check("10d.29", [30, 31], "a giveUp waits during a pause, and does not overtake its request", async ({ after }) => {
-    const run = async (patience: number, count: number, pauses: "before" | "after" | "never"): Promise<boolean> => {
-      const watched = new WatchedEngine(after, { patience })
-      watched.actions.push(`the timeout is ${patience} ms`)
+    const run = async (timeoutMs: number, count: number, pauses: "before" | "after" | "never"): Promise<boolean> => {
+      const watched = new WatchedEngine(after, { timeoutMs })
+      watched.actions.push(`the timeout is ${timeoutMs} ms`)
 
       const start = performance.now()
       if (pauses === "before") watched.pause()
@@ -79,16 +79,16 @@ group("10d", "The server", { timeFactor: 4 }, () => {
         await turns()
         watched.pause()
       }
-      const isInTime = performance.now() - start < patience - 2
+      const isInTime = performance.now() - start < timeoutMs - 2
 
       // The deadlines pass before the event loop gets a turn.
       blockEventLoop(2)
-      await wait(patience + 2)
+      await wait(timeoutMs + 2)
       await watched.settle()
 
       watched.resume()
       await watched.settle()
-      await wait(patience + 2) // in case the deadlines were paused too
+      await wait(timeoutMs + 2) // in case the deadlines were paused too
       await watched.settle()
 
       const givenUp = watched.handled.filter((name) => name.startsWith("giveUp")).length
@@ -98,6 +98,6 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     }
 
     await run(1, 600, "never")
-    await Promise.all([run(1, 100, "before"), untilInTime(20, (patience) => run(patience, 1, "after"))])
+    await Promise.all([run(1, 100, "before"), untilInTime(20, (timeoutMs) => run(timeoutMs, 1, "after"))])
   })
 })

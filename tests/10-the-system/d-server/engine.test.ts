@@ -201,13 +201,13 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
       }
     }
 
-    const impatient = new WatchedEngine(after, { patience: 1 })
-    impatient.actions.push("the timeout is 1 ms")
-    reactTo(impatient, "reply slow-a UNKNOWN", () => impatient.close())
-    impatient.pause() // so that both are given up in one batch
-    for (const name of ["slow-a", "slow-b"]) impatient.request(name)
+    const withShortTimeout = new WatchedEngine(after, { timeoutMs: 1 })
+    withShortTimeout.actions.push("the timeout is 1 ms")
+    reactTo(withShortTimeout, "reply slow-a UNKNOWN", () => withShortTimeout.close())
+    withShortTimeout.pause() // so that both are given up in one batch
+    for (const name of ["slow-a", "slow-b"]) withShortTimeout.request(name)
     await wait(3)
-    engines.push(impatient)
+    engines.push(withShortTimeout)
 
     await settle(engines)
     for (const action of ["resume", "close"] as const) {

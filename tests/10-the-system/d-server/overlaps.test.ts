@@ -47,11 +47,11 @@ const whileBusy: Situation = async (after, interrupt) => {
 }
 
 const beforeGivingUp: Situation = async (after, interrupt) => {
-  const watched = new WatchedEngine(after, { patience: 1 })
+  const watched = new WatchedEngine(after, { timeoutMs: 1 })
   watched.pause()
   for (const name of ["slow-a", "slow-b"]) watched.request(name)
   await wait(2) // timers fire in order, so the deadlines have passed
-  watched.actions.push("their `patience` runs out")
+  watched.actions.push("their `timeoutMs` runs out")
 
   interrupt(watched)
   return watched

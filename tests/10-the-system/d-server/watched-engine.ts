@@ -57,7 +57,7 @@ export class WatchedEngine {
   readonly #replies = new Map<string, { due: string | null; readonly got: string[]; readonly times: number }>()
 
   /** Only an engine that `canBeBusy` gets the option `isBusy`. */
-  constructor(after: After, { patience = 60_000, canBeBusy = false } = {}) {
+  constructor(after: After, { timeoutMs = 60_000, canBeBusy = false } = {}) {
     this.engine = new project.ServerEngine<Counter, Put, string>({
       replica: { node: { calls: 0 } },
       handleAll: (replica, inputs) => this.#handleAll(replica, inputs),
@@ -73,7 +73,7 @@ export class WatchedEngine {
         },
         restart: (name) => this.#recordExecuted(`restart ${name}`),
       },
-      patience,
+      timeoutMs,
       onBroken: (error) => {
         this.errors.push(error)
       },

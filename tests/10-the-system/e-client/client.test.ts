@@ -14,7 +14,7 @@ import {
   noLeader,
   outcomeOf,
   startLeader,
-  withEnoughPatience,
+  withLongEnoughTimeout,
   withSessions,
 } from "./fake-servers.ts"
 import { TestCluster } from "../sockets/cluster.ts"
@@ -133,15 +133,15 @@ group("10e", "The client", () => {
     mayRepeat,
     async ({ after }) => {
       const server = await ScriptedServer.start(after, () => noLeader)
-      await withEnoughPatience("repeated CLUSTERDOWN", "NotDone", async (patience) => {
-        const client = connectClient(after, { addresses: [server.address], once: false, patience })
+      await withLongEnoughTimeout("repeated CLUSTERDOWN", "NotDone", async (timeoutMs) => {
+        const client = connectClient(after, { addresses: [server.address], once: false, timeoutMs })
         const outcome = await outcomeOf(client.command("INCR", "n"))
         return outcome === "NotDone" ? null : outcome
       })
 
       const dead = await freePort()
-      const unreachable = connectClient(after, { addresses: [{ host: "127.0.0.1", port: dead }], patience: 50 })
-      await rejects(unreachable.command("INCR", "n"), "NotDone", [], "no server is listening; `patience` is 50 ms")
+      const unreachable = connectClient(after, { addresses: [{ host: "127.0.0.1", port: dead }], timeoutMs: 50 })
+      await rejects(unreachable.command("INCR", "n"), "NotDone", [], "no server is listening; `timeoutMs` is 50 ms")
     },
   )
 
@@ -159,7 +159,7 @@ group("10e", "The client", () => {
         }
 
         const addresses = circle.slice(0, 1).map(({ address }) => address)
-        const client = connectClient(after, { addresses, once: false, patience: 5_000 })
+        const client = connectClient(after, { addresses, once: false, timeoutMs: 5_000 })
         client.command("INCR", "n").catch(() => undefined) // deliberately not awaited
         return circle
       }
@@ -209,15 +209,15 @@ group("10e", "The client", () => {
     mayRepeat,
     async ({ after }) => {
       const run = (scenario: string, ...answers: readonly string[]) =>
-        withEnoughPatience(scenario, "all these attempts", async (patience) => {
+        withLongEnoughTimeout(scenario, "all these attempts", async (timeoutMs) => {
           const server = await startLeader(after, () => "silence")
           const replies = answers.map((answer) => (answer === "MOVED" ? moved(server.address) : answer))
           server.script = withSessions(replyInOrder(...replies))
 
-          const client = connectClient(after, { addresses: [server.address], patience })
+          const client = connectClient(after, { addresses: [server.address], timeoutMs })
           const outcome = await outcomeOf(client.command("INCR", "n"))
           if (commandsSentTo(server).length < answers.length) return outcome
-          same(outcome, "OutcomeUnknown", `${scenario}; \`patience\` is ${patience} ms`)
+          same(outcome, "OutcomeUnknown", `${scenario}; \`timeoutMs\` is ${timeoutMs} ms`)
           return null
         })
 
@@ -310,7 +310,7 @@ group("10e", "The client", () => {
     const test = await TestCluster.start(after)
     const { addresses } = test
     const clients = [0, 1, 2].map((i) =>
-      connectClient(after, { addresses: [...addresses.slice(i), ...addresses.slice(0, i)], patience: 60_000 }),
+      connectClient(after, { addresses: [...addresses.slice(i), ...addresses.slice(0, i)], timeoutMs: 60_000 }),
     )
 
     let ending = false

@@ -17,7 +17,7 @@ import {
   noLeader,
   outcomeOf,
   startLeader,
-  withEnoughPatience,
+  withLongEnoughTimeout,
   withSessions,
 } from "./fake-servers.ts"
 import { bulk, integer, ok } from "../project.ts"
@@ -161,9 +161,9 @@ group("10e", "The client", () => {
 
       const givesUp = ({ name, answer }: { name: string; answer: string }): Promise<void> => {
         const scenario = `every SESSION OPEN gets ${name}, so INCR n is never sent`
-        return withEnoughPatience(`${scenario}; the server recovers; INCR n`, "a result", async (patience) => {
+        return withLongEnoughTimeout(`${scenario}; the server recovers; INCR n`, "a result", async (timeoutMs) => {
           const server = await ScriptedServer.start(after, () => answer)
-          const client = connectClient(after, { addresses: [server.address], patience })
+          const client = connectClient(after, { addresses: [server.address], timeoutMs })
           await rejects(client.command("INCR", "n"), "NotDone", [], scenario)
 
           server.script = withSessions(() => ":1\r\n")
@@ -187,7 +187,7 @@ group("10e", "The client", () => {
         const scenario = `once: ${once}; INCR n gets ${name}, then MOVED; after that, no server is listening`
         const expected = mayBeDone ? "OutcomeUnknown" : "NotDone"
         const both = `${expected}, and NotDone for the next command, which cannot be sent`
-        return withEnoughPatience(scenario, both, async (patience) => {
+        return withLongEnoughTimeout(scenario, both, async (timeoutMs) => {
           const dead = await deadAddress()
           const script = withSessions(() => {
             if (commandsSentTo(server).length === 1) return answer
@@ -195,13 +195,13 @@ group("10e", "The client", () => {
             return moved(dead)
           })
           const server: ScriptedServer = await ScriptedServer.start(after, script, await freePort())
-          const client = connectClient(after, { addresses: [server.address], once, patience })
+          const client = connectClient(after, { addresses: [server.address], once, timeoutMs })
 
           const outcome = await outcomeOf(client.command("INCR", "n"))
           if (commandsSentTo(server).length < 2) return `${outcome} before the second attempt`
           if (outcome !== expected) return outcome
 
-          // If `patience` has run out just after MOVED, the client may not know yet that its connection is closed.
+          // If `timeoutMs` has run out just after MOVED, the client may not know yet that its connection is closed.
           const next = await outcomeOf(client.command("GET", "n"))
           return next === "NotDone" ? null : `${outcome}, and ${next} for the next command`
         })
@@ -228,9 +228,9 @@ group("10e", "The client", () => {
       const scenario =
         "four commands at once; INCR a always gets UNKNOWN, INCR b CLUSTERDOWN, INCR c an error, INCR d 1"
 
-      await withEnoughPatience(scenario, "all four to be sent", async (patience) => {
+      await withLongEnoughTimeout(scenario, "all four to be sent", async (timeoutMs) => {
         const server = await startLeader(after, (words) => answers.get(words.at(-1) ?? "") ?? "silence")
-        const client = connectClient(after, { addresses: [server.address], patience })
+        const client = connectClient(after, { addresses: [server.address], timeoutMs })
         await Promise.all([...answers.keys()].map((key) => outcomeOf(client.command("INCR", key))))
 
         const keys = new Set(commandsSentTo(server).map((line) => line.at(-1)))
@@ -271,11 +271,11 @@ group("10e", "The client", () => {
     mayRepeat,
     async ({ after }) => {
       const scenario = "INCR a gets NOSESSION; SESSION OPEN gets CLUSTERDOWN until INCR b has failed; INCR c"
-      await withEnoughPatience(scenario, "INCR c to be sent in a new session", async (patience) => {
+      await withLongEnoughTimeout(scenario, "INCR c to be sent in a new session", async (timeoutMs) => {
         const leading = withSessions((words) => (words[2] === "7" ? "-NOSESSION forgotten\r\n" : ":1\r\n"))
         let isDown = false
         const server = await ScriptedServer.start(after, (words) => (isDown ? noLeader : leading(words)))
-        const client = connectClient(after, { addresses: [server.address], patience })
+        const client = connectClient(after, { addresses: [server.address], timeoutMs })
 
         await outcomeOf(client.command("INCR", "a"))
         isDown = true

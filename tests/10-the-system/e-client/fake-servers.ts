@@ -70,28 +70,28 @@ export const failures = [
 ] as const
 
 /**
- * On a busy machine, a short `patience` may run out before a scenario has reached its point. `attempt` then returns
- * what happened instead, and is repeated with twice the patience. Otherwise it returns null. The check fails at 1.6
+ * On a busy machine, a short `timeoutMs` may run out before a scenario has reached its point. `attempt` then returns
+ * what happened instead, and is repeated with twice the timeout. Otherwise it returns null. The check fails at 1.6
  * seconds, or later if this process has missed many ticks of a timer, which shows that it was held up.
  */
-export async function withEnoughPatience(
+export async function withLongEnoughTimeout(
   scenario: string,
   expected: string,
-  attempt: (patience: number) => Promise<string | null>,
+  attempt: (timeoutMs: number) => Promise<string | null>,
 ): Promise<void> {
-  for (let patience = 100; ; patience *= 2) {
+  for (let timeoutMs = 100; ; timeoutMs *= 2) {
     const begin = performance.now()
     let tickedMs = 0
     const timer = setInterval(() => (tickedMs += 50), 50).unref()
-    const instead = await attempt(patience).finally(() => clearInterval(timer))
+    const instead = await attempt(timeoutMs).finally(() => clearInterval(timer))
     if (instead === null) return
 
     const elapsedMs = performance.now() - begin
     const wasHeldUp = tickedMs + 100 < 0.7 * elapsedMs
-    const maxPatience = wasHeldUp ? 6_400 : 1_600
-    holds(patience < maxPatience, `${scenario}; \`patience\` is ${patience} ms`, expected, instead)
+    const maxTimeoutMs = wasHeldUp ? 6_400 : 1_600
+    holds(timeoutMs < maxTimeoutMs, `${scenario}; \`timeoutMs\` is ${timeoutMs} ms`, expected, instead)
   }
 }
 
-/** The options of a check that calls `withEnoughPatience`. */
+/** The options of a check that calls `withLongEnoughTimeout`. */
 export const mayRepeat = { timeFactor: 4 }

@@ -14,7 +14,7 @@ import {
   noLeader,
   outcomeOf,
   startLeader,
-  withEnoughPatience,
+  withLongEnoughTimeout,
   withSessions,
 } from "./fake-servers.ts"
 import { inVirtualTime, type VirtualTime } from "./virtual-time.ts"
@@ -128,12 +128,12 @@ async function requireRetryElsewhere(after: After, time: VirtualTime, { what, ju
 }
 
 group("10e", "The client", () => {
-  check("10e.26", [34], "`patience` starts when a command's turn comes", mayRepeat, async ({ after }) => {
+  check("10e.26", [34], "`timeoutMs` starts when a command's turn comes", mayRepeat, async ({ after }) => {
     const scenario = "INCR a and INCR b at once; a gets no reply; b gets CLUSTERDOWN, then 1"
-    await withEnoughPatience(scenario, "a result for b", async (patience) => {
+    await withLongEnoughTimeout(scenario, "a result for b", async (timeoutMs) => {
       const second = replyInOrder(noLeader, ":1\r\n")
       const server = await startLeader(after, (words) => (words.at(-1) === "a" ? "silence" : second(words)))
-      const client = connectClient(after, { addresses: [server.address], patience })
+      const client = connectClient(after, { addresses: [server.address], timeoutMs })
       const [, outcome = ""] = await Promise.all(["a", "b"].map((key) => outcomeOf(client.command("INCR", key))))
       return outcome === "a result" ? null : outcome
     })
@@ -142,10 +142,10 @@ group("10e", "The client", () => {
   check(
     "10e.27",
     [34, 35],
-    "whatever fails, the pauses increase, until `patience` runs out",
+    "whatever fails, the pauses increase, until `timeoutMs` runs out",
     { timeFactor: 3 },
     async ({ after }) => {
-      const patience = 1_200
+      const timeoutMs = 1_200
       const dead = { host: "127.0.0.1", port: await freePort() }
       const connections = countConnections(after, dead.port)
       const failing = await Promise.all(
@@ -160,12 +160,12 @@ group("10e", "The client", () => {
 
       await inVirtualTime(after, async (time) => {
         const run = async (what: string, options: ClusterClientOptions, count?: () => number, pauses = 1) => {
-          const scenario = `INCR n, with a \`patience\` of 1,200 ms; ${what}`
-          const result = await timeIncrement(time, connectClient(after, { ...options, patience }), "n", count)
+          const scenario = `INCR n, with a \`timeoutMs\` of 1,200 ms; ${what}`
+          const result = await timeIncrement(time, connectClient(after, { ...options, timeoutMs }), "n", count)
           const { outcome, end } = result
           if (count && outcome === "still waiting") requireGrowingPauses(result, scenario, pauses)
 
-          const isOnTime = outcome !== "a result" && Math.abs(end - patience) <= 400
+          const isOnTime = outcome !== "a result" && Math.abs(end - timeoutMs) <= 400
           holds(isOnTime, scenario, "a rejection after about 1,200 ms", `${outcome} after ${end} ms`)
           if (count) requireGrowingPauses(result, scenario, pauses)
         }
@@ -216,10 +216,10 @@ group("10e", "The client", () => {
         const server = await ScriptedServer.start(after, () => "silence")
         const { outcome, end } = await timeIncrement(
           time,
-          connectClient(after, { ...addressesOf(server), once: false, patience: 3_000 }),
+          connectClient(after, { ...addressesOf(server), once: false, timeoutMs: 3_000 }),
           "n",
         )
-        const scenario = "once: false; INCR n gets no reply within a `patience` of 3,000 ms"
+        const scenario = "once: false; INCR n gets no reply within a `timeoutMs` of 3,000 ms"
         same(commandsSentTo(server), ["INCR n"], `${scenario}: the commands sent`)
         const isOnTime = outcome === "OutcomeUnknown" && Math.abs(end - 3_000) <= 400
         holds(isOnTime, scenario, "OutcomeUnknown after about 3,000 ms", `${outcome} after ${end} ms`)
@@ -229,7 +229,7 @@ group("10e", "The client", () => {
   check(
     "10e.31",
     [33, 34],
-    "only `patience` limits the number of attempts and redirects",
+    "only `timeoutMs` limits the number of attempts and redirects",
     { timeFactor: 4 },
     async ({ after }) => {
       hurryTimers(after, 500)
@@ -240,9 +240,9 @@ group("10e", "The client", () => {
           return keepsFailing ? answer(server) : ":1\r\n"
         })
 
-        const client = connectClient(after, { addresses: [server.address], once, patience: 60_000 })
+        const client = connectClient(after, { addresses: [server.address], once, timeoutMs: 60_000 })
         const outcome = await awaiting(`the reply to INCR n, after ${what}`, outcomeOf(client.command("INCR", "n")))
-        const scenario = `once: ${once}; \`patience\` is a minute; INCR n gets ${what} ${commandsSentTo(server).length} times`
+        const scenario = `once: ${once}; \`timeoutMs\` is a minute; INCR n gets ${what} ${commandsSentTo(server).length} times`
         same(outcome, "a result", scenario)
       }
 
@@ -254,7 +254,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check("10e.28", [34], "the default `patience` is ten seconds", async ({ after }) => {
+  check("10e.28", [34], "the default `timeoutMs` is ten seconds", async ({ after }) => {
     const date = Date.now
     const precise = performance.now.bind(performance)
     after(() => {
@@ -270,7 +270,7 @@ group("10e", "The client", () => {
      * The clocks jump ahead during the first attempt, and the third succeeds. A client that uses only timers does not
      * notice.
      */
-    const outcomeAfter = async (jump: number, options: Pick<ClusterClientOptions, "patience">): Promise<string> => {
+    const outcomeAfter = async (jump: number, options: Pick<ClusterClientOptions, "timeoutMs">): Promise<string> => {
       const next = replyInOrder(noLeader, noLeader, ":1\r\n")
       const server: ScriptedServer = await startLeader(after, (words) => {
         if (commandsSentTo(server).length === 1) ahead += jump
@@ -280,14 +280,14 @@ group("10e", "The client", () => {
     }
 
     const scenario = (seconds: number) =>
-      `no \`patience\` is given; INCR n gets CLUSTERDOWN for ${seconds} seconds (the check moves the clock)`
+      `no \`timeoutMs\` is given; INCR n gets CLUSTERDOWN for ${seconds} seconds (the check moves the clock)`
 
     const start = date()
     const early = await outcomeAfter(8_000, {})
     const wasHeldUp = date() - start >= 1_500
     if (!wasHeldUp) same(early, "a result", scenario(8))
 
-    const ignoresClocks = (await outcomeAfter(12_000, { patience: 10_000 })) === "a result"
+    const ignoresClocks = (await outcomeAfter(12_000, { timeoutMs: 10_000 })) === "a result"
     if (ignoresClocks) return
 
     const outcome = await outcomeAfter(12_000, {})

@@ -49,7 +49,7 @@ export async function pollUntil(what: string, condition: () => Promise<boolean> 
 type StartServer = (options: ServerOptions) => Promise<Pick<RaftServer, "close">>
 
 /** Timeouts long enough that delays on a busy machine are not mistaken for a dead leader. */
-export const relaxedTiming: Partial<Timing> = { heartbeat: 40, election: [250, 500], patience: 30_000 }
+export const relaxedTiming: Partial<Timing> = { heartbeat: 40, election: [250, 500], timeoutMs: 30_000 }
 
 /** Starts three servers whose journals are on disks that the check controls. `diskOf` returns a server's disk. */
 export async function startOnDisks(after: After, timing: Partial<Timing> = relaxedTiming) {

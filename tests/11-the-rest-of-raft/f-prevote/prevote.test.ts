@@ -85,23 +85,23 @@ group("11f", "Pre-vote", () => {
     11f.14 [38] a server starts an election once a majority would vote for it
       log 1 3, votedFor n3, asking
         | PreVoteResponse, from n3
-          | stands, currentTerm 6, votedFor n1, resetElectionTimer, RequestVote to n2 n3 term 6 lastLog 2/3 leadershipTransfer none
+          | campaigns, currentTerm 6, votedFor n1, resetElectionTimer, RequestVote to n2 n3 term 6 lastLog 2/3 leadershipTransfer none
 
     11f.15 [38] two votes out of five are not a majority; duplicate replies and replies from non-voters do not count
       servers 5, asking | PreVoteResponse, from n3 n3 n8 n9 | waits
                         | PreVoteResponse false, from n4    | waits
-                        | PreVoteResponse, from n5          | stands
+                        | PreVoteResponse, from n5          | campaigns
 
     11f.16 [38] exactly half the votes is not enough; a sole voter sends no PreVotes
       servers 4, asking | PreVoteResponse          | waits
-                        | PreVoteResponse, from n3 | stands
+                        | PreVoteResponse, from n3 | campaigns
       voters n1, asking |                          | leader, currentTerm 6
 
     11f.17 [38] in a joint configuration, both majorities are needed
       voters n1 n4 n5, oldVoters n1 n2 n3, asking | PreVoteResponse, from n2 n3 | waits
-                                                  | PreVoteResponse, from n5    | stands
+                                                  | PreVoteResponse, from n5    | campaigns
       voters n1 n4 n5, oldVoters n1 n2 n3, asking | PreVoteResponse, from n4 n5 | waits
-                                                  | PreVoteResponse, from n2    | stands
+                                                  | PreVoteResponse, from n2    | campaigns
 
     11f.18 [39] replying to a PreVote does not change the server's state
       log 1 3, undisturbed | PreVote, lastLog 2/3          | would vote
@@ -129,7 +129,7 @@ group("11f", "Pre-vote", () => {
       servers 5, asking
         | PreVoteResponse then RequestVote, from n3, term 8 then PreVoteResponse, from n4 n5, proposedTerm 6   | waits
         | electionTimeout then PreVoteResponse, from n2 n3 n4 n5, proposedTerm 6 then PreVoteResponse, from n4 | waits
-        | PreVoteResponse, from n5                                                                             | stands
+        | PreVoteResponse, from n5                                                                             | campaigns
 
     11f.24 [40] hearing from a leader ends the pre-vote, even if the leader is silent afterwards
       asking | AppendEntries or Confirm or InstallSnapshot |
@@ -138,7 +138,7 @@ group("11f", "Pre-vote", () => {
 
     11f.25 [40] pre-vote replies change nothing if no pre-vote is in progress or the election has already started
       undisturbed       | PreVoteResponse, from n2 n3                                                          | waits
-      servers 5, asking | PreVoteResponse, from n2 n3                                                          | stands
+      servers 5, asking | PreVoteResponse, from n2 n3                                                          | campaigns
                         | PreVoteResponse, from n4 n5, term 5 then PreVoteResponse, from n4 n5, proposedTerm 6 | currentTerm 6
                         | PreVoteResponse, from n2 n3 n4                                                       | currentTerm 6
   `)
@@ -245,7 +245,7 @@ group("11f", "Check-quorum", () => {
               | electionTimeout then ConfirmResponse then timeout            | steps down
               | timeout                                                      | PreVote to n2 n3
               | PreVoteResponse                                              | waits
-              | PreVoteResponse, from n3                                     | stands
+              | PreVoteResponse, from n3                                     | campaigns
   `)
 
   schedules(`

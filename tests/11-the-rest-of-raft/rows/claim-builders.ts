@@ -27,7 +27,7 @@ export const claimInWords = (what: string, isTrue: boolean, expected: string, go
   expected,
 })
 
-export const standsForElection =
+export const campaigns =
   (expected: boolean): ClaimBuilder =>
   ({ state: { role, currentTerm } }) => {
     const wanted = expected ? "it starts an election" : "it does not start an election"

@@ -21,7 +21,7 @@ import {
   compareAppends,
   readsHaveResult,
   sizeOf,
-  standsForElection,
+  campaigns,
   takesProposals,
   type ClaimBuilder,
   type ClaimSubject,
@@ -234,8 +234,8 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
   "one round": ({ cluster }) => ({ what: "the number of rounds", got: cluster.rounds.size, expected: 1 }),
 
   // ---- Chapter 6.
-  stands: standsForElection(true),
-  waits: standsForElection(false),
+  campaigns: campaigns(true),
+  waits: campaigns(false),
   "would vote": answersPreVote(true),
   "would refuse": answersPreVote(false),
 

@@ -53,7 +53,7 @@
  *     received 100 of 7         it reports 100 characters of the snapshot that ends at index 7; or `installed 7`
  *     offset n2 1000            the snapshot parts for n2 start there; `parts n2 1`: there is at most one
  *     answered 1 3              the row's first and third read were served; or `waiting`, or `unreadable`
- *     stands, waits             it has started an election, or has not
+ *     campaigns, waits             it has started an election, or has not
  *     would vote, would refuse  its reply to a PreVote
  *     listens                   it would vote for an up-to-date candidate; or `ignores candidates`
  *     names another             it refuses a proposal, and does not name itself as the leader

@@ -16,7 +16,7 @@ interface Options {
   readonly pause: number
   readonly seed?: number
   /** The timeout for the reads that `check` performs, in milliseconds. Default: one minute. */
-  readonly patience?: number
+  readonly timeoutMs?: number
 }
 
 /** For each client, whether it uses a session. Clients with a session also increment a counter. */
@@ -49,7 +49,7 @@ export class Load {
   checkedAnswers = 0
   pause: number
   readonly #clients: readonly Client[]
-  readonly #patience: number | undefined
+  readonly #timeoutMs: number | undefined
   /** Each client's current request, which may reject with a ClusterViolation. */
   readonly #requests: Promise<void>[] = []
   /** When each client sent its current request; Infinity while it is idle. */
@@ -67,9 +67,9 @@ export class Load {
   readonly #counts = new Set<number>()
   #largestCount = 0
 
-  constructor(after: After, { connect, addresses, pause, seed = 0, patience }: Options) {
+  constructor(after: After, { connect, addresses, pause, seed = 0, timeoutMs }: Options) {
     this.pause = pause
-    this.#patience = patience
+    this.#timeoutMs = timeoutMs
 
     this.#clients = sessions.map((once, i) => {
       const rotated = [...addresses.slice(i), ...addresses.slice(0, i)] // each client tries another server first
@@ -186,7 +186,7 @@ export class Load {
       if (this.#isClosed) throw new Error("the clients are closed")
       return client && sendCommand(client, "GET", key)
     }
-    return textOf(await pollUntil(`a reply to GET ${key}`, poll, this.#patience))
+    return textOf(await pollUntil(`a reply to GET ${key}`, poll, this.#timeoutMs))
   }
 
   async #runClient(i: number, random: Random): Promise<void> {

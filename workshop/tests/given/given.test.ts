@@ -89,7 +89,7 @@ function measureElectionTimeout(restartAfterMs: number): Promise<number> {
   return new Promise((resolve) => {
     let restartedAt = 0
     const timers = new Timers(
-      { heartbeat: 1_000, election: [electionTimeoutMs, electionTimeoutMs], patience: 0 },
+      { heartbeat: 1_000, election: [electionTimeoutMs, electionTimeoutMs], timeoutMs: 0 },
       () => {
         resolve(performance.now() - restartedAt)
         timers.stop()

@@ -129,8 +129,8 @@ export class Connection {
     this.#socket.pause()
 
     // A long command that has had a turn already is finished before other long ones start.
-    const isUnderway = this.#unfinishedBytes >= 2 * longBytes
-    turns.wait(read, !isLong || isUnderway)
+    const isInProgress = this.#unfinishedBytes >= 2 * longBytes
+    turns.wait(read, !isLong || isInProgress)
   }
 
   #decode(chunk: Uint8Array): void {
