@@ -97,7 +97,7 @@ module TrafficLight {
   // For `quint run`. The same steps as Next, but most of them are ticks. Otherwise, a green light would never last its full time.
   action init = Init
   action step: bool = {
-    nondet dice = oneOf(1.to(10))
-    if (dice == 1) Next else Tick
+    nondet roll = oneOf(1.to(10))
+    if (roll == 1) Next else Tick
   }
 }

@@ -23,5 +23,5 @@ export { openFolder } from "./given/folder.ts"
 export { firstSaved, startNode } from "./given/node.ts"
 export { chapters } from "./given/step.ts"
 export { maxInFlight } from "./flow.ts"
-export { maxPart } from "./snapshots.ts"
+export { maxChunk } from "./snapshots.ts"
 export { handleAll, leaseFor, openStorage, startFullReplica }

@@ -3,7 +3,7 @@ import { notImplemented } from "../not-implemented.ts"
 import type { Storage, StorageOptions } from "./contract.ts"
 import { firstSaved } from "./given/node.ts"
 
-// 11a: stores the persistent state on a disk that may lose unsynced data or keep only part of it. How do you
+// 11a: stores the persistent state on a disk that may lose unsynced data or keep only chunk of it. How do you
 // distinguish a torn final record from one that was damaged later? What must be synced before a file is renamed, and
 // what must be synced afterwards?
 

@@ -159,13 +159,13 @@ function choose({ nodes, inFlight }: World, weather: Weather, next: Random, coun
   const proposalsEnd = heartbeatsEnd + weather.propose
   const crashesEnd = proposalsEnd + weather.crash
 
-  const dice = next() * 100
-  if (dice < timeoutsEnd || !oldest) return { type: "timeout", server: pick(nodes, next).id }
-  if (dice < heartbeatsEnd) return { type: "heartbeat", server: someLeader(nodes, next).id }
-  if (dice < proposalsEnd) {
+  const roll = next() * 100
+  if (roll < timeoutsEnd || !oldest) return { type: "timeout", server: pick(nodes, next).id }
+  if (roll < heartbeatsEnd) return { type: "heartbeat", server: someLeader(nodes, next).id }
+  if (roll < proposalsEnd) {
     return { type: "propose", server: someLeader(nodes, next).id, command: commandFor(count) }
   }
-  if (dice < crashesEnd) return { type: "crash", server: pick(nodes, next).id }
+  if (roll < crashesEnd) return { type: "crash", server: pick(nodes, next).id }
 
   const message = chooseMessage(inFlight, weather, next)
   if (isAway(nodes, weather, message)) return { type: "drop", message }

@@ -1,13 +1,13 @@
 import type { Log, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Distribution, Millis, Random } from "../../projects/09-simulation/contract.ts"
 import { sample } from "./distribution.ts"
-import { Pile } from "../../projects/09-simulation/given/pile.ts"
+import { ActiveFaults } from "../../projects/09-simulation/given/active-faults.ts"
 
 /** A server's disk. Only the time it takes to save is simulated. */
 export class Disk {
   readonly #usual: Distribution
   readonly #random: Random
-  readonly #extras = new Pile<Distribution>()
+  readonly #extras = new ActiveFaults<Distribution>()
 
   constructor(usual: Distribution, random: Random) {
     this.#usual = usual

@@ -5,13 +5,13 @@ import { createClock } from "./clock.ts"
 import { Cluster } from "./simulated-cluster.ts"
 import { scheduleFaults } from "./faults.ts"
 import { LivenessJudge } from "./judge.ts"
-import { settle, type Settings } from "../../projects/09-simulation/given/options.ts"
+import { resolveOptions, type Settings } from "../../projects/09-simulation/given/options.ts"
 import { createRandom } from "./random.ts"
 import { Tally } from "../../projects/09-simulation/given/statistics.ts"
 import { Trace } from "../../projects/09-simulation/given/trace.ts"
 
 export function simulate(options: SimulateOptions): Simulated {
-  return new Simulation(settle(options)).run()
+  return new Simulation(resolveOptions(options)).run()
 }
 
 class Simulation {

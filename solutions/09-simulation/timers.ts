@@ -1,6 +1,6 @@
 import type { Random, Timers, VirtualClock } from "../../projects/09-simulation/contract.ts"
 import { sample } from "./distribution.ts"
-import { Pile } from "../../projects/09-simulation/given/pile.ts"
+import { ActiveFaults } from "../../projects/09-simulation/given/active-faults.ts"
 
 export type TimerName = "electionTimeout" | "heartbeatTimeout"
 
@@ -9,7 +9,7 @@ export class TimerPair {
   readonly #clock: VirtualClock
   readonly #timers: Timers
   readonly #random: Random
-  readonly #rates = new Pile<number>()
+  readonly #rates = new ActiveFaults<number>()
   readonly #cancel: Partial<Record<TimerName, () => void>> = {}
 
   constructor(clock: VirtualClock, timers: Timers, random: Random) {

@@ -12,15 +12,18 @@ const smallSnapshot = 65_536
 
 /** Counts heartbeats, and records which followers reply or refuse. Call this before Raft sees the event. */
 export function trackFollowers<C>(replica: FullReplica<C>, event: FullEvent): FullReplica<C> {
-  const { node, beats, heardAt } = replica
-  if (event.type === "heartbeatTimeout") return { ...replica, beats: beats + 1 }
+  const { node, heartbeatCount, heardAt } = replica
+  if (event.type === "heartbeatTimeout") return { ...replica, heartbeatCount: heartbeatCount + 1 }
   if (!isMessage(event) || node.role !== "leader") return replica
 
   // A server that can send but not receive keeps asking for votes, so only a reply shows that it hears the leader.
   if (!event.type.endsWith("Response")) return replica
 
-  // Time is counted in heartbeats: `heardAt` has the value of `beats` at each follower's latest reply.
-  const heard = heardAt[event.from] === beats ? replica : { ...replica, heardAt: { ...heardAt, [event.from]: beats } }
+  // Time is counted in heartbeats: `heardAt` has the value of `heartbeatCount` at each follower's latest reply.
+  const heard =
+    heardAt[event.from] === heartbeatCount
+      ? replica
+      : { ...replica, heardAt: { ...heardAt, [event.from]: heartbeatCount } }
 
   const isRefusal = event.type === "AppendEntriesResponse" && !event.success && event.term === node.currentTerm
   if (!isRefusal || !Object.hasOwn(node.matchIndex, event.from)) return heard
@@ -32,9 +35,9 @@ export function trackFollowers<C>(replica: FullReplica<C>, event: FullEvent): Fu
   return { ...heard, node: { ...node, matchIndex: { ...node.matchIndex, [event.from]: 0 } } }
 }
 
-/** Whether a reply from `server` has arrived since the heartbeat with the number `beat`. */
-export function isHeardSince<C>({ heardAt }: FullReplica<C>, server: ServerId, beat: number): boolean {
-  return (heardAt[server] ?? Number.NEGATIVE_INFINITY) >= beat
+/** Whether a reply from `server` has arrived since the heartbeat with the number `heartbeat`. */
+export function isHeardSince<C>({ heardAt }: FullReplica<C>, server: ServerId, heartbeat: number): boolean {
+  return (heardAt[server] ?? Number.NEGATIVE_INFINITY) >= heartbeat
 }
 
 /**
@@ -46,6 +49,7 @@ export function isNeededByFollower<C>(replica: FullReplica<C>, index: Index): bo
   if (role !== "leader" || snapshot.data.length <= smallSnapshot) return false
 
   return Object.entries(matchIndex).some(
-    ([peer, match]) => peer !== id && match < index && isHeardSince(replica, peer, replica.beats - longestSilence),
+    ([peer, match]) =>
+      peer !== id && match < index && isHeardSince(replica, peer, replica.heartbeatCount - longestSilence),
   )
 }

@@ -23,5 +23,5 @@ export { openFolder } from "../../projects/11-the-rest-of-raft/given/folder.ts"
 export { firstSaved, startNode } from "../../projects/11-the-rest-of-raft/given/node.ts"
 export { chapters } from "../../projects/11-the-rest-of-raft/given/step.ts"
 export { maxInFlight } from "./flow.ts"
-export { maxPart } from "./snapshots.ts"
+export { maxChunk } from "./snapshots.ts"
 export { handleAll, leaseFor, openStorage, startFullReplica }

@@ -2,7 +2,7 @@ import { crc32 } from "node:zlib"
 import { bytesOf } from "../../projects/11-the-rest-of-raft/given/text.ts"
 
 /**
- * A record has four parts: the content length, the content checksum, a checksum of those eight bytes (all
+ * A record has four fields: the content length, the content checksum, a checksum of those eight bytes (all
  * little-endian, four bytes each), and the content. The second checksum protects the length: if the length is wrong,
  * there is no way to tell where the next record starts, or whether there is one.
  */

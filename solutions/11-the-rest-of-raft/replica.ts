@@ -8,17 +8,17 @@ import type {
   FullNode,
   FullOutput,
   FullReplica,
-  Order,
+  AdminCommand,
   PendingRequest,
   ReplicaOptions,
   Snapshot,
 } from "../../projects/11-the-rest-of-raft/contract.ts"
-import { isRead, orderIn, read, toEntry, write } from "../../projects/11-the-rest-of-raft/given/machine.ts"
+import { isRead, adminCommandIn, read, toEntry, write } from "../../projects/11-the-rest-of-raft/given/machine.ts"
 import { error, redirect, tell } from "../../projects/11-the-rest-of-raft/given/replies.ts"
 import { fewestKept, nextCheckpoint } from "./checkpoint.ts"
 import { isNeededByFollower, trackFollowers } from "./followers.ts"
 import { limited, serveRead } from "./limits.ts"
-import { decide } from "./orders.ts"
+import { decide } from "./admin-commands.ts"
 import { connectionsOf, takeReads } from "./waiting-reads.ts"
 
 export function startFullReplica<C>(node: FullNode): FullReplica<C> {
@@ -28,11 +28,11 @@ export function startFullReplica<C>(node: FullNode): FullReplica<C> {
     node,
     service: { machine, waiting: [] },
     reads: {},
-    asked: 0,
+    readCount: 0,
     checkpoint,
-    beats: 0,
+    heartbeatCount: 0,
     heardAt: {},
-    order: null,
+    adminCommand: null,
   }
 }
 
@@ -53,7 +53,7 @@ export function handleAll<C>(
   }
 
   for (const input of groupRequests(replica, inputs)) accumulate(handleOne(options, current, input))
-  accumulate(carryOutOrder(options, current))
+  accumulate(runAdminCommand(options, current))
   accumulate(compact(options, current))
 
   const before = replica.node
@@ -73,9 +73,10 @@ interface Requests<C> {
   readonly requests: RequestInput<C>[]
 }
 
-/** An input that is handled on its own. An order is an operator's request: see `orders.ts`. */
+/** An input that is handled on its own. An admin command is an operator's request: see `admin-commands.ts`. */
 type Single<C> =
-  Exclude<FullInput<C>, RequestInput<C>> | { readonly type: "order"; readonly client: C; readonly order: Order }
+  | Exclude<FullInput<C>, RequestInput<C>>
+  | { readonly type: "adminCommand"; readonly client: C; readonly adminCommand: AdminCommand }
 
 /**
  * Groups consecutive reads, and consecutive writes, so that each group needs only one step.
@@ -95,9 +96,9 @@ function groupRequests<C>(
       continue
     }
 
-    const order = orderIn(input.request)
-    if (order) {
-      groups.push({ type: "order", client: input.client, order })
+    const adminCommand = adminCommandIn(input.request)
+    if (adminCommand) {
+      groups.push({ type: "adminCommand", client: input.client, adminCommand })
       continue
     }
 
@@ -123,19 +124,19 @@ function handleOne<C>(
       return startRead(options, replica, input.requests)
     case "giveUp":
       return giveUp(replica, input.client)
-    case "order":
-      return queueOrder(replica, input.client, input.order)
+    case "adminCommand":
+      return queueAdminCommand(replica, input.client, input.adminCommand)
     default:
       return runStep(options, trackFollowers(replica, input), input)
   }
 }
 
-/** An operator's order waits until `carryOutOrder` can decide on it. Only one can wait at a time. */
-function queueOrder<C>(replica: FullReplica<C>, client: C, order: Order): FullHandled<C> {
-  if (replica.order) {
-    return { replica, outputs: [{ type: "reply", client, reply: error("ERR another order is waiting") }] }
+/** An admin command waits until `runAdminCommand` can decide on it. Only one can wait at a time. */
+function queueAdminCommand<C>(replica: FullReplica<C>, client: C, adminCommand: AdminCommand): FullHandled<C> {
+  if (replica.adminCommand) {
+    return { replica, outputs: [{ type: "reply", client, reply: error("ERR another admin command is waiting") }] }
   }
-  return { replica: { ...replica, order: { client, order, since: replica.beats } }, outputs: [] }
+  return { replica: { ...replica, adminCommand: { client, adminCommand, since: replica.heartbeatCount } }, outputs: [] }
 }
 
 type RequestInput<C> = Extract<FullInput<C>, { readonly type: "request" }>
@@ -166,14 +167,14 @@ function startRead<C>(
   replica: FullReplica<C>,
   requests: readonly RequestInput<C>[],
 ): FullHandled<C> {
-  // `asked` counts the reads given to Raft, so it also serves as this read's number.
-  const asked = replica.asked + 1
-  const reads = { ...replica.reads, [asked]: requests }
+  // `readCount` counts the reads given to Raft, so it also serves as this read's number.
+  const readCount = replica.readCount + 1
+  const reads = { ...replica.reads, [readCount]: requests }
   const now = requests.every((each) => each.now !== undefined) ? requests.at(-1)?.now : undefined
   return runStep(
     options,
-    { ...replica, asked, reads },
-    { type: "read", read: asked, ...(now !== undefined && { now }) },
+    { ...replica, readCount, reads },
+    { type: "read", read: readCount, ...(now !== undefined && { now }) },
   )
 }
 
@@ -284,14 +285,17 @@ function answerRead<C>(options: ReplicaOptions, replica: FullReplica<C>, answer:
   return { replica: { ...replica, reads }, outputs }
 }
 
-function carryOutOrder<C>(options: ReplicaOptions, replica: FullReplica<C>): FullHandled<C> {
-  const { order } = replica
-  const decision = order && decide(options, replica, order)
+function runAdminCommand<C>(options: ReplicaOptions, replica: FullReplica<C>): FullHandled<C> {
+  const { adminCommand } = replica
+  const decision = adminCommand && decide(options, replica, adminCommand)
   if (!decision) return { replica, outputs: [] }
 
-  const free = { ...replica, order: null }
+  const free = { ...replica, adminCommand: null }
   const handled = decision.event ? runStep(options, free, decision.event) : { replica: free, outputs: [] }
-  return { ...handled, outputs: [...handled.outputs, { type: "reply", client: order.client, reply: decision.reply }] }
+  return {
+    ...handled,
+    outputs: [...handled.outputs, { type: "reply", client: adminCommand.client, reply: decision.reply }],
+  }
 }
 
 const unknown = error("UNKNOWN the command was not committed in time; it may still be applied later")
@@ -300,13 +304,13 @@ function giveUp<C>(replica: FullReplica<C>, client: C): FullHandled<C> {
   const { service } = replica
   const waiting = service.waiting.filter(({ proposal }) => proposal.client !== client)
   const { taken, reads } = takeReads(replica.reads, (pending) => pending.client === client)
-  const order = replica.order?.client === client ? null : replica.order
-  if (waiting.length === service.waiting.length && taken.length === 0 && order === replica.order) {
+  const adminCommand = replica.adminCommand?.client === client ? null : replica.adminCommand
+  if (waiting.length === service.waiting.length && taken.length === 0 && adminCommand === replica.adminCommand) {
     return { replica, outputs: [] }
   }
 
   return {
-    replica: { ...replica, reads, order, service: { ...service, waiting } },
+    replica: { ...replica, reads, adminCommand, service: { ...service, waiting } },
     outputs: [{ type: "reply", client, reply: unknown }],
   }
 }

@@ -11,11 +11,11 @@ import type {
 import { configurationAt } from "../../projects/11-the-rest-of-raft/given/configuration.ts"
 import { send, type Part } from "../../projects/11-the-rest-of-raft/given/parts.ts"
 
-export const maxPart = 65_536
+export const maxChunk = 65_536
 
 type SnapshotEvent = Compact | InstallSnapshot | InstallSnapshotResponse | HeartbeatTimeout
 
-/** Section 7: replaces applied entries with a snapshot, and sends it in parts to followers that need those entries. */
+/** Section 7: replaces applied entries with a snapshot, and sends it in chunks to followers that need those entries. */
 export const snapshots: Part<SnapshotEvent> = {
   name: "snapshots",
   guards: {
@@ -24,7 +24,7 @@ export const snapshots: Part<SnapshotEvent> = {
      * Project 7's guard does not handle snapshot messages.
      */
     refuseStaleTerm: (node, event) =>
-      isPart(event) && event.term < node.currentTerm
+      isChunk(event) && event.term < node.currentTerm
         ? { stop: true, effects: [answerTo(node, event, 0, false)] }
         : undefined,
   },
@@ -48,15 +48,15 @@ export const snapshots: Part<SnapshotEvent> = {
       if (!isInProgress(node, installing, answer.lastIncludedIndex)) return undefined
       if (answer.installed) return installed(node, answer.from, answer.lastIncludedIndex)
 
-      // A probe is an empty part, sent with each heartbeat and numbered like the last real part (`sent`). It travels
-      // behind that part, so if its reply says that the part is missing, the part was lost (rule 76).
+      // A probe is an empty chunk, sent with each heartbeat and numbered like the last real chunk (`sent`). It travels
+      // behind that chunk, so if its reply says that the chunk is missing, the chunk was lost (rule 76).
       const isNews =
         answer.probe === undefined ? answer.received !== installing.offset : answer.probe === installing.sent
       if (!isNews) return undefined
-      return sendPart(node, answer.from, answer.received)
+      return sendChunk(node, answer.from, answer.received)
     },
 
-    /** Asks whether the current part has arrived. To send it again would fill a slow link with copies (rule 76). */
+    /** Asks whether the current chunk has arrived. To send it again would fill a slow link with copies (rule 76). */
     heartbeatTimeout: (node) => {
       const receivers = Object.entries(node.installing).filter(([peer]) => needsSnapshot(node, peer))
       return node.role === "leader" && receivers.length > 0
@@ -73,7 +73,7 @@ export const snapshots: Part<SnapshotEvent> = {
       const peer = Object.keys(node.nextIndex).find(
         (peer) => needsSnapshot(node, peer) && !isInProgress(node, node.installing[peer], lastIncludedIndex),
       )
-      return peer === undefined ? undefined : sendPart(node, peer, 0)
+      return peer === undefined ? undefined : sendChunk(node, peer, 0)
     },
   },
 }
@@ -99,16 +99,16 @@ function isInProgress(
   )
 }
 
-function sendPart(node: FullNode, to: ServerId, offset: number): Change<FullNode, FullEffect> {
+function sendChunk(node: FullNode, to: ServerId, offset: number): Change<FullNode, FullEffect> {
   const { lastIncludedIndex } = node.snapshot
   const sent = (node.installing[to]?.sent ?? 0) + 1
   const installing = { term: node.currentTerm, lastIncludedIndex, offset, sent }
-  return { set: { installing: { ...node.installing, [to]: installing } }, effects: [part(node, to, offset)] }
+  return { set: { installing: { ...node.installing, [to]: installing } }, effects: [chunk(node, to, offset)] }
 }
 
-function part({ id, currentTerm, snapshot }: FullNode, to: ServerId, offset: number): FullEffect {
+function chunk({ id, currentTerm, snapshot }: FullNode, to: ServerId, offset: number): FullEffect {
   const { data: all, ...which } = snapshot
-  const data = all.slice(offset, offset + maxPart)
+  const data = all.slice(offset, offset + maxChunk)
   const done = offset + data.length === all.length
   return send({ type: "InstallSnapshot", from: id, to, term: currentTerm, ...which, offset, data, done })
 }
@@ -166,14 +166,14 @@ function receive(node: FullNode, message: InstallSnapshot): Change<FullNode, Ful
   }
 }
 
-function isPart(event: Typed): event is InstallSnapshot {
+function isChunk(event: Typed): event is InstallSnapshot {
   return event.type === "InstallSnapshot"
 }
 
-function answerTo(node: FullNode, part: InstallSnapshot, received: number, installed: boolean): FullEffect {
-  const { from: to, lastIncludedIndex } = part
+function answerTo(node: FullNode, chunk: InstallSnapshot, received: number, installed: boolean): FullEffect {
+  const { from: to, lastIncludedIndex } = chunk
   const { id: from, currentTerm: term } = node
-  const echo = part.probe === undefined ? {} : { probe: part.probe }
+  const echo = chunk.probe === undefined ? {} : { probe: chunk.probe }
   return send({ type: "InstallSnapshotResponse", from, to, term, lastIncludedIndex, received, installed, ...echo })
 }
 

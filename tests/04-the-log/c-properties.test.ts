@@ -5,7 +5,7 @@ import { Random } from "../../workshop/lib/random.ts"
 import { withOffsets, boundaryOffsets } from "../raft/offsets.ts"
 import { merge, termLists } from "../raft/two-logs.ts"
 import {
-  blankCommands,
+  emptyCommands,
   compacted,
   entries,
   formatCall,
@@ -259,7 +259,7 @@ group("4g", "Properties of every log and every message", () => {
     [1, 2, 3, 4, 8, 12, 13, 14],
     "entries are treated alike, even if their commands are null, empty or equal",
     () => {
-      for (const [i, command] of blankCommands.entries()) {
+      for (const [i, command] of emptyCommands.entries()) {
         try {
           for (const log of sample(logs, { period: 12, offset: i })) requireRead(withCommand(log, command))
           for (const example of sample(cases, { period: 101, offset: i })) {

@@ -20,7 +20,7 @@ import { lastIndex, termsOf } from "../raft/reference.ts"
 import { intercept } from "../raft/intercept.ts"
 import { entry, log } from "../raft/shapes.ts"
 
-export { blankCommands, compacted, entries, logOf, withCommand } from "../raft/build.ts"
+export { emptyCommands, compacted, entries, logOf, withCommand } from "../raft/build.ts"
 
 const shapes = {
   emptyLog: log,

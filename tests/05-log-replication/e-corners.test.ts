@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util"
 import { check, group, holds, matches, rethrow, same, show } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
-import { accepted, blankCommands, leader, logOf, sentOf, server, withCommand } from "../raft/build.ts"
+import { accepted, emptyCommands, leader, logOf, sentOf, server, withCommand } from "../raft/build.ts"
 import { Cluster, type Stepper } from "../raft/stepped-cluster.ts"
 import { eventOf, serverOf } from "../raft/notation.ts"
 import { formatStep } from "../raft/format.ts"
@@ -91,7 +91,7 @@ group("5h", "Corner cases", () => {
   })
 
   check("5h.18", [5, 8, 10, 11, 21], "entries are replicated even if their commands are null, empty or equal", () => {
-    for (const command of blankCommands) {
+    for (const command of emptyCommands) {
       const log = withCommand(logOf(1, 1, 2), command)
       const followers = [server("n2", { currentTerm: 2 }), server("n3", { currentTerm: 2, log })]
       try {

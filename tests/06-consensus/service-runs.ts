@@ -20,7 +20,7 @@ export const initialState = 1
 /** The name of the proposal that goes with every `refused` effect. */
 export const refusedProposal = "another"
 
-/** A blank entry changes nothing, as in a correct service. */
+/** A no-op entry changes nothing, as in a correct service. */
 const machineOf = (next: (state: Json, command: Json) => Json): StateMachine<Json, Json> => ({
   initial: initialState,
   apply: (state, command) => ({ state: command === null ? state : next(state, command), result: state }),

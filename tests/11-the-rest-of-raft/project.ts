@@ -4,7 +4,7 @@ import * as z from "zod"
 import type { Chapter, FullStep, Limits, Project } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { startsServer } from "../10-the-system/project.ts"
 import { byteArray, id, log, natural } from "../raft/shapes.ts"
-import { withoutOwnEntry } from "./rows/own-entry.ts"
+import { withoutNoOpEntry } from "./rows/no-op-entry.ts"
 
 const snapshot = z.object({
   lastIncludedIndex: natural,
@@ -36,7 +36,7 @@ export const project = subject<Project>({
       { keepsErrors: true },
     ),
   ),
-  maxPart: z.number(),
+  maxChunk: z.number(),
   leaseFor: returns(z.number()),
   maxInFlight: z.number(),
   startFullReplica: returns(replica, "sampled"),
@@ -51,8 +51,8 @@ export const generousLimits: Limits = { maxState: 10_000_000, maxKeys: 10_000 }
 export function stepWith(chapters: readonly Chapter[] = project.chapters, lease: number | null = null): FullStep {
   const step = project.stepWith(chapters, lease)
 
-  // A new leader may append a blank entry, which would shift the indexes that checks expect. So the entry is taken out
+  // A new leader may append a no-op entry, which would shift the indexes that checks expect. So the entry is taken out
   // again, unless a chapter needs it: these two wait until an entry from the leader's term is committed.
-  const needsOwnEntry = chapters.includes("membership") || chapters.includes("reads")
-  return needsOwnEntry ? step : withoutOwnEntry(step)
+  const needsNoOpEntry = chapters.includes("membership") || chapters.includes("reads")
+  return needsNoOpEntry ? step : withoutNoOpEntry(step)
 }

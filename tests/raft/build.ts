@@ -20,21 +20,21 @@ export function servers(n: number): readonly ServerId[] {
   return Array.from({ length: n }, (_, i) => `n${i + 1}`)
 }
 
-/** Commands that are easily mistaken for no command. Only a leader's own entry has `null`: no client proposes it. */
-export const blankCommands: readonly Json[] = [null, false, 0, "", [], {}]
+/** Commands that are easily mistaken for no command. Only a leader's no-op entry has `null`: no client proposes it. */
+export const emptyCommands: readonly Json[] = [null, false, 0, "", [], {}]
 
-const firstBlankIndex = 20
+const firstEmptyCommandIndex = 20
 
 /**
  * An entry whose command depends only on its index and term, as in any Raft cluster. In every hundred entries, those
- * from 20 to 31 have the blank commands, each twice in a row. So every long log has odd and equal commands, and short
+ * from 20 to 31 have the empty commands, each twice in a row. So every long log has odd and equal commands, and short
  * ones are easy to read.
- * @param position  decides in place of the index whether the command is blank
+ * @param position  decides in place of the index whether the command is empty
  */
 export function entryOf(index: Index, term: Term, position = index): Entry {
-  const offset = (position % 100) - firstBlankIndex
-  const blank = offset < 0 ? undefined : blankCommands[Math.floor(offset / 2)]
-  return { term, command: blank === undefined ? `x=${index}.${term}` : blank }
+  const offset = (position % 100) - firstEmptyCommandIndex
+  const empty = offset < 0 ? undefined : emptyCommands[Math.floor(offset / 2)]
+  return { term, command: empty === undefined ? `x=${index}.${term}` : empty }
 }
 
 /** The same log or message, with `command` in every entry. */

@@ -85,7 +85,7 @@ const claims: Readonly<Record<string, (outcome: RowOutcome, values: readonly str
 
   /** Each nextIndex is just after the leader's last entry, and each matchIndex is 0. */
   "indexes reset": ({ before, state }) => {
-    // A new leader may append an entry of its own and set nextIndex past that entry.
+    // A new leader may append a no-op entry and set nextIndex past that entry.
     const { nextIndex, matchIndex } = withoutOwnIndexes(state)
     const isPastNewLog = Object.values(nextIndex)[0] === lastIndex(state.log) + 1
     const end = lastIndex(isPastNewLog ? state.log : before.log)

@@ -52,7 +52,7 @@ export const notesBefore = (notes: readonly Note[], difference: ReplayDifference
 /**
  * The visible result of an action: terms, roles, client commands, reads, and whether a server accepts a request.
  * Correct implementations may differ in everything else, such as the order of messages and fields, the value of
- * `nextIndex`, or the use of blank entries.
+ * `nextIndex`, or the use of no-op entries.
  */
 function visibleResult({ frame, nodes }: ClusterState): string {
   const node = nodes.find(({ id }) => id === frame?.after?.id)

@@ -231,7 +231,7 @@ func (s *server) describe(r *reply) {
 	}
 
 	for last := must(s.storage.LastIndex()); s.shown < last; s.shown++ {
-		var command any // null for a new leader's blank entry
+		var command any // null for a new leader's no-op entry
 		if at, _ := s.storage.Entries(s.shown+1, s.shown+2, 0); len(at) == 1 && len(at[0].Data) > 0 {
 			command = string(at[0].Data)
 		}

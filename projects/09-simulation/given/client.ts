@@ -6,7 +6,7 @@ import type { Proposal } from "./incoming.ts"
 import type { Command, Result } from "./store.ts"
 
 /** A client's dependencies and callbacks. */
-export interface Surroundings {
+export interface ClientContext {
   readonly clock: VirtualClock
   /** The client's own stream of random numbers. */
   readonly random: Random
@@ -38,7 +38,7 @@ interface Pending {
  */
 export class Client {
   readonly #name: string
-  readonly #surroundings: Surroundings
+  readonly #context: ClientContext
   /** The leader, as far as this client knows. */
   #leader: ServerId | null = null
   /** The last known value of each key. Without this, a cas would almost never have the right expected value. */
@@ -46,21 +46,21 @@ export class Client {
   #requestCount = 0
   #pending: Pending | null = null
 
-  constructor(name: string, surroundings: Surroundings) {
+  constructor(name: string, context: ClientContext) {
     this.#name = name
-    this.#surroundings = surroundings
+    this.#context = context
     this.#think()
   }
 
   #think(): void {
-    const { workload, random } = this.#surroundings
+    const { workload, random } = this.#context
     this.#later(sample(workload.think, random), () => {
       this.#startRequest()
     })
   }
 
   #startRequest(): void {
-    const { clock, workload } = this.#surroundings
+    const { clock, workload } = this.#context
     if (clock.now > workload.until) return
 
     const command = this.#chooseCommand()
@@ -70,27 +70,27 @@ export class Client {
       this.#end(operation)
     })
 
-    const onReturn = this.#surroundings.onInvoke(operation)
+    const onReturn = this.#context.onInvoke(operation)
     this.#pending = { operation, command, cancelTimeout, onReturn, redirects: 0 }
     this.#send(this.#pending)
   }
 
   #chooseCommand(): Command {
-    const { random, workload } = this.#surroundings
+    const { random, workload } = this.#context
     this.#requestCount++
     const id = `${this.#name}-${String(this.#requestCount)}`
     const key = `k${String(1 + random.below(workload.keys))}`
 
     const { read, write, cas } = workload.mix
-    const dice = random.next() * (read + write + cas)
+    const roll = random.next() * (read + write + cas)
     // All reads share one id, so that the log has identical commands, as it does under a real workload.
-    if (dice < read) return { id: "read", type: "read", key }
-    if (dice < read + write) return { id, type: "write", key, value: id }
+    if (roll < read) return { id: "read", type: "read", key }
+    if (roll < read + write) return { id, type: "write", key, value: id }
     return { id, type: "cas", key, expected: this.#seen.get(key) ?? null, value: id }
   }
 
   #send(pending: Pending): void {
-    const { random, servers, latency } = this.#surroundings
+    const { random, servers, latency } = this.#context
     const server = this.#leader ?? random.pick(servers)
     const reply = (answer: Answer<Proposal, Result>) => {
       this.#later(sample(latency, random), () => {
@@ -99,7 +99,7 @@ export class Client {
     }
 
     this.#later(sample(latency, random), () => {
-      this.#surroundings.deliver(server, { command: pending.command, reply })
+      this.#context.deliver(server, { command: pending.command, reply })
     })
   }
 
@@ -107,7 +107,7 @@ export class Client {
     switch (answer.type) {
       case "applied":
         this.#leader = server
-        this.#end(finished(pending.operation, answer.result, this.#surroundings.clock.now))
+        this.#end(finished(pending.operation, answer.result, this.#context.clock.now))
         return
       case "overwritten":
         this.#send(pending)
@@ -120,7 +120,7 @@ export class Client {
         if (answer.leader !== null && pending.redirects === 1) {
           this.#send(pending)
         } else {
-          this.#later(sample(retryDelay, this.#surroundings.random), () => {
+          this.#later(sample(retryDelay, this.#context.random), () => {
             if (this.#pending === pending) this.#send(pending)
           })
         }
@@ -146,7 +146,7 @@ export class Client {
   }
 
   #later(time: Millis, callback: () => void): () => void {
-    const { clock } = this.#surroundings
+    const { clock } = this.#context
     return clock.at(clock.now + time, callback)
   }
 }

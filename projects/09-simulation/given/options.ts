@@ -40,7 +40,7 @@ export interface Settings {
 }
 
 /** Given. Checks the options and fills in the defaults. */
-export function settle(options: SimulateOptions): Settings {
+export function resolveOptions(options: SimulateOptions): Settings {
   const { seed, servers, duration, node, network, workload } = options
   requireNatural("seed", seed)
   requireNatural("servers", servers, 1)

@@ -3,7 +3,7 @@ import * as z from "zod"
 import type { Json } from "../../03-planning/contract.ts"
 import type { StateMachine } from "../../06-consensus/contract.ts"
 import type { MachineState, Request, RespValue } from "../../10-the-system/contract.ts"
-import type { Limits, Order } from "../contract.ts"
+import type { Limits, AdminCommand } from "../contract.ts"
 import { isConfiguration } from "./configuration.ts"
 
 /** Project 10's machine, wrapped to ignore configuration changes. */
@@ -54,10 +54,10 @@ export function isRead(request: Request): boolean {
 }
 
 /**
- * Returns the operator's order in a request (`RAFT members` or `RAFT transfer`, from the console), or null for an
+ * Returns the admin command in a request (`RAFT members` or `RAFT transfer`, from the console), or null for an
  * ordinary client's request.
  */
-export function orderIn(request: Request): Order | null {
+export function adminCommandIn(request: Request): AdminCommand | null {
   if (request.type !== "plain" || request.command.name !== "RAFT") return null
 
   const [what, ...servers] = request.command.args

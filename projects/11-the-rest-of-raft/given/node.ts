@@ -34,6 +34,6 @@ export function startNode(id: ServerId, saved: Saved): FullNode {
     active: [],
     transfer: null,
     toldIn: 0,
-    flowing: { term: 0, peers: [] },
+    replicating: { term: 0, peers: [] },
   }
 }

@@ -8,11 +8,11 @@ import type { FullEffect, FullMessage, FullNode } from "../contract.ts"
 export type Part<I extends Typed> = Feature<FullNode, I, FullEffect>
 
 /**
- * Section 8: a leader starts its term with an entry of its own. Until this entry is committed, the leader does not
+ * Section 8: a leader starts its term with a no-op entry. Until this entry is committed, the leader does not
  * know what is committed, so it allows no reads and no membership changes.
  */
-export const ownEntry: Part<never> = {
-  name: "ownEntry",
+export const noOpEntry: Part<never> = {
+  name: "noOpEntry",
   handlers: {},
   triggers: {
     begin: ({ role, log, currentTerm }) =>

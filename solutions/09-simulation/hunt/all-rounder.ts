@@ -6,16 +6,16 @@
  */
 
 import type { Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
-import type { Dice, Millis } from "../../../projects/09-simulation/contract.ts"
+import type { NemesisRandom, Millis } from "../../../projects/09-simulation/contract.ts"
 import { attackTime, type Attack, type Nemesis, type Seen } from "../../../projects/09-simulation/given/attack.ts"
 
-export function allRounder(random: Dice): Nemesis {
+export function allRounder(random: NemesisRandom): Nemesis {
   const parts = [fastClocks, atTurningPoints, onMessages, onLinks, lastBlow].map((create) => create(random))
   return (seen) => parts.flatMap((part) => part(seen))
 }
 
 /** Fast clocks fit more elections into a run. If only some are fast, the same servers lead again and again. */
-function fastClocks(random: Dice): Nemesis {
+function fastClocks(random: NemesisRandom): Nemesis {
   let hasBegun = false
   return ({ after, others }) => {
     if (hasBegun) return []
@@ -38,7 +38,7 @@ interface Habit<Action> {
 }
 
 /** @param shareOfRuns  the share of runs that have the habit */
-function drawHabit<Action>(random: Dice, shareOfRuns: number, ways: readonly Action[]): Habit<Action> {
+function drawHabit<Action>(random: NemesisRandom, shareOfRuns: number, ways: readonly Action[]): Habit<Action> {
   const probability = random.chance(shareOfRuns) ? random.pick([0.3, 0.7, 1]) : 0
   return { probability, time: random.pick([40, 100, 200, 300]), action: random.pick(ways) }
 }
@@ -54,7 +54,7 @@ function turningPointOf({ before, after }: Seen): TurningPoint | undefined {
 }
 
 /** Strikes a server that has just done something that the others do not know yet. */
-function atTurningPoints(random: Dice): Nemesis {
+function atTurningPoints(random: NemesisRandom): Nemesis {
   // A "blink" is an isolation together with a very short crash.
   const draw = (shareOfRuns: number) => drawHabit(random, shareOfRuns, ["isolate", "blink", "crash", "both"] as const)
   const habits = { leader: draw(0.6), writes: draw(0.6), candidate: draw(0.3), follower: draw(0.3), votes: draw(0.3) }
@@ -74,7 +74,7 @@ function atTurningPoints(random: Dice): Nemesis {
 }
 
 /** Holds back or repeats some types of message. */
-function onMessages(random: Dice): Nemesis {
+function onMessages(random: NemesisRandom): Nemesis {
   const habits = new Map<Message["type"], Habit<"delay" | "duplicate">>()
   const stretch = random.pick([2, 2, 6])
 
@@ -93,7 +93,7 @@ function onMessages(random: Dice): Nemesis {
 }
 
 /** Each leader's entries reach only some followers, and each leader has different ones. */
-function onLinks(random: Dice): Nemesis {
+function onLinks(random: NemesisRandom): Nemesis {
   const share = random.pick([0, 0, 0.4, 0.8])
   const dead = new Map<string, boolean>()
   const isLost = ({ type, term, from, to }: Message): boolean => {
@@ -112,7 +112,7 @@ function onLinks(random: Dice): Nemesis {
  * Makes recovery as hard as Raft allows: as many servers as possible stay down, so every one that is left is needed.
  * Some of those have fallen behind, and some have fast clocks.
  */
-function lastBlow(random: Dice): Nemesis {
+function lastBlow(random: NemesisRandom): Nemesis {
   const windowMs = 800 // the blow comes at most this long before the nemesis has to stop
   let from = random.chance(0.5) ? attackTime - windowMs * random.next() : Infinity
 

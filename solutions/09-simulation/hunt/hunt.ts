@@ -8,7 +8,7 @@ import { attackTime, type Nemesis, type Seen } from "../../../projects/09-simula
 import { Broken } from "../../../projects/09-simulation/given/broken.ts"
 import type { Happening, Hunted, HuntOptions } from "../../../projects/09-simulation/given/hunt.ts"
 import type { SavedStep } from "../../../projects/09-simulation/given/incoming.ts"
-import { settle } from "../../../projects/09-simulation/given/options.ts"
+import { resolveOptions } from "../../../projects/09-simulation/given/options.ts"
 import { Tally } from "../../../projects/09-simulation/given/statistics.ts"
 import { Clients } from "../clients.ts"
 import { createClock } from "../clock.ts"
@@ -38,7 +38,7 @@ class Hunt {
   #lacksMajority = false
 
   constructor({ raft, nemesis, onEvent = () => undefined, ...options }: HuntOptions) {
-    const settings = settle({
+    const settings = resolveOptions({
       ...options,
       node: raft,
       duration: attackTime,

@@ -35,7 +35,7 @@ function expectVote({ message }: Sent, expected: boolean, scenario: string): voi
 const appliedLines = (server: TestServer): readonly string[] =>
   server.printed("applied").map(({ line }) => line.replace(/["':]/g, ""))
 
-/** Ignores the index, since a new leader may append a blank entry first. */
+/** Ignores the index, since a new leader may append a no-op entry first. */
 const timesApplied = (server: TestServer, command: string): number =>
   appliedLines(server).filter((line) => line.endsWith(` ${command}`)).length
 

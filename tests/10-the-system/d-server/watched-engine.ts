@@ -1,6 +1,12 @@
 import { setTimeout as wait } from "node:timers/promises"
 import { holds, same, turn, type After } from "#suite"
-import type { ClientInput, Output, RespValue, RunningEngine, Ticket } from "../../../projects/10-the-system/contract.ts"
+import type {
+  ClientInput,
+  Output,
+  RespValue,
+  RunningEngine,
+  WaitingClient,
+} from "../../../projects/10-the-system/contract.ts"
 import { ok, plain, project } from "../project.ts"
 
 /** A stand-in for the replica. It only counts the calls of `handleAll`. */
@@ -13,7 +19,7 @@ interface Put {
   readonly name: string
 }
 
-export type CounterOutput = Output<Ticket, Counter["node"], string>
+export type CounterOutput = Output<WaitingClient, Counter["node"], string>
 
 /**
  * The engine under test, with stand-ins for everything around it. The stand-in replica saves each batch, sends a
@@ -52,7 +58,7 @@ export class WatchedEngine {
   /** How many of the engine's callbacks are running. */
   #callbackDepth = 0
   /** The names of the requests that get no reply until the engine gives up on them. */
-  readonly #slowRequests = new Map<Ticket, string>()
+  readonly #slowRequests = new Map<WaitingClient, string>()
   /** For each request, the reply that it should have by now, and those that it has. */
   readonly #replies = new Map<string, { due: string | null; readonly got: string[]; readonly times: number }>()
 

@@ -40,7 +40,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   check(
     "11a.23",
     [2, 4, 65],
-    "a large snapshot is written in parts and restored either completely or not at all",
+    "a large snapshot is written in chunks and restored either completely or not at all",
     () => {
       const data = Array.from({ length: 2_200 }, (_, i) => `"${i}"`.padEnd(1_000)).join(",")
       for (const { disk, when, isDone, allowed } of interruptedSaves((before) => withSnapshot(before, base, data))) {
@@ -55,7 +55,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
         }
       }
 
-      // Lengths at which a snapshot may exactly fill its last part, or just spill into another.
+      // Lengths at which a snapshot may exactly fill its last chunk, or just spill into another.
       for (const length of [6 * mebibyte, mebibyte + 1]) {
         const { disk, storage, after, scenario } = saveSnapshot("x".repeat(length))
         const expected = "at most about 4 MiB written between syncs"
@@ -68,7 +68,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     },
   )
 
-  check("11a.33", [65], "the size of a part is in bytes, not in characters", () => {
+  check("11a.33", [65], "the size of a chunk is in bytes, not in characters", () => {
     const { disk, scenario } = saveSnapshot("☃".repeat(1_600_000))
     const expected = "at most about 4 MiB written between syncs"
     const got = `${disk.mostUnsynced} bytes`
@@ -86,7 +86,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     }
   })
 
-  check("11a.24", [2, 65], "a long snapshot is restored, even if a part ends in the middle of an emoji", () => {
+  check("11a.24", [2, 65], "a long snapshot is restored, even if a chunk ends in the middle of an emoji", () => {
     const emojis = "😀".repeat(1_100_000) // each is two UTF-16 code units, so a part may end between them
     for (const data of [emojis, `x${emojis}`]) {
       const { disk, storage, after, scenario } = saveSnapshot(data)

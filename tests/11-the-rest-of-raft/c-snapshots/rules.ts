@@ -17,7 +17,7 @@ interface Collected {
   readonly data: string
 }
 
-/** The offset of the part in progress. It is "unknown" if the leader may have kept its position, or forgotten it. */
+/** The offset of the chunk in progress. It is "unknown" if the leader may have kept its position, or forgotten it. */
 type Position = number | "unknown"
 
 interface Progress {
@@ -59,20 +59,20 @@ function checkCompaction({ before, event, after }: FullStepped, index: Index): v
   same(lastIndex(after.log), lastIndex(before.log), "the end of the log after compacting (rule 10)")
 }
 
-/** Checks how a server handles a part. Returns what it may have collected afterwards. */
+/** Checks how a server handles a chunk. Returns what it may have collected afterwards. */
 function checkReceiver(
   step: FullStepped,
-  part: InstallSnapshot,
+  chunk: InstallSnapshot,
   previous: Progress["collected"],
 ): Progress["collected"] {
   const { before, after, effects } = step
-  const { from, term, lastIncludedIndex } = part
+  const { from, term, lastIncludedIndex } = chunk
   if (before.role === "leader" && term === before.currentTerm) return previous // a term has only one leader
 
   const reply = sentOf(effects, "InstallSnapshotResponse", from).at(-1)
   if (reply?.term !== after.currentTerm || reply.lastIncludedIndex !== lastIncludedIndex) {
     return failProperty(
-      "Every part gets a reply, with the server's term and the part's lastIncludedIndex (rules 16 and 17)",
+      "Every chunk gets a reply, with the server's term and the chunk's lastIncludedIndex (rules 16 and 17)",
       `${after.id} sends no such reply to ${from}`,
     )
   }
@@ -90,48 +90,48 @@ function checkReceiver(
     }
   }
   if (!isFromOldTerm && !isCommitted) {
-    return checkCollecting(step, part, reply.installed ? "installed" : reply.received, previous)
+    return checkCollecting(step, chunk, reply.installed ? "installed" : reply.received, previous)
   }
 
   same(reply.installed, !isFromOldTerm, "whether the reply says `installed` (rules 15 and 16)")
   return isFromOldTerm ? previous : [...new Set([...previous, null])]
 }
 
-/** Checks the reply to a part that the server needs. Returns what it may have collected afterwards. */
+/** Checks the reply to a chunk that the server needs. Returns what it may have collected afterwards. */
 function checkCollecting(
   step: FullStepped,
-  part: InstallSnapshot,
-  got: PartOutcome["answer"],
+  chunk: InstallSnapshot,
+  got: ChunkOutcome["answer"],
   previous: Progress["collected"],
 ): Progress["collected"] {
-  const allowed = previous.flatMap((collected) => outcomesOf(part, collected))
+  const allowed = previous.flatMap((collected) => outcomesOf(chunk, collected))
   const fitting = allowed.filter(({ answer }) => answer === got)
   if (fitting.length === 0) {
     const answers = new Set(allowed.map(({ answer }) => formatReply(answer)))
     failProperty(
       `The reply says ${[...answers].join(" or ")} (rules 13 and 17)`,
-      `${step.after.id} answers the part at offset ${part.offset} with ${formatReply(got)}`,
+      `${step.after.id} answers the chunk at offset ${chunk.offset} with ${formatReply(got)}`,
     )
   }
   if (got !== "installed") return [...new Set(fitting.map(({ collected }) => collected))]
 
-  checkInstalled(step, part, fitting[0]?.collected?.data)
+  checkInstalled(step, chunk, fitting[0]?.collected?.data)
   return [null]
 }
 
-const formatReply = (answer: PartOutcome["answer"]): string => (answer === "installed" ? answer : `received ${answer}`)
+const formatReply = (answer: ChunkOutcome["answer"]): string => (answer === "installed" ? answer : `received ${answer}`)
 
-interface PartOutcome {
+interface ChunkOutcome {
   /** What the reply reports: the number of characters received, or that the snapshot is installed. */
   readonly answer: number | "installed"
   readonly collected: Collected | null
 }
 
-/** Everything that a follower may do with a part of a snapshot that it needs. */
-function outcomesOf(part: InstallSnapshot, collected: Collected | null): readonly PartOutcome[] {
-  const { term, lastIncludedIndex, offset, done } = part
-  const appendedTo = (start: string): PartOutcome => {
-    const data = start + part.data
+/** Everything that a follower may do with a chunk of a snapshot that it needs. */
+function outcomesOf(chunk: InstallSnapshot, collected: Collected | null): readonly ChunkOutcome[] {
+  const { term, lastIncludedIndex, offset, done } = chunk
+  const appendedTo = (start: string): ChunkOutcome => {
+    const data = start + chunk.data
     return { answer: done ? "installed" : data.length, collected: { term, lastIncludedIndex, data } }
   }
 
@@ -150,13 +150,13 @@ function outcomesOf(part: InstallSnapshot, collected: Collected | null): readonl
   return isLate ? [appendedTo(""), ignored] : [appendedTo("")]
 }
 
-function checkInstalled({ before, after, effects }: FullStepped, part: InstallSnapshot, data?: string): void {
+function checkInstalled({ before, after, effects }: FullStepped, chunk: InstallSnapshot, data?: string): void {
   const { lastIncludedIndex: index, lastIncludedTerm: term, configuration } = after.snapshot
   const what = `${after.id}'s new snapshot`
-  same([index, term], [part.lastIncludedIndex, part.lastIncludedTerm], `the last entry in ${what} (rule 13)`)
+  same([index, term], [chunk.lastIncludedIndex, chunk.lastIncludedTerm], `the last entry in ${what} (rule 13)`)
   same(
     [configuration.voters, configuration.oldVoters],
-    [part.configuration.voters, part.configuration.oldVoters],
+    [chunk.configuration.voters, chunk.configuration.oldVoters],
     `the lists in ${what} (rule 13)`,
   )
   same(after.snapshot.data, data, `the data in ${what} (rules 13 and 17)`)
@@ -186,40 +186,40 @@ function checkMatchIndex({ before, event, after }: FullStepped, installed: Index
 const needsSnapshot = ({ role, nextIndex, log }: FullNode, peer: ServerId): boolean =>
   role === "leader" && (nextIndex[peer] ?? Number.POSITIVE_INFINITY) <= log.base.index
 
-/** Returns the leader's position for each follower that has been sent a part of the current snapshot. */
+/** Returns the leader's position for each follower that has been sent a chunk of the current snapshot. */
 function checkSender(step: FullStepped, previous: Progress["positions"]): Progress["positions"] {
   const { before, after, effects } = step
-  const parts = sentOf(effects, "InstallSnapshot")
+  const chunks = sentOf(effects, "InstallSnapshot")
   if (after.role !== "leader" || after.log.base.index === 0) {
-    if (parts.length > 0 && (before.role !== "leader" || before.currentTerm !== after.currentTerm)) {
-      failProperty("Only a leader sends its snapshot (rule 12)", `${after.id} sends a part`)
+    if (chunks.length > 0 && (before.role !== "leader" || before.currentTerm !== after.currentTerm)) {
+      failProperty("Only a leader sends its snapshot (rule 12)", `${after.id} sends a chunk`)
     }
     return atStart.positions
   }
 
   const isSameSnapshot = after.currentTerm === before.currentTerm && after.log.base.index === before.log.base.index
   const positions = new Map<ServerId, Position>()
-  const peers = new Set([...Object.keys(after.nextIndex), ...previous.keys(), ...parts.map(({ to }) => to)])
+  const peers = new Set([...Object.keys(after.nextIndex), ...previous.keys(), ...chunks.map(({ to }) => to)])
   for (const peer of peers) {
-    const offsets = parts.filter(({ to }) => to === peer).map(({ offset }) => offset)
+    const offsets = chunks.filter(({ to }) => to === peer).map(({ offset }) => offset)
     const position = checkTransfer(step, peer, isSameSnapshot ? previous.get(peer) : undefined, offsets)
     if (position !== undefined) positions.set(peer, position)
   }
   return positions
 }
 
-/** Checks where the parts for one follower start, and returns its next position. */
+/** Checks where the chunks for one follower start, and returns its next position. */
 function checkTransfer(step: FullStepped, peer: ServerId, position: Position | undefined, offsets: readonly number[]) {
   const { before, event, after } = step
   const { index } = after.log.base
   const isReply = event.type === "InstallSnapshotResponse" && event.from === peer && event.term === after.currentTerm
   const reply = isReply && event.lastIncludedIndex === index ? event : undefined
 
-  const expectParts = (expected: readonly number[], why: string): void => {
+  const expectChunks = (expected: readonly number[], why: string): void => {
     if (isEqual(offsets, expected)) return
     failProperty(
-      `${peer} is sent ${formatParts(expected)}: ${why}`,
-      `${after.id} sends ${formatParts(offsets)} to ${peer}`,
+      `${peer} is sent ${formatChunks(expected)}: ${why}`,
+      `${after.id} sends ${formatChunks(offsets)} to ${peer}`,
     )
   }
 
@@ -227,38 +227,38 @@ function checkTransfer(step: FullStepped, peer: ServerId, position: Position | u
     if ((after.matchIndex[peer] ?? 0) < index || needsSnapshot(after, peer)) {
       failProperty(`matchIndex for ${peer} is at least ${index}, and nextIndex is above that (rule 12)`, "they are not")
     }
-    expectParts([], "it has installed the snapshot (rule 12)")
+    expectChunks([], "it has installed the snapshot (rule 12)")
     return undefined
   }
 
   const uncertainPosition = position === undefined ? undefined : "unknown"
   if (!needsSnapshot(after, peer)) {
     const wasSending = position !== undefined && peer in before.nextIndex
-    if (!wasSending && !needsSnapshot(before, peer)) expectParts([], "it does not need the snapshot (rule 12)")
+    if (!wasSending && !needsSnapshot(before, peer)) expectChunks([], "it does not need the snapshot (rule 12)")
     return uncertainPosition
   }
 
   const isDue = event.type === "heartbeatTimeout" && needsSnapshot(before, peer)
   const isStarting = position === undefined && !reply && (isDue || offsets.length > 0)
   const lacksProperStart = offsets.length === 0 || offsets.some((offset) => offset > 0)
-  if (isStarting && lacksProperStart) expectParts([0], "the transfer starts (rules 12 and 17)")
+  if (isStarting && lacksProperStart) expectChunks([0], "the transfer starts (rules 12 and 17)")
 
   // A late `installed` may count, and may make the leader start again.
   if (isReply && event.installed) return offsets.at(-1) ?? uncertainPosition
   // The reply to a probe falls under rule 76, which is not checked here.
   if (typeof position !== "number" || reply?.probe !== undefined) return offsets.at(-1) ?? position
 
-  if (reply && reply.received !== position) expectParts([reply.received], "its reply changes the position (rule 17)")
-  else if (isDue) expectParts([position], "every heartbeat resends the part in progress (rule 17)")
-  else expectParts([], "this is neither a heartbeat nor a reply that changes its position (rule 17)")
+  if (reply && reply.received !== position) expectChunks([reply.received], "its reply changes the position (rule 17)")
+  else if (isDue) expectChunks([position], "every heartbeat resends the chunk in progress (rule 17)")
+  else expectChunks([], "this is neither a heartbeat nor a reply that changes its position (rule 17)")
   return offsets.at(-1) ?? position
 }
 
-const formatParts = (offsets: readonly number[]): string =>
-  offsets.length === 0 ? "no part" : `a part at ${offsets.join(" and at ")}`
+const formatChunks = (offsets: readonly number[]): string =>
+  offsets.length === 0 ? "no chunk" : `a chunk at ${offsets.join(" and at ")}`
 
 function whyUnchanged(isFromOldTerm: boolean, isCommitted: boolean): string {
-  if (isFromOldTerm) return "A part from an older term changes nothing (rule 16)"
+  if (isFromOldTerm) return "A chunk from an older term changes nothing (rule 16)"
   if (isCommitted) return "A snapshot of entries that the server has already committed changes nothing (rule 15)"
-  return "Only the last part changes the log or the machine (rule 13)"
+  return "Only the last chunk changes the log or the machine (rule 13)"
 }

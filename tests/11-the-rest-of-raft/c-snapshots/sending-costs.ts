@@ -1,15 +1,15 @@
 import { same } from "#suite"
 import { compacted, vote } from "../../raft/build.ts"
 import { FullCluster } from "../clusters/full-cluster.ts"
-import { maxPart } from "../clusters/machines.ts"
+import { maxChunk } from "../clusters/machines.ts"
 import { savedAs } from "../rows/starts.ts"
 import { checkedStepWith } from "../walks/step-rules.ts"
 
 /** Measures what it costs to send a long snapshot over a network that delivers every message twice. */
 export function measureSending(): { scenario: string; offsets: readonly number[]; heartbeats: number } {
   const past = savedAs({ log: compacted(5, 3) })
-  // Each of these emojis is two characters long, so some parts end in the middle of one.
-  const data = Array.from({ length: 12 }, (_, i) => `${i % 10}${"😀".repeat(maxPart / 2)}`).join("")
+  // Each of these emojis is two characters long, so some chunks end in the middle of one.
+  const data = Array.from({ length: 12 }, (_, i) => `${i % 10}${"😀".repeat(maxChunk / 2)}`).join("")
   const saved = { n1: { ...past, snapshot: { ...past.snapshot, data } }, n2: savedAs() }
 
   const cluster = new FullCluster(["n1", "n2"], { step: checkedStepWith(["snapshots"]), saved })
@@ -33,8 +33,8 @@ export function measureSending(): { scenario: string; offsets: readonly number[]
     }
   }
 
-  const scenario = `a snapshot of 12 times maxPart characters; every message arrives twice\n${cluster.story()}`
-  // Each heartbeat may repeat one part. If there are more repeats, the caller reports that as the failure.
+  const scenario = `a snapshot of 12 times maxChunk characters; every message arrives twice\n${cluster.story()}`
+  // Each heartbeat may repeat one chunk. If there are more repeats, the caller reports that as the failure.
   const isRepeating = offsets.length > new Set(offsets).size + heartbeats
   if (!isRepeating) same(cluster.node("n2").log.base.index, 5, `${scenario}\nwhere n2's log starts`)
   return { scenario, offsets, heartbeats }

@@ -1,7 +1,7 @@
 // The notation of the rows is explained in `../rows/rows.ts`.
 // The notation of `schedules` is explained in `../clusters/schedule.ts`.
 import { check, group, holds, same } from "#suite"
-import { maxPart } from "../clusters/machines.ts"
+import { maxChunk } from "../clusters/machines.ts"
 import { checkOverlaps } from "../rows/overlaps.ts"
 import { project } from "../project.ts"
 import { addReplicationModels, runReplicationWalks } from "../walks/replication-walk.ts"
@@ -25,15 +25,15 @@ group("11c", "Sending a snapshot", () => {
         | n2 has 0 then heartbeatTimeout                    | offset n3 none, prevLogIndex n3 >= 5, messages n3 >= 1
   `)
 
-  check("11c.27", [12], "the parts have at most maxPart characters and together make up the snapshot", () => {
-    same(project.maxPart, maxPart, "maxPart")
-    for (const length of [0, 1, maxPart - 1, maxPart, maxPart + 1, 2 * maxPart, 2.5 * maxPart]) {
+  check("11c.27", [12], "the chunks have at most maxChunk characters and together make up the snapshot", () => {
+    same(project.maxChunk, maxChunk, "maxChunk")
+    for (const length of [0, 1, maxChunk - 1, maxChunk, maxChunk + 1, 2 * maxChunk, 2.5 * maxChunk]) {
       rowWith(["snapshots"])(`log (5/3) 4 4, snapshotLength ${length}, elected | n2 has 0 then n2 collects | `)
     }
   })
 
   rowsWith(["snapshots"])(`
-    11c.28 [12] the next part is not sent until the previous one is acknowledged
+    11c.28 [12] the next chunk is not sent until the previous one is acknowledged
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0                                              | offset n2 0
         | propose then success 8, from n3 then heartbeatTimeout | offset n2 0
@@ -60,14 +60,14 @@ group("11c", "Sending a snapshot", () => {
         | heartbeatTimeout                                            | offset n2 1000, offset n3 0
         | received 2000 then installed then heartbeatTimeout          | offset n3 0
 
-    11c.32 [17] every heartbeat resends the current part, or asks for it
+    11c.32 [17] every heartbeat resends the current chunk, or asks for it
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0                            | offset n2 0
         | 3x heartbeatTimeout                 | offset n2 0
         | received 1000 then heartbeatTimeout | offset n2 1000
         | heartbeatTimeout                    | offset n2 1000
 
-    11c.33 [17] if the follower has lost the parts it received, the leader resends them
+    11c.33 [17] if the follower has lost the chunks it received, the leader resends them
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0 then received 1000        |
         | received 0 then heartbeatTimeout   | offset n2 0
@@ -86,20 +86,20 @@ group("11c", "Sending a snapshot", () => {
         | installed then success 7                              |
         | installed then received 2000 then 2x heartbeatTimeout | offset n2 none, matchIndex n2=7 n3=0, nextIndex n2=8 n3=8
 
-    11c.52 [12 17] one part is sent for each heartbeat and for each reply that changes the position, and none for any other event
+    11c.52 [12 17] one chunk is sent for each heartbeat and for each reply that changes the position, and none for any other event
       log (5/3) 4 4, snapshotLength 200000, elected
-        | n2 has 0                                 | parts n2 1
-        | 3x received 0                            | parts n2 0
-        | 3x received 1000                         | parts n2 1, offset n2 1000
-        | 3x heartbeatTimeout                      | parts n2 3
-        | received 1000 then received 1000, term 5 | parts n2 0
-        | 3x received 500                          | parts n2 1, offset n2 500
-        | 3x success false then 3x propose         | parts n2 0
-        | received 0, lastIncludedIndex 4          | parts n2 0
-        | heartbeatTimeout                         | parts n2 1, offset n2 500
+        | n2 has 0                                 | chunks n2 1
+        | 3x received 0                            | chunks n2 0
+        | 3x received 1000                         | chunks n2 1, offset n2 1000
+        | 3x heartbeatTimeout                      | chunks n2 3
+        | received 1000 then received 1000, term 5 | chunks n2 0
+        | 3x received 500                          | chunks n2 1, offset n2 500
+        | 3x success false then 3x propose         | chunks n2 0
+        | received 0, lastIncludedIndex 4          | chunks n2 0
+        | heartbeatTimeout                         | chunks n2 1, offset n2 500
       log (5/3) 4 4, snapshotLength 200000, elected
         | n2 has 0 then n3 has 0                         |
-        | received 1000, from n3 then installed, from n3 | parts n2 0, parts n3 1
+        | received 1000, from n3 then installed, from n3 | chunks n2 0, chunks n3 1
 
     11c.36 [17] after another compaction, the new snapshot is sent from the beginning
       log (5/3) 4 4, snapshotLength 200000, elected
@@ -179,8 +179,8 @@ group("11c", "Catching up from a snapshot", () => {
         | received 1000, from n4                                                               | offset n4 none
   `)
 
-  check("11c.41", [12, 13, 17], "a multi-part snapshot arrives, even if every other message is lost", () => {
-    const cluster = clusterWithLeader(["snapshots"], 3, { snapshotLength: 4 * maxPart })
+  check("11c.41", [12, 13, 17], "a multi-chunk snapshot arrives, even if every other message is lost", () => {
+    const cluster = clusterWithLeader(["snapshots"], 3, { snapshotLength: 4 * maxChunk })
     cluster.cut("n3")
     for (const command of ["a", "b", "c"]) cluster.propose("n1", command)
     cluster.beat("n1", 3)
@@ -203,12 +203,12 @@ group("11c", "Catching up from a snapshot", () => {
     same([commitIndex, snapshot.lastIncludedIndex], [4, 4], `${cluster.story()}\nn3's commitIndex and snapshot index`)
   })
 
-  check("11c.55", [12, 13, 17], "if every message arrives twice, parts are still repeated only by heartbeats", () => {
+  check("11c.55", [12, 13, 17], "if every message arrives twice, chunks are still repeated only by heartbeats", () => {
     const { scenario, offsets, heartbeats } = measureSending()
     const distinct = new Set(offsets).size
     const limit = distinct + heartbeats
-    const expected = `at most ${limit} parts: ${distinct} different ones, and one for each of ${heartbeats} heartbeats`
-    holds(offsets.length <= limit, scenario, expected, `${offsets.length} parts`)
+    const expected = `at most ${limit} chunks: ${distinct} different ones, and one for each of ${heartbeats} heartbeats`
+    holds(offsets.length <= limit, scenario, expected, `${offsets.length} chunks`)
   })
 
   check("11c.56", [10, 11, 12, 13, 14, 15, 16, 17], "random events on one server", { timeFactor: 3 }, () => {
@@ -228,7 +228,7 @@ group("11c", "Catching up from a snapshot", () => {
   )
 
   schedules(`
-    11c.43 [12 13 17] random schedules in which parts of several leaders' snapshots are lost, duplicated or delayed
+    11c.43 [12 13 17] random schedules in which chunks of several leaders' snapshots are lost, duplicated or delayed
       11300-11315 | voters 3, steps 160, chapters snapshots, snapshotLength 150000
 
     11c.44 [10 12 14 15] random schedules with compaction and snapshots

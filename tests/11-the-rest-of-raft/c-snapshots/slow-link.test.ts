@@ -16,7 +16,7 @@ function checkTransfer(story: string, speed: number, copies: SlowLinks["copies"]
 
   cluster.speed = speed
   cluster.copies = copies
-  const scenario = `the first part of a snapshot is lost, and 40 heartbeats queue up for n3; then it returns${story}`
+  const scenario = `the first chunk of a snapshot is lost, and 40 heartbeats queue up for n3; then it returns${story}`
   cluster.requireCatchUp("n3", data.length, scenario, () => cluster.node("n3").snapshot.data === data)
 }
 
@@ -25,12 +25,12 @@ group("11c", "A slow link", { timeFactor: 3 }, () => {
     for (const speed of [20_000_000, 500_000, 20_000]) checkTransfer("", speed)
   })
 
-  check("11c.63", [76], "a lost part is sent again, and replies that are duplicated or late waste little", () => {
-    let parts = 0
-    checkTransfer("; every fourth part is lost", 200_000, (message) => {
+  check("11c.63", [76], "a lost chunk is sent again, and replies that are duplicated or late waste little", () => {
+    let chunks = 0
+    checkTransfer("; every fourth chunk is lost", 200_000, (message) => {
       if (message.type !== "InstallSnapshot" || message.data === "") return [0]
-      parts++
-      return parts % 4 === 0 ? [] : [0]
+      chunks++
+      return chunks % 4 === 0 ? [] : [0]
     })
 
     for (const [fate, copies] of Object.entries(unreliableReplies())) checkTransfer(`; ${fate}`, 200_000, copies)

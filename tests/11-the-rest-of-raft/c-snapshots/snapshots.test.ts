@@ -90,18 +90,18 @@ group("11c", "Snapshots", () => {
 
 group("11c", "Installing a snapshot", () => {
   rowsWith(["snapshots"])(`
-    11c.8 [13] a snapshot can arrive in one part, and the log then starts where the snapshot ends
+    11c.8 [13] a snapshot can arrive in one chunk, and the log then starts where the snapshot ends
       n1                         | InstallSnapshot 7/4          | log (7/4), commitIndex 7, lastApplied 7, restore 7, installed 7
                                  | InstallSnapshot 9/5          | log (9/5), commitIndex 9, lastApplied 9, restore 9, installed 9
       log (3/2) 3, commitIndex 4 | InstallSnapshot 7/4          | log (7/4), commitIndex 7, lastApplied 7, restore 7, installed 7
       n1                         | InstallSnapshot 7/4 0-0 of 0 | log (7/4), commitIndex 7, lastApplied 7, restore 7, installed 7
 
-    11c.9 [13] a snapshot that arrives in several parts is installed only when the last part arrives
+    11c.9 [13] a snapshot that arrives in several chunks is installed only when the last chunk arrives
       log 1 1, commitIndex 1 | InstallSnapshot 7/4 0-100   | received 100 of 7, unchanged, restore none
                              | InstallSnapshot 7/4 100-250 | received 250 of 7, unchanged, restore none
                              | InstallSnapshot 7/4 250-300 | installed 7, snapshot 7/4, restore 7
 
-    11c.10 [13 17] the reply to a part at the wrong offset says how much the follower has received
+    11c.10 [13 17] the reply to a chunk at the wrong offset says how much the follower has received
       n1 | InstallSnapshot 7/4 100-200              | received 0 of 7
          | InstallSnapshot 7/4 200-300              | received 0 of 7, snapshot 0/0
          | InstallSnapshot 7/4 0-100                | received 100 of 7
@@ -109,14 +109,14 @@ group("11c", "Installing a snapshot", () => {
          | InstallSnapshot 7/4 100-200              | received 200 of 7
          | restart then InstallSnapshot 7/4 200-300 | received 0 of 7, snapshot 0/0
 
-    11c.11 [13 17] a part that arrives twice is used only once
+    11c.11 [13 17] a chunk that arrives twice is used only once
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 100-200 |
          | InstallSnapshot 7/4 0-100 or InstallSnapshot 7/4 100-200   | snapshot 0/0
          | rest 7/4                                                   | snapshot 7/4, restore 7
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 100-150 then InstallSnapshot 7/4 150-200 |
          | InstallSnapshot 7/4 100-150 or InstallSnapshot 7/4 150-200 or InstallSnapshot 7/4 150-250   | received 200 of 7
 
-    11c.50 [13 17] a transfer goes on if entries or heartbeats come between its parts
+    11c.50 [13 17] a transfer goes on if entries or heartbeats come between its chunks
       log 1 1 | InstallSnapshot 7/4 0-100                                           |
               | AppendEntries, prevLog 9/5 or AppendEntries, prevLog 2/1, entries 2 |
               | InstallSnapshot 7/4 100-200                                         | received 200 of 7
@@ -153,7 +153,7 @@ group("11c", "Installing a snapshot", () => {
                                    | InstallSnapshot 7/4 | unchanged, same snapshot, restore none, installed 7
                                    | InstallSnapshot 6/4 | unchanged, same snapshot, restore none, installed 6
 
-    11c.17 [15] if a snapshot covers only committed entries, any of its parts gets an \`installed\` reply
+    11c.17 [15] if a snapshot covers only committed entries, any of its chunks gets an \`installed\` reply
       log 1 1 2 2 3, commitIndex 4
         | InstallSnapshot 3/2 0-100 or InstallSnapshot 3/2 200-300 | unchanged, same snapshot, restore none, installed 3
       log 1 1 2 2 3, commitIndex 2
@@ -161,17 +161,17 @@ group("11c", "Installing a snapshot", () => {
         | InstallSnapshot 3/2 100-200                                               | unchanged, same snapshot, installed 3
         | InstallSnapshot 3/2 200-300                                               | unchanged, same snapshot, installed 3
 
-    11c.18 [15 16] a server that receives a snapshot part follows the sender and restarts its timer
+    11c.18 [15 16] a server that receives a snapshot chunk follows the sender and restarts its timer
       log (2/1) 2 | InstallSnapshot 7/4 or InstallSnapshot 1/1 or InstallSnapshot 1/1 0-3 | leader n2, resetElectionTimer
       log (2/1) 2 | InstallSnapshot 7/4 0-100 or InstallSnapshot 7/4 100-200              | leader n2, resetElectionTimer
 
-    11c.19 [15 16] a candidate that receives a snapshot part from its own term becomes a follower
+    11c.19 [15 16] a candidate that receives a snapshot chunk from its own term becomes a follower
       log 1 1 | electionTimeout                                                               | candidate
               | InstallSnapshot 7/4 or InstallSnapshot 7/4 0-3 or InstallSnapshot 7/4 250-300 | follower, leader n2
       log (2/1) 2 | electionTimeout     | candidate
                   | InstallSnapshot 1/1 | follower, leader n2, installed 1
 
-    11c.20 [16] a snapshot part from an older term changes nothing; a newer term is adopted
+    11c.20 [16] a snapshot chunk from an older term changes nothing; a newer term is adopted
       log 1 1
         | InstallSnapshot 7/3, from n3, term 4
           | unchanged, restore none, resetElectionTimer false, InstallSnapshotResponse to n3 term 5 installed false
@@ -183,15 +183,15 @@ group("11c", "Installing a snapshot", () => {
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 0-50, from n3, term 4 | leader n2
          | InstallSnapshot 7/4 100-200                                              | received 200 of 7
 
-    11c.21 [16] a leader that receives a snapshot part or a reply from a newer term steps down
+    11c.21 [16] a leader that receives a snapshot chunk or a reply from a newer term steps down
       log (2/1) 2, elected | InstallSnapshot 7/4 0-3, term 7 or received 0, term 7 | follower, currentTerm 7
 
-    11c.22 [17] parts from two leaders are never mixed, even if they cover the same entries
+    11c.22 [17] chunks from two leaders are never mixed, even if they cover the same entries
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 100-200                   | received 200 of 7
          | InstallSnapshot 7/4 200-300, from n3, term 6                                 | received 0 of 7, restore none
          | InstallSnapshot 7/4 0-150, from n3 then InstallSnapshot 7/4 150-300, from n3 | snapshot 7/4
 
-    11c.23 [17] parts of two snapshots from the same leader are never mixed
+    11c.23 [17] chunks of two snapshots from the same leader are never mixed
       n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 8/4 100-200 | received 0 of 8
          | InstallSnapshot 8/4 0-100 then InstallSnapshot 7/4 100-200 | snapshot 0/0
          | InstallSnapshot 8/4 100-200 then rest 8/4                  | snapshot 8/4

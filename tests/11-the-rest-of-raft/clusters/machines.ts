@@ -21,7 +21,7 @@ export class Machines {
   /** The committed commands, in order. `History` checks that they are the same on all servers. */
   readonly #commands: Json[] = []
   /**
-   * The commands in each snapshot, keyed by `data`. Each snapshot's `data` is unique, so mixing parts of two snapshots
+   * The commands in each snapshot, keyed by `data`. Each snapshot's `data` is unique, so mixing chunks of two snapshots
    * is detected.
    */
   readonly #snapshots = new Map<string, readonly Json[]>()
@@ -103,7 +103,7 @@ export class Machines {
         this.#finishRead(id, effect.read, "notReadable")
         return
       case "send":
-        if (effect.message.type === "InstallSnapshot") checkPart(node.snapshot, effect.message)
+        if (effect.message.type === "InstallSnapshot") checkChunk(node.snapshot, effect.message)
         return
       default:
     }
@@ -156,7 +156,7 @@ export class Machines {
 }
 
 /**
- * A string of the given length that is unique to `name` and has no repeated parts. It includes non-ASCII characters, so
+ * A string of the given length that is unique to `name` and has no repeated chunks. It includes non-ASCII characters, so
  * it has more bytes than characters.
  */
 export function uniqueText(name: string, length: number): string {
@@ -181,36 +181,36 @@ function votersOf({ voters, oldVoters }: Configuration): Configuration {
   return { voters, oldVoters }
 }
 
-/** The most characters in one part of a snapshot, as the contract specifies. */
-export const maxPart = 65_536
+/** The most characters in one chunk of a snapshot, as the contract specifies. */
+export const maxChunk = 65_536
 
-/** Checks that a snapshot part matches its sender's state (Figure 13). */
-export function checkPart(snapshot: Snapshot, part: InstallSnapshot): void {
-  const fault = findFault(snapshot, part)
+/** Checks that a snapshot chunk matches its sender's state (Figure 13). */
+export function checkChunk(snapshot: Snapshot, chunk: InstallSnapshot): void {
+  const fault = findFault(snapshot, chunk)
   if (fault === undefined) return
 
-  const { from, to, offset, data } = part
+  const { from, to, offset, data } = chunk
   failProperty(
-    "A part of a snapshot matches its sender's state (Figure 13)",
-    `${fault}: the part from ${from} to ${to}, ${offset} to ${offset + data.length} of ${snapshot.data.length} characters`,
+    "A chunk of a snapshot matches its sender's state (Figure 13)",
+    `${fault}: the chunk from ${from} to ${to}, ${offset} to ${offset + data.length} of ${snapshot.data.length} characters`,
   )
 }
 
-function findFault(snapshot: Snapshot, part: InstallSnapshot): string | undefined {
-  if (part.lastIncludedIndex !== snapshot.lastIncludedIndex || part.lastIncludedTerm !== snapshot.lastIncludedTerm) {
+function findFault(snapshot: Snapshot, chunk: InstallSnapshot): string | undefined {
+  if (chunk.lastIncludedIndex !== snapshot.lastIncludedIndex || chunk.lastIncludedTerm !== snapshot.lastIncludedTerm) {
     return "lastIncludedIndex and lastIncludedTerm do not match its snapshot"
   }
-  if (!isDeepStrictEqual(votersOf(part.configuration), votersOf(snapshot.configuration))) {
+  if (!isDeepStrictEqual(votersOf(chunk.configuration), votersOf(snapshot.configuration))) {
     return "the configuration is not the snapshot's"
   }
 
-  const end = part.offset + part.data.length
-  if (snapshot.data.slice(part.offset, end) !== part.data) return "its data differs from the snapshot at this offset"
-  if (part.data.length > maxPart) return `it has more than ${maxPart} characters`
+  const end = chunk.offset + chunk.data.length
+  if (snapshot.data.slice(chunk.offset, end) !== chunk.data) return "its data differs from the snapshot at this offset"
+  if (chunk.data.length > maxChunk) return `it has more than ${maxChunk} characters`
 
-  const isTooShort = part.data.length < maxPart / 4 && part.probe === undefined && end < snapshot.data.length
-  if (isTooShort) return `it has fewer than ${maxPart / 4} characters, although more are left`
-  if (part.done && end !== snapshot.data.length) return "it has `done` set but is not the last part"
+  const isTooShort = chunk.data.length < maxChunk / 4 && chunk.probe === undefined && end < snapshot.data.length
+  if (isTooShort) return `it has fewer than ${maxChunk / 4} characters, although more are left`
+  if (chunk.done && end !== snapshot.data.length) return "it has `done` set but is not the last chunk"
   return undefined
 }
 

@@ -22,7 +22,7 @@ export interface FullSchedule {
   readonly steps: number
   /** Default: all. */
   readonly chapters?: readonly Chapter[]
-  /** The length of snapshots, in characters. Long ones have several parts. */
+  /** The length of snapshots, in characters. Long ones have several chunks. */
   readonly snapshotLength?: number | undefined
 }
 

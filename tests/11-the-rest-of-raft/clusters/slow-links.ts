@@ -20,7 +20,7 @@ const latencyMs = 2
 const envelopeLength = 150
 /** The length of `{"term":1,"command":""}`. */
 const emptyEntryLength = 23
-/** The characters in a full batch of entries, or in a part of a snapshot. */
+/** The characters in a full batch of entries, or in a chunk of a snapshot. */
 const batchLength = 65_536
 
 /** Estimates the length of entries as JSON. Commands are strings that need no escapes, or too short to matter. */

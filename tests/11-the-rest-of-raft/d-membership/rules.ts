@@ -56,7 +56,7 @@ export function checkMembership(step: FullStepped): void {
 
 function checkReceivers({ before, event, after, effects }: FullStepped, futureVoters: readonly ServerId[]): void {
   const allowed = [...membersOf(before), ...membersOf(after), ...futureVoters]
-  // Chapter 3 knows nothing of members, so it may still answer a removed server's reply with the next part.
+  // Chapter 3 knows nothing of members, so it may still answer a removed server's reply with the next chunk.
   const answered = event.type === "InstallSnapshotResponse" ? event.from : null
 
   for (const { type, to } of sent(effects)) {
@@ -77,7 +77,7 @@ const formatIds = (ids: readonly ServerId[]): string => [...new Set(ids)].sort()
 const formatConfiguration = ({ voters, oldVoters }: Configuration): string =>
   `voters ${formatIds(voters)}, oldVoters ${formatIds(oldVoters)}`
 
-const hasCommittedOwnEntry = ({ log, commitIndex, currentTerm }: FullNode): boolean =>
+const hasCommittedInItsTerm = ({ log, commitIndex, currentTerm }: FullNode): boolean =>
   termAt(log, commitIndex) === currentTerm
 
 /** Returns the change that waits after an operator's request, and why one must be declined, if so. */
@@ -102,7 +102,7 @@ function reasonToDecline(
   if (before.role !== "leader") return "it is not the leader"
   if (voters.length === 0) return "the list is empty"
   if (new Set(voters).size < voters.length) return "the list has a server twice"
-  if (!hasCommittedOwnEntry(before)) return "it has committed no entry from its own term"
+  if (!hasCommittedInItsTerm(before)) return "it has committed no entry from its own term"
   if (latest.index > before.commitIndex) return "its last configuration is not committed"
   if (before.oldVoters.length > 0) return "its last configuration is a joint one"
 
@@ -209,7 +209,7 @@ function checkLeader(
       `${id} does not append it`,
     )
   }
-  if (isCommitted && oldVoters.length > 0 && hasCommittedOwnEntry(after)) {
+  if (isCommitted && oldVoters.length > 0 && hasCommittedInItsTerm(after)) {
     failProperty("When the joint configuration is committed, the new one follows (rule 23)", `${id} does not append it`)
   }
 

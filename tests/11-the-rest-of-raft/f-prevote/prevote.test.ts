@@ -224,9 +224,9 @@ group("11f", "Check-quorum", () => {
               | RequestVote, from n3, term 9                                               | effects none
   `)
 
-  // Six heartbeats give n1 ample time to find that n3 needs its snapshot. No part arrives, so n1 is still sending it.
+  // Six heartbeats give n1 ample time to find that n3 needs its snapshot. No chunk arrives, so n1 is still sending it.
   rowsWith(["prevote", "snapshots"])(`
-    11f.59 [41] a leader that has stepped down sends no more parts of its snapshot
+    11f.59 [41] a leader that has stepped down sends no more chunks of its snapshot
       leads 3 | cut n3 then 3x propose then 3x beat then compact then heal        |
               | 6x: heartbeatTimeout then all-but InstallSnapshot                 |
               | lose then 2x timeout                                              | steps down

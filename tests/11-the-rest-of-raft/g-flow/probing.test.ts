@@ -20,11 +20,11 @@ group("11g", "Probing", () => {
       voters n1 n2 n3, elected | success 0 then propose | sent n2 = 1, loaded n3 = 0
 
     11g.38 [47] after a follower has acknowledged everything, it is sent the entries that have waited, in one message
-      log 1 2, voters n1 n2 n3, flowing n2 n3 | 99x propose |
+      log 1 2, voters n1 n2 n3, replicating n2 n3 | 99x propose |
                                               | success 3   | sent n2 = 102, loaded n2 = 1
 
     11g.39 [47 72 73 74] a heartbeat starts after the entries in flight, so a follower that has missed them refuses it
-      log 1 2, flowing n2 | heartbeatTimeout | prevLogIndex n2 = 3, prevLogIndex n3 = 2
+      log 1 2, replicating n2 | heartbeatTimeout | prevLogIndex n2 = 3, prevLogIndex n3 = 2
                           | success 2        |
                           | heartbeatTimeout | prevLogIndex n2 = 3
                           | success false    | AppendEntries to n2 prevLogIndex 2, loaded n2 = 0
@@ -40,14 +40,14 @@ group("11g", "Probing", () => {
                          | success 3        | nextIndex n2=4 n3=4
                          | success false    | nextIndex n2=4 n3=4
 
-    11g.48 [48 74] while a follower is probed, only the refusal of the current probe counts
+    11g.48 [48 74] while a follower is probing, only the refusal of the current probe counts
       log 1 2 2 3 3, elected | success false, refusedIndex 5    | nextIndex n2=5 n3=6
                              | 3x success false, refusedIndex 5 | effects none, nextIndex n2=5 n3=6
                              | success false, refusedIndex 3    | effects none, nextIndex n2=5 n3=6
                              | success false, refusedIndex 4    | nextIndex n2=4 n3=6
 
     11g.49 [47 48] a refusal of what has been acknowledged since does not stop the flow
-      log 1 2, flowing n2 n3 | success false, refusedIndex 2 or success false, refusedIndex 1 | effects none
+      log 1 2, replicating n2 n3 | success false, refusedIndex 2 or success false, refusedIndex 1 | effects none
                              | propose 70000                                                  | sent n2 = 4
 
     11g.50 [47 73] only a success for the current probe makes a follower flow
@@ -64,7 +64,7 @@ group("11g", "Probing", () => {
                          | success false | effects none
 
     11g.43 [47 72] messages tell the followers what is committed, and only a leader sends entries
-      log 1 2, flowing n2 n3 | success 3        | commitIndex 3
+      log 1 2, replicating n2 n3 | success 3        | commitIndex 3
                              | heartbeatTimeout | AppendEntries to n2 n3 leaderCommit 3
                              | propose          | AppendEntries to n2 leaderCommit 3
       log 1 2, elected       | success 2        |

@@ -6,7 +6,7 @@ import { Random } from "../../../workshop/lib/random.ts"
 import { parseRequest } from "../../10-the-system/b-replica/rows.ts"
 import { appendEntries, compacted, leader, logOf, servers } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
-import { maxPart } from "../clusters/machines.ts"
+import { maxChunk } from "../clusters/machines.ts"
 import { soleLeader, requestInput, Server } from "./replicas.ts"
 import { leaderOfThree } from "./rows.ts"
 import { savedAs } from "../rows/starts.ts"
@@ -150,8 +150,8 @@ function runFollower(random: Random, compactAt: number): void {
     if (round % 6 === 3) {
       // The rest never comes, so n1 holds this part while it applies entries and compacts its log.
       const whole = snapshotUpTo(commitIndex + 1)
-      const part = { ...whole, data: whole.data.slice(0, 10), done: false }
-      checker.handle(n1, `only the first part of a snapshot up to ${part.lastIncludedIndex}`, [part])
+      const chunk = { ...whole, data: whole.data.slice(0, 10), done: false }
+      checker.handle(n1, `only the first chunk of a snapshot up to ${chunk.lastIncludedIndex}`, [chunk])
     }
     if (round % 6 === 0 && end + 3 < commands.length) {
       end += 3
@@ -190,7 +190,7 @@ class Leader {
   readonly #n1: Server
   readonly #story: string[]
 
-  constructor(length = maxPart + 1, place: keyof typeof rolesOfN3 = "a voter", more: readonly Chapter[] = []) {
+  constructor(length = maxChunk + 1, place: keyof typeof rolesOfN3 = "a voter", more: readonly Chapter[] = []) {
     const donor = soleLeader()
     donor.handleText(["a: SET long x"])
     const padding = "x".repeat(length - JSON.stringify(donor.machine).length)
@@ -282,7 +282,7 @@ group("11h", "Followers that are behind", () => {
 
   check("11h.78", [54, 68, 69], "a server that is joining or leaving is a follower like any other", () => {
     for (const place of ["only in `voters`", "only in `oldVoters`, like n1", "being added"] as const) {
-      const n1 = new Leader(maxPart + 1, place, ["flow"]).receives("success 10, from n3")
+      const n1 = new Leader(maxChunk + 1, place, ["flow"]).receives("success 10, from n3")
       n1.receives(...Array.from({ length: 12 }, () => "a: INCR n"))
         .applies(1)
         .hasCompacted(false)
@@ -292,17 +292,17 @@ group("11h", "Followers that are behind", () => {
   })
 
   check("11h.53", [54, 69], "compaction waits for nothing else", () => {
-    new Leader(maxPart).n3NeedsSnapshot().applies(12).hasCompacted(true)
+    new Leader(maxChunk).n3NeedsSnapshot().applies(12).hasCompacted(true)
 
-    const busy = new Leader(maxPart / 2, "a voter", ["reads", "transfer"]).receives("r: GET n", "o: RAFT transfer n3")
+    const busy = new Leader(maxChunk / 2, "a voter", ["reads", "transfer"]).receives("r: GET n", "o: RAFT transfer n3")
     busy.applies(12).hasCompacted(true)
 
-    const leaving = new Leader(maxPart / 2, "a voter", ["transfer"]).receivesTimes(12, "a: INCR n")
+    const leaving = new Leader(maxChunk / 2, "a voter", ["transfer"]).receivesTimes(12, "a: INCR n")
     leaving.receives("transferLeadership to n3", "success all").hasCompacted(true)
 
     new Leader().applies(12).hasCompacted(true)
 
-    const dropped = new Leader(maxPart + 1, "being added").n3NeedsSnapshot().receives("changeMembership n1 n2")
+    const dropped = new Leader(maxChunk + 1, "being added").n3NeedsSnapshot().receives("changeMembership n1 n2")
     dropped.receives("received 20, from n3").applies(12).hasCompacted(true)
 
     new Leader().n3NeedsSnapshot().applies(12).receives("success false, term 9").hasCompacted(true)

@@ -83,7 +83,7 @@ group("11h", "Limits", () => {
     same(
       n1.machine.applied,
       n1.node.lastApplied - 1,
-      "`applied`, which counts refused commands, but not the leader's own entry",
+      "`applied`, which counts refused commands, but not the leader's no-op entry",
     )
   })
 

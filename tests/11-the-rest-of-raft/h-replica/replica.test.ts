@@ -137,7 +137,7 @@ group("11h", "The replica", () => {
       ],
       "INCR, a membership change, INCR: the replies",
     )
-    same(n1.machine.applied, 2, "`applied` after two requests, the leader's own entry and a configuration entry")
+    same(n1.machine.applied, 2, "`applied` after two requests, the leader's no-op entry and a configuration entry")
   })
 
   check("11h.15", [52], "the operator is notified when a request is declined", () => {

@@ -70,15 +70,20 @@ group("11h", "Requests, as in project 10", () => {
             | n2 follows                                             | s null
   `)
 
-  check("11h.59", [52], "a request gets TRYAGAIN if a leader's own entry or a configuration replaces its entry", () => {
-    for (const command of [null, { type: "configuration", voters: [...servers(3)], oldVoters: [] }]) {
-      const n1 = leaderOfThree()
-      n1.handleText(["a: SET k v"])
-      const log = { ...logOf(), entries: [{ term: 2, command }] }
-      n1.handle(appendEntries(leader("n2", { currentTerm: 2, log, commitIndex: 1 }), "n1", 0))
-      same(n1.answers, ["a TRYAGAIN"], `a's entry is replaced by a committed one with the command ${show(command)}`)
-    }
-  })
+  check(
+    "11h.59",
+    [52],
+    "a request gets TRYAGAIN if a leader's no-op entry or a configuration replaces its entry",
+    () => {
+      for (const command of [null, { type: "configuration", voters: [...servers(3)], oldVoters: [] }]) {
+        const n1 = leaderOfThree()
+        n1.handleText(["a: SET k v"])
+        const log = { ...logOf(), entries: [{ term: 2, command }] }
+        n1.handle(appendEntries(leader("n2", { currentTerm: 2, log, commitIndex: 1 }), "n1", 0))
+        same(n1.answers, ["a TRYAGAIN"], `a's entry is replaced by a committed one with the command ${show(command)}`)
+      }
+    },
+  )
 
   check("11h.60", [52, 53], "a redirect puts a host with colons in brackets", () => {
     const n2 = { raft: { host: "::2", port: 7002 }, client: { host: "fe80::2", port: 8002 } }

@@ -103,10 +103,10 @@ const acts: Readonly<Record<string, Act>> = {
   /** `n2 has 5`: n2 replies to n1 as if it had n1's log up to index 5. */
   has: (cluster, id, [end]) => answerAs(cluster, id, natural(end)),
 
-  /** The server is sent a snapshot from the beginning and acknowledges every part except the last one. */
-  collects: (cluster, id) => acknowledgeParts(cluster, id),
+  /** The server is sent a snapshot from the beginning and acknowledges every chunk except the last one. */
+  collects: (cluster, id) => acknowledgeChunks(cluster, id),
 
-  /** `rest 7/4`: n2 sends the remaining parts of that snapshot, after those the server already has. */
+  /** `rest 7/4`: n2 sends the remaining chunks of that snapshot, after those the server already has. */
   rest: (cluster, id, [position]) => sendRest(cluster, id, String(position)),
 
   beat: withoutEffects((cluster, id) => cluster.beat(id, 1)),
@@ -148,7 +148,7 @@ function takeMessageTo(cluster: FullCluster, id: ServerId): FullMessage | undefi
   return message
 }
 
-/** Replies to n1's messages on behalf of `id`, until that server accepts entries or is sent a snapshot part. */
+/** Replies to n1's messages on behalf of `id`, until that server accepts entries or is sent a snapshot chunk. */
 function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly FullEffect[] {
   const effects: FullEffect[] = []
   for (let tries = 0; tries < 60; tries++) {
@@ -175,8 +175,8 @@ function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly Ful
   })
 }
 
-/** What the next heartbeat sends. If that is a probe (rule 76), the server replies that the part is missing. */
-function partInProgress(cluster: FullCluster, id: ServerId): InstallSnapshot | undefined {
+/** What the next heartbeat sends. If that is a probe (rule 76), the server replies that the chunk is missing. */
+function chunkInFlight(cluster: FullCluster, id: ServerId): InstallSnapshot | undefined {
   const [message] = sentOf(cluster.heartbeat("n1"), "InstallSnapshot", id)
   if (message?.probe === undefined) return message
 
@@ -186,23 +186,23 @@ function partInProgress(cluster: FullCluster, id: ServerId): InstallSnapshot | u
   return sentOf(effects, "InstallSnapshot", id)[0]
 }
 
-function acknowledgeParts(cluster: FullCluster, id: ServerId): readonly FullEffect[] {
+function acknowledgeChunks(cluster: FullCluster, id: ServerId): readonly FullEffect[] {
   cluster.loseAll()
 
   let end = 0
-  for (let parts = 0; parts < 40; parts++) {
-    const message = partInProgress(cluster, id)
+  for (let chunks = 0; chunks < 40; chunks++) {
+    const message = chunkInFlight(cluster, id)
     if (!message) break
-    same(message.offset, end, `${cluster.story()}\nwhere the next part for ${id} starts`)
+    same(message.offset, end, `${cluster.story()}\nwhere the next chunk for ${id} starts`)
     if (message.done) return []
 
     end += message.data.length
     handleText(cluster, "n1", `received ${end}, from ${id}`)
   }
 
-  return fail("broken", `${id} acknowledges each part of the snapshot, but never receives the last one`, {
+  return fail("broken", `${id} acknowledges each chunk of the snapshot, but never receives the last one`, {
     scenario: cluster.story(),
-    expected: "a part with `done` set",
+    expected: "a chunk with `done` set",
     got: "none",
   })
 }
@@ -213,8 +213,8 @@ function sendRest(cluster: FullCluster, id: ServerId, position: string): readonl
     const answer = cluster.inFlight.findLast((message) => message.type === "InstallSnapshotResponse")
     if (!answer || answer.installed) break
 
-    const part = `${answer.received}-${Math.min(answer.received + 100, 300)}`
-    effects.push(...handleText(cluster, id, `InstallSnapshot ${position} ${part}`))
+    const chunk = `${answer.received}-${Math.min(answer.received + 100, 300)}`
+    effects.push(...handleText(cluster, id, `InstallSnapshot ${position} ${chunk}`))
   }
   return effects
 }

@@ -120,9 +120,9 @@ export const compareAppends =
 export const sizeOf = (message: FullMessage): number =>
   "entries" in message ? message.entries.reduce((size, entry) => size + JSON.stringify(entry).length, 0) : 0
 
-/** Checks the last reply to a snapshot part. */
-export function partReplyClaim({ effects, last }: ClaimSubject, index: string | undefined, fields: object): RowClaim {
+/** Checks the last reply to a snapshot chunk. */
+export function chunkReplyClaim({ effects, last }: ClaimSubject, index: string | undefined, fields: object): RowClaim {
   const to = last && "from" in last ? last.from : ""
   const answer = { to, lastIncludedIndex: natural(index), ...fields }
-  return { what: "the reply to the part", got: sentOf(effects, "InstallSnapshotResponse").at(-1), expected: answer }
+  return { what: "the reply to the chunk", got: sentOf(effects, "InstallSnapshotResponse").at(-1), expected: answer }
 }

@@ -11,7 +11,7 @@ import { configurationsIn } from "./configurations.ts"
 import { parseFields } from "./notation.ts"
 import { isBasicEvent } from "./format.ts"
 import {
-  partReplyClaim,
+  chunkReplyClaim,
   answersPreVote,
   declines,
   claimInWords,
@@ -174,22 +174,22 @@ const claims: Readonly<Record<string, ClaimBuilder>> = {
     return { what: "the last index of each restored snapshot", got, expected: indexes.map(natural) }
   },
 
-  /** `received 100 of 7`: the last reply to a part of the snapshot that ends at index 7. */
+  /** `received 100 of 7`: the last reply to a chunk of the snapshot that ends at index 7. */
   received: (subject, [received, , index]) =>
-    partReplyClaim(subject, index, { received: natural(received), installed: false }),
-  installed: (subject, [index]) => partReplyClaim(subject, index, { installed: true }),
+    chunkReplyClaim(subject, index, { received: natural(received), installed: false }),
+  installed: (subject, [index]) => chunkReplyClaim(subject, index, { installed: true }),
 
-  /** `offset n2 1000`: all parts sent to n2 start at 1000; `offset n2 none`: no part is sent to n2. */
+  /** `offset n2 1000`: all chunks sent to n2 start at 1000; `offset n2 none`: no chunk is sent to n2. */
   offset: ({ effects }, [id, ...offsets]) => {
-    const parts = sentOf(effects, "InstallSnapshot", id)
-    const got = [...new Set(parts.map(({ offset }) => offset))]
-    return { what: `where the parts for ${id} start`, got, expected: offsets.map(natural) }
+    const chunks = sentOf(effects, "InstallSnapshot", id)
+    const got = [...new Set(chunks.map(({ offset }) => offset))]
+    return { what: `where the chunks for ${id} start`, got, expected: offsets.map(natural) }
   },
 
-  /** `parts n2 1`: n2 is sent at most one part. */
-  parts: ({ effects }, [id, most]) => {
+  /** `chunks n2 1`: n2 is sent at most one chunk. */
+  chunks: ({ effects }, [id, most]) => {
     const { length } = sentOf(effects, "InstallSnapshot", id)
-    return claimInWords(`the number of parts sent to ${id}`, length <= natural(most), `at most ${most}`, length)
+    return claimInWords(`the number of chunks sent to ${id}`, length <= natural(most), `at most ${most}`, length)
   },
 
   // ---- Chapter 4.

@@ -21,7 +21,7 @@ export interface ConfigurationKind {
 
 /** Whether no server counts votes or replies in this row. */
 const onlyFollows = (row: string): boolean =>
-  !/\b(leads|elect|elected|flowing|asking|timeout|electionTimeout|TimeoutNow)\b/.test(row)
+  !/\b(leads|elect|elected|replicating|asking|timeout|electionTimeout|TimeoutNow)\b/.test(row)
 
 /**
  * Whether only n1 counts votes and replies. It counts itself, so a second list with only n1 always has a majority.

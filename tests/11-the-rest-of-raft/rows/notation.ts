@@ -103,17 +103,17 @@ function eventParsers(words: Words): Readonly<Record<string, () => FullEvent | u
       return { type: "PreVote", ...envelope, proposedTerm, lastLogIndex, lastLogTerm }
     },
     PreVoteResponse: () => ({ type: "PreVoteResponse", ...envelope, proposedTerm, voteGranted: values[0] !== "false" }),
-    InstallSnapshot: () => ({ type: "InstallSnapshot", ...envelope, ...partOf(words) }),
+    InstallSnapshot: () => ({ type: "InstallSnapshot", ...envelope, ...chunkOf(words) }),
     received: () => snapshotReply(natural(values[0]), false),
     installed: () => snapshotReply(0, true),
   }
 }
 
 /** Parses the values of `InstallSnapshot 7/4 0-100 of 300`. */
-function partOf({ values, given, from, node, cluster }: Words) {
-  const [position = "3/1", part = "0-300", _of, length = "300"] = values
+function chunkOf({ values, given, from, node, cluster }: Words) {
+  const [position = "3/1", chunk = "0-300", _of, length = "300"] = values
   const [lastIncludedIndex, lastIncludedTerm] = positionOf(position)
-  const [offset = 0, end = 0] = part.split("-").map(natural)
+  const [offset = 0, end = 0] = chunk.split("-").map(natural)
   const data = cluster.machines.writtenElsewhere(from, lastIncludedIndex, lastIncludedTerm, natural(length))
 
   const voters = given.get("voters")

@@ -8,7 +8,7 @@ import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { accepted, logOf, rejected, sent, servers } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
-import { maxPart } from "../clusters/machines.ts"
+import { maxChunk } from "../clusters/machines.ts"
 import { project, stepWith } from "../project.ts"
 import { savedAs } from "./starts.ts"
 import { Walk } from "../walks/walk.ts"
@@ -50,7 +50,7 @@ class Followers {
     for (const id of ids) this.#replyUntil(id, () => (this.#walk.node.matchIndex[id] ?? 0) >= end)
   }
 
-  /** The server replies until it is sent a part of the snapshot. */
+  /** The server replies until it is sent a chunk of the snapshot. */
   askForSnapshot(id: ServerId): void {
     this.#replyUntil(id, () => this.#unanswered.get(id)?.type === "InstallSnapshot")
   }
@@ -111,7 +111,7 @@ const transferTo = (to: ServerId): Activity => ({
   },
 })
 
-const snapshotData = "x".repeat(maxPart + 1)
+const snapshotData = "x".repeat(maxChunk + 1)
 const longCommand = "x".repeat(70_000)
 
 /** At first n1 leads n1 to n4. n2 and n4 lack only its last entry, and n3 has an empty log. */
@@ -136,7 +136,7 @@ const activities = {
         walk.handle({ type: "compact", index: walk.node.lastApplied, data: snapshotData })
         followers.askForSnapshot("n3")
       },
-      "n3 acknowledges a part": (_, followers) => followers.reply("n3"),
+      "n3 acknowledges a chunk": (_, followers) => followers.reply("n3"),
       "n3 gets the rest": (_, followers) => followers.catchUp("n3"),
     },
   },

@@ -19,7 +19,7 @@
  *     undisturbed    like `n1`, and it has not heard from a leader for a while
  *     asking         like `undisturbed`, and it has sent its PreVotes
  *     elected        like `n1`, and all others have voted for it
- *     flowing n2     like `elected`, and n2 has n1's log and was sent one more entry
+ *     replicating n2     like `elected`, and n2 has n1's log and was sent one more entry
  *
  * Events (`notation.ts`) and actions such as `cut` and `beat` (`acts.ts`) are separated by `then`:
  *
@@ -38,8 +38,8 @@
  *     copies                        a copy of each message in flight is delivered
  *     deposed                       n1 learns of a newer term
  *     n2 has 5                      n2 replies as if it had n1's log up to index 5
- *     n2 collects                   n2 acknowledges all parts of n1's snapshot but the last
- *     rest 7/4                      n1 receives the remaining parts of that snapshot
+ *     n2 collects                   n2 acknowledges all chunks of n1's snapshot but the last
+ *     rest 7/4                      n1 receives the remaining chunks of that snapshot
  *     read 50                       a read, at the time 50 ms
  *
  * A result has phrases from `claims.ts` or `tests/raft/claims.ts`. Anything not mentioned is unchecked.
@@ -51,7 +51,7 @@
  *     own term                  it sends nothing with an older term
  *     conflict 4-5/2            its refusal reports term 2, and any index from 4 to 5
  *     received 100 of 7         it reports 100 characters of the snapshot that ends at index 7; or `installed 7`
- *     offset n2 1000            the snapshot parts for n2 start there; `parts n2 1`: there is at most one
+ *     offset n2 1000            the snapshot chunks for n2 start there; `chunks n2 1`: there is at most one
  *     answered 1 3              the row's first and third read were served; or `waiting`, or `unreadable`
  *     campaigns, waits             it has started an election, or has not
  *     would vote, would refuse  its reply to a PreVote
@@ -68,7 +68,7 @@
  *
  * A row that does not name its `voters` also runs in other kinds of configuration: see `every-configuration.ts`.
  *
- * A *chapter* is a part of project 11. The spec numbers them, and the code switches them on by name: 2 `backtracking`,
+ * A *chapter* is a chunk of project 11. The spec numbers them, and the code switches them on by name: 2 `backtracking`,
  * 3 `snapshots`, 4 `membership`, 5 `reads`, 6 `prevote` and `transfer`, 7 `flow`.
  */
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"

@@ -83,7 +83,7 @@ const keywords = [
   "undisturbed",
   "asking",
   "elected",
-  "flowing",
+  "replicating",
 ] as const
 
 /** Collects the fields and settings in a row's first cell. */
@@ -116,9 +116,9 @@ export function clusterFromCell(chapters: readonly Chapter[], text: string, kind
 
   // Each of these states builds on the steps before it.
   if (/undisturbed|asking/.test(text)) cluster.handle("n1", { type: "minimumElectionTimeout" })
-  if (/asking|elected|flowing/.test(text)) cluster.handle("n1", { type: "electionTimeout" })
-  if (/elected|flowing/.test(text)) grantAllVotes(cluster)
-  if (given.has("flowing")) startFlowing(cluster, given.get("flowing") ?? [])
+  if (/asking|elected|replicating/.test(text)) cluster.handle("n1", { type: "electionTimeout" })
+  if (/elected|replicating/.test(text)) grantAllVotes(cluster)
+  if (given.has("replicating")) startReplicating(cluster, given.get("replicating") ?? [])
   return cluster
 }
 
@@ -137,7 +137,7 @@ function grantAllVotes(cluster: FullCluster): void {
 }
 
 /** Has the given followers acknowledge n1's whole log, then sends them one more entry, which stays unacknowledged. */
-function startFlowing(cluster: FullCluster, followers: readonly ServerId[]): void {
+function startReplicating(cluster: FullCluster, followers: readonly ServerId[]): void {
   for (const id of followers) {
     const { nextIndex, log } = cluster.node("n1")
     // Acknowledge the first heartbeat, and then the entry that n1 may have appended on being elected.

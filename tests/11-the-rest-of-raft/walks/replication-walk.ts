@@ -6,7 +6,7 @@ import { accepted, rejected, sent } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
 import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
 import { FlowModel } from "../g-flow/model.ts"
-import { checkPart, maxPart } from "../clusters/machines.ts"
+import { checkChunk, maxChunk } from "../clusters/machines.ts"
 import { stepRules } from "./step-rules.ts"
 import { makeWeightedMove, randomVoters, runWalks, type Bystander, type Walk } from "./walk.ts"
 
@@ -38,12 +38,12 @@ export function addReplicationModels(walk: Walk, chapters: readonly Chapter[]): 
   if (chapters.includes("flow")) walk.models.push(new FlowModel(walk))
 }
 
-/** Enough for a snapshot of three parts. */
-const longData = "0123456789 ".repeat(0.25 * maxPart)
+/** Enough for a snapshot of three chunks. */
+const longData = "0123456789 ".repeat(0.25 * maxChunk)
 const longCommands = [20_000, 40_000, 70_000, 70_000, 250_000].map((length) => "x".repeat(length))
 
-/** The snapshots that n1 receives have three parts of this many characters. */
-const partLength = 20
+/** The snapshots that n1 receives have three chunks of this many characters. */
+const chunkLength = 20
 
 /** How likely each move is while n1 leads. */
 const leaderWeights = (chapters: readonly Chapter[]) => ({
@@ -51,7 +51,7 @@ const leaderWeights = (chapters: readonly Chapter[]) => ({
   timeOut: 0.5,
   minimumTimeout: 0,
   entries: 0.7,
-  part: 0.5,
+  chunk: 0.5,
   compact: 5,
   reply: 25,
   heartbeat: 5.5,
@@ -67,7 +67,7 @@ const followerWeights = (chapters: readonly Chapter[]) => ({
   timeOut: 1.5,
   minimumTimeout: 1,
   entries: chapters.includes("membership") ? 12.7 : 4.7,
-  part: chapters.includes("membership") ? 6.5 : 16.5,
+  chunk: chapters.includes("membership") ? 6.5 : 16.5,
   compact: 2,
   reply: 1,
   heartbeat: 0.5,
@@ -81,9 +81,9 @@ const followerWeights = (chapters: readonly Chapter[]) => ({
 class Environment {
   readonly #walk: Walk
   readonly #chapters: readonly Chapter[]
-  /** The latest entries and parts that n1 has sent. Any of them may get a reply, or several. */
+  /** The latest entries and chunks that n1 has sent. Any of them may get a reply, or several. */
   #sent: readonly FullMessage[] = []
-  /** The position in n1's last reply to a part. */
+  /** The position in n1's last reply to a chunk. */
   #received = 0
 
   constructor(walk: Walk, chapters: readonly Chapter[]) {
@@ -93,7 +93,7 @@ class Environment {
 
   observe({ after, effects }: FullStepped): void {
     for (const message of sent(effects)) {
-      if (message.type === "InstallSnapshot") checkPart(after.snapshot, message)
+      if (message.type === "InstallSnapshot") checkChunk(after.snapshot, message)
       if (message.type === "InstallSnapshotResponse") this.#received = message.received
       if (message.type === "AppendEntries" || message.type === "InstallSnapshot") {
         this.#sent = [message, ...this.#sent.slice(0, 15)]
@@ -112,7 +112,7 @@ class Environment {
       { weight: weights.timeOut, move: () => walk.timeOut() },
       { weight: weights.minimumTimeout, move: () => walk.handle({ type: "minimumElectionTimeout" }) },
       { weight: weights.entries, move: () => this.#sendEntries(random) },
-      { weight: ifIncluded("snapshots", weights.part), move: () => this.#sendPart(random) },
+      { weight: ifIncluded("snapshots", weights.chunk), move: () => this.#sendChunk(random) },
       { weight: ifIncluded("snapshots", weights.compact), move: () => this.#compact(random) },
       { weight: weights.reply, move: () => this.#reply(random) },
       { weight: weights.heartbeat, move: () => walk.handle({ type: "heartbeatTimeout" }) },
@@ -143,7 +143,7 @@ class Environment {
 
   #compact(random: Random): void {
     const index = Math.max(0, this.#walk.node.lastApplied + random.pick([-2, -1, 0, 0, 0, 1]))
-    this.#walk.handle({ type: "compact", index, data: longData.slice(0, random.pick([10, maxPart, 3 * maxPart])) })
+    this.#walk.handle({ type: "compact", index, data: longData.slice(0, random.pick([10, maxChunk, 3 * maxChunk])) })
   }
 
   /** Replies to a recent message. n3 refuses most entries, so it falls behind. */
@@ -188,13 +188,13 @@ class Environment {
     this.#walk.handle({ type: "AppendEntries", from: "n2", to: "n1", term, ...fields })
   }
 
-  /** A leader sends one of the three parts of a snapshot. Most are of the same snapshot, and in sequence. */
-  #sendPart(random: Random): void {
+  /** A leader sends one of the three chunks of a snapshot. Most are of the same snapshot, and in sequence. */
+  #sendChunk(random: Random): void {
     const { node } = this.#walk
     const { log, commitIndex } = node
     const term = this.#leadersTerm(random)
 
-    // Snapshots end at multiples of 3, so that successive parts often belong to the same one.
+    // Snapshots end at multiples of 3, so that successive chunks often belong to the same one.
     const lastIncludedIndex = 3 * (Math.floor(commitIndex / 3) + random.pick([0, 1, 1, 1, 1, 1, 2, 3]))
     const termInLog = termAt(log, lastIncludedIndex) ?? null
     // A snapshot cannot contradict committed entries, or a log that its sender wrote. Otherwise, every other one does.
@@ -209,9 +209,16 @@ class Environment {
       : configurationInLog
 
     const isInSequence = random.chance(0.7)
-    const offset = isInSequence ? this.#received % (3 * partLength) : partLength * random.below(3)
-    const data = `${offset} of ${lastIncludedIndex}, ${term}`.padEnd(partLength)
-    const fields = { lastIncludedIndex, lastIncludedTerm, configuration, offset, data, done: offset === 2 * partLength }
+    const offset = isInSequence ? this.#received % (3 * chunkLength) : chunkLength * random.below(3)
+    const data = `${offset} of ${lastIncludedIndex}, ${term}`.padEnd(chunkLength)
+    const fields = {
+      lastIncludedIndex,
+      lastIncludedTerm,
+      configuration,
+      offset,
+      data,
+      done: offset === 2 * chunkLength,
+    }
     this.#walk.handle({ type: "InstallSnapshot", from: "n2", to: "n1", term, ...fields })
   }
 }

@@ -6,7 +6,7 @@
  * Many choices here are drawn even if they go unused, so that shrinking one does not shift those after it.
  */
 import type { AppendEntries, Index, Json, Log, Term } from "../../../projects/03-planning/contract.ts"
-import { blankCommands, compacted, entryOf } from "../build.ts"
+import { emptyCommands, compacted, entryOf } from "../build.ts"
 import { lastIndex, termAt } from "../reference.ts"
 import { slowLoad, type Choices } from "./choices.ts"
 import { compactedTo, cutAt, sharedUpTo } from "./logs.ts"
@@ -29,7 +29,7 @@ const oddCommands: readonly Json[] = [
   null,
   null,
   null,
-  ...blankCommands,
+  ...emptyCommands,
   "5",
   5,
   -1,
@@ -145,7 +145,7 @@ export class Leaders {
       count += hugeCommandsPerBatch + 1
     }
 
-    // Blank commands come at certain indexes. If they stayed there, a run that needs one could not become short.
+    // Empty commands come at certain indexes. If they stayed there, a run that needs one could not become short.
     const lastPosition = this.#choose.derived((lastIndex(log) + count) % 100)
     const firstPosition = lastPosition + 1 - count + 100 * count // the same modulo 100, but never negative
 

@@ -21,7 +21,7 @@ const leaderLog = ({ before, event, server }: WatchedStep) =>
     ? server.receivedIn(event.term).leader?.log
     : undefined
 
-/** Without an AppendEntries, a log gains only a leader's blank entry, or the command that was proposed. */
+/** Without an AppendEntries, a log gains only a leader's no-op entry, or the command that was proposed. */
 export const wrongAppend: Danger<WatchedStep> = (step) => {
   const { before, event, after, effects } = step
   if (leaderLog(step)) return null
@@ -166,7 +166,7 @@ export const wrongFollowerCommit: Danger<WatchedStep> = (step) => {
   return `it commits index ${commitIndex}, ${why}`
 }
 
-/** A blank entry never reaches the machine, so it does no harm to skip one. */
+/** A no-op entry never reaches the machine, so it does no harm to skip one. */
 export const wrongApply: Danger<WatchedStep> = ({ before, after, effects }) => {
   const skipsCommand = (from: Index, to: Index): boolean => {
     for (let index = from + 1; index <= to; index++) {

@@ -1,8 +1,8 @@
 import { defaultSetup, type LevelGroup } from "../level.ts"
 
 /**
- * These levels run on project 11, in which a leader begins its term with a blank entry. At the start, n1 has copied its
- * blank entry to all members.
+ * These levels run on project 11, in which a leader begins its term with a no-op entry. At the start, n1 has copied its
+ * no-op entry to all members.
  */
 const fullRaftSetup = {
   ...defaultSetup,
@@ -24,7 +24,7 @@ export const readsAndMembers: LevelGroup = {
       goal: "stale read",
       task: "*Give a client old data:* after it is told “saved”, get a read answered without that write.",
       victory: "Had the leader asked a majority first, as yours will in project 11, it could not have answered.",
-      news: "A client can now read: the leader answers with the writes that are filled in its log. You decide whether it is cut off at that moment. The “blank” entries hold no data, and matter only in the next level.",
+      news: "A client can now read: the leader answers with the writes that are filled in its log. You decide whether it is cut off at that moment. The “no-op” entries hold no data, and matter only in the next level.",
       hints: [
         "A leader that has been replaced does not know what was saved after that.",
         "Elect n2 without n1, and get a write saved there. Then read from n1, while it is cut off.",
@@ -43,12 +43,12 @@ export const readsAndMembers: LevelGroup = {
       raft: "read-no-own-commit",
       decidedIn: { project: 11, name: "reads" },
       tools: [...defaultSetup.tools, "read", "restart"],
-      flaw: "A new leader answers reads before the blank entry of its own term is saved.",
+      flaw: "A new leader answers reads before the no-op entry of its own term is saved.",
       goal: "stale read",
       task: "*Catch a new leader unprepared:* get a read answered without a saved write that is in its own log.",
       victory:
-        "In project 11, you make a new leader hold back reads until its blank entry is saved, and with it all earlier ones.",
-      news: "A new leader adds a blank entry: once that is saved, so is all before it. A restart keeps a server's log, but not which entries are filled. A read gets only filled entries, once the leader has checked with a majority.",
+        "In project 11, you make a new leader hold back reads until its no-op entry is saved, and with it all earlier ones.",
+      news: "A new leader adds a no-op entry: once that is saved, so is all before it. A restart keeps a server's log, but not which entries are filled. A read gets only filled entries, once the leader has checked with a majority.",
       hints: [
         "Every new leader has all saved writes in its log. But does it know that they are saved?",
         "Get a write saved. Then restart a server that has it, and elect that server.",
@@ -56,7 +56,7 @@ export const readsAndMembers: LevelGroup = {
       ],
       solution: "write to n1; n1 copies to n2; restart n2; elect n2 with n3; read from n2 with n3",
       rule: {
-        name: "Save a blank entry first",
+        name: "Save a no-op entry first",
         text: "A new leader has every saved write, but does not know which ones they are. It finds out by getting an entry of its own term saved, and answers no read until then.",
         section: "8",
       },

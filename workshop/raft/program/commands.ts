@@ -4,10 +4,10 @@ import type { Json } from "../../../projects/03-planning/contract.ts"
 export class Commands {
   readonly #byText = new Map<string, Json>()
 
-  /** The string is never empty, since many Rafts take an empty command for a blank entry. */
+  /** The string is never empty, since many Rafts take an empty command for a no-op entry. */
   encode(command: Json): string {
     const text = typeof command === "string" && /^\w/.test(command) ? command : `=${JSON.stringify(command)}`
-    if (!this.#byText.has(text)) this.#byText.set(text, command ?? text) // in a log, `null` is a blank entry
+    if (!this.#byText.has(text)) this.#byText.set(text, command ?? text) // in a log, `null` is a no-op entry
     return text
   }
 

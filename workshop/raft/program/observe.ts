@@ -15,7 +15,7 @@ import { noReport, type ProgramNode } from "./program-node.ts"
 import { AdapterError, commandsApplied, type AdapterCall, type MessageType, type Reply } from "./protocol.ts"
 import { isNewServer, type WholeLog } from "./whole-log.ts"
 
-export function blankNode(id: ServerId, voters: readonly ServerId[]): ProgramNode {
+export function emptyNode(id: ServerId, voters: readonly ServerId[]): ProgramNode {
   return {
     id,
     voters,

@@ -75,7 +75,7 @@ interface AppliedCommand {
   readonly index?: number
 }
 
-/** A reply's `apply`, without blank entries and snapshots. */
+/** A reply's `apply`, without no-op entries and snapshots. */
 export function commandsApplied({ apply }: Reply): readonly AppliedCommand[] {
   const commands: AppliedCommand[] = []
   for (const item of apply ?? []) {

@@ -76,7 +76,7 @@ function applyOne(
 ): StateMachine | Violation {
   const { id, log, commitIndex, lastApplied, snapshotIndex } = node
   let { index } = machine
-  while (log.entries[index]?.command === null) index++ // skip blank entries
+  while (log.entries[index]?.command === null) index++ // skip no-op entries
 
   // A thread may still be applying entries after the commit index has fallen.
   const next = index < Math.max(commitIndex, lastApplied) ? log.entries[index] : undefined

@@ -7,7 +7,7 @@ export const course: readonly (readonly [heading: string, scenes: readonly strin
     "5 · Log replication",
     ["guess-and-fact", "repair", "lost-entry", "what-is-proved", "late-answer", "late-refusal", "figure-7"],
   ],
-  ["6 · Consensus", ["old-entry", "own-entry", "matching", "blank-entry", "figure-8", "figure-8-e"]],
+  ["6 · Consensus", ["old-entry", "own-entry", "matching", "no-op-entry", "figure-8", "figure-8-e"]],
   ["7 · Leader election", ["two-rules", "split-votes", "vote-and-leader", "late-vote"]],
   ["8 · Testing", ["forgotten-vote"]],
   ["10 · The system", ["counted-twice"]],

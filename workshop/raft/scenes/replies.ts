@@ -11,7 +11,7 @@ type RequestVote = Extract<RaftRequest, { type: "RequestVote" }>
 
 export function entryName({ command }: Entry): string {
   if (typeof command === "string") return command
-  return command === null ? "a blank entry" : "a list of members"
+  return command === null ? "a no-op entry" : "a list of members"
 }
 
 export const entryNames = (entries: readonly Entry[]): string => formatList(entries.map(entryName))

@@ -217,7 +217,7 @@ function exactCommandIn(text: string): Json | undefined {
 /** Returns the label for a command in a log diagram. */
 export function commandName(command: unknown): string {
   if (typeof command === "string") return command
-  if (command === null || command === undefined) return "blank"
+  if (command === null || command === undefined) return "no-op"
   return typeof command === "object" && "type" in command ? "members" : JSON.stringify(command)
 }
 

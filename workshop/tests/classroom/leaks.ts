@@ -83,7 +83,7 @@ const accepted = [
   { name: "codec.ts", source: "solutions/03-planning/codec.ts", size: 7 },
   { name: "replies.ts", source: "solutions/10-the-system/replica.ts", size: 1 },
   { name: "start.ts", source: "solutions/10-the-system/start.ts", size: 2 },
-  { name: "flowing.ts", source: "solutions/11-the-rest-of-raft/backtracking.ts", size: 3 },
+  { name: "progress.ts", source: "solutions/11-the-rest-of-raft/backtracking.ts", size: 3 },
 
   // This skeleton is complete: it only puts the chapters together.
   { name: "index.ts", source: "solutions/11-the-rest-of-raft/index.ts", size: 5 },

@@ -33,7 +33,7 @@ export const nodeAfter = (moment: Moment, id: string): RaftNode => findNode(mome
 /** What the game calls an entry. A client's write has a capital letter. */
 export function nameOf({ command }: Entry): string {
   if (typeof command === "string") return command
-  return command === null ? "a blank entry" : "a list of members"
+  return command === null ? "a no-op entry" : "a list of members"
 }
 
 export const namesIn = ({ log }: RaftNode): readonly string[] => log.entries.map(nameOf)

@@ -140,7 +140,7 @@ test.for(["n2@a n2@b", "n2 n2@a", "n2@b n2", "n2 n2"])("members n1 %s is refused
   expect(await members?.run(["n1", ...words.split(" ")])).toContain("refused: n2 is listed twice")
 })
 
-test("the console does not call an order refused if it may still take effect", async () => {
+test("the console does not call an admin command refused if it may still take effect", async () => {
   const { directory, node } = createServer("n1", ourCluster, ["n1@a"])
   const replyTo = async (value: string) => {
     const { members } = fullCommands({ node, request: (_, answer) => answer({ type: "error", value }) }, directory)

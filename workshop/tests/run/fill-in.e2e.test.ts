@@ -102,7 +102,7 @@ describe("the way in which code is written", () => {
       "resp.ts RespDecoder finished",
       "replica.ts handle finished",
       "flow.ts flow finished",
-      "snapshots.ts maxPart finished",
+      "snapshots.ts maxChunk finished",
     ]
 
     expect(await plainStates).toEqual(expect.arrayContaining(expected))

@@ -106,7 +106,7 @@ class Elector {
   }
 
   /**
-   * A new leader appends an entry of its own at once, so that older entries are committed without waiting for a client
+   * A new leader appends a no-op entry at once, so that older entries are committed without waiting for a client
    * (section 8).
    */
   win(): Change<RaftNode, Effect> | undefined {

@@ -5,7 +5,7 @@
 
 import * as z from "zod"
 import type { Message } from "../../../../projects/03-planning/contract.ts"
-import type { CreateNemesis, Dice } from "../../../../projects/09-simulation/contract.ts"
+import type { CreateNemesis, NemesisRandom } from "../../../../projects/09-simulation/contract.ts"
 import type { Attack, Seen } from "../../../../projects/09-simulation/given/attack.ts"
 import { deepFreeze } from "../../../suite/freeze.ts"
 import { showOnOneLine } from "../../../suite/show.ts"
@@ -24,7 +24,7 @@ const maxAttacks = 100
  */
 export function withFairPlay(create: CreateNemesis): CreateNemesis {
   return (random) => {
-    const nemesis: unknown = create(diceOf(random))
+    const nemesis: unknown = create(nemesisRandomOf(random))
     if (typeof nemesis !== "function") {
       throw new Foul(`expected a function that is called for every step, but got ${showOnOneLine(nemesis)}`)
     }
@@ -43,7 +43,7 @@ export function withFairPlay(create: CreateNemesis): CreateNemesis {
  * Hides the generator behind plain functions. Its class also draws the servers' timeouts, so the nemesis must not reach
  * it.
  */
-function diceOf(random: Dice): Dice {
+function nemesisRandomOf(random: NemesisRandom): NemesisRandom {
   return {
     next: () => random.next(),
     below: (n) => random.below(n),

@@ -144,13 +144,13 @@ const handlesMessagesInPairs = inAdapter(
             if len(self.inbox) == 2: [self.peer.on_message(*each) for each in vars(self).pop("inbox")]`,
 )
 
-const blankFirst = inRaft(
+const noOpFirst = inRaft(
   "    def submit(self, command):\n",
   "    def submit(self, command):\n        self.write(len(self.history), [self.epoch, None])\n",
 )
 
 const busyServers = [
-  { what: "is alone, and appends two entries", servers: 1, edits: [blankFirst] },
+  { what: "is alone, and appends two entries", servers: 1, edits: [noOpFirst] },
   {
     what: "handles two messages, and commits before its leader",
     servers: 3,

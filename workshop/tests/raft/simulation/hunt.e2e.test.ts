@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import type { CreateNemesis, Dice } from "../../../../projects/09-simulation/contract.ts"
+import type { CreateNemesis, NemesisRandom } from "../../../../projects/09-simulation/contract.ts"
 import type { Attack, Seen } from "../../../../projects/09-simulation/given/attack.ts"
 import { otherNemeses } from "../../../../tests/09-simulation/nemeses.ts"
 import { root } from "../../../lib/root.ts"
@@ -32,7 +32,7 @@ async function trial(name: TicketName, nemesis: CreateNemesis) {
 }
 
 /** One attack of any kind, on any server or message. */
-function anyAttack({ after, sent }: Seen, random: Dice, times: readonly number[]): Attack {
+function anyAttack({ after, sent }: Seen, random: NemesisRandom, times: readonly number[]): Attack {
   const time = random.pick(times) * random.next()
   const server = random.pick(after.voters)
 

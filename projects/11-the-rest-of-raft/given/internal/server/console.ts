@@ -18,7 +18,7 @@ export interface Operated {
  * something.
  */
 export function fullCommands(engine: Operated, directory: Directory): ConsoleCommands {
-  const sendOrder = (subcommand: string, ...servers: readonly string[]): Promise<string> | string => {
+  const sendAdminCommand = (subcommand: string, ...servers: readonly string[]): Promise<string> | string => {
     const unknown = servers.find((server) => directory.find(server) === undefined)
     if (unknown !== undefined) return `refused: ${describeUnknown(unknown, engine.node, directory)}`
 
@@ -39,12 +39,14 @@ export function fullCommands(engine: Operated, directory: Directory): ConsoleCom
     members: {
       usage: "members [<server>...]",
       help: "list the voters, or replace them with the given servers (send this to the leader)",
-      run: (voters) => (voters.length === 0 ? formatMembers(engine.node, directory) : sendOrder("members", ...voters)),
+      run: (voters) =>
+        voters.length === 0 ? formatMembers(engine.node, directory) : sendAdminCommand("members", ...voters),
     },
     transfer: {
       usage: "transfer <server>",
       help: "make another server the leader (send this to the leader)",
-      run: (to) => (to.length === 1 ? sendOrder("transfer", ...to) : "refused: name one server, as in: transfer n2"),
+      run: (to) =>
+        to.length === 1 ? sendAdminCommand("transfer", ...to) : "refused: name one server, as in: transfer n2",
     },
     snapshot: {
       usage: "snapshot",

@@ -48,7 +48,7 @@ const condInstall = (result: boolean): string =>
   `func (rf *Raft) CondInstallSnapshot(int, int, []byte) bool { return ${String(result)} }`
 
 /** What differs between the years, besides names. The key is a path below the Raft's folder. */
-const surroundings: Readonly<Record<Year, Readonly<Record<string, string>>>> = {
+const context: Readonly<Record<Year, Readonly<Record<string, string>>>> = {
   2021: {
     "config.go": tester("rf.CondInstallSnapshot(0, 0, nil)"),
     "persister.go": `package raft\n${persister}`,
@@ -101,7 +101,7 @@ const modulePlaceholder = /\bcourse(?=\/|\ngo )/g
 export function makeCourse(year: Year, ...edits: readonly Edit[]): string {
   const { module, goVersion, raftFolder, saveMethod } = conventions[year]
 
-  const files = new Map([...solution(), ...Object.entries(surroundings[year])])
+  const files = new Map([...solution(), ...Object.entries(context[year])])
   files.set("raft.go", read("workshop/tests/raft/program/mit/raft.go").replace("Sleep(50 *", "Sleep(usedByTheRaft *"))
   files.set("../go.mod", `module course\ngo ${goVersion}\nrequire example.com/checker v1.0.0\n`)
 

@@ -3,17 +3,17 @@ import type { Index, ServerId, Typed } from "../../03-planning/contract.ts"
 import type { FullAppendEntriesResponse, FullEffect, FullNode, FullStep } from "../contract.ts"
 
 /**
- * A *flowing* follower is sent entries without waiting for each reply. Any other is *probed*: it is sent AppendEntries
- * without entries, until the leader knows where its log ends. In a new term, all are probed.
+ * A *replicating* follower is sent entries without waiting for each reply. Any other is *probing*: it is sent AppendEntries
+ * without entries, until the leader knows where its log ends. In a new term, all are probing.
  */
-export function isFlowing({ flowing, currentTerm }: FullNode, peer: ServerId): boolean {
-  return flowing.term === currentTerm && flowing.peers.includes(peer)
+export function isReplicating({ replicating, currentTerm }: FullNode, peer: ServerId): boolean {
+  return replicating.term === currentTerm && replicating.peers.includes(peer)
 }
 
-/** Returns the node's `flowing`, changed so that `peer` is flowing, or probed. */
-export function flowingWith(node: FullNode, peer: ServerId, flows: boolean): FullNode["flowing"] {
-  const others = node.flowing.peers.filter((other) => other !== peer && isFlowing(node, other))
-  return { term: node.currentTerm, peers: flows ? [...others, peer] : others }
+/** Returns the node's `replicating`, changed so that `peer` is replicating, or probing. */
+export function replicatingWith(node: FullNode, peer: ServerId, replicates: boolean): FullNode["replicating"] {
+  const others = node.replicating.peers.filter((other) => other !== peer && isReplicating(node, other))
+  return { term: node.currentTerm, peers: replicates ? [...others, peer] : others }
 }
 
 export interface Refusal {

@@ -11,7 +11,7 @@ const maxMessages = 10_000
  * Given. Detects message storms. A cluster must calm down, that is, stop sending messages when there are no external
  * events (project 5). Otherwise a run might never end.
  */
-export class CalmJudge {
+export class MessageStormDetector {
   #inFlight = 0
   #now: Millis = 0
   #sentNow = 0

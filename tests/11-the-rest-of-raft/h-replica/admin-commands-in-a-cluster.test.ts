@@ -56,10 +56,10 @@ class ReplicaCluster {
   }
 
   /**
-   * Gives a server an order, and lets 20 heartbeats pass.
+   * Gives a server an admin command, and lets 20 heartbeats pass.
    * @returns the only reply, or `ERR` if that is an error
    */
-  order(line: string, server = this.n1): string {
+  adminCommand(line: string, server = this.n1): string {
     const { length } = server.replies
     server.request("operator", plain(`RAFT ${line}`))
     this.beat(20)
@@ -73,12 +73,12 @@ class ReplicaCluster {
 
   refuses(line: string, scenario: string, server = this.n1): void {
     const { log, role } = this.n1.node
-    same(this.order(line, server), "ERR", `${scenario}; RAFT ${line}: the reply`)
+    same(this.adminCommand(line, server), "ERR", `${scenario}; RAFT ${line}: the reply`)
     same([this.n1.node.log, this.n1.node.role], [log, role], `${scenario}; RAFT ${line}: n1's log and role`)
   }
 
   accepts(line: string, scenario: string): string {
-    const reply = this.order(line)
+    const reply = this.adminCommand(line)
     holds(reply !== "ERR", `${scenario}; RAFT ${line}`, "a bulk string", "an error")
     return reply
   }
@@ -88,8 +88,8 @@ class ReplicaCluster {
   }
 }
 
-group("11h", "An operator's orders", () => {
-  check("11h.40", [67], "an order that can succeed is carried out", () => {
+group("11h", "Admin commands", () => {
+  check("11h.40", [67], "an admin command that can succeed is carried out", () => {
     const cluster = new ReplicaCluster(3)
     cluster.up.delete("n2")
     cluster.accepts("members n1 n3", "n2 is down")
@@ -104,15 +104,26 @@ group("11h", "An operator's orders", () => {
     same(cluster.leaders, ["n4"], "then RAFT transfer n4: the leaders")
   })
 
-  check("11h.41", [67], "an order that Raft would decline, or that names a stranger, is refused in its reply", () => {
-    const cluster = new ReplicaCluster(3)
-    for (const line of ["transfer ghost", "transfer n1", "transfer n4", "members n1 n2 n2", "members n1 n2 n3 ghost"]) {
-      cluster.refuses(line, "n1 leads n1, n2 and n3")
-    }
-    cluster.refuses("members n1 n2", "n2 is a follower", cluster.up.get("n2"))
-  })
+  check(
+    "11h.41",
+    [67],
+    "an admin command that Raft would decline, or that names a stranger, is refused in its reply",
+    () => {
+      const cluster = new ReplicaCluster(3)
+      for (const line of [
+        "transfer ghost",
+        "transfer n1",
+        "transfer n4",
+        "members n1 n2 n2",
+        "members n1 n2 n3 ghost",
+      ]) {
+        cluster.refuses(line, "n1 leads n1, n2 and n3")
+      }
+      cluster.refuses("members n1 n2", "n2 is a follower", cluster.up.get("n2"))
+    },
+  )
 
-  check("11h.42", [67], "an order is refused if it needs a server that has just stopped responding", () => {
+  check("11h.42", [67], "an admin command is refused if it needs a server that has just stopped responding", () => {
     for (const line of ["members n1 n2", "members n2 n3", "members n2", "transfer n2"]) {
       const cluster = new ReplicaCluster(3)
       cluster.up.delete("n2")
@@ -126,7 +137,7 @@ group("11h", "An operator's orders", () => {
     five.accepts("members n1 n2 n4", "n1 leads five servers, and n4 and n5 have stopped")
   })
 
-  check("11h.43", [52, 67], "every order gets one reply, even if two wait or the operator gives up", () => {
+  check("11h.43", [52, 67], "every admin command gets one reply, even if two wait or the operator gives up", () => {
     const cluster = new ReplicaCluster(3)
     cluster.up.delete("n2")
     cluster.n1.handleText(["a: RAFT transfer n2", "b: RAFT transfer n2"])
@@ -184,13 +195,13 @@ group("11h", "Followers that are behind", () => {
     }
   })
 
-  /** n1 leads three servers with a snapshot of about six parts. n3 is down and lacks it. */
+  /** n1 leads three servers with a snapshot of about six chunks. n3 is down and lacks it. */
   function withLongSnapshot(): ReplicaCluster {
     const cluster = new ReplicaCluster(3, { compactAt: 8 })
     cluster.up.delete("n3")
     cluster.beat(60)
     for (let i = 0; i < 20; i++) {
-      cluster.n1.request("a", plain(i < 6 ? `SET k${i} ${"x".repeat(project.maxPart)}` : "INCR n"))
+      cluster.n1.request("a", plain(i < 6 ? `SET k${i} ${"x".repeat(project.maxChunk)}` : "INCR n"))
       cluster.beat(1)
     }
     return cluster
@@ -205,7 +216,7 @@ group("11h", "Followers that are behind", () => {
       const cluster = withLongSnapshot()
       const n3 = cluster.start("n3")
 
-      // With smaller parts, the log may reach ten times `compactAt` first, and then the leader need not wait any
+      // With smaller chunks, the log may reach ten times `compactAt` first, and then the leader need not wait any
       // longer.
       const hasWaitedEnough = (): boolean => cluster.n1.node.lastApplied - cluster.n1.node.log.base.index >= 76
       for (let round = 0; round < 60 && n3.node.lastApplied === 0; round++) {
@@ -218,8 +229,8 @@ group("11h", "Followers that are behind", () => {
       }
 
       const scenario =
-        "compactAt 8; n3 needs a snapshot of seven parts; four requests arrive while each part is on its way"
-      holds(n3.node.lastApplied > 0, scenario, "n3 installs a snapshot", "it has none after 30 parts")
+        "compactAt 8; n3 needs a snapshot of seven chunks; four requests arrive while each chunk is on its way"
+      holds(n3.node.lastApplied > 0, scenario, "n3 installs a snapshot", "it has none after 30 chunks")
     },
   )
 

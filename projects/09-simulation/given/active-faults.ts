@@ -1,5 +1,5 @@
 /** Given. Holds the active faults of one kind. They may overlap and may end in any order. */
-export class Pile<T> {
+export class ActiveFaults<T> {
   #items: readonly { readonly value: T }[] = []
 
   get values(): readonly T[] {

@@ -8,7 +8,7 @@ import { configurationsIn } from "../rows/configurations.ts"
 import { Server } from "./replicas.ts"
 import { compactedAfter, sessionRequests, leaderOfThree, snapshotOf } from "./rows.ts"
 
-/** n1 leads, and has committed an entry. The check plays the other servers. Operator `o` gives the orders. */
+/** n1 leads, and has committed an entry. The check plays the other servers. Operator `o` gives the admin commands. */
 class Leader {
   readonly n1: Server
   readonly #story: string[]
@@ -32,7 +32,7 @@ class Leader {
     return this
   }
 
-  order(line: string): this {
+  adminCommand(line: string): this {
     return this.receives(`o: RAFT ${line}`)
   }
 
@@ -72,10 +72,10 @@ class Leader {
   }
 }
 
-group("11h", "An operator's orders", () => {
-  check("11h.64", [67], "an order waits ten heartbeats for the servers that it needs, and no longer", () => {
+group("11h", "Admin commands", () => {
+  check("11h.64", [67], "an admin command waits ten heartbeats for the servers that it needs, and no longer", () => {
     const waiting = () =>
-      new Leader().heartbeats(12, "n2 n3").order("transfer n3").heartbeats(9, "n2").expectReply("not yet")
+      new Leader().heartbeats(12, "n2 n3").adminCommand("transfer n3").heartbeats(9, "n2").expectReply("not yet")
     waiting()
       .receives("p: RAFT transfer n3")
       .heartbeats(2, "n2")
@@ -93,17 +93,20 @@ group("11h", "An operator's orders", () => {
     }
     waiting().receivesTimes(5, "minimumElectionTimeout", "electionTimeout", "success all").expectReply("not yet")
 
-    const change = () => new Leader().order("members n1 n3").heartbeats(8, "n2").expectReply("not yet")
+    const change = () => new Leader().adminCommand("members n1 n3").heartbeats(8, "n2").expectReply("not yet")
     change().heartbeats(3, "n2").expectReply("ERR").hasConfigurations(0)
 
-    const five = new Leader(5).order("members n1 n2 n3 n4 n5").heartbeats(1, "n4").receivesTimes(3, "heartbeatTimeout")
+    const five = new Leader(5)
+      .adminCommand("members n1 n2 n3 n4 n5")
+      .heartbeats(1, "n4")
+      .receivesTimes(3, "heartbeatTimeout")
     five.expectReply("not yet").heartbeats(2, "n5").expectReply("a bulk string")
 
-    new Leader().order("members n1 n3 n4").heartbeats(2, "n2").expectReply("a bulk string")
+    new Leader().adminCommand("members n1 n3 n4").heartbeats(2, "n2").expectReply("a bulk string")
     change().heartbeats(6, "n2 n3").expectReply("a bulk string").hasConfigurations(2)
   })
 
-  check("11h.65", [67], "a message that arrives just before an order does not count as a response", () => {
+  check("11h.65", [67], "a message that arrives just before an admin command does not count as a response", () => {
     const n1 = new Leader().receives("heartbeatTimeout", "success all, from n3", "o: RAFT transfer n3")
     n1.heartbeats(12, "n2").expectReply("ERR").sentTimeoutNowTo()
   })
@@ -111,33 +114,43 @@ group("11h", "An operator's orders", () => {
   check("11h.86", [67], "a server that only sends requests does not count as responding", () => {
     for (const request of ["PreVote, from n3, term 2", "RequestVote, from n3, term 1"]) {
       new Leader()
-        .order("members n1 n3")
+        .adminCommand("members n1 n3")
         .receivesTimes(12, "heartbeatTimeout", "success all, from n2", request)
         .expectReply("ERR")
     }
   })
 
-  check("11h.66", [67], "an order is refused if Raft would decline it by the time it can be carried out", () => {
-    for (const line of ["members", "members n2 n2"]) {
-      new Leader().order(line).heartbeats(12, "n2 n3").expectReply("ERR").sentTimeoutNowTo()
-    }
+  check(
+    "11h.66",
+    [67],
+    "an admin command is refused if Raft would decline it by the time it can be carried out",
+    () => {
+      for (const line of ["members", "members n2 n2"]) {
+        new Leader().adminCommand(line).heartbeats(12, "n2 n3").expectReply("ERR").sentTimeoutNowTo()
+      }
 
-    const deposed = new Leader().order("transfer n3").receives("heartbeatTimeout", "success false, from n3, term 2")
-    deposed.receivesTimes(12, "heartbeatTimeout").expectReply("ERR")
+      const deposed = new Leader()
+        .adminCommand("transfer n3")
+        .receives("heartbeatTimeout", "success false, from n3, term 2")
+      deposed.receivesTimes(12, "heartbeatTimeout").expectReply("ERR")
 
-    const transfers = new Leader().order("transfer n3").heartbeats(2, "n2 n3").expectReply("a bulk string")
-    transfers.order("transfer n2").heartbeats(12, "n2 n3").expectReply("ERR").sentTimeoutNowTo("n3")
+      const transfers = new Leader().adminCommand("transfer n3").heartbeats(2, "n2 n3").expectReply("a bulk string")
+      transfers.adminCommand("transfer n2").heartbeats(12, "n2 n3").expectReply("ERR").sentTimeoutNowTo("n3")
 
-    const changes = new Leader().receives("changeMembership n1 n3").order("members n1 n2")
-    changes.heartbeats(12, "n2").expectReply("ERR").hasConfigurations(1)
+      const changes = new Leader().receives("changeMembership n1 n3").adminCommand("members n1 n2")
+      changes.heartbeats(12, "n2").expectReply("ERR").hasConfigurations(1)
 
-    const uncommitted = new Leader().receives("changeMembership n1 n2 n3").receives("success 2").order("members n1 n2")
-    uncommitted.receivesTimes(12, "heartbeatTimeout", "success 2").expectReply("ERR").hasConfigurations(2)
-  })
+      const uncommitted = new Leader()
+        .receives("changeMembership n1 n2 n3")
+        .receives("success 2")
+        .adminCommand("members n1 n2")
+      uncommitted.receivesTimes(12, "heartbeatTimeout", "success 2").expectReply("ERR").hasConfigurations(2)
+    },
+  )
 
   check("11h.67", [52, 67], "a change that replaces one whose new server never catches up is not refused", () => {
-    const leader = new Leader().order("members n1 n2 n3 n4").heartbeats(3, "n2 n3").expectReply("a bulk string")
-    leader.order("members n1 n2").heartbeats(6, "n2 n3").expectReply("a bulk string").hasConfigurations(2)
+    const leader = new Leader().adminCommand("members n1 n2 n3 n4").heartbeats(3, "n2 n3").expectReply("a bulk string")
+    leader.adminCommand("members n1 n2").heartbeats(6, "n2 n3").expectReply("a bulk string").hasConfigurations(2)
     same(
       leader.n1.operatorTexts.length,
       1,
@@ -146,43 +159,54 @@ group("11h", "An operator's orders", () => {
   })
 
   check("11h.87", [67], "a server that has acknowledged entries for an earlier change must respond", () => {
-    const adding = () => new Leader().order("members n1 n4 n5").heartbeats(3, "n2 n3").expectReply("a bulk string")
+    const adding = () =>
+      new Leader().adminCommand("members n1 n4 n5").heartbeats(3, "n2 n3").expectReply("a bulk string")
     adding()
       .heartbeats(2, "n2 n4")
-      .order("members n1 n4")
+      .adminCommand("members n1 n4")
       .heartbeats(12, "n2 n3")
       .expectReply("ERR")
       .hasConfigurations(0)
-    adding().heartbeats(2, "n2 n4").order("members n1 n4").heartbeats(3, "n2 n4").expectReply("a bulk string")
-    adding().heartbeats(2, "n2 n4").order("members n1 n5").heartbeats(3, "n2 n3").expectReply("a bulk string")
+    adding().heartbeats(2, "n2 n4").adminCommand("members n1 n4").heartbeats(3, "n2 n4").expectReply("a bulk string")
+    adding().heartbeats(2, "n2 n4").adminCommand("members n1 n5").heartbeats(3, "n2 n3").expectReply("a bulk string")
   })
 
-  check("11h.68", [52, 67], "clients are served while an order waits, and can give up without ending it", () => {
-    const leader = new Leader()
-      .order("transfer n3")
-      .receives("a: INCR n", "b: INCR n", "b gives up")
-      .heartbeats(1, "n2")
-    same(leader.n1.answers, ["b UNKNOWN", "a 1"], `${leader.scenario}\nthe replies`)
-    leader.heartbeats(2, "n2 n3").expectReply("a bulk string")
-  })
-
-  check("11h.84", [53, 67], "other requests on its connection do not put an order into the log, or the reverse", () => {
-    const cases = [
-      { inputs: ["a: INCR n (on 1)", "o: RAFT transfer n3 (on 1)"], count: 1 },
-      { inputs: ["o: RAFT transfer n3 (on 1)", "a: GET n (on 1)"], count: 0 },
-    ] as const
-
-    for (const { inputs, count } of cases) {
+  check(
+    "11h.68",
+    [52, 67],
+    "clients are served while an admin command waits, and can give up without ending it",
+    () => {
       const leader = new Leader()
-      const before = lastIndex(leader.n1.node.log)
-      leader.receives(...inputs).heartbeats(4, "n2 n3")
-      same(lastIndex(leader.n1.node.log) - before, count, `${leader.scenario}\nthe number of new entries`)
-      leader.expectReply("a bulk string")
-    }
-  })
+        .adminCommand("transfer n3")
+        .receives("a: INCR n", "b: INCR n", "b gives up")
+        .heartbeats(1, "n2")
+      same(leader.n1.answers, ["b UNKNOWN", "a 1"], `${leader.scenario}\nthe replies`)
+      leader.heartbeats(2, "n2 n3").expectReply("a bulk string")
+    },
+  )
+
+  check(
+    "11h.84",
+    [53, 67],
+    "other requests on its connection do not put an admin command into the log, or the reverse",
+    () => {
+      const cases = [
+        { inputs: ["a: INCR n (on 1)", "o: RAFT transfer n3 (on 1)"], count: 1 },
+        { inputs: ["o: RAFT transfer n3 (on 1)", "a: GET n (on 1)"], count: 0 },
+      ] as const
+
+      for (const { inputs, count } of cases) {
+        const leader = new Leader()
+        const before = lastIndex(leader.n1.node.log)
+        leader.receives(...inputs).heartbeats(4, "n2 n3")
+        same(lastIndex(leader.n1.node.log) - before, count, `${leader.scenario}\nthe number of new entries`)
+        leader.expectReply("a bulk string")
+      }
+    },
+  )
 
   check("11h.69", [67], "`constructor`, which every JavaScript object inherits, is not a server in `cluster`", () => {
-    new Leader().order("members n1 n2 n3 constructor").heartbeats(12, "n2 n3").expectReply("ERR")
+    new Leader().adminCommand("members n1 n2 n3 constructor").heartbeats(12, "n2 n3").expectReply("ERR")
   })
 
   check("11h.70", [63], "the successor is the voter on the new list that has the most of the log", () => {
@@ -190,7 +214,7 @@ group("11h", "An operator's orders", () => {
     for (const list of ["n2 n3 n4", "n2 n3 n4 n5"]) {
       const leader = new Leader(5).receives(...Array.from({ length: 11 }, () => "a: INCR n"))
       const replies = ["success 11, from n5", "success 10, from n3", "success 2, from n2", "success 9, from n4"]
-      leader.receives(...replies).order(`members ${list}`)
+      leader.receives(...replies).adminCommand(`members ${list}`)
 
       const isN5Silent = list.includes("n5")
       if (isN5Silent) leader.receivesTimes(12, "heartbeatTimeout", ...replies.slice(1))
@@ -203,23 +227,32 @@ group("11h", "An operator's orders", () => {
   })
 
   check("11h.71", [63, 67], "a server that is not a voter yet cannot be the successor", () => {
-    new Leader().order("members n4 n3 n5").heartbeats(3, "n2 n3").expectReply("a bulk string").sentTimeoutNowTo("n3")
-    new Leader().order("members n3").heartbeats(3, "n2 n3").expectReply("a bulk string").sentTimeoutNowTo("n3")
-    new Leader().order("members n4 n3 n5").heartbeats(12, "n2").expectReply("ERR").sentTimeoutNowTo()
+    new Leader()
+      .adminCommand("members n4 n3 n5")
+      .heartbeats(3, "n2 n3")
+      .expectReply("a bulk string")
+      .sentTimeoutNowTo("n3")
+    new Leader().adminCommand("members n3").heartbeats(3, "n2 n3").expectReply("a bulk string").sentTimeoutNowTo("n3")
+    new Leader().adminCommand("members n4 n3 n5").heartbeats(12, "n2").expectReply("ERR").sentTimeoutNowTo()
 
     const adding = new Leader()
       .receives("a: INCR n", "b: INCR n", "changeMembership n1 n2 n3 n4")
-      .order("members n3 n4")
+      .adminCommand("members n3 n4")
     adding.receivesTimes(3, "heartbeatTimeout", "success 2, from n4", "success 1, from n3").expectReply("a bulk string")
     adding.heartbeats(2, "n3").sentTimeoutNowTo("n3")
 
-    const moves = new Leader().order("members n4 n5").heartbeats(2, "n2 n3").expectReply("a bulk string")
+    const moves = new Leader().adminCommand("members n4 n5").heartbeats(2, "n2 n3").expectReply("a bulk string")
     moves.heartbeats(1, "n4 n5").sentTimeoutNowTo().hasConfigurations(1)
   })
 
-  check("11h.79", [51, 63, 67], "random orders, while some servers are silent or another order is carried out", () => {
-    forSeeds(1, 60, (seed) => runOrder(new Random(seed)))
-  })
+  check(
+    "11h.79",
+    [51, 63, 67],
+    "random admin commands, while some servers are silent or another admin command is carried out",
+    () => {
+      forSeeds(1, 60, (seed) => runAdminCommand(new Random(seed)))
+    },
+  )
 
   check("11h.80", [52, 53, 56, 61, 67], "whatever deposes a leader, each waiting request gets one reply", () => {
     const snapshot = snapshotOf(compactedAfter(sessionRequests).donor, 2)
@@ -255,7 +288,7 @@ group("11h", "An operator's orders", () => {
     same(n1.answers, expected, "n1 follows n2, and its voters are n1 and n3; SET k v and GET k arrive: the replies")
   })
 
-  check("11h.82", [52, 67], "an order's effects are passed on: a transfer restarts the election timer", () => {
+  check("11h.82", [52, 67], "an admin command's effects are passed on: a transfer restarts the election timer", () => {
     const { n1, scenario } = new Leader()
     const inputs = ["o: RAFT transfer n3", "heartbeatTimeout", "success all, from n3", "heartbeatTimeout"]
     const isReset = inputs.flatMap((input) => n1.handleText([input])).some(({ type }) => type === "resetElectionTimer")
@@ -270,14 +303,14 @@ interface Situation {
   readonly voters: readonly string[]
   /** The server that has no address in `cluster`, if any. */
   readonly missing: string | null
-  /** What the leader is doing when the order arrives. */
-  readonly state: "calm" | "adding" | "joint" | "transfer"
+  /** What the leader is doing when the admin command arrives. */
+  readonly state: "stable" | "adding" | "joint" | "transfer"
   /** The servers that reply to heartbeats. */
   readonly responding: readonly string[]
 }
 
 /** `RAFT transfer` or `RAFT members`, and the servers that it names. */
-interface Order {
+interface AdminCommand {
   readonly isTransfer: boolean
   readonly named: readonly string[]
 }
@@ -290,8 +323,8 @@ function randomSituation(random: Random): Situation {
   const leader = new Leader(count, cluster)
   leader.receives("a: INCR n", "b: INCR n", "c: INCR n")
 
-  let state = random.pick(["calm", "calm", "adding", "adding", "joint", "transfer"] as const)
-  if (state === "adding" && count === 5) state = "calm" // there is no server left to add
+  let state = random.pick(["stable", "stable", "adding", "adding", "joint", "transfer"] as const)
+  if (state === "adding" && count === 5) state = "stable" // there is no server left to add
   if (state === "adding") leader.receives("changeMembership n1 n2 n3 n4 n5")
   if (state === "joint") leader.receives(`changeMembership ${voters.join(" ")}`)
   if (state === "transfer") leader.receives("transferLeadership to n2")
@@ -301,7 +334,7 @@ function randomSituation(random: Random): Situation {
   return { leader, voters, missing, state, responding }
 }
 
-function randomOrder(random: Random, { state, responding }: Situation): Order {
+function randomAdminCommand(random: Random, { state, responding }: Situation): AdminCommand {
   const isTransfer = random.chance(state === "joint" ? 0.8 : 0.15)
   // What a change does during a transfer is left open, unless it needs another successor.
   const list = randomServers(random, 0.65).filter((id) => state !== "transfer" || (id !== "n1" && id !== "n2"))
@@ -311,8 +344,8 @@ function randomOrder(random: Random, { state, responding }: Situation): Order {
   return { isTransfer, named: [random.pick([...responding, anyServer])] }
 }
 
-/** Works out from rules 63 and 67 what must become of an order. */
-function predictOutcome({ voters, missing, state, responding }: Situation, { isTransfer, named }: Order) {
+/** Works out from rules 63 and 67 what must become of an admin command. */
+function predictOutcome({ voters, missing, state, responding }: Situation, { isTransfer, named }: AdminCommand) {
   const staying = named.filter((id) => voters.includes(id))
   const handsOver = isTransfer || (staying.length > 0 && !named.includes("n1"))
   const successors = staying.filter((id) => responding.includes(id))
@@ -326,14 +359,14 @@ function predictOutcome({ voters, missing, state, responding }: Situation, { isT
   return { isAccepted: canStart && !namesStranger && !lacksSuccessor, handsOver, successors }
 }
 
-/** Gives a random order to a leader in a random situation, and checks the outcome. */
-function runOrder(random: Random): void {
+/** Gives a random admin command to a leader in a random situation, and checks the outcome. */
+function runAdminCommand(random: Random): void {
   const situation = randomSituation(random)
   const { leader, voters, state, responding } = situation
-  const { isTransfer, named } = randomOrder(random, situation)
+  const { isTransfer, named } = randomAdminCommand(random, situation)
   if (state === "transfer" && !named.some((id) => voters.includes(id))) return // the rules leave this case open
 
-  leader.order(`${isTransfer ? "transfer" : "members"} ${named.join(" ")}`.trim())
+  leader.adminCommand(`${isTransfer ? "transfer" : "members"} ${named.join(" ")}`.trim())
   // Nobody has the whole log yet, and the servers that are being added have the most.
   const beat = ["heartbeatTimeout", ...responding.map((id) => `success ${voters.includes(id) ? 1 : 3}, from ${id}`)]
   for (let i = 0; i < 12 && leader.n1.replies.length === 0; i++) leader.receives(...beat)
@@ -343,8 +376,8 @@ function runOrder(random: Random): void {
 
   const isChanging = state === "adding" || state === "joint"
   leader.heartbeats(isChanging ? 5 : 2, "n2 n3 n4 n5")
-  const votersWithoutOrder = state === "adding" ? servers(5) : voters
-  const expected = isAccepted && !handsOver ? named : votersWithoutOrder
+  const votersWithoutAdminCommand = state === "adding" ? servers(5) : voters
+  const expected = isAccepted && !handsOver ? named : votersWithoutAdminCommand
   same(leader.n1.node.voters.toSorted(), expected.toSorted(), `${leader.scenario}\nthe voters`)
 
   if (state === "transfer") leader.sentTimeoutNowTo("n2")

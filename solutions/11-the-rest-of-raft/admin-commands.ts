@@ -1,57 +1,68 @@
-/** An *order* is an operator's request to change the voters, or to transfer leadership. */
+/** An *admin command* is an operator's request to change the voters, or to transfer leadership. */
 
 import { isQuorum } from "#03-planning"
 import type { ServerId } from "../../projects/03-planning/contract.ts"
 import type { RespValue } from "../../projects/10-the-system/contract.ts"
-import type { FullReplica, Order, PendingOrder, ReplicaOptions } from "../../projects/11-the-rest-of-raft/contract.ts"
+import type {
+  FullReplica,
+  AdminCommand,
+  PendingAdminCommand,
+  ReplicaOptions,
+} from "../../projects/11-the-rest-of-raft/contract.ts"
 import { error } from "../../projects/11-the-rest-of-raft/given/replies.ts"
 import { isHeardSince } from "./followers.ts"
 
-/** How many heartbeats the servers that an order needs may take to respond. */
+/** How many heartbeats the servers that an admin command needs may take to respond. */
 const maxHeartbeats = 10
 
-/** The reply to an operator, and the event for Raft unless the order is refused. */
+/** The reply to an operator, and the event for Raft unless the admin command is refused. */
 interface Decision {
   readonly reply: RespValue
-  readonly event?: Order
+  readonly event?: AdminCommand
 }
 
 /**
- * Decides on an operator's order. A configuration takes effect as soon as it is in the log, and only a majority of its
+ * Decides on an admin command. A configuration takes effect as soon as it is in the log, and only a majority of its
  * servers can replace it. If there is no such majority, the cluster is lost. So the leader first waits to hear from the
  * servers.
  * @returns null if it is too early to decide
  */
-export function decide<C>(options: ReplicaOptions, replica: FullReplica<C>, pending: PendingOrder<C>): Decision | null {
-  const { node, beats } = replica
-  const { order, since } = pending
-  const why = whyNot(options, replica, order)
+export function decide<C>(
+  options: ReplicaOptions,
+  replica: FullReplica<C>,
+  pending: PendingAdminCommand<C>,
+): Decision | null {
+  const { node, heartbeatCount } = replica
+  const { adminCommand, since } = pending
+  const why = whyNot(options, replica, adminCommand)
   if (why !== undefined) return refuse(why)
 
-  // A message that arrives before the next heartbeat may have been sent long before the order.
+  // A message that arrives before the next heartbeat may have been sent long before the admin command.
   const responds = (server: ServerId): boolean => server === node.id || isHeardSince(replica, server, since + 1)
   // A new server need not respond yet, since it gets no vote until it has caught up (rule 21). But one with a
   // matchIndex, from an earlier change, could get its vote at once, so it must respond.
   const mustCatchUpFirst = (server: ServerId): boolean => !node.voters.includes(server) && !node.matchIndex[server]
   const counts = (server: ServerId): boolean => responds(server) || mustCatchUpFirst(server)
 
-  const needed = order.type === "transferLeadership" ? [order.to] : order.voters
+  const needed = adminCommand.type === "transferLeadership" ? [adminCommand.to] : adminCommand.voters
   if (!isQuorum({ ...node, voters: needed, oldVoters: [] }, counts)) {
     const silent = needed.filter((server) => !counts(server)).join(", ")
-    return beats - since < maxHeartbeats
+    return heartbeatCount - since < maxHeartbeats
       ? null
       : refuse(`this cannot succeed while there is no response from ${silent}`)
   }
 
-  if (order.type === "transferLeadership") return start(order, "started; run `leader` to see the current leader")
+  if (adminCommand.type === "transferLeadership")
+    return start(adminCommand, "started; run `leader` to see the current leader")
 
-  const staying = order.voters.filter((server) => node.voters.includes(server))
-  if (staying.length === 0 || staying.includes(node.id)) return start(order, "started; run `members` to check progress")
+  const staying = adminCommand.voters.filter((server) => node.voters.includes(server))
+  if (staying.length === 0 || staying.includes(node.id))
+    return start(adminCommand, "started; run `members` to check progress")
 
   // Without a successor, a removed leader's clients would wait forever (dissertation, 3.10 and 4.2.2).
   const [to] = staying.filter(responds).toSorted((a, b) => (node.matchIndex[b] ?? 0) - (node.matchIndex[a] ?? 0))
   if (to === undefined) {
-    return beats - since < maxHeartbeats
+    return heartbeatCount - since < maxHeartbeats
       ? null
       : refuse(`no response from ${staying.join(", ")}, which would have to lead`)
   }
@@ -64,9 +75,13 @@ export function decide<C>(options: ReplicaOptions, replica: FullReplica<C>, pend
   return start(handOver, `${node.id} is the leader but is not on this list: ${advice}`)
 }
 
-/** `step` is pure, so the replica can try an order to see whether Raft would decline it. */
-function whyNot<C>({ step, cluster }: ReplicaOptions, { node }: FullReplica<C>, order: Order): string | undefined {
-  const named = order.type === "transferLeadership" ? [order.to] : order.voters
+/** `step` is pure, so the replica can try an admin command to see whether Raft would decline it. */
+function whyNot<C>(
+  { step, cluster }: ReplicaOptions,
+  { node }: FullReplica<C>,
+  adminCommand: AdminCommand,
+): string | undefined {
+  const named = adminCommand.type === "transferLeadership" ? [adminCommand.to] : adminCommand.voters
   const stranger = named.find((server) => !Object.hasOwn(cluster, server))
   if (stranger !== undefined) {
     return (
@@ -76,9 +91,9 @@ function whyNot<C>({ step, cluster }: ReplicaOptions, { node }: FullReplica<C>, 
   }
 
   // A change that replaces an earlier one causes a `declined` for that one (rule 21), so leave it out.
-  const { effects } = step({ ...node, change: null }, order)
+  const { effects } = step({ ...node, change: null }, adminCommand)
   return effects.find((effect) => effect.type === "declined")?.why
 }
 
 const refuse = (why: string): Decision => ({ reply: error(`ERR ${why}`) })
-const start = (event: Order, text: string): Decision => ({ event, reply: { type: "bulk", value: text } })
+const start = (event: AdminCommand, text: string): Decision => ({ event, reply: { type: "bulk", value: text } })
