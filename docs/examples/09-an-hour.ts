@@ -9,14 +9,14 @@ for (let i = 0; i < 40; i++) await wait(heartbeat)
 console.log(`real time: 40 heartbeats in ${Math.round(performance.now() - start)} ms`)
 
 const clock = createClock()
-let beats = 0
+let heartbeats = 0
 
-function beat(): void {
-  beats++
-  clock.at(clock.now + heartbeat, beat)
+function sendHeartbeat(): void {
+  heartbeats++
+  clock.at(clock.now + heartbeat, sendHeartbeat)
 }
 
 start = performance.now()
-clock.at(heartbeat, beat)
+clock.at(heartbeat, sendHeartbeat)
 clock.run(hour)
-console.log(`virtual time: ${beats} heartbeats, a whole hour, in ${Math.round(performance.now() - start)} ms`)
+console.log(`virtual time: ${heartbeats} heartbeats, a whole hour, in ${Math.round(performance.now() - start)} ms`)

@@ -32,7 +32,7 @@ export interface World {
   readonly nodes: readonly RaftNode[]
   /** The messages in flight, oldest first. A message that was sent twice appears twice. */
   readonly inFlight: readonly Message[]
-  readonly history: History
+  readonly history: HistoryVariables
 }
 
 /** A single event in a cluster. */
@@ -60,7 +60,7 @@ export interface Schedule {
 // ---- Properties. ----
 
 /** What the properties need to know about the past. */
-export interface History {
+export interface HistoryVariables {
   /** For each term, the first server seen as its leader. */
   readonly leaders: Readonly<Record<Term, ServerId>>
   /** For each index, the first entry that any server considered committed. Index 1 is at position 0. */
@@ -75,18 +75,18 @@ export interface Committed extends Entry {
 }
 
 /** The effect of one action on one server, and the resulting state of the cluster. */
-export interface Moment {
+export interface Transition {
   readonly before: RaftNode
   readonly after: RaftNode
   /** The effects of the step; empty after a crash. */
   readonly effects: readonly Effect[]
   /** All servers, after the action. */
   readonly nodes: readonly RaftNode[]
-  /** The history, including this moment. */
-  readonly history: History
+  /** The history, including this transition. */
+  readonly history: HistoryVariables
 }
 
-/** The part of a `Moment` that a property examines. */
+/** The part of a `Transition` that a property examines. */
 export type Scope =
   /** One server's step: only `before`, `after` and `effects`. */
   | "step"
@@ -95,7 +95,7 @@ export type Scope =
    */
   | "state"
 
-/** A property that must hold at every moment. */
+/** A property that must hold after every transition. */
 export interface Always {
   readonly kind: "always"
   readonly name: string
@@ -104,15 +104,15 @@ export interface Always {
    * Returns `null` if the property holds, or else a description of the violation that includes the servers, terms and
    * indexes.
    */
-  broken(moment: Moment): string | null
+  broken(transition: Transition): string | null
 }
 
-/** A property that must hold at some moment. */
+/** A property that must hold after some transition. */
 export interface Sometimes {
   readonly kind: "sometimes"
   readonly name: string
   readonly of: Scope
-  happens(moment: Moment): boolean
+  happens(transition: Transition): boolean
 }
 
 export type Property = Always | Sometimes
@@ -129,7 +129,7 @@ export interface Violation {
 export interface Acted {
   readonly world: World
   /** `null` if the action dropped a message. */
-  readonly moment: Moment | null
+  readonly transition: Transition | null
 }
 
 export interface Replayed {
@@ -244,15 +244,15 @@ export interface Check {
 
 /** What `projects/08-testing/index.ts` exports. */
 export interface Project {
-  readonly emptyHistory: History
+  readonly emptyHistory: HistoryVariables
 
   /** Returns `history` updated with any new information from `after`. */
-  remember(history: History, after: RaftNode): History
+  remember(history: HistoryVariables, after: RaftNode): HistoryVariables
 
   readonly properties: readonly Property[]
 
-  /** Returns a violation for the first property that is broken at `moment`, or `null` if all of them hold. */
-  inspect(properties: readonly Property[], moment: Moment): Violation | null
+  /** Returns a violation for the first property that is broken at `transition`, or `null` if all of them hold. */
+  inspect(properties: readonly Property[], transition: Transition): Violation | null
 
   /** Returns the server's state after a crash. */
   restart(raft: Raft, node: RaftNode): RaftNode

@@ -96,13 +96,13 @@ class BreadthFirstSearch implements Visitor {
     }
   }
 
-  passing(row: Int32Array, transition: number): boolean {
-    this.violation = this.#judge.step(transition) ?? this.#judge.state(row, transition)
+  passing(row: Int32Array, serverStep: number): boolean {
+    this.violation = this.#judge.step(serverStep) ?? this.#judge.state(row, serverStep)
     return this.violation !== null
   }
 
-  arrived(row: Int32Array, transition: number): boolean {
-    if (transition !== none) this.violation = this.#judge.step(transition)
+  arrived(row: Int32Array, serverStep: number): boolean {
+    if (serverStep !== none) this.violation = this.#judge.step(serverStep)
     if (this.violation) return true
 
     this.#canonical(row, this.#form)
@@ -113,7 +113,7 @@ class BreadthFirstSearch implements Visitor {
         this.complete = false
         return true
       case "new":
-        if (transition !== none) this.violation = this.#judge.state(row, transition)
+        if (serverStep !== none) this.violation = this.#judge.state(row, serverStep)
         return this.violation !== null
     }
   }
@@ -146,14 +146,14 @@ class BreadthFirstSearch implements Visitor {
 
   /** Tries the moves from a state until one reaches the goal or a violation. */
   #follow(row: Int32Array, isGoal: (next: Int32Array) => boolean): Int32Array {
-    const isViolation = (next: Int32Array, transition: number) =>
-      transition !== none && (this.#judge.step(transition) ?? this.#judge.state(next, transition)) !== null
+    const isViolation = (next: Int32Array, serverStep: number) =>
+      serverStep !== none && (this.#judge.step(serverStep) ?? this.#judge.state(next, serverStep)) !== null
 
     let reached = row
     this.#moves.expand(row, {
       passing: isViolation,
-      arrived: (next, transition) => {
-        if (!isGoal(next) && !isViolation(next, transition)) return false
+      arrived: (next, serverStep) => {
+        if (!isGoal(next) && !isViolation(next, serverStep)) return false
         reached = next.slice()
         return true
       },

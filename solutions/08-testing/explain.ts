@@ -31,12 +31,12 @@ function story(raft: ExtendedRaft, { servers, actions }: Schedule, properties: r
     const attempted = attempt(raft, world, action, properties)
     if (attempted === null) continue
 
-    const { moment, violation } = attempted
+    const { transition, violation } = attempted
     world = attempted.world
-    const reaction = moment ? formatReaction(moment, wording) : (violation?.what ?? "It is lost.")
+    const reaction = transition ? formatReaction(transition, wording) : (violation?.what ?? "It is lost.")
     lines.push(`${String(i + 1).padStart(width)}. ${formatAction(action, wording)}. ${reaction}`.trimEnd())
 
-    const elected = moment?.after.role === "leader" && moment.before.role !== "leader"
+    const elected = transition?.after.role === "leader" && transition.before.role !== "leader"
     if (!elected && i < actions.length - 1) continue
 
     const rows = formatLogs(world, tableName(tables), wording)

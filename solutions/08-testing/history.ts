@@ -1,10 +1,10 @@
-import type { Committed, History } from "../../projects/08-testing/contract.ts"
+import type { Committed, HistoryVariables } from "../../projects/08-testing/contract.ts"
 import type { Entry, Index, Log, RaftNode } from "../../projects/03-planning/contract.ts"
 
-export const emptyHistory: History = { leaders: {}, committed: [], applied: [] }
+export const emptyHistory: HistoryVariables = { leaders: {}, committed: [], applied: [] }
 
 /** Adds what is new in a server's state after a step: that it leads a term, or has committed or applied entries. */
-export function remember(history: History, after: RaftNode): History {
+export function remember(history: HistoryVariables, after: RaftNode): HistoryVariables {
   const { log, currentTerm, commitIndex, lastApplied } = after
   const isNewLeader = after.role === "leader" && history.leaders[currentTerm] === undefined
   const committed = entriesBetween(log, history.committed.length, commitIndex)

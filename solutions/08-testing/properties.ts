@@ -1,5 +1,5 @@
 import type { Index, Log, RaftNode } from "../../projects/03-planning/contract.ts"
-import type { Always, Moment, Property, Sometimes, Violation } from "../../projects/08-testing/contract.ts"
+import type { Always, Transition, Property, Sometimes, Violation } from "../../projects/08-testing/contract.ts"
 import { entryAt, lastDifference, lastIndex, sameEntry, termAt } from "./log.ts"
 import { formatLog } from "./words.ts"
 
@@ -195,11 +195,14 @@ export const properties: readonly Property[] = [
  * A state property is not rechecked while its inputs are unchanged: it must have held before, or the search would have
  * stopped. Most actions change at most one field, so this avoids most of the work.
  */
-export function inspect(properties: readonly (Property & Partial<Unchanged>)[], moment: Moment): Violation | null {
-  const { before, after } = moment
+export function inspect(
+  properties: readonly (Property & Partial<Unchanged>)[],
+  transition: Transition,
+): Violation | null {
+  const { before, after } = transition
   for (const property of properties) {
     if (property.kind !== "always" || property.isAsBefore?.(before, after) === true) continue
-    const what = property.broken(moment)
+    const what = property.broken(transition)
     if (what !== null) return { property: property.name, what }
   }
   return null

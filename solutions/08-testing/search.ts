@@ -70,9 +70,9 @@ export function tryOut(
     world = attempted.world
     violation = attempted.violation
 
-    if (awaited.size > 0 && attempted.moment) {
+    if (awaited.size > 0 && attempted.transition) {
       for (const property of properties) {
-        if (property.kind === "sometimes" && awaited.has(property.name) && property.happens(attempted.moment)) {
+        if (property.kind === "sometimes" && awaited.has(property.name) && property.happens(attempted.transition)) {
           awaited.delete(property.name)
         }
       }

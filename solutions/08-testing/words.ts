@@ -1,7 +1,7 @@
 // Describes logs, messages, actions and steps in English, for violations and for `explain`.
 
 import type { Effect, Json, Log, Message, RaftNode } from "../../projects/03-planning/contract.ts"
-import type { Action, Moment } from "../../projects/08-testing/contract.ts"
+import type { Action, Transition } from "../../projects/08-testing/contract.ts"
 import type { Wording } from "../../projects/08-testing/given/extensions.ts"
 import { lastDifference, lastIndex } from "./log.ts"
 
@@ -79,19 +79,19 @@ function formatPosition(index: number, term: number): string {
 }
 
 /** Describes what the server did, in enough detail for a reader to follow what happened. */
-export function formatReaction(moment: Moment, wording: Wording = {}): string {
-  const { before, after, effects } = moment
+export function formatReaction(transition: Transition, wording: Wording = {}): string {
+  const { before, after, effects } = transition
   const clauses = [
     ...roleChange(before, after),
     ...voteChange(before, after),
     ...logChange(before, after),
     ...progressChange(before, after),
     ...commitChange(before, after),
-    ...(wording.applied?.(moment) ?? applying(effects)),
+    ...(wording.applied?.(transition) ?? applying(effects)),
     ...sending(effects, wording),
   ]
 
-  const remark = wording.remark?.(moment)
+  const remark = wording.remark?.(transition)
   if (clauses.length === 0) return remark ?? "Nothing changes."
 
   const sentence = `It ${clauses.join("; ")}.`

@@ -1,6 +1,6 @@
 import { emptyHistory, inspect, remember } from "#08-testing"
 import type { Effect, RaftNode } from "../../projects/03-planning/contract.ts"
-import type { History, Property } from "../../projects/08-testing/contract.ts"
+import type { HistoryVariables, Property } from "../../projects/08-testing/contract.ts"
 import type { Millis } from "../../projects/09-simulation/contract.ts"
 import { Broken } from "../../projects/09-simulation/given/broken.ts"
 
@@ -8,7 +8,7 @@ import { Broken } from "../../projects/09-simulation/given/broken.ts"
 export class SafetyJudge {
   readonly #properties: readonly Property[]
   #nodes: readonly RaftNode[]
-  #history: History = emptyHistory
+  #history: HistoryVariables = emptyHistory
 
   constructor(properties: readonly Property[], nodes: readonly RaftNode[]) {
     this.#properties = properties
@@ -28,8 +28,8 @@ export class SafetyJudge {
     if (after !== before) this.#nodes = this.#nodes.map((node) => (node.id === before.id ? after : node))
     this.#history = remember(this.#history, after)
 
-    const moment = { before, after, effects, nodes: this.#nodes, history: this.#history }
-    const violation = inspect(this.#properties, moment)
+    const transition = { before, after, effects, nodes: this.#nodes, history: this.#history }
+    const violation = inspect(this.#properties, transition)
     if (violation) throw new Broken(violation.property, violation.what)
   }
 }

@@ -25,17 +25,17 @@ class SimulatedNetwork implements Network {
     return this.#channel(from, to).travel(now)
   }
 
-  cut(from: readonly ServerId[], to: readonly ServerId[]): () => void {
+  partition(from: readonly ServerId[], to: readonly ServerId[]): () => void {
     let channels = from.flatMap((a) => to.map((b) => this.#channel(a, b)))
-    for (const channel of channels) channel.cuts++
+    for (const channel of channels) channel.partitions++
     return () => {
-      for (const channel of channels) channel.cuts--
+      for (const channel of channels) channel.partitions--
       channels = [] // a second call does nothing
     }
   }
 
-  isCut(from: ServerId, to: ServerId): boolean {
-    return this.#channel(from, to).cuts > 0
+  isPartitioned(from: ServerId, to: ServerId): boolean {
+    return this.#channel(from, to).partitions > 0
   }
 
   #channel(from: ServerId, to: ServerId): Channel {
@@ -59,8 +59,8 @@ class SimulatedNetwork implements Network {
  * The link from one server to another. It has its own random stream, so that traffic on other links does not affect it.
  */
 class Channel {
-  /** The number of active cuts that include this link. */
-  cuts = 0
+  /** The number of active partitions that include this link. */
+  partitions = 0
   readonly #link: Link
   readonly #random: Random
   /** The latest arrival time so far among messages that were not reordered. */
@@ -74,9 +74,9 @@ class Channel {
   travel(now: Millis): readonly Millis[] {
     const last = this.#last
     const arrivals = this.#arrivals(now)
-    if (this.cuts === 0) return arrivals
+    if (this.partitions === 0) return arrivals
 
-    // The random numbers are drawn anyway, so that a cut does not change what happens to later messages. A lost message
+    // The random numbers are drawn anyway, so that a partition does not change what happens to later messages. A lost message
     // must not delay them either, so `#last` is restored.
     this.#last = last
     return []

@@ -64,7 +64,7 @@ function isWhole(file: Buffer, at: number): boolean {
 }
 
 /**
- * Every record is synced before the next one is written, so only the last one can be torn. If another record follows,
+ * Every record is fsynced before the next one is written, so only the last one can be torn. If another record follows,
  * this one was complete, and the server may have acknowledged it.
  */
 function isTorn(file: Buffer, at: number, end: number | null): boolean {

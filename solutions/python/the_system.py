@@ -188,8 +188,8 @@ def openJournal(path, node):
     if end == 0:  # rule 42: a new server's journal must not look like one that has been emptied
         save(file, node, {**node, "votedFor": node["id"]})
 
-    os.fsync(file.fileno())  # rule 48: a killed process may not have synced what it wrote
-    if os.name != "nt":  # rule 48; Windows cannot sync a folder
+    os.fsync(file.fileno())  # rule 48: a killed process may not have fsynced what it wrote
+    if os.name != "nt":  # rule 48; Windows cannot fsync a folder
         folder = os.open(os.path.dirname(path), os.O_RDONLY)
         os.fsync(folder)
         os.close(folder)

@@ -220,7 +220,7 @@ group("5g", "The whole cluster", () => {
   check("5g.15", [19], "when all logs are the same, the servers stop sending messages", () => {
     const cluster = clusterOf(figure6, 3)
     makeLogsEqual(cluster)
-    cluster.beat("n1", 1)
+    cluster.heartbeatRounds("n1", 1)
     same(cluster.inFlight.length, 0, "messages in flight")
   })
 

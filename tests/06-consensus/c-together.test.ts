@@ -24,8 +24,8 @@ function figure8(): Cluster {
 
 /** Makes the leader send four heartbeats while the given servers are cut off from the rest. */
 function replicateAmong(cluster: Cluster, leaderId: string, ids: readonly string[]): void {
-  cluster.cut(...ids)
-  cluster.beat(leaderId, 4)
+  cluster.partition(...ids)
+  cluster.heartbeatRounds(leaderId, 4)
   cluster.heal()
 }
 
@@ -62,7 +62,7 @@ group("6d", "The whole cluster", () => {
       () => {
         const cluster = clusterLedByN1(n)
         for (const command of ["set x 1", "set y 2", "set x 3"]) cluster.propose("n1", command)
-        cluster.beat("n1")
+        cluster.heartbeatRounds("n1")
         requireAppliedUpTo(cluster, 3, "three commands, then heartbeats")
       },
     )
@@ -75,23 +75,23 @@ group("6d", "The whole cluster", () => {
       cluster.settleOrFail()
     }
 
-    cluster.beat("n1", 302, ({ lastApplied }) => lastApplied === 300) // a leader may send one entry per heartbeat
+    cluster.heartbeatRounds("n1", 302, ({ lastApplied }) => lastApplied === 300) // a leader may send one entry per heartbeat
     requireAppliedUpTo(cluster, 300, "n1 replicates 300 commands one at a time, then sends heartbeats")
   })
 
   check("6d.7", [1, 11], "a leader commits only when it can reach a majority of the servers", () => {
     const cluster = clusterLedByN1(5)
-    cluster.cut("n4", "n5")
+    cluster.partition("n4", "n5")
     cluster.propose("n1", "with three of five")
     cluster.settleOrFail()
-    // Unlike `beat`, `heartbeat` delivers nothing, so all four are in flight together.
+    // Unlike `heartbeatRounds`, `heartbeat` delivers nothing, so all four are in flight together.
     for (let round = 0; round < 4; round++) cluster.heartbeat("n1")
     cluster.settleOrFail()
     same(cluster.node("n1").commitIndex, 1, `a command with n4 and n5 cut off\n${cluster.format()}\nn1's commitIndex`)
 
-    cluster.cut("n1", "n2")
+    cluster.partition("n1", "n2")
     cluster.propose("n1", "with two of five")
-    cluster.beat("n1", 4)
+    cluster.heartbeatRounds("n1", 4)
     same(
       cluster.node("n1").commitIndex,
       1,
@@ -99,7 +99,7 @@ group("6d", "The whole cluster", () => {
     )
 
     cluster.heal()
-    cluster.beat("n1")
+    cluster.heartbeatRounds("n1")
     requireAppliedUpTo(cluster, 2, "the network heals")
   })
 
@@ -118,7 +118,7 @@ group("6d", "The whole cluster", () => {
 
     makeLeader(cluster, "n5", ["n2", "n3", "n4", "n5"]) // (d) n5 leads in term 5 and overwrites that entry everywhere
     cluster.propose("n5", "of term 5")
-    cluster.beat("n5", 6)
+    cluster.heartbeatRounds("n5", 6)
     requireAppliedUpTo(
       cluster,
       lastIndex(cluster.node("n5").log),
@@ -156,7 +156,7 @@ group("6d", "The whole cluster", () => {
     { timeFactor: 5 },
     () => {
       const cluster = runLongPartition(sampledProject, "suite")
-      cluster.beat("n1", 2)
+      cluster.heartbeatRounds("n1", 2)
       requireAppliedUpTo(
         cluster,
         lastIndex(cluster.node("n1").log),

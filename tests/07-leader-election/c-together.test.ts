@@ -33,7 +33,7 @@ group("7g", "The whole cluster", () => {
       const cluster = newCluster(n)
       elect(cluster, "n1")
       cluster.propose("n1", "set x 1")
-      cluster.beat("n1")
+      cluster.heartbeatRounds("n1")
       requireAllFollow(cluster, "n1", ["set x 1"], "n1 is elected, receives a command and sends heartbeats")
     })
   }
@@ -44,7 +44,7 @@ group("7g", "The whole cluster", () => {
       const next = `n${1 + (term % 3)}`
       elect(cluster, next)
       for (let i = 0; i < 4; i++) cluster.propose(next, `set x ${term}.${i}`)
-      cluster.beat(next, 8, ({ commitIndex }) => commitIndex === lastIndex(cluster.node(next).log))
+      cluster.heartbeatRounds(next, 8, ({ commitIndex }) => commitIndex === lastIndex(cluster.node(next).log))
     }
 
     for (const node of cluster.nodes) {
@@ -77,28 +77,28 @@ group("7g", "The whole cluster", () => {
     const cluster = newCluster(3)
     elect(cluster, "n1")
     cluster.propose("n1", "kept")
-    cluster.beat("n1", 2)
+    cluster.heartbeatRounds("n1", 2)
 
-    cluster.cut("n1")
+    cluster.partition("n1")
     cluster.propose("n1", "lost")
     cluster.settleOrFail()
     elect(cluster, "n2")
     cluster.propose("n2", "instead")
-    cluster.beat("n2", 3)
+    cluster.heartbeatRounds("n2", 3)
     same(commands(cluster.node("n1")), ["kept", "lost"], `n1 is cut off\n${cluster.format()}\nn1's commands`)
 
     cluster.heal()
-    cluster.beat("n1", 1)
-    cluster.beat("n2", 8)
+    cluster.heartbeatRounds("n1", 1)
+    cluster.heartbeatRounds("n2", 8)
     requireAllFollow(cluster, "n2", ["kept", "instead"], "the network heals")
   })
 
   check("7g.9", [7, 8, 24], "a server that lacks a committed entry cannot win an election, but another can", () => {
     const cluster = newCluster(3)
     elect(cluster, "n1")
-    cluster.cut("n3")
+    cluster.partition("n3")
     cluster.propose("n1", "missed by n3")
-    cluster.beat("n1", 3)
+    cluster.heartbeatRounds("n1", 3)
 
     for (let times = 0; times < 5; times++) cluster.timeout("n3")
     cluster.settleOrFail()
@@ -111,7 +111,7 @@ group("7g", "The whole cluster", () => {
     same(cluster.leader(), undefined, `n3 starts an election in a newer term\n${cluster.format()}\nthe leader`)
 
     elect(cluster, "n2")
-    cluster.beat("n2", 4)
+    cluster.heartbeatRounds("n2", 4)
     same(commands(cluster.node("n3")), ["missed by n3"], `n2 leads\n${cluster.format()}\nn3's commands`)
   })
 
@@ -134,13 +134,13 @@ group("7g", "The whole cluster", () => {
     const cluster = newCluster(5)
     elect(cluster, "n1")
     cluster.propose("n1", "entry 1")
-    cluster.beat("n1", 3)
+    cluster.heartbeatRounds("n1", 3)
 
-    cluster.cut("n1", "n2") // (a) only n2 receives n1's entry
+    cluster.partition("n1", "n2") // (a) only n2 receives n1's entry
     cluster.propose("n1", "of n1")
-    cluster.beat("n1", 2)
+    cluster.heartbeatRounds("n1", 2)
 
-    cluster.cut("n3", "n4", "n5") // (b) n3 and n4 elect n5, and no other server receives n5's entry
+    cluster.partition("n3", "n4", "n5") // (b) n3 and n4 elect n5, and no other server receives n5's entry
     cluster.restart("n1")
     cluster.timeout("n5")
     cluster.deliverWhere(isVote)
@@ -148,26 +148,26 @@ group("7g", "The whole cluster", () => {
     cluster.loseAll()
     cluster.restart("n5")
 
-    cluster.cut("n1", "n2", "n3") // (c) n1 leads again and sends n3 the old entry
+    cluster.partition("n1", "n2", "n3") // (c) n1 leads again and sends n3 the old entry
     cluster.timeout("n1")
     cluster.settleOrFail()
     elect(cluster, "n1", 3) // n1 may need several tries, because its term may be behind
-    cluster.beat("n1", 4)
+    cluster.heartbeatRounds("n1", 4)
     const before = cluster.history.committed
 
     cluster.restart("n1")
-    cluster.cut("n2", "n3", "n4", "n5") // (d) n5 is elected by every server except n1
+    cluster.partition("n2", "n3", "n4", "n5") // (d) n5 is elected by every server except n1
     for (let times = 0; times < 3 && cluster.node("n5").role !== "leader"; times++) {
       cluster.timeout("n5")
       cluster.settleOrFail()
     }
-    cluster.beat("n5", 4)
+    cluster.heartbeatRounds("n5", 4)
 
     cluster.heal()
     const winner = cluster.leader()?.id ?? "n2"
     if (cluster.leader() === undefined) elect(cluster, winner, 6)
     cluster.propose(winner, "after all that")
-    cluster.beat(winner, 8)
+    cluster.heartbeatRounds(winner, 8)
 
     const scenario = `the whole Figure 8 sequence\n${cluster.story()}`
     holds(cluster.history.committed > before, scenario, "the last command to be committed", cluster.format())
@@ -183,7 +183,7 @@ group("7g", "The whole cluster", () => {
 
     elect(cluster, "n1")
     cluster.propose("n1", "new")
-    cluster.beat("n1", 20)
+    cluster.heartbeatRounds("n1", 20)
 
     holds(cluster.hasEqualLogs(), cluster.story(), "all logs to be the same", cluster.format())
     requireAllCommitted(cluster)
@@ -203,7 +203,7 @@ group("7g", "The whole cluster", () => {
     { timeFactor: 5 },
     () => {
       const cluster = runLongPartition(sampledProject, "project")
-      cluster.beat("n1", 2)
+      cluster.heartbeatRounds("n1", 2)
       requireAllCommitted(cluster)
     },
   )

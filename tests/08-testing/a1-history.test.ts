@@ -1,27 +1,27 @@
-// The shorthand for moments and histories is explained in `moments.ts`.
+// The shorthand for transitions and histories is explained in `transitions.ts`.
 import { check, group, holds, matches, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
-import type { History } from "../../projects/08-testing/contract.ts"
+import type { HistoryVariables } from "../../projects/08-testing/contract.ts"
 import { candidate, compacted, entries, leader, logOf, server } from "../raft/build.ts"
 import { formatNode } from "../raft/format.ts"
 import { formatApplied } from "./format.ts"
 import { emptyHistory } from "../raft/reference.ts"
-import { committed } from "./moments.ts"
+import { committed } from "./transitions.ts"
 import { project } from "./project.ts"
 
-function callRemember(before: Partial<History>, node: RaftNode) {
+function callRemember(before: Partial<HistoryVariables>, node: RaftNode) {
   const history = { ...emptyHistory, ...before }
   const scenario = `${show(history)}\nthen ${formatNode(node)}${formatApplied(node)}\nthe history afterwards`
   return { history, got: project.remember(history, node), scenario }
 }
 
-function expectRemembers(before: Partial<History>, node: RaftNode, changes: Partial<History>): void {
+function expectRemembers(before: Partial<HistoryVariables>, node: RaftNode, changes: Partial<HistoryVariables>): void {
   const { history, got, scenario } = callRemember(before, node)
   const expected = { ...history, ...changes }
   matches(got, expected, scenario)
 }
 
-function expectSameHistory(before: Partial<History>, node: RaftNode): void {
+function expectSameHistory(before: Partial<HistoryVariables>, node: RaftNode): void {
   const { history, got, scenario } = callRemember(before, node)
   const description = show(got) === show(history) ? "a copy of it" : show(got)
   holds(got === history, scenario, "the history object that was passed in", description)

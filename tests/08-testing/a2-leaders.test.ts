@@ -1,8 +1,8 @@
-// The shorthand for moments and histories is explained in `moments.ts`.
+// The shorthand for transitions and histories is explained in `transitions.ts`.
 import { check, group, same } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../raft/build.ts"
 import { figure3 } from "../raft/reference.ts"
-import { momentOf, otherCommandAt, reread, logOfObjects } from "./moments.ts"
+import { transitionOf, otherCommandAt, reread, logOfObjects } from "./transitions.ts"
 import { project, sometimesProperty } from "./project.ts"
 import { verdictsOf } from "./verdicts.ts"
 
@@ -30,7 +30,7 @@ group("8a", "Properties", () => {
     same(descriptions.slice(0, 8), expected, "the first eight items in `properties`")
     same(new Set(descriptions).size, descriptions.length, "the number of distinct names in `properties`")
 
-    const quiet = momentOf({ after: { id: "n2", currentTerm: 1 } })
+    const quiet = transitionOf({ after: { id: "n2", currentTerm: 1 } })
     for (const { name, kind } of project.properties) {
       if (kind === "always") verdictsOf(name).expectHolds("a new cluster", quiet)
     }
@@ -47,7 +47,7 @@ group("8a", "Properties", () => {
 
     expectBroken(
       "n1 leads, and n2 is elected in the same term",
-      momentOf({
+      transitionOf({
         before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 7 })],
         after: { id: "n2", role: "leader" },
         history,
@@ -56,7 +56,7 @@ group("8a", "Properties", () => {
 
     expectBroken(
       "n1 was the leader and has since crashed",
-      momentOf({
+      transitionOf({
         before: [server("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 7 })],
         after: { id: "n2", role: "leader" },
         history,
@@ -65,7 +65,7 @@ group("8a", "Properties", () => {
 
     expectBroken(
       "n1 was the leader and has since seen a later term",
-      momentOf({
+      transitionOf({
         before: [server("n1", { currentTerm: 8 }), candidate("n2", { currentTerm: 7 })],
         after: { id: "n2", role: "leader" },
         history,
@@ -74,7 +74,7 @@ group("8a", "Properties", () => {
 
     expectBroken(
       "n2 leads, and n1 is elected in the same term",
-      momentOf({
+      transitionOf({
         before: [server("n1", { currentTerm: 6 }), leader("n2", { currentTerm: 7 })],
         after: { id: "n1", role: "leader", currentTerm: 7 },
         history: { leaders: { 7: "n2" } },
@@ -83,7 +83,7 @@ group("8a", "Properties", () => {
 
     expectBroken(
       "the leader of an older term adopts the newer term and keeps leading",
-      momentOf({
+      transitionOf({
         before: [leader("n1", { currentTerm: 5 }), leader("n2", { currentTerm: 7 })],
         after: { id: "n1", role: "leader", currentTerm: 7 },
         history: { leaders: { 5: "n1", 7: "n2" } },
@@ -92,7 +92,7 @@ group("8a", "Properties", () => {
 
     expectHolds(
       "n1 was the leader in an older term",
-      momentOf({
+      transitionOf({
         before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 8 })],
         after: { id: "n2", role: "leader" },
         history: { leaders: { 7: "n1" } },
@@ -106,7 +106,7 @@ group("8a", "Properties", () => {
 
     expectHolds(
       "n1 was the leader in an older term",
-      momentOf({
+      transitionOf({
         before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 8 })],
         after: { id: "n2", role: "leader" },
         history: { leaders: { 7: "n1" } },
@@ -115,22 +115,26 @@ group("8a", "Properties", () => {
 
     expectHolds(
       "n2 is only a candidate",
-      momentOf({ before, after: { id: "n2", role: "candidate", currentTerm: 7 }, history: { leaders: { 7: "n1" } } }),
+      transitionOf({
+        before,
+        after: { id: "n2", role: "candidate", currentTerm: 7 },
+        history: { leaders: { 7: "n1" } },
+      }),
     )
 
     expectHolds(
       "n2 is a follower",
-      momentOf({ before, after: { id: "n2", currentTerm: 7 }, history: { leaders: { 7: "n1" } } }),
+      transitionOf({ before, after: { id: "n2", currentTerm: 7 }, history: { leaders: { 7: "n1" } } }),
     )
 
     expectHolds(
       "the leader accepts a command",
-      momentOf({ before, after: { id: "n1", log: logOf(7) }, history: { leaders: { 7: "n1" } } }),
+      transitionOf({ before, after: { id: "n1", log: logOf(7) }, history: { leaders: { 7: "n1" } } }),
     )
 
     expectHolds(
       "n1 is elected again",
-      momentOf({
+      transitionOf({
         before: [candidate("n1", { currentTerm: 8 })],
         after: { id: "n1", role: "leader" },
         history: { leaders: { 7: "n1" } },
@@ -139,12 +143,12 @@ group("8a", "Properties", () => {
 
     expectHolds(
       "there was no leader before",
-      momentOf({ before: [candidate("n1", { currentTerm: 7 })], after: { id: "n1", role: "leader" } }),
+      transitionOf({ before: [candidate("n1", { currentTerm: 7 })], after: { id: "n1", role: "leader" } }),
     )
 
     expectBroken(
       "n1 leads, and n2 is elected in the same term",
-      momentOf({
+      transitionOf({
         before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 7 })],
         after: { id: "n2", role: "leader" },
         history: { leaders: { 7: "n1" } },
@@ -155,45 +159,45 @@ group("8a", "Properties", () => {
   check("8a.10", [4], "Leader Append-Only: broken when a leader's entry is removed or changed", () => {
     const { expectBroken, expectHolds } = verdictsOf("Leader Append-Only")
     const before = [leader("n1", { currentTerm: 7, log: logOf(2, 7, 7) })]
-    expectBroken("its last entry was removed", momentOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
-    expectBroken("all its entries were removed", momentOf({ before, after: { id: "n1", log: logOf() } }))
-    expectBroken("its last entry is different", momentOf({ before, after: { id: "n1", log: logOf(2, 7, 8) } }))
-    expectBroken("its first entry is different", momentOf({ before, after: { id: "n1", log: logOf(3, 7, 7) } }))
+    expectBroken("its last entry was removed", transitionOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
+    expectBroken("all its entries were removed", transitionOf({ before, after: { id: "n1", log: logOf() } }))
+    expectBroken("its last entry is different", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 8) } }))
+    expectBroken("its first entry is different", transitionOf({ before, after: { id: "n1", log: logOf(3, 7, 7) } }))
 
     expectBroken(
       "its first entry is different, and an entry was appended",
-      momentOf({ before, after: { id: "n1", log: logOf(3, 7, 7, 7) } }),
+      transitionOf({ before, after: { id: "n1", log: logOf(3, 7, 7, 7) } }),
     )
 
     expectBroken(
       "its last entry has a different command",
-      momentOf({ before, after: { id: "n1", log: otherCommandAt(3, logOf(2, 7, 7)) } }),
+      transitionOf({ before, after: { id: "n1", log: otherCommandAt(3, logOf(2, 7, 7)) } }),
     )
 
     expectBroken(
       "its first entry has a different command, and an entry was appended",
-      momentOf({ before, after: { id: "n1", log: otherCommandAt(1, logOf(2, 7, 7, 7)) } }),
+      transitionOf({ before, after: { id: "n1", log: otherCommandAt(1, logOf(2, 7, 7, 7)) } }),
     )
 
     expectBroken(
       "its first entry was compacted, and the last one was removed",
-      momentOf({ before, after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [7]) } }),
+      transitionOf({ before, after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [7]) } }),
     )
 
     expectBroken(
       "its first entry was compacted, and the second one is different",
-      momentOf({ before, after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [6, 7]) } }),
+      transitionOf({ before, after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [6, 7]) } }),
     )
 
     expectBroken(
       "its log is compacted, and the last entry was removed",
-      momentOf({
+      transitionOf({
         before: [leader("n1", { currentTerm: 7, log: logAfter({ index: 1, term: 2 }, [7, 7]) })],
         after: { id: "n1", log: logAfter({ index: 1, term: 2 }, [7]) },
       }),
     )
 
-    expectHolds("it appends an entry", momentOf({ before, after: { id: "n1", log: logOf(2, 7, 7, 7) } }))
+    expectHolds("it appends an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 7, 7) } }))
   })
 
   check(
@@ -203,25 +207,25 @@ group("8a", "Properties", () => {
     () => {
       const { expectBroken, expectHolds } = verdictsOf("Leader Append-Only")
       const before = [leader("n1", { currentTerm: 7, log: logOf(2, 7, 7) })]
-      expectHolds("a leader appends an entry", momentOf({ before, after: { id: "n1", log: logOf(2, 7, 7, 7) } }))
+      expectHolds("a leader appends an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 7, 7) } }))
 
       expectHolds(
         "the entries are equal but are new objects",
-        momentOf({ before, after: { id: "n1", log: reread(logOf(2, 7, 7)) } }),
+        transitionOf({ before, after: { id: "n1", log: reread(logOf(2, 7, 7)) } }),
       )
 
       expectHolds(
         "a leader compacts its log",
-        momentOf({ before, after: { id: "n1", log: logAfter({ index: 2, term: 7 }, [7]) } }),
+        transitionOf({ before, after: { id: "n1", log: logAfter({ index: 2, term: 7 }, [7]) } }),
       )
       expectHolds(
         "a leader compacts its whole log",
-        momentOf({ before, after: { id: "n1", log: logAfter({ index: 3, term: 7 }, []) } }),
+        transitionOf({ before, after: { id: "n1", log: logAfter({ index: 3, term: 7 }, []) } }),
       )
 
       expectHolds(
         "a follower loses entries",
-        momentOf({
+        transitionOf({
           before: [server("n1", { currentTerm: 7, log: logOf(2, 7, 7) })],
           after: { id: "n1", log: logOf(2) },
         }),
@@ -229,7 +233,7 @@ group("8a", "Properties", () => {
 
       expectHolds(
         "it loses entries as it is elected (strange, but it was not the leader before)",
-        momentOf({
+        transitionOf({
           before: [candidate("n1", { currentTerm: 7, log: logOf(2, 7, 7) })],
           after: { id: "n1", role: "leader", currentTerm: 7, log: logOf(2) },
         }),
@@ -237,23 +241,23 @@ group("8a", "Properties", () => {
 
       expectHolds(
         "a leader is deposed and loses entries in the same step",
-        momentOf({ before, after: { id: "n1", role: "follower", currentTerm: 8, log: logOf(2) } }),
+        transitionOf({ before, after: { id: "n1", role: "follower", currentTerm: 8, log: logOf(2) } }),
       )
 
       expectHolds(
         "the leader of term 7 becomes the leader of term 8 (the rule applies only within one term)",
-        momentOf({ before, after: { id: "n1", role: "leader", currentTerm: 8, log: logOf(2) } }),
+        transitionOf({ before, after: { id: "n1", role: "leader", currentTerm: 8, log: logOf(2) } }),
       )
 
       expectHolds(
         "equal commands with their properties in a different order",
-        momentOf({
+        transitionOf({
           before: [leader("n1", { currentTerm: 7, log: logOfObjects(2, 7) })],
           after: { id: "n1", log: reread(logOfObjects(2, 7)) },
         }),
       )
 
-      expectBroken("a leader loses an entry", momentOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
+      expectBroken("a leader loses an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
     },
   )
 })

@@ -1,8 +1,8 @@
-// The shorthand for moments and histories is explained in `moments.ts`.
+// The shorthand for transitions and histories is explained in `transitions.ts`.
 import { check, group } from "#suite"
 import type { Log } from "../../projects/03-planning/contract.ts"
 import { compacted, logOf, server } from "../raft/build.ts"
-import { momentOf, otherCommandAt, reread, logOfObjects } from "./moments.ts"
+import { transitionOf, otherCommandAt, reread, logOfObjects } from "./transitions.ts"
 import { verdictsOf } from "./verdicts.ts"
 
 /** The verdict on two logs must not depend on which server has which log, or on which one changed last. */
@@ -17,7 +17,7 @@ function expectLogs(verdict: "holds" | "broken", what: string, first: Log, secon
 
   for (const { id, log, otherId, otherLog } of placements) {
     const before = [server(otherId, { currentTerm: 9, log: otherLog })]
-    expect(what, momentOf({ before, after: { id, currentTerm: 9, log } }))
+    expect(what, transitionOf({ before, after: { id, currentTerm: 9, log } }))
   }
 }
 
@@ -115,10 +115,13 @@ group("8a", "Properties", () => {
 
       expectBroken(
         "entries 3 and 4 match, entry 2 differs",
-        momentOf({ before, after: { id: "n1", log: logOf(1, 2, 6, 7) } }),
+        transitionOf({ before, after: { id: "n1", log: logOf(1, 2, 6, 7) } }),
       )
 
-      expectHolds("the old entry is also replaced", momentOf({ before, after: { id: "n1", log: logOf(1, 3, 6, 7) } }))
+      expectHolds(
+        "the old entry is also replaced",
+        transitionOf({ before, after: { id: "n1", log: logOf(1, 3, 6, 7) } }),
+      )
     },
   )
 })

@@ -1,7 +1,7 @@
-// The shorthand for moments and histories is explained in `moments.ts`.
+// The shorthand for transitions and histories is explained in `transitions.ts`.
 import { check, group } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../raft/build.ts"
-import { committed, momentOf, otherCommandAt, reread, logOfObjects } from "./moments.ts"
+import { committed, transitionOf, otherCommandAt, reread, logOfObjects } from "./transitions.ts"
 import { verdictsOf } from "./verdicts.ts"
 
 group("8a", "Properties", () => {
@@ -18,7 +18,7 @@ group("8a", "Properties", () => {
 
       expectBroken(
         "a leader is elected without the last committed entry",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2) })],
           after: { id: "n3", role: "leader" },
           history,
@@ -27,7 +27,7 @@ group("8a", "Properties", () => {
 
       expectBroken(
         "the leader of the very next term lacks the last committed entry",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 8, log: logOf(1, 2) })],
           after: { id: "n3", role: "leader" },
           history,
@@ -36,7 +36,7 @@ group("8a", "Properties", () => {
 
       expectBroken(
         "it lacks a term 2 entry that was committed in term 7",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 8, log: logOf(1) })],
           after: { id: "n3", role: "leader" },
           history,
@@ -45,12 +45,12 @@ group("8a", "Properties", () => {
 
       expectBroken(
         "its log is empty",
-        momentOf({ before: [candidate("n3", { currentTerm: 9 })], after: { id: "n3", role: "leader" }, history }),
+        transitionOf({ before: [candidate("n3", { currentTerm: 9 })], after: { id: "n3", role: "leader" }, history }),
       )
 
       expectBroken(
         "it has a different entry at index 3",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2, 6) })],
           after: { id: "n3", role: "leader" },
           history,
@@ -59,7 +59,7 @@ group("8a", "Properties", () => {
 
       expectBroken(
         "it has a different entry at index 3, and a longer log",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2, 8, 8) })],
           after: { id: "n3", role: "leader" },
           history,
@@ -68,7 +68,7 @@ group("8a", "Properties", () => {
 
       expectBroken(
         "it has a different command at index 2",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: otherCommandAt(2, logOf(1, 2, 7)) })],
           after: { id: "n3", role: "leader" },
           history,
@@ -77,7 +77,7 @@ group("8a", "Properties", () => {
 
       expectBroken(
         "its log is compacted and lacks entry 3",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: compacted(1, 1, 2) })],
           after: { id: "n3", role: "leader" },
           history,
@@ -86,7 +86,7 @@ group("8a", "Properties", () => {
 
       expectBroken(
         "the only entry was committed in term 1",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 5 })],
           after: { id: "n3", role: "leader" },
           history: { committed: committed({ term: 1, by: 1 }) },
@@ -95,7 +95,7 @@ group("8a", "Properties", () => {
 
       expectHolds(
         "it has that entry",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 5, log: logOf(1) })],
           after: { id: "n3", role: "leader" },
           history: { committed: committed({ term: 1, by: 1 }) },
@@ -114,7 +114,7 @@ group("8a", "Properties", () => {
 
       expectBroken(
         "a leader's committed entry is replaced",
-        momentOf({
+        transitionOf({
           before: [leader("n3", { currentTerm: 9, log: logOf(1, 7, 9) })],
           after: { id: "n3", log: logOf(1, 8, 9) },
           history: { leaders: { 7: "n1", 9: "n3" }, committed: committed({ term: 1, by: 1 }, { term: 7, by: 7 }) },
@@ -123,7 +123,7 @@ group("8a", "Properties", () => {
 
       expectBroken(
         "the term 7 leader, unaware of the new one, commits an entry that the term 9 leader lacks",
-        momentOf({
+        transitionOf({
           before: [
             leader("n1", { currentTerm: 7, log: logOf(1, 7), commitIndex: 1 }),
             leader("n3", { currentTerm: 9, log: logOf(1, 8) }),
@@ -135,7 +135,7 @@ group("8a", "Properties", () => {
 
       expectBroken(
         "a follower in term 7 is the first to learn that the entry is committed",
-        momentOf({
+        transitionOf({
           before: [
             server("n2", { currentTerm: 7, log: logOf(1, 7), commitIndex: 1 }),
             leader("n3", { currentTerm: 9, log: logOf(1, 8) }),
@@ -147,7 +147,7 @@ group("8a", "Properties", () => {
 
       expectHolds(
         "the term 9 leader has the entry",
-        momentOf({
+        transitionOf({
           before: [
             server("n2", { currentTerm: 7, log: logOf(1, 7), commitIndex: 1 }),
             leader("n3", { currentTerm: 9, log: logOf(1, 7) }),
@@ -169,7 +169,7 @@ group("8a", "Properties", () => {
 
       expectBroken(
         "the term 3 leader, whose log lacks entry 2, learns of term 9 and does not step down",
-        momentOf({
+        transitionOf({
           before: [leader("n3", { currentTerm: 3, log: logOf(1) })],
           after: { id: "n3", currentTerm: 9 },
           history,
@@ -178,7 +178,7 @@ group("8a", "Properties", () => {
 
       expectHolds(
         "its log has both entries",
-        momentOf({
+        transitionOf({
           before: [leader("n3", { currentTerm: 3, log: logOf(1, 2) })],
           after: { id: "n3", currentTerm: 9 },
           history,
@@ -200,7 +200,7 @@ group("8a", "Properties", () => {
 
       expectHolds(
         "it has all committed entries",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2, 7) })],
           after: { id: "n3", role: "leader" },
           history,
@@ -209,7 +209,7 @@ group("8a", "Properties", () => {
 
       expectHolds(
         "it has all committed entries and more",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2, 7, 7, 8) })],
           after: { id: "n3", role: "leader" },
           history,
@@ -218,7 +218,7 @@ group("8a", "Properties", () => {
 
       expectHolds(
         "its entries are equal but are different objects",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: reread(logOf(1, 2, 7)) })],
           after: { id: "n3", role: "leader" },
           history,
@@ -227,7 +227,7 @@ group("8a", "Properties", () => {
 
       expectHolds(
         "its log is compacted",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: compacted(2, 2, 7) })],
           after: { id: "n3", role: "leader" },
           history,
@@ -236,7 +236,7 @@ group("8a", "Properties", () => {
 
       expectHolds(
         "its log is fully compacted",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: compacted(3, 7) })],
           after: { id: "n3", role: "leader" },
           history,
@@ -245,7 +245,7 @@ group("8a", "Properties", () => {
 
       expectHolds(
         "it leads term 7 itself, so the entry was not committed in an earlier term",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 7, log: logOf(1) })],
           after: { id: "n3", role: "leader" },
           history,
@@ -254,7 +254,7 @@ group("8a", "Properties", () => {
 
       expectHolds(
         "the term 5 leader lacks the entry, but its term precedes the commit",
-        momentOf({
+        transitionOf({
           before: [
             server("n1", { currentTerm: 7, log: logOf(1, 2, 7), commitIndex: 2 }),
             leader("n3", { currentTerm: 5, log: logOf(1, 2) }),
@@ -266,7 +266,7 @@ group("8a", "Properties", () => {
 
       expectHolds(
         "entry 2, from term 2, was committed in term 7; the term 5 leader need not have it",
-        momentOf({
+        transitionOf({
           before: [leader("n3", { currentTerm: 5, log: logOf(1, 2) })],
           after: { id: "n3", log: logOf(1, 2, 5) },
           history,
@@ -275,14 +275,14 @@ group("8a", "Properties", () => {
 
       expectHolds(
         "a candidate lacks committed entries",
-        momentOf({ after: { id: "n3", role: "candidate", currentTerm: 9, log: logOf(1) }, history }),
+        transitionOf({ after: { id: "n3", role: "candidate", currentTerm: 9, log: logOf(1) }, history }),
       )
 
-      expectHolds("a follower lacks committed entries", momentOf({ after: { id: "n3", currentTerm: 9 }, history }))
+      expectHolds("a follower lacks committed entries", transitionOf({ after: { id: "n3", currentTerm: 9 }, history }))
 
       expectHolds(
         "it has equal commands with their properties in a different order",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: reread(logOfObjects(1, 2)) })],
           after: { id: "n3", role: "leader" },
           history: {
@@ -294,7 +294,7 @@ group("8a", "Properties", () => {
 
       expectBroken(
         "it lacks the last committed entry",
-        momentOf({
+        transitionOf({
           before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2) })],
           after: { id: "n3", role: "leader" },
           history: {

@@ -1,7 +1,7 @@
-// The shorthand for moments and histories is explained in `moments.ts`.
+// The shorthand for transitions and histories is explained in `transitions.ts`.
 import { check, group } from "#suite"
 import { compacted, entries, logOf, server } from "../raft/build.ts"
-import { momentOf, otherCommandAt, reread, logOfObjects } from "./moments.ts"
+import { transitionOf, otherCommandAt, reread, logOfObjects } from "./transitions.ts"
 import { verdictsOf } from "./verdicts.ts"
 
 group("8a", "Properties", () => {
@@ -11,7 +11,7 @@ group("8a", "Properties", () => {
 
     expectBroken(
       "an entry from a different term at index 3",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 8), commitIndex: 3, lastApplied: 2 })],
         after: { id: "n2", lastApplied: 3 },
         history,
@@ -20,7 +20,7 @@ group("8a", "Properties", () => {
 
     expectBroken(
       "a different command at index 3",
-      momentOf({
+      transitionOf({
         before: [
           server("n2", { currentTerm: 9, log: otherCommandAt(3, logOf(1, 2, 7)), commitIndex: 3, lastApplied: 2 }),
         ],
@@ -31,7 +31,7 @@ group("8a", "Properties", () => {
 
     expectBroken(
       "a different entry at index 2, applied together with the first entry",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 3, 3), commitIndex: 2 })],
         after: { id: "n2", lastApplied: 2 },
         history,
@@ -40,7 +40,7 @@ group("8a", "Properties", () => {
 
     expectBroken(
       "the first entry differs, the others are the same",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: otherCommandAt(1, logOf(1, 2, 7)), commitIndex: 3 })],
         after: { id: "n2", lastApplied: 3 },
         history,
@@ -49,7 +49,7 @@ group("8a", "Properties", () => {
 
     expectBroken(
       "all entries differ, and there are more than were ever applied",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(4, 4, 4, 4, 4), commitIndex: 5 })],
         after: { id: "n2", lastApplied: 5 },
         history,
@@ -58,7 +58,7 @@ group("8a", "Properties", () => {
 
     expectBroken(
       "a different entry at index 3 of a compacted log",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: compacted(1, 1, 2, 8), commitIndex: 3, lastApplied: 2 })],
         after: { id: "n2", lastApplied: 3 },
         history,
@@ -67,7 +67,7 @@ group("8a", "Properties", () => {
 
     expectBroken(
       "an entry that was applied is replaced in the log",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 3 })],
         after: { id: "n2", log: logOf(1, 2, 9, 9) },
         history,
@@ -76,7 +76,7 @@ group("8a", "Properties", () => {
 
     expectHolds(
       "the same entry",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 2 })],
         after: { id: "n2", lastApplied: 3 },
         history,
@@ -91,7 +91,7 @@ group("8a", "Properties", () => {
 
     expectHolds(
       "the same entry",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 2 })],
         after: { id: "n2", lastApplied: 3 },
         history,
@@ -100,7 +100,7 @@ group("8a", "Properties", () => {
 
     expectHolds(
       "the entries are equal but are different objects",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: reread(logOf(1, 2, 7)), commitIndex: 3, lastApplied: 2 })],
         after: { id: "n2", lastApplied: 3 },
         history,
@@ -109,7 +109,7 @@ group("8a", "Properties", () => {
 
     expectHolds(
       "a new entry at index 4",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 7, 7), commitIndex: 4, lastApplied: 3 })],
         after: { id: "n2", lastApplied: 4 },
         history,
@@ -118,7 +118,7 @@ group("8a", "Properties", () => {
 
     expectHolds(
       "a different entry at index 3, not applied",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2), commitIndex: 2, lastApplied: 2 })],
         after: { id: "n2", log: logOf(1, 2, 8) },
         history,
@@ -127,29 +127,29 @@ group("8a", "Properties", () => {
 
     expectHolds(
       "a different entry at index 3, committed but not applied",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 8), commitIndex: 2, lastApplied: 2 })],
         after: { id: "n2", commitIndex: 3 },
         history,
       }),
     )
 
-    expectHolds("a restart", momentOf({ before, after: { id: "n2", commitIndex: 0, lastApplied: 0 }, history }))
+    expectHolds("a restart", transitionOf({ before, after: { id: "n2", commitIndex: 0, lastApplied: 0 }, history }))
 
     expectHolds(
       "only the first entry is applied, and it is the same",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 3, 3) })],
         after: { id: "n2", commitIndex: 1, lastApplied: 1 },
         history,
       }),
     )
 
-    expectHolds("its log is compacted", momentOf({ before, after: { id: "n2", log: compacted(2, 2, 7) }, history }))
+    expectHolds("its log is compacted", transitionOf({ before, after: { id: "n2", log: compacted(2, 2, 7) }, history }))
 
     expectHolds(
       "its log is compacted, and the entry is new",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: compacted(3, 7, 7), commitIndex: 4, lastApplied: 3 })],
         after: { id: "n2", lastApplied: 4 },
         history,
@@ -158,7 +158,7 @@ group("8a", "Properties", () => {
 
     expectHolds(
       "equal commands with their properties in a different order",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: reread(logOfObjects(1, 2)), commitIndex: 2 })],
         after: { id: "n2", lastApplied: 2 },
         history: {
@@ -170,7 +170,7 @@ group("8a", "Properties", () => {
 
     expectBroken(
       "an entry from a different term",
-      momentOf({
+      transitionOf({
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 8), commitIndex: 3, lastApplied: 2 })],
         after: { id: "n2", lastApplied: 3 },
         history,

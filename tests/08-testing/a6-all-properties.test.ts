@@ -1,12 +1,12 @@
-// The shorthand for moments and histories is explained in `moments.ts`.
+// The shorthand for transitions and histories is explained in `transitions.ts`.
 import { check, forSeeds, group, holds, matches, same, settings } from "#suite"
 import type { Property } from "../../projects/08-testing/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { candidate, entries, leader, logOf, server } from "../raft/build.ts"
 import { figure3, inspect, properties } from "../raft/reference.ts"
-import { formatAction, formatMoment } from "./format.ts"
+import { formatAction, formatTransition } from "./format.ts"
 import { happens, sometimesNames, stateProperty } from "./laws.ts"
-import { committed, momentOf, otherCommandAt } from "./moments.ts"
+import { committed, transitionOf, otherCommandAt } from "./transitions.ts"
 import { alwaysProperty, project, violationOf, sometimesProperty } from "./project.ts"
 import { correct, withBugs, withVariants } from "./rafts.ts"
 import { walk } from "./schedules.ts"
@@ -47,7 +47,7 @@ group("8a", "Properties", () => {
 
     verdictsOf("Election Safety").expectMentions(
       ["n1", "n2", currentTerm],
-      momentOf({
+      transitionOf({
         before: [leader("n1", { currentTerm }), candidate("n2", { currentTerm })],
         after: { id: "n2", role: "leader" },
         history: { leaders: { [currentTerm]: "n1" } },
@@ -56,7 +56,7 @@ group("8a", "Properties", () => {
 
     verdictsOf("Leader Append-Only").expectMentions(
       ["n2", currentTerm, 5],
-      momentOf({
+      transitionOf({
         before: [leader("n2", { currentTerm, log: shiftedLog(41, 41, 41, 41, 41) })],
         after: { id: "n2", log: shiftedLog(41, 41, 41, 41) },
       }),
@@ -64,18 +64,21 @@ group("8a", "Properties", () => {
 
     verdictsOf("Log Matching").expectMentions(
       ["n1", "n3", 4],
-      momentOf({ before: [n1], after: { id: "n3", currentTerm, log: otherCommandAt(4, shiftedLog(41, 41, 41, 45)) } }),
+      transitionOf({
+        before: [n1],
+        after: { id: "n3", currentTerm, log: otherCommandAt(4, shiftedLog(41, 41, 41, 45)) },
+      }),
     )
 
     verdictsOf("Log Matching").expectMentions(
       ["n1", "n3"],
-      momentOf({ before: [n1], after: { id: "n3", currentTerm, log: shiftedLog(41, 44, 44, 45) } }),
+      transitionOf({ before: [n1], after: { id: "n3", currentTerm, log: shiftedLog(41, 44, 44, 45) } }),
     )
 
     const entry = { term: 41 + shift, by: 45 + shift }
     verdictsOf("Leader Completeness").expectMentions(
       ["n3", currentTerm, 4],
-      momentOf({
+      transitionOf({
         before: [n1, candidate("n3", { currentTerm, log: shiftedLog(41, 41, 41) })],
         after: { id: "n3", role: "leader" },
         history: { committed: committed(entry, entry, entry, entry) },
@@ -84,7 +87,7 @@ group("8a", "Properties", () => {
 
     verdictsOf("State Machine Safety").expectMentions(
       ["n3", 4],
-      momentOf({
+      transitionOf({
         before: [server("n3", { currentTerm, log: shiftedLog(41, 41, 41, 46), commitIndex: 4, lastApplied: 3 })],
         after: { id: "n3", lastApplied: 4 },
         history: { applied: entries(1, shifted(41, 41, 41, 45)) },
@@ -96,27 +99,27 @@ group("8a", "Properties", () => {
     const before = [leader("n2", { currentTerm: 7, log: logOf(7, 7) })]
     verdictsOf("a leader is elected").expectHappens(
       true,
-      momentOf({ before: [candidate("n2", { currentTerm: 7 })], after: { id: "n2", role: "leader" } }),
+      transitionOf({ before: [candidate("n2", { currentTerm: 7 })], after: { id: "n2", role: "leader" } }),
     )
 
     verdictsOf("a leader is elected").expectHappens(
       false,
-      momentOf({ after: { id: "n2", role: "candidate", currentTerm: 7 } }),
+      transitionOf({ after: { id: "n2", role: "candidate", currentTerm: 7 } }),
     )
 
     verdictsOf("an entry is committed").expectHappens(
       true,
-      momentOf({ before, after: { id: "n2", commitIndex: 1 }, history: { leaders: { 7: "n2" } } }),
+      transitionOf({ before, after: { id: "n2", commitIndex: 1 }, history: { leaders: { 7: "n2" } } }),
     )
 
     verdictsOf("an entry is committed").expectHappens(
       false,
-      momentOf({ before, after: { id: "n2", log: logOf(7, 7, 7) }, history: { leaders: { 7: "n2" } } }),
+      transitionOf({ before, after: { id: "n2", log: logOf(7, 7, 7) }, history: { leaders: { 7: "n2" } } }),
     )
 
     verdictsOf("entries are committed in two terms").expectHappens(
       true,
-      momentOf({
+      transitionOf({
         before: [leader("n3", { currentTerm: 9, log: logOf(7, 7), commitIndex: 1 })],
         after: { id: "n3", commitIndex: 2 },
         history: { committed: committed({ term: 7, by: 7 }) },
@@ -125,7 +128,7 @@ group("8a", "Properties", () => {
 
     verdictsOf("entries are committed in two terms").expectHappens(
       false,
-      momentOf({
+      transitionOf({
         before: [leader("n2", { currentTerm: 7, log: logOf(7, 7), commitIndex: 1 })],
         after: { id: "n2", commitIndex: 2 },
         history: { committed: committed({ term: 7, by: 7 }) },
@@ -134,12 +137,12 @@ group("8a", "Properties", () => {
 
     verdictsOf("entries are committed in two terms").expectHappens(
       false,
-      momentOf({ before, after: { id: "n2", commitIndex: 1 }, history: { leaders: { 7: "n2" } } }),
+      transitionOf({ before, after: { id: "n2", commitIndex: 1 }, history: { leaders: { 7: "n2" } } }),
     )
 
     verdictsOf("entries are committed in two terms").expectHappens(
       true,
-      momentOf({
+      transitionOf({
         after: { id: "n2", currentTerm: 9 },
         history: { committed: committed({ term: 5, by: 9 }, { term: 5, by: 7 }, { term: 5, by: 9 }) },
       }),
@@ -147,20 +150,25 @@ group("8a", "Properties", () => {
 
     verdictsOf("entries are committed in two terms").expectHappens(
       false,
-      momentOf({ before: [leader("n3", { currentTerm: 9, log: logOf(5, 7) })], after: { id: "n3", commitIndex: 2 } }),
+      transitionOf({
+        before: [leader("n3", { currentTerm: 9, log: logOf(5, 7) })],
+        after: { id: "n3", commitIndex: 2 },
+      }),
     )
   })
 
-  check("8a.27", [9], "the `sometimes` properties are true at the right moments of random schedules", () => {
+  check("8a.27", [9], "the `sometimes` properties are true after the right transitions of random schedules", () => {
     const required = properties
       .filter((property) => property.kind === "sometimes")
       .filter(({ name }) => sometimesNames.includes(name))
 
     forSeeds(827, 6, (seed) => {
-      for (const { moment } of walk(correct, 3, seed, 250)) {
-        if (!moment) continue
-        const wrong = required.find(({ name, happens }) => sometimesProperty(name).happens(moment) !== happens(moment))
-        if (wrong) verdictsOf(wrong.name).expectHappens(wrong.happens(moment), moment, "a correct Raft")
+      for (const { transition } of walk(correct, 3, seed, 250)) {
+        if (!transition) continue
+        const wrong = required.find(
+          ({ name, happens }) => sometimesProperty(name).happens(transition) !== happens(transition),
+        )
+        if (wrong) verdictsOf(wrong.name).expectHappens(wrong.happens(transition), transition, "a correct Raft")
       }
     })
   })
@@ -170,11 +178,11 @@ group("8a", "Properties", () => {
     const late = stateProperty("late", ({ after }) => (after.currentTerm > 5 ? `late: ${after.id}` : null))
     const wrong = stateProperty("wrong", () => "all wrong")
     const rare = happens("rare", "step", () => true)
-    const moment = momentOf({ after: { id: "n2", currentTerm: 7 } })
+    const transition = transitionOf({ after: { id: "n2", currentTerm: 7 } })
 
     const expectInspect = (properties: readonly Property[], expected: unknown) => {
       const names = properties.map(({ name }) => name).join(", ")
-      matches(project.inspect(properties, moment), expected, `inspect: ${names}\n${formatMoment(moment)}`)
+      matches(project.inspect(properties, transition), expected, `inspect: ${names}\n${formatTransition(transition)}`)
     }
 
     expectInspect([fine, rare, late, wrong], { property: "late", what: "late: n2" })
@@ -185,10 +193,10 @@ group("8a", "Properties", () => {
     forSeeds(822, 20, (seed) => {
       const random = new Random(seed)
       const list = Array.from({ length: random.below(9) }, () => random.pick([fine, fine, rare, rare, late, wrong]))
-      expectInspect(list, inspect(list, moment))
+      expectInspect(list, inspect(list, transition))
     })
 
-    const twoLeaders = momentOf({
+    const twoLeaders = transitionOf({
       before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 7 })],
       after: { id: "n2", role: "leader" },
       history: { leaders: { 7: "n1" } },
@@ -197,7 +205,7 @@ group("8a", "Properties", () => {
     matches(
       project.inspect(project.properties, twoLeaders),
       { property: "Election Safety", what },
-      `inspect, all of \`properties\`\n${formatMoment(twoLeaders)}`,
+      `inspect, all of \`properties\`\n${formatTransition(twoLeaders)}`,
     )
   })
 
@@ -205,18 +213,18 @@ group("8a", "Properties", () => {
     forSeeds(800, 3, (seed) => {
       for (const { id, raft } of correctRafts) {
         const servers = [3, 5, 4][seed % 3] ?? 3
-        for (const { moment, action } of walk(raft, servers, seed, 150)) {
-          if (!moment) continue
+        for (const { transition, action } of walk(raft, servers, seed, 150)) {
+          if (!transition) continue
 
           const wrong = project.properties.find(
-            (property) => property.kind === "always" && property.broken(moment) !== null,
+            (property) => property.kind === "always" && property.broken(transition) !== null,
           )
           if (wrong?.kind !== "always") continue
           holds(
             false,
-            `a correct Raft (${id}), after ${formatAction(action)}\n${formatMoment(moment)}`,
+            `a correct Raft (${id}), after ${formatAction(action)}\n${formatTransition(transition)}`,
             "no property broken",
-            `${wrong.name}: ${wrong.broken(moment) ?? ""}`,
+            `${wrong.name}: ${wrong.broken(transition) ?? ""}`,
           )
         }
       }
@@ -227,17 +235,17 @@ group("8a", "Properties", () => {
     const underTest = figure3.map(({ name }) => alwaysProperty(name))
     forSeeds(8003, 3, (seed) => {
       for (const { id, raft } of buggyRafts) {
-        for (const { moment, action } of walk(raft, 3, seed, 250)) {
-          if (!moment) continue
+        for (const { transition, action } of walk(raft, 3, seed, 250)) {
+          if (!transition) continue
 
-          const expected = figure3.filter((property) => property.broken(moment) !== null).map(({ name }) => name)
-          const got = underTest.filter((property) => property.broken(moment) !== null).map(({ name }) => name)
-          // Format the moment only on a mismatch, because formatting is the slowest part of this loop.
+          const expected = figure3.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
+          const got = underTest.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
+          // Format the transition only on a mismatch, because formatting is the slowest part of this loop.
           if (got.join() !== expected.join()) {
             same(
               got,
               expected,
-              `planted: ${id}; after ${formatAction(action)}\n${formatMoment(moment)}\nbroken properties`,
+              `planted: ${id}; after ${formatAction(action)}\n${formatTransition(transition)}\nbroken properties`,
             )
           }
         }

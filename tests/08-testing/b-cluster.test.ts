@@ -46,12 +46,12 @@ function compareWithReference(seed: number): void {
     actions.push(action)
     end = expected.world
 
-    const { world, moment } = actOrFail(raft, before, action)
+    const { world, transition } = actOrFail(raft, before, action)
     const scenario = `${formatWorld(before)}\n${formatAction(action)}`
     matches(world.nodes, expected.world.nodes, `${scenario}: the servers`)
     same(partsOf(world).inFlight, partsOf(expected.world).inFlight, `${scenario}: what is in flight`)
     matches(world.history, expected.world.history, `${scenario}: the history`)
-    matches(moment, expected.moment, `${scenario}: the moment`)
+    matches(transition, expected.transition, `${scenario}: the transition`)
   }
 
   const { schedule, world } = project.replay(raft, { servers, actions: withImpossibleActions(actions) })
@@ -172,13 +172,13 @@ group("8b", "The cluster", () => {
   check("8b.7", [13, 14, 16], "`crash` restarts the server; messages stay in flight", () => {
     const before = leader("n2", { currentTerm: 7, log: logOf(7, 7), commitIndex: 2, lastApplied: 2 })
     const world = worldOf([m1, m3], [server("n1"), before, server("n3")])
-    const { world: after, moment } = actOrFail(correct, world, { type: "crash", server: "n2" })
+    const { world: after, transition } = actOrFail(correct, world, { type: "crash", server: "n2" })
 
     const restarted = server("n2", { currentTerm: 7, votedFor: "n2", log: logOf(7, 7) })
     const scenario = `${formatWorld(world)}\ncrash n2`
     matches(after.nodes, [server("n1"), restarted, server("n3")], `${scenario}: the servers`)
     same(after.inFlight, world.inFlight, `${scenario}: what is in flight`)
-    matches(moment, { before, after: restarted, effects: [] }, `${scenario}: the moment`)
+    matches(transition, { before, after: restarted, effects: [] }, `${scenario}: the transition`)
   })
 
   check("8b.8", [15], "`deliver` removes the message and passes it to its recipient", () => {
@@ -265,7 +265,7 @@ group("8b", "The cluster", () => {
     }
   })
 
-  check("8b.13", [16], "the moment has `before`, `after`, `effects`, all servers, and the new history", () => {
+  check("8b.13", [16], "the transition has `before`, `after`, `effects`, all servers, and the new history", () => {
     const standing = candidate("n1", { currentTerm: 7, log: logOf(2) })
     const last = vote("n2", "n1", 7)
     const world: World = {
@@ -275,16 +275,16 @@ group("8b", "The cluster", () => {
     }
 
     const action = { type: "deliver", message: last } as const
-    const { world: after, moment } = actOrFail(correct, world, action)
+    const { world: after, transition } = actOrFail(correct, world, action)
 
     const scenario = `${formatWorld(world)}\n${formatAction(action)}`
     const expected = act(correct, world, action)
-    matches(moment, expected?.moment, `${scenario}: the moment`)
-    matches(moment?.history.leaders, { 2: "n3", 7: "n1" }, `${scenario}: the leaders in the moment's history`)
+    matches(transition, expected?.transition, `${scenario}: the transition`)
+    matches(transition?.history.leaders, { 2: "n3", 7: "n1" }, `${scenario}: the leaders in the transition's history`)
     matches(after, expected?.world, `${scenario}: the cluster state`)
 
-    const effects = actOrFail(correct, worldOf([]), { type: "timeout", server: "n2" }).moment?.effects ?? []
-    const label = "n2 times out in a new cluster: the moment's effects"
+    const effects = actOrFail(correct, worldOf([]), { type: "timeout", server: "n2" }).transition?.effects ?? []
+    const label = "n2 times out in a new cluster: the transition's effects"
     const hasReset = effects.some(({ type }) => type === "resetElectionTimer")
     holds(hasReset, label, "all of them, including resetElectionTimer", show(effects))
   })
@@ -436,6 +436,6 @@ group("8b", "The cluster", () => {
     same(right.violation, null, `a correct Raft\n${formatSchedule(schedule)}, up to the first leader: violation`)
   })
 
-  const title = "in random schedules, every action produces the right cluster state and moment"
+  const title = "in random schedules, every action produces the right cluster state and transition"
   check("8b.21", [14, 15, 16, 19], title, { timeFactor: 6 }, () => forSeeds(820, 6, compareWithReference))
 })

@@ -3,7 +3,7 @@ import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type {
   Action,
   Found,
-  Moment,
+  Transition,
   Raft,
   SearchOptions,
   SearchProgress,
@@ -241,8 +241,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
     for (const { what, raft } of protocols) {
       for (const limit of limits) {
-        let moments = 0
-        const options = { raft, servers: 3, seed: 1, ...limit, properties: [observer(() => moments++)] }
+        let transitions = 0
+        const options = { raft, servers: 3, seed: 1, ...limit, properties: [observer(() => transitions++)] }
         const { searched, lengths } = searchWithProgress(options)
         const scenario = `${what}\n${formatOptions(options)}`
         same(searched.schedules, limit.schedules, `${scenario}\nschedules`)
@@ -253,8 +253,8 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
         // Dropping a message counts as an action, but no properties are checked afterwards.
         const { actions } = searched
-        const agree = raft === correct ? actions >= moments : actions === moments
-        const expected = raft === correct ? `${moments}, or more if messages were lost` : String(moments)
+        const agree = raft === correct ? actions >= transitions : actions === transitions
+        const expected = raft === correct ? `${transitions}, or more if messages were lost` : String(transitions)
         holds(agree, `${scenario}\nactions, and how many times a property was checked`, expected, String(actions))
       }
     }
@@ -274,16 +274,16 @@ group("8c", "Search", { timeFactor: 6 }, () => {
       if (found) same(lengths.at(-1), found.schedule.actions.length, `${scenario}: actions in the last schedule`)
     }
 
-    // Stopping the search at a schedule's last moment gives a lower bound on the number of actions, including dropped
+    // Stopping the search at a schedule's last transition gives a lower bound on the number of actions, including dropped
     // messages.
     for (let seed = 1; seed <= 9; seed++) {
-      let moments = 0
+      let transitions = 0
       const one = { ...options, seed, schedules: 1 }
-      const whole = project.search({ ...one, properties: [observer(() => moments++)] }).actions
+      const whole = project.search({ ...one, properties: [observer(() => transitions++)] }).actions
 
-      const last = stateProperty("not the last moment", () => {
-        moments--
-        return moments === 0 ? "the last moment" : null
+      const last = stateProperty("not the last transition", () => {
+        transitions--
+        return transitions === 0 ? "the last transition" : null
       })
       const lowerBound = project.search({ ...one, properties: [last] }).actions
       holds(
@@ -332,13 +332,13 @@ group("8c", "Search", { timeFactor: 6 }, () => {
   })
 
   check("8c.13", [24], "`never` lists the `sometimes` properties that never held during the search", () => {
-    const isCrash = ({ before, after, effects }: Moment) =>
+    const isCrash = ({ before, after, effects }: Transition) =>
       before.role === "leader" &&
       after.role === "follower" &&
       effects.length === 0 &&
       before.currentTerm === after.currentTerm
 
-    const conditions: readonly (readonly [string, (moment: Moment) => boolean])[] = [
+    const conditions: readonly (readonly [string, (transition: Transition) => boolean])[] = [
       ["term 4", ({ after }) => after.currentTerm >= 4],
       ["term 9", ({ after }) => after.currentTerm >= 9],
       ["term 14", ({ after }) => after.currentTerm >= 14],
@@ -354,9 +354,9 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
     for (let seed = 1; seed <= 16; seed++) {
       const missing = new Map(conditions)
-      const watch = observer((moment) => {
+      const watch = observer((transition) => {
         for (const [name, condition] of missing) {
-          if (condition(moment)) missing.delete(name)
+          if (condition(transition)) missing.delete(name)
         }
       })
 

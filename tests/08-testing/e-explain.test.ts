@@ -163,10 +163,10 @@ group("8e", "Explain", () => {
     expectExplains(voteTwice, twoLeaders, figure3, "planted: vote-twice")
 
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
-    const beats = [heartbeat("n1"), heartbeat("n2"), heartbeat("n2")]
+    const heartbeats = [heartbeat("n1"), heartbeat("n2"), heartbeat("n2")]
     expectExplains(
       counters(9),
-      scheduleOf(2, beats),
+      scheduleOf(2, heartbeats),
       [many],
       "servers that count heartbeats; a count of 2 is forbidden",
     )
@@ -175,7 +175,7 @@ group("8e", "Explain", () => {
       if (type === "propose") throw new RangeError("no proposals today")
       return undefined
     })
-    const thrown = scheduleOf(2, [...beats, propose("n2", "x")])
+    const thrown = scheduleOf(2, [...heartbeats, propose("n2", "x")])
     const head = expectExplains(failing, thrown, figure3, "a step that throws on a proposal")
     const scenario = `a step that throws "no proposals today"\n${formatSchedule(thrown)}\nexplain`
     holds(head.includes("no proposals today"), scenario, "the error message at the start", head)

@@ -26,7 +26,7 @@ export function formatWorld({ nodes, inFlight }: World): string {
 export function actOrFail(raft: Raft, world: World, action: Action): Acted {
   const acted = project.act(raft, world, action)
   holds(acted !== null, `${formatWorld(world)}\n${formatAction(action)}`, "a new cluster state", "null")
-  return acted ?? { world, moment: null }
+  return acted ?? { world, transition: null }
 }
 
 /** One action on three servers that count their events. */
@@ -52,11 +52,11 @@ export function expectAct({ inFlight, action, answers = [], receives, after, inA
 
   const world = worldOf(inFlight)
   const scenario = `${formatWorld(world)}\n${formatAction(action)}`
-  const { world: reached, moment } = actOrFail(raft, world, action)
+  const { world: reached, transition } = actOrFail(raft, world, action)
 
   const [id = "nobody"] = receives ?? []
   matches(got, receives ? [receives] : [], `${scenario}: which server received what`)
-  same(moment?.after.id ?? "nobody", id, `${scenario}: the moment's server`)
+  same(transition?.after.id ?? "nobody", id, `${scenario}: the transition's server`)
 
   const nodes = world.nodes.map((node) => (node.id === id ? { ...node, commitIndex: 1 } : node))
   same(reached.nodes, nodes, `${scenario}; each server counts its events: the servers afterwards`)

@@ -1,5 +1,5 @@
-/** Formats moments and schedules for failure messages. */
-import type { Action, Moment, Schedule } from "../../projects/08-testing/contract.ts"
+/** Formats transitions and schedules for failure messages. */
+import type { Action, Transition, Schedule } from "../../projects/08-testing/contract.ts"
 import { show } from "#suite"
 import { normal } from "../raft/reference.ts"
 import { formatMessage, formatNode } from "../raft/format.ts"
@@ -7,7 +7,7 @@ import { formatMessage, formatNode } from "../raft/format.ts"
 /** Returns the same text for equal data, regardless of property order. */
 export const canonicalJson = (value: unknown): string => JSON.stringify(normal(value, new Map()))
 
-export function formatMoment({ before, after, nodes, history }: Moment): string {
+export function formatTransition({ before, after, nodes, history }: Transition): string {
   const lines = [formatNode(before), `becomes ${formatNode(after)}${formatApplied(after)}`]
   for (const node of nodes) {
     if (node.id !== after.id) lines.push(formatNode(node) + formatApplied(node))
@@ -24,7 +24,7 @@ export function formatMoment({ before, after, nodes, history }: Moment): string 
 }
 
 /** Formats lastApplied where `formatNode` leaves it out, that is, if it equals commitIndex. */
-export function formatApplied({ lastApplied, commitIndex }: Moment["after"]): string {
+export function formatApplied({ lastApplied, commitIndex }: Transition["after"]): string {
   return lastApplied === 0 || lastApplied !== commitIndex ? "" : `, lastApplied ${lastApplied}`
 }
 

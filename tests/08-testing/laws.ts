@@ -1,6 +1,6 @@
 /** Small properties that checks pass to the project under test, and functions that make them. */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
-import type { Always, Moment, Property, Sometimes } from "../../projects/08-testing/contract.ts"
+import type { Always, Transition, Property, Sometimes } from "../../projects/08-testing/contract.ts"
 
 /** The names of the three `sometimes` properties that the spec requires. */
 export const sometimesNames = ["a leader is elected", "an entry is committed", "entries are committed in two terms"]
@@ -31,10 +31,10 @@ export function stateProperty(name: string, broken: Always["broken"]): Always {
   return { kind: "always", name, of: "state", broken }
 }
 
-/** A property that always holds and passes every moment to `onMoment`. */
-export function observer(onMoment: (moment: Moment) => void): Always {
-  return stateProperty("an observer", (moment) => {
-    onMoment(moment)
+/** A property that always holds and passes every transition to `onTransition`. */
+export function observer(onTransition: (transition: Transition) => void): Always {
+  return stateProperty("an observer", (transition) => {
+    onTransition(transition)
     return null
   })
 }
@@ -47,11 +47,12 @@ export function noServer(name: string, isForbidden: (node: RaftNode) => boolean)
   })
 }
 
-export function happens(name: string, of: Sometimes["of"], condition: (moment: Moment) => boolean): Sometimes {
+export function happens(name: string, of: Sometimes["of"], condition: (transition: Transition) => boolean): Sometimes {
   return { kind: "sometimes", name, of, happens: condition }
 }
 
-function noStep(name: string, isForbidden: (moment: Moment) => boolean): Property {
-  const broken = (moment: Moment) => (isForbidden(moment) ? `${moment.after.id} took a forbidden step` : null)
+function noStep(name: string, isForbidden: (transition: Transition) => boolean): Property {
+  const broken = (transition: Transition) =>
+    isForbidden(transition) ? `${transition.after.id} took a forbidden step` : null
   return { kind: "always", name, of: "step", broken }
 }

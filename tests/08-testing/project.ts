@@ -1,6 +1,6 @@
 import * as z from "zod"
 import { fail, recordCall, returns, subject, deepFreeze, settings, show } from "#suite"
-import type { Action, Always, Moment, Project, Sometimes } from "../../projects/08-testing/contract.ts"
+import type { Action, Always, Transition, Project, Sometimes } from "../../projects/08-testing/contract.ts"
 import { exported } from "../../workshop/suite/load-project.ts"
 import { intercept } from "../raft/intercept.ts"
 import { entry, id, natural } from "../raft/shapes.ts"
@@ -16,7 +16,7 @@ const history = z.object({
 
 const world = z.object({ nodes: z.array(node), inFlight: z.array(message), history })
 
-const moment = z.object({
+const transition = z.object({
   before: node,
   after: node,
   effects: z.array(z.looseObject({ type: z.string() })),
@@ -49,7 +49,7 @@ const unwrapped = subject<Project>({
   inspect: returns(violation.nullable()),
   restart: returns(node),
   begin: returns(world),
-  act: returns(z.object({ world, moment: moment.nullable() }).nullable()),
+  act: returns(z.object({ world, transition: transition.nullable() }).nullable()),
   replay: returns(z.object({ world, violation: violation.nullable(), schedule })),
   search: returns(
     z.object({ schedules: natural, actions: natural, found: found.extend({ seed: natural }).nullable(), never }),
@@ -112,11 +112,11 @@ export function sometimesProperty(name: string): Sometimes {
 }
 
 /**
- * Applies one of the student's properties to a moment.
+ * Applies one of the student's properties to a transition.
  * @returns what is wrong, or null
  */
-export function violationOf(name: string, moment: Moment): string | null {
-  const answer: unknown = alwaysProperty(name).broken(deepFreeze(moment))
+export function violationOf(name: string, transition: Transition): string | null {
+  const answer: unknown = alwaysProperty(name).broken(deepFreeze(transition))
   if (answer === null || (typeof answer === "string" && answer !== "")) return answer
   return fail("shape", `\`broken\` of "${name}" returned ${show(answer)}, but it must return null or a sentence`)
 }

@@ -155,7 +155,7 @@ export const voteAnnouncers = toy((node, event) => {
 })
 
 /** How a server in a random protocol reacts to an event in one state. */
-interface Transition {
+interface ToyStep {
   /** The next state, which is kept in `commitIndex`. */
   readonly state: number
   /** Whether an election timeout increments the term. */
@@ -186,15 +186,15 @@ export function randomProtocol(seed: number): Raft {
 
   return toy((node, event) => {
     const column = kinds.indexOf(kindOf(event))
-    const transition = table[node.commitIndex]?.[column]
-    if (!transition || lastIndex(node.log) > maxEntries) return undefined
+    const toyStep = table[node.commitIndex]?.[column]
+    if (!toyStep || lastIndex(node.log) > maxEntries) return undefined
 
-    return react(node, event, transition)
+    return react(node, event, toyStep)
   })
 }
 
-function react(node: RaftNode, event: RaftEvent, transition: Transition): Reaction {
-  const { state, incrementsTerm, role, records, send, voteGranted } = transition
+function react(node: RaftNode, event: RaftEvent, toyStep: ToyStep): Reaction {
+  const { state, incrementsTerm, role, records, send, voteGranted } = toyStep
   const from = "from" in event ? event.from : null
   const isNewTerm = event.type === "electionTimeout" && incrementsTerm
   const addsSender = records && from !== null && !node.votesGranted.includes(from)
@@ -215,7 +215,7 @@ function react(node: RaftNode, event: RaftEvent, transition: Transition): Reacti
   }
 }
 
-function randomTransition(random: Random, states: number): Transition {
+function randomTransition(random: Random, states: number): ToyStep {
   return {
     state: random.below(states),
     incrementsTerm: random.chance(0.7),

@@ -240,47 +240,52 @@ group("9c", "The network", () => {
     holds(differ, "sixty messages, with a different stream", "different times", "the same")
   })
 
-  check("9c.16", [19], "a message sent in a cut direction never arrives; the other direction stays open", () => {
-    const net = new RecordingNetwork()
-    const senders = ["n1", "n2"]
-    const receivers = ["n3", "n4"]
+  check(
+    "9c.16",
+    [19],
+    "a message sent in a partitioned direction never arrives; the other direction stays open",
+    () => {
+      const net = new RecordingNetwork()
+      const senders = ["n1", "n2"]
+      const receivers = ["n3", "n4"]
 
-    const undo = net.cut(senders, receivers)
-    for (const from of senders) {
-      for (const to of receivers) {
-        net.expectSend(from, to, "cut")
-        net.expectSend(to, from, [5])
+      const undo = net.partition(senders, receivers)
+      for (const from of senders) {
+        for (const to of receivers) {
+          net.expectSend(from, to, "partitioned")
+          net.expectSend(to, from, [5])
+        }
       }
-    }
-    net.expectSend("n1", "n2", [5])
-    net.expectSend("n2", "n1", [5])
-    net.expectSend("n3", "n4", [5])
-    net.expectSend("n1", "n5", [5])
-    net.expectSend("n5", "n3", [5])
+      net.expectSend("n1", "n2", [5])
+      net.expectSend("n2", "n1", [5])
+      net.expectSend("n3", "n4", [5])
+      net.expectSend("n1", "n5", [5])
+      net.expectSend("n5", "n3", [5])
 
-    undo()
-    for (const from of senders) {
-      for (const to of receivers) net.expectSend(from, to, [5])
-    }
-    net.expectSend("n3", "n1", [5])
-  })
+      undo()
+      for (const from of senders) {
+        for (const to of receivers) net.expectSend(from, to, [5])
+      }
+      net.expectSend("n3", "n1", [5])
+    },
+  )
 
-  check("9c.17", [19], "cuts stack, and undoing a cut twice is the same as undoing it once", () => {
+  check("9c.17", [19], "partitions stack, and undoing a partition twice is the same as undoing it once", () => {
     const net = new RecordingNetwork()
-    const undoFirst = net.cut(["n1"], ["n2"])
-    const undoSecond = net.cut(["n1"], ["n2", "n3"])
+    const undoFirst = net.partition(["n1"], ["n2"])
+    const undoSecond = net.partition(["n1"], ["n2", "n3"])
 
     undoFirst()
-    net.expectSend("n1", "n2", "cut")
+    net.expectSend("n1", "n2", "partitioned")
     undoFirst()
-    net.expectSend("n1", "n2", "cut")
+    net.expectSend("n1", "n2", "partitioned")
     undoSecond()
     net.expectSend("n1", "n2", [5])
 
-    const undoThird = net.cut(["n1"], ["n2"])
+    const undoThird = net.partition(["n1"], ["n2"])
     undoFirst()
     undoSecond()
-    net.expectSend("n1", "n2", "cut")
+    net.expectSend("n1", "n2", "partitioned")
     undoThird()
     net.expectSend("n1", "n2", [5])
 
@@ -295,20 +300,20 @@ group("9c", "The network", () => {
 
     forAll(fc.array(step, { maxLength: 15 }), (steps) => {
       const random = new RecordingNetwork()
-      const cuts: { readonly link: string; readonly undo: () => void; isUndone: boolean }[] = []
+      const partitions: { readonly link: string; readonly undo: () => void; isUndone: boolean }[] = []
       for (const { isUndo, which, from, to } of steps) {
-        const old = isUndo ? cuts[which] : undefined
+        const old = isUndo ? partitions[which] : undefined
         if (old) {
           old.undo()
           old.isUndone = true
         } else {
-          const undo = random.cut([from], [to])
-          cuts.push({ link: `${from}>${to}`, undo, isUndone: false })
+          const undo = random.partition([from], [to])
+          partitions.push({ link: `${from}>${to}`, undo, isUndone: false })
         }
 
         for (const { sender, receiver } of probes) {
-          const isCut = cuts.some(({ link, isUndone }) => link === `${sender}>${receiver}` && !isUndone)
-          random.expectSend(sender, receiver, isCut ? "cut" : [5])
+          const isPartitioned = partitions.some(({ link, isUndone }) => link === `${sender}>${receiver}` && !isUndone)
+          random.expectSend(sender, receiver, isPartitioned ? "partitioned" : [5])
         }
       }
     })
@@ -348,16 +353,16 @@ group("9c", "The network", () => {
     same(ones.send("n1", "n2", 0), [5, 5], "loss, duplicate and reorder 1 (loss 0 on n1>n2); sent at 0: arrivals")
   })
 
-  check("9c.19", [17, 19], "a message lost to a cut does not delay others", () => {
+  check("9c.19", [17, 19], "a message lost to a partition does not delay others", () => {
     const net = network({ latency: fastOrSlow })
     for (let i = 0; i < 40; i++) {
       const now = 1_000 * i
-      const undo = net.cut(["n1"], ["n2"])
+      const undo = net.partition(["n1"], ["n2"])
       net.send("n1", "n2", now)
       undo()
 
       const [time = Number.NaN] = net.send("n1", "n2", now + 1)
-      const scenario = `latency 10 or 100 ms, reorder 0; sent at ${now} while the link is cut, and at ${now + 1}, when it is open again`
+      const scenario = `latency 10 or 100 ms, reorder 0; sent at ${now} while the link is partitioned, and at ${now + 1}, when it is open again`
       const expected = `the second one arrives at ${now + 1 + fast} or ${now + 1 + slow}`
       holds(isNear(time, now + 1 + fast) || isNear(time, now + 1 + slow), scenario, expected, String(time))
     }

@@ -149,16 +149,16 @@ group("9d", "Faults", () => {
     }
   })
 
-  check("9d.8", [23], "a one-way cut's `from` and `to` are non-empty and have no servers in common", () => {
+  check("9d.8", [23], "a one-way partition's `from` and `to` are non-empty and have no servers in common", () => {
     for (const servers of [["n1", "n2"], five]) {
-      const cuts = ofKind(faultsOf(busy, 20, servers), "oneWay")
+      const partitions = ofKind(faultsOf(busy, 20, servers), "oneWay")
       for (const side of ["from", "to"] as const) {
-        const lists = cuts.map((fault) => fault[side])
-        requireServerLists(lists, servers, servers.length - 1, `\`${side}\` of a one-way cut`)
+        const lists = partitions.map((fault) => fault[side])
+        requireServerLists(lists, servers, servers.length - 1, `\`${side}\` of a one-way partition`)
       }
 
-      const both = cuts.find(({ from, to }) => from.some((server) => to.includes(server)))
-      holds(both === undefined, "`from` and `to` of a one-way cut", "no server in common", show(both))
+      const both = partitions.find(({ from, to }) => from.some((server) => to.includes(server)))
+      holds(both === undefined, "`from` and `to` of a one-way partition", "no server in common", show(both))
     }
   })
 
@@ -174,18 +174,23 @@ group("9d", "Faults", () => {
     holds(wrong === undefined, "`rate` of a drift fault", "above 0 and not 1", show(wrong))
   })
 
-  check("9d.10", [24], "a single server has no partitions or one-way cuts, but has all other kinds of faults", () => {
-    const faults = faultsOf(busy, 6, ["n1"])
-    const found = [...new Set(faults.map(({ kind }) => kind))].sort()
-    same(found, ["crash", "drift", "pause", "slowDisk"], "faults on a single server, 10 a minute of each kind: kinds")
+  check(
+    "9d.10",
+    [24],
+    "a single server has no partitions, not even one-way ones, but has all other kinds of faults",
+    () => {
+      const faults = faultsOf(busy, 6, ["n1"])
+      const found = [...new Set(faults.map(({ kind }) => kind))].sort()
+      same(found, ["crash", "drift", "pause", "slowDisk"], "faults on a single server, 10 a minute of each kind: kinds")
 
-    const two = faultsOf(busy, 6, ["n1", "n2"])
-    same(
-      new Set(two.map(({ kind }) => kind)).size,
-      kinds.length,
-      "faults on two servers, 10 a minute of each kind: number of kinds",
-    )
-  })
+      const two = faultsOf(busy, 6, ["n1", "n2"])
+      same(
+        new Set(two.map(({ kind }) => kind)).size,
+        kinds.length,
+        "faults on two servers, 10 a minute of each kind: number of kinds",
+      )
+    },
+  )
 
   check("9d.11", [25], "the same stream gives the same faults", () => {
     const plan = { ...busy, lasting: between(100, 5_000) }

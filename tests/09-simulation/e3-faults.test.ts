@@ -128,7 +128,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.25", [37], "a one-way cut leaves the other direction open, and cuts stack", () => {
+  check("9e.25", [37], "a one-way partition leaves the other direction open, and partitions stack", () => {
     expectRun(
       protocols.gossip,
       {
@@ -154,7 +154,7 @@ group("9e", "The run", () => {
   check(
     "9e.26",
     [31, 37],
-    "a cut stops a message only if it is active when the message is sent or would arrive",
+    "a partition stops a message only if it is active when the message is sent or would arrive",
     () => {
       expectRun(
         protocols.senderToSaver,
@@ -175,7 +175,7 @@ group("9e", "The run", () => {
           duration: 190,
           faults: [{ kind: "partition", inside: ["n1"], at: 110, for: 80 }],
         },
-        { RequestVoteResponse: { n2: [] }, missed: [{ at: 130, why: "cut" }] },
+        { RequestVoteResponse: { n2: [] }, missed: [{ at: 130, why: "partitioned" }] },
       )
 
       expectRun(

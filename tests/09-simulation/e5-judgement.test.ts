@@ -1,7 +1,7 @@
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { check, group, holds, matches, refuses, same, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
-import type { Moment, Property } from "../../projects/08-testing/contract.ts"
+import type { Transition, Property } from "../../projects/08-testing/contract.ts"
 import type { SimulateOptions } from "../../projects/09-simulation/contract.ts"
 import { observer, stateProperty } from "../08-testing/laws.ts"
 import { expectRun } from "./expect-run.ts"
@@ -14,7 +14,7 @@ const leads = (node: RaftNode): Partial<RaftNode> => ({ role: "leader", leader: 
 
 group("9e", "The run", () => {
   check("9e.42", [45], "the first violated property ends the run immediately", () => {
-    const breaksAtThirdStep = ({ after }: Moment) =>
+    const breaksAtThirdStep = ({ after }: Transition) =>
       after.id === "n2" && stepsOf(after) === 3 ? `broken at ${after.id}` : null
     const fine: readonly Property[] = [
       { kind: "sometimes", name: "never", of: "state", happens: () => false },
@@ -35,9 +35,9 @@ group("9e", "The run", () => {
     same(none, null, "a `sometimes` property that never comes true, and an `always` property that holds: violation")
   })
 
-  check("9e.43", [45], "a moment has the old and new states, the effects, all servers and the history", () => {
-    const moments: Moment[] = []
-    const watch = observer((moment) => moments.push(moment))
+  check("9e.43", [45], "a transition has the old and new states, the effects, all servers and the history", () => {
+    const transitions: Transition[] = []
+    const watch = observer((transition) => transitions.push(transition))
     const node = toy((self, { type }) => {
       if (type !== "heartbeatTimeout") return undefined
       return { save: true, set: leads(self), send: [note(self.id, "n1", 1)], effects: [reset] }
@@ -57,7 +57,7 @@ group("9e", "The run", () => {
       { before: leader, after: follower, effects: [], nodes: [n1, follower] },
     ]
     const scenario = "n1 crashes at 50; n2 becomes leader of term 1 at its heartbeat at 100, and crashes at 150"
-    matches(moments, expected, `${scenario}: the moments that properties see`)
+    matches(transitions, expected, `${scenario}: the transitions that properties see`)
   })
 
   check("9e.55", [45], "a step that has effects is checked even if the state stays the same", () => {

@@ -45,7 +45,7 @@ const events = ["heartbeatTimeout", "electionTimeout", "propose", "RequestVoteRe
 
 /** What a check can say about a whole simulation. */
 const measures = {
-  /** The messages that did not reach their receiver, because the link was cut or the server was down. */
+  /** The messages that did not reach their receiver, because the link was partitioned or the server was down. */
   missed: ({ events }: Run) => linesOf(events, "missed").map(({ at, why }) => ({ at, why })),
   violation: ({ violation }: Run) => violation && { at: rounded(violation.at), property: violation.property },
   /** The time of the trace's last line. */

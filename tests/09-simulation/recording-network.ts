@@ -12,13 +12,13 @@ export function network(options: Partial<NetworkOptions> = {}, seed = 1): Networ
 }
 
 /**
- * A network that records its cuts, for failure messages. For example, `expectSend("n1", "n2", [5, 5])` sends a message
+ * A network that records its partitions, for failure messages. For example, `expectSend("n1", "n2", [5, 5])` sends a message
  * at time 0, which must arrive twice at time 5.
  */
 export class RecordingNetwork {
   readonly #network: Network
   readonly #story: string[]
-  #cuts = 0
+  #partitions = 0
 
   constructor(options: Partial<NetworkOptions> = {}) {
     this.#network = network(options)
@@ -26,13 +26,13 @@ export class RecordingNetwork {
     this.#story = [hasOptions ? `latency 5 ms, but ${show(options)}` : "latency 5 ms"]
   }
 
-  /** Cuts the links in one direction, and returns a function that undoes the cut. */
-  cut(from: readonly string[], to: readonly string[]): () => void {
-    this.#cuts++
-    const name = `cut ${this.#cuts}`
+  /** Blocks the links in one direction, and returns a function that undoes the partition. */
+  partition(from: readonly string[], to: readonly string[]): () => void {
+    this.#partitions++
+    const name = `partition ${this.#partitions}`
     this.#story.push(`${name}: from ${from.join(" and ")} to ${to.join(" and ")}`)
 
-    const undo = this.#network.cut(from, to)
+    const undo = this.#network.partition(from, to)
     return () => {
       this.#story.push(`undo ${name}`)
       undo()
@@ -41,11 +41,15 @@ export class RecordingNetwork {
 
   /**
    * Sends a message at time 0.
-   * @param arrivals  empty if it must be lost, and `cut` if that direction must be cut
+   * @param arrivals  empty if it must be lost, and `partition` if that direction must be partitioned
    */
-  expectSend(from: string, to: string, arrivals: readonly Millis[] | "cut"): void {
+  expectSend(from: string, to: string, arrivals: readonly Millis[] | "partitioned"): void {
     const scenario = `${this.#story.join("\n")}\nfrom ${from} to ${to}`
-    same(this.#network.isCut(from, to), arrivals === "cut", `${scenario}: isCut`)
-    same(this.#network.send(from, to, 0), arrivals === "cut" ? [] : arrivals, `${scenario}, sent at 0: arrival times`)
+    same(this.#network.isPartitioned(from, to), arrivals === "partitioned", `${scenario}: isPartitioned`)
+    same(
+      this.#network.send(from, to, 0),
+      arrivals === "partitioned" ? [] : arrivals,
+      `${scenario}, sent at 0: arrival times`,
+    )
   }
 }

@@ -126,7 +126,7 @@ const shape = z.discriminatedUnion("type", [
     sent: z.array(sent),
     node,
   }),
-  z.looseObject({ at, type: z.literal("missed"), message: natural, why: z.enum(["cut", "down"]) }),
+  z.looseObject({ at, type: z.literal("missed"), message: natural, why: z.enum(["partitioned", "down"]) }),
   z.looseObject({
     at,
     type: z.literal("fault"),

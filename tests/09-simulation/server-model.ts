@@ -41,11 +41,11 @@ export class ServerModel {
   /** When the disk has finished the step that is being saved. */
   #savedAt: Millis | null = null
 
-  /** @param faults  faults of n1, in which every `extra` is a constant and every cut is a partition */
+  /** @param faults  faults of n1, in which every `extra` is a constant and every partition is two-way */
   constructor(faults: readonly Fault[]) {
     this.#faults = faults
     // n2 has four heartbeats within `timing.duration`.
-    const notes = [1, 2, 3, 4].flatMap((beat) => this.#arrival(beat * timing.heartbeat))
+    const notes = [1, 2, 3, 4].flatMap((heartbeat) => this.#arrival(heartbeat * timing.heartbeat))
     const faultEdges = faults.flatMap((fault) => [fault.at, fault.at + fault.for])
 
     let wasDown = true // so that the timers start at time 0
@@ -83,8 +83,8 @@ export class ServerModel {
   /** Returns the time at which a note arrives, unless it is cut off. */
   #arrival(sent: Millis): readonly Millis[] {
     const arrives = sent + timing.latency
-    const isCut = [sent, arrives].some((time) => this.#active("partition", time).length > 0)
-    return isCut || arrives > timing.duration ? [] : [arrives]
+    const isPartitioned = [sent, arrives].some((time) => this.#active("partition", time).length > 0)
+    return isPartitioned || arrives > timing.duration ? [] : [arrives]
   }
 
   #comeUp(): void {

@@ -26,7 +26,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
 
   protected abstract describe(node: Node): string
   protected abstract handleMessage(message: Message): void
-  /** Fires a server's heartbeat timer. Unlike `beat`, this delivers no messages. */
+  /** Fires a server's heartbeat timer. Unlike `heartbeatRounds`, this delivers no messages. */
   abstract heartbeat(id: ServerId): unknown
 
   /** Adds a server in its initial state. */
@@ -143,13 +143,13 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   /**
    * Partitions the network so that the given servers can reach only each other. With no arguments, heals the network.
    */
-  cut(...servers: readonly ServerId[]): void {
+  partition(...servers: readonly ServerId[]): void {
     this.note(() => (servers.length === 0 ? "the network heals" : `${servers.join(", ")} cut off from the rest`))
     this.#cutOff = servers
   }
 
   heal(): void {
-    this.cut()
+    this.partition()
   }
 
   /** Delivers messages in order until none are in flight. Returns false if the servers do not stop sending. */
@@ -176,7 +176,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
    * Makes a leader send up to `times` heartbeats, delivering all messages after each. Stops early if `isDone` is true
    * for every server.
    */
-  beat(id: ServerId, times = 8, isDone: (node: Node) => boolean = () => false): void {
+  heartbeatRounds(id: ServerId, times = 8, isDone: (node: Node) => boolean = () => false): void {
     for (let round = 0; round < times; round++) {
       this.heartbeat(id)
       this.settleOrFail()

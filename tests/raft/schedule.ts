@@ -112,14 +112,14 @@ export function runLongPartition(project: Stepper, elections: Elections): Cluste
   const nodes = [server("n1", { voters, ...history }), server("n2", { voters, ...history }), server("n3", { voters })]
   const cluster = new Cluster(project, nodes, elections)
 
-  cluster.cut("n3")
+  cluster.partition("n3")
   for (let left = 20; left > 0; left--) {
     const id = left % 2 === 0 ? "n2" : "n1"
     if (elections === "project") cluster.timeout(id)
     else makeLeader(cluster, id, ["n1", "n2"])
     cluster.settleOrFail()
     cluster.propose(id, `command ${left}`)
-    cluster.beat(id, 1)
+    cluster.heartbeatRounds(id, 1)
   }
 
   cluster.heal()
@@ -137,7 +137,7 @@ export function makeLogsEqual(cluster: Cluster): void {
   cluster.settleOrFail()
 
   const rounds = maxHeartbeats + 2 * lastIndex(cluster.node("n1").log)
-  for (let round = 0; round < rounds && !cluster.hasEqualLogs(); round++) cluster.beat("n1", 1)
+  for (let round = 0; round < rounds && !cluster.hasEqualLogs(); round++) cluster.heartbeatRounds("n1", 1)
 
   const terms = cluster.node("n1").log.entries.map(({ term }) => term)
   holds(
@@ -180,7 +180,7 @@ export function randomEventRunner(
 
   const partitionOrHeal = () => {
     const cutOff = random.chance(0.5) ? cluster.ids.filter(() => random.chance(0.4)) : []
-    cluster.cut(...cutOff)
+    cluster.partition(...cutOff)
   }
 
   const all: readonly EventKind[] = [
@@ -284,7 +284,7 @@ export function recover(
 /** Whether the given leader's heartbeats make all logs the same and commit everything. */
 function commitsEverywhere(cluster: Cluster, id: ServerId): boolean {
   for (let round = 0; round < maxHeartbeats; round++) {
-    cluster.beat(id, 1)
+    cluster.heartbeatRounds(id, 1)
     const { log } = cluster.node(id)
     if (cluster.hasEqualLogs() && cluster.nodes.every(({ commitIndex }) => commitIndex === lastIndex(log))) return true
   }

@@ -7,7 +7,7 @@ export interface Period {
   readonly since: number
   readonly health: Health
   /** Whether it is isolated from the other servers. Clients can still reach it. */
-  readonly isCut: boolean
+  readonly isPartitioned: boolean
   readonly role: string | null
   readonly term: number
 }

@@ -48,7 +48,7 @@ export async function serveCluster(
   { server, count, what }: System & { readonly count: number },
 ): Promise<string> {
   const folder = makeTree("live")
-  const cluster = await LocalCluster.open(after, server, folder, { ids: serverNames(count), canBeCut: true })
+  const cluster = await LocalCluster.open(after, server, folder, { ids: serverNames(count), canBePartitioned: true })
   cluster.heal()
 
   const { connectCluster } = await linkClient(reference)
@@ -123,7 +123,7 @@ class LiveCluster {
 
   #dataOf({ id, port, health, status }: ServerState, now: number): ServerData {
     const { role = null, currentTerm: term = 0, lastIndex = 0, lastTerms = [], commitIndex = 0 } = status ?? {}
-    const periods = this.#updatePeriods(id, { health, isCut: this.#isolated.has(id), role, term }, now)
+    const periods = this.#updatePeriods(id, { health, isPartitioned: this.#isolated.has(id), role, term }, now)
 
     const output = health === "stopped" ? this.#cluster.linesOf(id) : []
     const lastLines = output.slice(-outputLines).map(withoutOperatorAdvice)

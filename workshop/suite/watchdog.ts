@@ -16,7 +16,7 @@ const limitForOurWork = 120_000
 
 let notifyParent: (callLimit: number | null) => void = () => undefined
 let callLimit: number | null = null
-let lastBeat = 0
+let lastHeartbeat = 0
 const now = performance.now.bind(performance) // a check may temporarily replace the original
 
 /** @param notify  tells the parent that this process is alive, and the time limit of the call that is running */
@@ -43,8 +43,8 @@ export function withCallLimit<T>(limit: number, body: () => T): T {
 
 /** Tells the parent that this process is alive. Long synchronous code must call it. */
 export function keepAlive(): void {
-  if (now() - lastBeat < heartbeatInterval) return
-  lastBeat = now()
+  if (now() - lastHeartbeat < heartbeatInterval) return
+  lastHeartbeat = now()
   notifyParent(callLimit)
 }
 

@@ -3,7 +3,7 @@
  * of our solution. Project 11's Raft does so, as do those in other programs (`npx workshop search --program`).
  */
 import type { Index, Json, Message, RaftNode, ServerId } from "../../03-planning/contract.ts"
-import type { Action, Moment, Raft, World } from "../contract.ts"
+import type { Action, Transition, Raft, World } from "../contract.ts"
 
 export interface ExtendedRaft extends Raft {
   /** Returns a server's state after a crash. By default, Figure 2's persistent state survives. */
@@ -24,9 +24,9 @@ export interface Wording {
   /** In place of "term 2, granted". */
   messageDetails?(message: Message): string | undefined
   /** In place of the clause "applies x, y". */
-  applied?(moment: Moment): readonly string[] | undefined
+  applied?(transition: Transition): readonly string[] | undefined
   /** A sentence to follow what the server did. It replaces "Nothing changes.", even if it is empty. */
-  remark?(moment: Moment): string | undefined
+  remark?(transition: Transition): string | undefined
   /** In place of an entry's term, in a table of logs. */
   cell?(node: RaftNode, index: Index): string | undefined
   /** In place of "leader, term 2", in a table of logs. */

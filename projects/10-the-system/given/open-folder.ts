@@ -13,15 +13,15 @@ import {
 } from "node:fs"
 import { join } from "node:path"
 import type { Folder } from "../contract.ts"
-import { makeFolder, withPathInErrors, syncFolder } from "./internal/sync-folder.ts"
+import { makeFolder, withPathInErrors, fsyncFolder } from "./internal/fsync-folder.ts"
 import { isLock } from "./lock.ts"
 
 export interface Listeners {
   /**
-   * Called after each sync. A long write is split into parts, each followed by a sync, so other work can run between
+   * Called after each fsync. A long write is split into parts, each followed by an fsync, so other work can run between
    * the parts.
    */
-  readonly onSync?: (() => void) | undefined
+  readonly onFsync?: (() => void) | undefined
   /** Called when `truncate` removes bytes from the end of a file. */
   readonly onDrop?: (name: string, bytes: number) => void
 }
@@ -30,7 +30,7 @@ export interface Listeners {
  * Given. Opens a folder on a real disk, and creates it if it is missing. The calls are synchronous, which is faster
  * than using promises.
  */
-export function openFolder(path: string, { onSync, onDrop }: Listeners = {}): Folder {
+export function openFolder(path: string, { onFsync, onDrop }: Listeners = {}): Folder {
   try {
     makeFolder(path)
   } catch (cause) {
@@ -94,14 +94,14 @@ export function openFolder(path: string, { onSync, onDrop }: Listeners = {}): Fo
       closeFile(name)
       rmSync(join(path, name), { force: true })
     },
-    sync: (name) => {
+    fsync: (name) => {
       withPathInErrors(join(path, name), () => {
         fdatasyncSync(handleOf(name))
       })
-      onSync?.()
+      onFsync?.()
     },
-    syncFolder: () => {
-      syncFolder(path)
+    fsyncFolder: () => {
+      fsyncFolder(path)
     },
     close: () => {
       for (const name of [...open.keys()]) closeFile(name)

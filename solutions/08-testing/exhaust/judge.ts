@@ -1,6 +1,6 @@
 // `space.ts` explains rows and transitions. In this file, a `number` parameter is the number of a transition.
 
-import type { Moment, Property, Violation } from "../../../projects/08-testing/contract.ts"
+import type { Transition, Property, Violation } from "../../../projects/08-testing/contract.ts"
 import { inspect } from "../properties.ts"
 import { at } from "./arena.ts"
 import type { Space } from "./space.ts"
@@ -24,7 +24,7 @@ export class Judge {
 
   /** Returns the violation, if any, that was detected when this step was computed. */
   step(number: number): Violation | null {
-    const { violation, happens } = this.#space.transition(number)
+    const { violation, happens } = this.#space.serverStep(number)
     for (const property of happens) this.#awaited.delete(property)
     return violation
   }
@@ -33,18 +33,18 @@ export class Judge {
    * Returns the violation in the state after a server's transition, if any. Assumes that the previous state had none.
    */
   state(row: Int32Array, number: number): Violation | null {
-    const moment = this.#moment(row, number)
+    const transition = this.#transition(row, number)
     if (this.#awaited.size > 0) {
       for (const property of this.#ofStates) {
-        if (property.kind === "sometimes" && property.happens(moment)) this.#awaited.delete(property)
+        if (property.kind === "sometimes" && property.happens(transition)) this.#awaited.delete(property)
       }
     }
-    return inspect(this.#ofStates, moment)
+    return inspect(this.#ofStates, transition)
   }
 
-  #moment(row: Int32Array, number: number): Moment {
+  #transition(row: Int32Array, number: number): Transition {
     const { nodes, histories, ids } = this.#space
-    const { before, after, effects } = this.#space.transition(number)
+    const { before, after, effects } = this.#space.serverStep(number)
     return {
       before: nodes.value(before),
       after: nodes.value(after),

@@ -11,12 +11,12 @@ import { insert } from "./symmetry.ts"
  */
 export interface Visitor {
   /** Called for each transition in a longer move, with the resulting row. */
-  passing(row: Int32Array, transition: number): boolean
+  passing(row: Int32Array, serverStep: number): boolean
   /**
-   * Called when a move ends. `transition` is its only transition, or `none` if it has none or they were reported to
+   * Called when a move ends. `serverStep` is its only transition, or `none` if it has none or they were reported to
    * `passing`.
    */
-  arrived(row: Int32Array, transition: number): boolean
+  arrived(row: Int32Array, serverStep: number): boolean
 }
 
 /** Generates the moves that are possible in a state. */
@@ -40,8 +40,8 @@ export class SingleActions implements Moves {
 
   expand(row: Int32Array, visitor: Visitor): boolean {
     for (let server = 0; server < this.#space.ids.length; server++) {
-      for (const transition of this.#space.local(at(row, server))) {
-        if (this.#take(row, server, transition, none, visitor)) return true
+      for (const serverStep of this.#space.local(at(row, server))) {
+        if (this.#take(row, server, serverStep, none, visitor)) return true
       }
     }
 
@@ -62,10 +62,10 @@ export class SingleActions implements Moves {
     if (this.#visit("drop", server, message, none, visitor)) return true
     if (server === none) return false
 
-    const transition = this.#space.delivery(at(row, server), message)
-    if (!this.#space.matters(transition)) return false // equivalent to losing the message
-    if (this.#take(row, server, transition, place, visitor)) return true
-    return this.#take(row, server, transition, none, visitor, message)
+    const serverStep = this.#space.delivery(at(row, server), message)
+    if (!this.#space.matters(serverStep)) return false // equivalent to losing the message
+    if (this.#take(row, server, serverStep, place, visitor)) return true
+    return this.#take(row, server, serverStep, none, visitor, message)
   }
 
   /**
@@ -73,13 +73,13 @@ export class SingleActions implements Moves {
    * @param place  the position in the row of a message that is delivered, and leaves the network
    * @param kept   the id of a message that is delivered, and stays in flight
    */
-  #take(row: Int32Array, server: number, transition: number, place: number, visitor: Visitor, kept = none): boolean {
+  #take(row: Int32Array, server: number, serverStep: number, place: number, visitor: Visitor, kept = none): boolean {
     const space = this.#space
-    const { action, sent } = space.transition(transition)
+    const { action, sent } = space.serverStep(serverStep)
     const next = this.#next
 
     copy(row, next)
-    if (!space.take(next, server, transition)) return false
+    if (!space.take(next, server, serverStep)) return false
     if (place !== none) remove(next, place)
     for (const message of sent) {
       const fits = add(next, space.inFlight, message + 1)
@@ -87,12 +87,12 @@ export class SingleActions implements Moves {
     }
 
     const message = place === none ? kept : at(row, place) - 1
-    return this.#visit(kept === none ? action : "duplicate", server, message, transition, visitor)
+    return this.#visit(kept === none ? action : "duplicate", server, message, serverStep, visitor)
   }
 
-  #visit(type: Action["type"], server: number, message: number, transition: number, visitor: Visitor): boolean {
+  #visit(type: Action["type"], server: number, message: number, serverStep: number, visitor: Visitor): boolean {
     this.#last = { type, server, message }
-    return visitor.arrived(this.#next, transition)
+    return visitor.arrived(this.#next, serverStep)
   }
 
   actions(): readonly Action[] {

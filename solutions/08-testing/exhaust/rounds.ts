@@ -27,8 +27,8 @@ export class Rounds implements Moves {
 
   expand(row: Int32Array, visitor: Visitor): boolean {
     for (const server of this.#space.ids.keys()) {
-      for (const transition of this.#space.local(at(row, server))) {
-        if (this.#expandTransition(row, server, transition, visitor)) return true
+      for (const serverStep of this.#space.local(at(row, server))) {
+        if (this.#expandTransition(row, server, serverStep, visitor)) return true
       }
     }
     return false
@@ -38,19 +38,19 @@ export class Rounds implements Moves {
     return this.#actions
   }
 
-  /** Tries every move that starts with `transition`: one for each set of servers that its messages may reach. */
-  #expandTransition(row: Int32Array, server: number, transition: number, visitor: Visitor): boolean {
+  /** Tries every move that starts with `serverStep`: one for each set of servers that its messages may reach. */
+  #expandTransition(row: Int32Array, server: number, serverStep: number, visitor: Visitor): boolean {
     const { ids } = this.#space
-    const { action } = this.#space.transition(transition)
+    const { action } = this.#space.serverStep(serverStep)
     const startsExchange = action === "timeout" || action === "heartbeat"
     const others = startsExchange ? [...ids.keys()].filter((i) => i !== server) : []
-    return subsets(others).some((reached) => this.#round(row, server, transition, reached, visitor))
+    return subsets(others).some((reached) => this.#round(row, server, serverStep, reached, visitor))
   }
 
   /** Takes the transition `first`, then delivers the messages that follow from it, among `server` and `reached`. */
   #round(row: Int32Array, server: number, first: number, reached: readonly number[], visitor: Visitor): boolean {
     const space = this.#space
-    const { action, sent } = space.transition(first)
+    const { action, sent } = space.serverStep(first)
 
     this.#next.set(row)
     this.#actions = [toAction(action, space.ids[server] ?? "")]
@@ -68,19 +68,19 @@ export class Rounds implements Moves {
       const receiver = space.receivers[id] ?? none
       if (!participants.has(receiver) || !belongsToRound(message, action)) continue
 
-      const transition = space.delivery(at(this.#next, receiver), id)
+      const serverStep = space.delivery(at(this.#next, receiver), id)
       this.#actions.push({ type: "deliver", message })
-      if (this.#take(receiver, transition, visitor)) return true
-      queue.push(...space.transition(transition).sent)
+      if (this.#take(receiver, serverStep, visitor)) return true
+      queue.push(...space.serverStep(serverStep).sent)
     }
 
     const unreportedTransition = none // `#take` has reported them all
     return visitor.arrived(this.#next, unreportedTransition)
   }
 
-  #take(server: number, transition: number, visitor: Visitor): boolean {
-    this.#space.take(this.#next, server, transition)
-    return visitor.passing(this.#next, transition)
+  #take(server: number, serverStep: number, visitor: Visitor): boolean {
+    this.#space.take(this.#next, server, serverStep)
+    return visitor.passing(this.#next, serverStep)
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Effect, Message, RaftEvent, RaftNode, ServerId, Stepped } from "../../../projects/03-planning/contract.ts"
-import type { Bounds, History, Property, Raft, Violation } from "../../../projects/08-testing/contract.ts"
+import type { Bounds, HistoryVariables, Property, Raft, Violation } from "../../../projects/08-testing/contract.ts"
 import { lastIndex } from "../log.ts"
 import { emptyHistory, remember } from "../history.ts"
 import { inspect } from "../properties.ts"
@@ -12,7 +12,7 @@ import { normal } from "./normal.ts"
  * The result of one event on one server. It is deterministic because `step` is pure. States and messages are
  * represented by their ids.
  */
-export interface Transition {
+export interface ServerStep {
   readonly action: "timeout" | "heartbeat" | "propose" | "crash" | "deliver"
   readonly before: number
   readonly after: number
@@ -43,10 +43,10 @@ export class Space {
   readonly inFlight: number
   readonly nodes = new Interned<RaftNode>()
   readonly messages = new Interned<Message>()
-  readonly histories = new Interned<History>()
+  readonly histories = new Interned<HistoryVariables>()
   /** For each message, the number of its receiver. */
   readonly receivers: number[] = []
-  readonly transitions: Transition[] = []
+  readonly serverSteps: ServerStep[] = []
   /** The `sometimes` properties that come true in steps that change nothing. */
   readonly idle = new Set<Property>()
   /** The transition made by a server in state `node` when it receives `message`. */
@@ -90,7 +90,7 @@ export class Space {
     return id
   }
 
-  historyId(history: History, names = this.#names): number {
+  historyId(history: HistoryVariables, names = this.#names): number {
     return this.histories.id(normal(history, names))
   }
 
@@ -109,8 +109,8 @@ export class Space {
    * Applies a server's transition to a row, ignoring its messages. Returns false if it is a crash and no crashes are
    * left.
    */
-  take(row: Int32Array, server: number, transition: number): boolean {
-    const { action, after } = this.transition(transition)
+  take(row: Int32Array, server: number, serverStep: number): boolean {
+    const { action, after } = this.serverStep(serverStep)
     const { history, crashes } = this
     if (action === "crash") {
       if (row[crashes] === 0) return false
@@ -135,32 +135,32 @@ export class Space {
     const node = this.nodes.value(id)
     const { terms, entries } = this.#bounds
 
-    const transitions: number[] = []
-    if (node.currentTerm < terms) transitions.push(this.#step(id, "timeout", { type: "electionTimeout" }))
-    transitions.push(this.#step(id, "heartbeat", { type: "heartbeatTimeout" }))
-    if (lastIndex(node.log) < entries) transitions.push(this.#step(id, "propose", { type: "propose", command }))
-    transitions.push(this.#record(id, "crash", restart(this.#raft, node), []))
-    return transitions.filter((each) => this.matters(each))
+    const serverSteps: number[] = []
+    if (node.currentTerm < terms) serverSteps.push(this.#step(id, "timeout", { type: "electionTimeout" }))
+    serverSteps.push(this.#step(id, "heartbeat", { type: "heartbeatTimeout" }))
+    if (lastIndex(node.log) < entries) serverSteps.push(this.#step(id, "propose", { type: "propose", command }))
+    serverSteps.push(this.#record(id, "crash", restart(this.#raft, node), []))
+    return serverSteps.filter((each) => this.matters(each))
   }
 
   /**
    * Whether a transition changes or sends anything. Transitions that do neither are not followed, but their
    * `sometimes` properties still count.
    */
-  matters(transition: number): boolean {
-    const { before, after, sent, violation, happens } = this.transition(transition)
+  matters(serverStep: number): boolean {
+    const { before, after, sent, violation, happens } = this.serverStep(serverStep)
     if (after !== before || sent.length > 0 || violation !== null) return true
     for (const property of happens) this.idle.add(property)
     return false
   }
 
-  transition(number: number): Transition {
-    const transition = this.transitions[number]
-    if (!transition) throw new RangeError(`unknown transition ${String(number)}`)
-    return transition
+  serverStep(number: number): ServerStep {
+    const serverStep = this.serverSteps[number]
+    if (!serverStep) throw new RangeError(`unknown transition ${String(number)}`)
+    return serverStep
   }
 
-  #step(id: number, action: Transition["action"], event: RaftEvent): number {
+  #step(id: number, action: ServerStep["action"], event: RaftEvent): number {
     const node = this.nodes.value(id)
     let stepped: Stepped<RaftNode, Effect>
     try {
@@ -174,12 +174,12 @@ export class Space {
   }
 
   /** Records a step from the state with this id, and checks the step properties. Returns the transition's number. */
-  #record(id: number, action: Transition["action"], state: RaftNode, effects: readonly Effect[]): number {
+  #record(id: number, action: ServerStep["action"], state: RaftNode, effects: readonly Effect[]): number {
     const sent = effects.filter((effect) => effect.type === "send").map(({ message }) => this.messageId(message))
     const after = this.nodeId(state)
     const was = this.nodes.value(id)
     const is = this.nodes.value(after)
-    const moment = { before: was, after: is, effects, nodes: [is], history: emptyHistory }
+    const transition = { before: was, after: is, effects, nodes: [is], history: emptyHistory }
 
     return this.#add({
       action,
@@ -187,13 +187,13 @@ export class Space {
       after,
       effects,
       sent: [...new Set(sent)].toSorted((a, b) => a - b),
-      violation: inspect(this.#properties, moment),
-      happens: this.#properties.filter((each) => each.kind === "sometimes" && each.happens(moment)),
+      violation: inspect(this.#properties, transition),
+      happens: this.#properties.filter((each) => each.kind === "sometimes" && each.happens(transition)),
     })
   }
 
-  #add(transition: Transition): number {
-    this.transitions.push(transition)
-    return this.transitions.length - 1
+  #add(serverStep: ServerStep): number {
+    this.serverSteps.push(serverStep)
+    return this.serverSteps.length - 1
   }
 }

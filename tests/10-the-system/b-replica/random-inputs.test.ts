@@ -171,8 +171,8 @@ class RandomRun {
 
   carryOut(outputs: readonly Output<string>[]): void {
     for (const message of sent(outputs)) {
-      const isCut = message.from === this.#cutOff || message.to === this.#cutOff
-      if (!isCut && this.random.chance(0.95)) this.#inFlight.push(message)
+      const isPartitioned = message.from === this.#cutOff || message.to === this.#cutOff
+      if (!isPartitioned && this.random.chance(0.95)) this.#inFlight.push(message)
     }
   }
 

@@ -60,7 +60,7 @@ const repliesOf = (server: Server) => server.replies.map(({ client, reply }) => 
 function replicate(n1: Server, n2: Server, requests: number): void {
   for (let i = 0; i < requests; i++) n1.request("a", plain("INCR n"))
 
-  for (let beat = 0; beat < 20; beat++) {
+  for (let heartbeat = 0; heartbeat < 20; heartbeat++) {
     let messages = sent(n1.handle({ type: "heartbeatTimeout" }))
     for (let round = 0; round < 20; round++) {
       const arriving = messages.filter(({ to }) => to !== "n3")

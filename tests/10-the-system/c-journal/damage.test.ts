@@ -211,7 +211,7 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
 
   const withNames = crashesOf(states.slice(0, 4), { zeros: false, names: true })
 
-  check("10c.11", [48], "a new journal's name is synced to disk, not only its contents", () => {
+  check("10c.11", [48], "a new journal's name is fsynced to disk, not only its contents", () => {
     withNames.afterEachSave("the power fails")
     withNames.crashInFirstOpen()
   })

@@ -339,12 +339,12 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     const wire = await test.connect(await test.leader())
     await wire.command("SET", "n", "0")
 
-    const syncs = (): number => test.ids.reduce((sum, id) => sum + diskOf(id).syncs, 0)
-    const before = syncs()
+    const fsyncs = (): number => test.ids.reduce((sum, id) => sum + diskOf(id).fsyncs, 0)
+    const before = fsyncs()
     wire.send(request("INCR", "n").repeat(300))
     for (let i = 0; i < 300; i++) await wire.reply()
 
-    const saves = syncs() - before
+    const saves = fsyncs() - before
     holds(saves <= 100, "300 INCRs sent at once to a three-server cluster", "at most 100 saves in total", String(saves))
   })
 

@@ -58,10 +58,10 @@ group("10d", "The server", { timeFactor: 4 }, () => {
 
     for (const { message, reply, what } of cases) {
       const { disk, send, requireSilence } = await startPair(after, never)
-      const { syncs } = disk
+      const { fsyncs } = disk
       // A refused vote tells n1 of term 5. Once that is saved, only the vote or the entry is left to save.
       send(vote("n2", "n1", 5, false))
-      await until("n1 to save term 5, which it has learned from a message", () => disk.syncs > syncs)
+      await until("n1 to save term 5, which it has learned from a message", () => disk.fsyncs > fsyncs)
       await turns()
 
       await requireSilence(message, reply, `n1 follows in term 5 and has not voted; ${what}`)

@@ -58,7 +58,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     await requireFailure("its journal is empty", [fileName], diskWith(""), { isNew: false })
     await requireFailure("its journal is damaged", [fileName], diskWith("#\n"))
 
-    for (const call of ["append", "sync"] as const) {
+    for (const call of ["append", "fsync"] as const) {
       const disk = new Disk()
       const real = disk.open()
       const fail = (): never => {

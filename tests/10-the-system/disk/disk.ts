@@ -14,12 +14,12 @@ export interface CrashOutcome {
 export interface Hazards {
   /** It can turn any part of the unsynced data into zeros. */
   readonly zeros: boolean
-  /** It can undo the changes to file names since the folder was last synced. */
+  /** It can undo the changes to file names since the folder was last fsynced. */
   readonly names: boolean
 }
 
 /**
- * A file's successive contents since its last sync, from the version on disk to the current one. Renames do not affect
+ * A file's successive contents since its last fsync, from the version on disk to the current one. Renames do not affect
  * it.
  */
 interface Inode {
@@ -39,17 +39,17 @@ export class Disk {
   /** The number of changes made and bytes written so far. */
   changes = 0
   written = 0
-  /** The largest number of bytes written between two syncs. */
+  /** The largest number of bytes written between two fsyncs. */
   mostUnsynced = 0
   #unsynced = 0
-  /** How many times a file has been synced, and how many times the folder has been closed. */
-  syncs = 0
+  /** How many times a file has been fsynced, and how many times the folder has been closed. */
+  fsyncs = 0
   closed = 0
   /** The number of calls to `list` and `read` so far, and the bytes that they have returned. */
   reads = 0
   bytesRead = 0
-  /** Called after a file is synced. */
-  onSync: () => void = () => undefined
+  /** Called after a file is fsynced. */
+  onFsync: () => void = () => undefined
 
   /** The power fails just before the change with this number. */
   crashAt = Number.POSITIVE_INFINITY
@@ -62,7 +62,7 @@ export class Disk {
   failReadAt = Number.POSITIVE_INFINITY
   hasFailed = false
 
-  /** Every version of the folder's file names since the folder was last synced. */
+  /** Every version of the folder's file names since the folder was last fsynced. */
   #nameVersions: readonly Names[]
 
   readonly #hazards: Hazards
@@ -115,16 +115,16 @@ export class Disk {
           if (this.#currentNames.has(name)) this.#setNames(this.#namesWithout(name))
         })
       },
-      sync: (name) => {
+      fsync: (name) => {
         this.#unsynced = 0
         this.#change(() => {
           const inode = this.#findOrCreate(name)
           inode.states = [last(inode.states)]
         })
-        this.syncs++
-        this.onSync()
+        this.fsyncs++
+        this.onFsync()
       },
-      syncFolder: () => {
+      fsyncFolder: () => {
         this.#change(() => {
           this.#nameVersions = [this.#currentNames]
         })
@@ -135,7 +135,7 @@ export class Disk {
     }
   }
 
-  /** Simulates a killed process: the power stays on, so the next process finds all data, synced or not. */
+  /** Simulates a killed process: the power stays on, so the next process finds all data, fsynced or not. */
   keepPowerOn(): void {
     this.crashAt = Number.POSITIVE_INFINITY
     this.isDown = false

@@ -8,14 +8,17 @@ interface Options {
   /** Additional flags for each server. */
   readonly flags?: readonly string[]
   /** Whether servers can be cut off with `isolate`. If so, all messages pass through this process, which is slower. */
-  readonly canBeCut?: boolean
+  readonly canBePartitioned?: boolean
 }
 
 /** Sets up the student's servers to run as processes, without starting them. */
-export async function prepare(after: After, { flags = [], canBeCut = false }: Options = {}): Promise<LocalCluster> {
+export async function prepare(
+  after: After,
+  { flags = [], canBePartitioned = false }: Options = {},
+): Promise<LocalCluster> {
   const { server } = settings()
   if (server.length === 0) fail("missing", "the project has no server.ts")
-  return await LocalCluster.open(after, [...server, ...flags], tempFolder(after), { canBeCut })
+  return await LocalCluster.open(after, [...server, ...flags], tempFolder(after), { canBePartitioned })
 }
 
 /** Starts three servers and waits until all of them respond. */

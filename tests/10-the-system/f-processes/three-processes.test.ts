@@ -79,7 +79,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
   })
 
   check("10f.6", [13, 40], "a leader cut off from the others sends no stale replies", async ({ after }) => {
-    const cluster = await startProcesses(after, { canBeCut: true })
+    const cluster = await startProcesses(after, { canBePartitioned: true })
     const load = new SuiteLoad(after, cluster.addresses)
     await load.waitForReplies(30)
 

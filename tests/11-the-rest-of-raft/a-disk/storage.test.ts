@@ -188,7 +188,7 @@ function checkRealFolder(path: string): void {
 
   folder.write("a", Buffer.from("hello"))
   folder.append("a", Buffer.from(" you"))
-  folder.sync("a")
+  folder.fsync("a")
   same(text("a"), "hello you", "a file is written, then appended to")
 
   folder.truncate("a", 4)
@@ -197,7 +197,7 @@ function checkRealFolder(path: string): void {
 
   folder.write("b", Buffer.from("b"))
   folder.rename("a", "b")
-  folder.syncFolder()
+  folder.fsyncFolder()
   same(folder.list(), ["b"], "the files after `a` is renamed over the existing `b`")
 
   folder.append("b", Buffer.from("?"))

@@ -137,58 +137,58 @@ group("11c", "Sending a snapshot", () => {
 group("11c", "Catching up from a snapshot", () => {
   rowsWith(["snapshots"])(`
     11c.40 [12 13 15] a server that was cut off catches up from the snapshot
-      leads 3 | cut n3 then 3x propose then 3x beat then compact then n2 compact then heal | n3 end 1
-              | 8x beat                                                                    | all commitIndex 4, n3 snapshot 4/1
-              | propose then 3x beat                                                       | all commitIndex 5, all end 5
+      leads 3 | partition n3 then 3x propose then 3x heartbeat then compact then n2 compact then heal | n3 end 1
+              | 8x heartbeat                                                                    | all commitIndex 4, n3 snapshot 4/1
+              | propose then 3x heartbeat                                                       | all commitIndex 5, all end 5
 
     11c.53 [12 13 17] a server that falls behind again is sent the next snapshot
       leads 3, snapshotLength 70000
-        | cut n3 then 2x propose then 2x beat then compact then heal then 6x beat | n3 snapshot 3/1
-        | cut n3 then 2x propose then 2x beat then compact then heal then 6x beat | n3 snapshot 5/1
+        | partition n3 then 2x propose then 2x heartbeat then compact then heal then 6x heartbeat | n3 snapshot 3/1
+        | partition n3 then 2x propose then 2x heartbeat then compact then heal then 6x heartbeat | n3 snapshot 5/1
 
     11c.42 [12 15] a server that has installed a snapshot can become leader and send it to others
       leads 3
-        | cut n3 then 3x propose then 3x beat then compact then n2 compact then heal then 8x beat | n3 snapshot 4/1
-        | cut n2 then propose then 3x beat then n3 restart then compact then heal then n3 elect   | n3 leader
-        | n3 propose then 8x n3 beat                                                              | all commitIndex 6
+        | partition n3 then 3x propose then 3x heartbeat then compact then n2 compact then heal then 8x heartbeat | n3 snapshot 4/1
+        | partition n2 then propose then 3x heartbeat then n3 restart then compact then heal then n3 elect   | n3 leader
+        | n3 propose then 8x n3 heartbeat                                                              | all commitIndex 6
   `)
 
   rowsWith(["snapshots", "membership"])(`
     11c.60 [12] a leader that is no longer a voter still sends its snapshot
-      leads 4 | cut n4 then changeMembership n2 n3 n4 then success all, from n2 n3 | leader, oldVoters none
+      leads 4 | partition n4 then changeMembership n2 n3 n4 then success all, from n2 n3 | leader, oldVoters none
               | compact then 3x success false, from n4 then heartbeatTimeout       | InstallSnapshot to n4
 
     11c.47 [12] a snapshot is sent with its own configuration, not with the leader's current one
-      leads 4 | cut n4 then propose then 3x beat then compact then changeMembership n1 n2 n4 then 6x beat | voters n1 n2 n4
-              | heal then 8x beat                                                                         | n4 voters n1 n2 n4
+      leads 4 | partition n4 then propose then 3x heartbeat then compact then changeMembership n1 n2 n4 then 6x heartbeat | voters n1 n2 n4
+              | heal then 8x heartbeat                                                                         | n4 voters n1 n2 n4
 
     11c.54 [12 17] a server that is not yet a voter is sent the snapshot, even by a single voter
       leads 2, voters n1, snapshotLength 70000
         | compact then changeMembership n1 n2 then n2 has 0 | offset n2 0
         | lose then heartbeatTimeout                        | offset n2 0
-        | 8x beat                                           | n2 snapshot 2/1 voters n1, n2 voters n1 n2, n2 oldVoters none
+        | 8x heartbeat                                           | n2 snapshot 2/1 voters n1, n2 voters n1 n2, n2 oldVoters none
 
     11c.48 [12 17] a server that is no longer being added is not sent the snapshot
       leads 4, voters n1 n2 n3
-        | 3x propose then 3x beat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
+        | 3x propose then 3x heartbeat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
         | changeMembership n1 n2 n3                                                            |
         | 3x heartbeatTimeout                                                                  | offset n4 none
       leads 4, voters n1 n2 n3, snapshotLength 70000
-        | 3x propose then 3x beat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
+        | 3x propose then 3x heartbeat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
         | changeMembership n1 n2 n3                                                            |
         | received 1000, from n4                                                               | offset n4 none
   `)
 
   check("11c.41", [12, 13, 17], "a multi-chunk snapshot arrives, even if every other message is lost", () => {
     const cluster = clusterWithLeader(["snapshots"], 3, { snapshotLength: 4 * maxChunk })
-    cluster.cut("n3")
+    cluster.partition("n3")
     for (const command of ["a", "b", "c"]) cluster.propose("n1", command)
-    cluster.beat("n1", 3)
+    cluster.heartbeatRounds("n1", 3)
     cluster.compact("n1")
     cluster.heal()
 
     let count = 0
-    for (let beats = 0; beats < 60 && cluster.node("n3").snapshot.lastIncludedIndex === 0; beats++) {
+    for (let heartbeats = 0; heartbeats < 60 && cluster.node("n3").snapshot.lastIncludedIndex === 0; heartbeats++) {
       cluster.heartbeat("n1")
       while (cluster.inFlight.length > 0) {
         if (count % 2 === 0) cluster.deliver()
@@ -198,7 +198,7 @@ group("11c", "Catching up from a snapshot", () => {
       }
     }
 
-    cluster.beat("n1", 4)
+    cluster.heartbeatRounds("n1", 4)
     const { commitIndex, snapshot } = cluster.node("n3")
     same([commitIndex, snapshot.lastIncludedIndex], [4, 4], `${cluster.story()}\nn3's commitIndex and snapshot index`)
   })

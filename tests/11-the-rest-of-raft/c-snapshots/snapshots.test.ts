@@ -26,16 +26,16 @@ group("11c", "Snapshots", () => {
   rowsWith(["snapshots", "membership"])(`
     11c.4 [10] the snapshot has the configuration that was in effect after its last entry
       leads 3
-        | changeMembership n1 n2 then propose then 6x beat | configurations 2
-        | propose then beat                                | commitIndex 6
+        | changeMembership n1 n2 then propose then 6x heartbeat | configurations 2
+        | propose then heartbeat                                | commitIndex 6
         | compact 2                                        | snapshot 2/1 voters n1 n2 n3
         | compact 3                                        | snapshot 3/1 voters n1 n2 oldVoters n1 n2 n3
         | compact 4                                        | snapshot 4/1 voters n1 n2 oldVoters n1 n2 n3
         | compact 5                                        | snapshot 5/1 voters n1 n2
         | compact 6                                        | snapshot 6/1 voters n1 n2, voters n1 n2
       leads 3
-        | changeMembership n1 n2 then propose then 6x beat | configurations 2
-        | propose then beat                                | commitIndex 6
+        | changeMembership n1 n2 then propose then 6x heartbeat | configurations 2
+        | propose then heartbeat                                | commitIndex 6
         | compact 4                                        | snapshot 4/1 voters n1 n2 oldVoters n1 n2 n3, voters n1 n2
         | compact 6                                        | snapshot 6/1 voters n1 n2
   `)
@@ -58,7 +58,7 @@ group("11c", "Snapshots", () => {
 
     // A correct leader may send only one entry with each heartbeat.
     const hasCaughtUp = () => cluster.node("n2").lastApplied === cluster.node("n1").log.entries.length
-    cluster.beat("n1", 120, hasCaughtUp)
+    cluster.heartbeatRounds("n1", 120, hasCaughtUp)
 
     const scenario = `${cluster.story()}\nn2's lastApplied`
     same(cluster.node("n2").lastApplied, cluster.node("n1").lastApplied, scenario)

@@ -175,7 +175,7 @@ function completesWork(cluster: FullCluster, id: ServerId, chapters: readonly Ch
 
     // A leader refuses proposals during a transfer, which an election timeout ends.
     if (round === 0 && !acceptsProposal(cluster, id)) cluster.handle(id, { type: "electionTimeout" })
-    cluster.beat(id, 1)
+    cluster.heartbeatRounds(id, 1)
 
     const isChanging = chapters.includes("membership") && cluster.node(id).oldVoters.length > 0
     if (!isChanging && haveVotersCaughtUp(cluster, cluster.node(id))) {
@@ -202,6 +202,6 @@ function answersRead(cluster: FullCluster, id: ServerId): boolean {
   cluster.read(id)
   const read = cluster.reads
   cluster.settleOrFail()
-  cluster.beat(id, 2)
+  cluster.heartbeatRounds(id, 2)
   return cluster.machines.readResults.get(read) === "readable"
 }

@@ -56,7 +56,7 @@ export class SlowLinks {
   constructor(chapters: readonly Chapter[], n = 3, voters = servers(n)) {
     this.#step = stepWith(chapters)
     for (const id of servers(n)) this.#nodes.set(id, project.startNode(id, project.firstSaved(voters)))
-    this.#beat()
+    this.#sendHeartbeat()
     this.elect("n1")
   }
 
@@ -150,11 +150,11 @@ export class SlowLinks {
     })
   }
 
-  #beat(): void {
+  #sendHeartbeat(): void {
     for (const { id, role } of this.#nodes.values()) {
       if (role === "leader") this.handle(id, { type: "heartbeatTimeout" })
     }
-    this.#after(heartbeatMs, () => this.#beat())
+    this.#after(heartbeatMs, () => this.#sendHeartbeat())
   }
 
   #after(delay: number, what: () => void): void {

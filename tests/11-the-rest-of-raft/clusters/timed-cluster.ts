@@ -88,12 +88,12 @@ export class TimedCluster {
   }
 
   #start(id: ServerId): void {
-    const beat = (): void => {
+    const sendHeartbeat = (): void => {
       this.#handle(id, { type: "heartbeatTimeout" })
-      this.#afterOnClockOf(id, heartbeatMs, beat)
+      this.#afterOnClockOf(id, heartbeatMs, sendHeartbeat)
     }
     this.#restartTimer(id)
-    this.#afterOnClockOf(id, heartbeatMs * this.#random.next(), beat)
+    this.#afterOnClockOf(id, heartbeatMs * this.#random.next(), sendHeartbeat)
   }
 
   #restartTimer(id: ServerId): void {

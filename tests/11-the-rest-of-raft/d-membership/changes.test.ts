@@ -16,14 +16,14 @@ group("11d", "Every kind of change", () => {
   rowsWith(["membership"])(`
     11d.40 [20] requesting the list that is in effect is a change like any other
       leads 3 | changeMembership n1 n2 n3 or changeMembership n3 n1 n2 | not declined, configurations 1, oldVoters n1 n2 n3
-              | 4x beat                                                | all configurations 2, all oldVoters none
+              | 4x heartbeat                                                | all configurations 2, all oldVoters none
       leads 1 | changeMembership n1                                    | not declined, configurations 2, commitIndex 4
               | changeMembership n1 n2 n3 n4 n5 n6 n7 n8 n9 n10 n11    | not declined
 
     11d.41 [20 21] a request that is declined does not disturb the change that is waiting
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4                    | not declined
                                | changeMembership or changeMembership n1 n1      | declined
-                               | 6x beat                                         | voters n1 n2 n3 n4, oldVoters none
+                               | 6x heartbeat                                         | voters n1 n2 n3 n4, oldVoters none
 
     11d.42 [21] a new server need not have the entries that were appended after the request
       leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 3x propose then success 1, from n4 | configurations 0
@@ -48,7 +48,7 @@ group("11d", "Every kind of change", () => {
 
     11d.52 [28] a server that is leaving starts elections after a crash too, when it does not know what is committed
       leads 4, voters n1 n2 n3
-        | changeMembership n1 n2 n3 n4 then 6x beat then n4 elect then 3x n4 beat | n4 leader
+        | changeMembership n1 n2 n3 n4 then 6x heartbeat then n4 elect then 3x n4 heartbeat | n4 leader
         | n4 changeMembership n1 n2 n3 then n4 until 4 configurations then lose   | n4 voters n1 n2 n3, n4 oldVoters none
         | n4 restart then n4 timeout                                              | n4 candidate
 
@@ -69,7 +69,7 @@ group("11d", "Every kind of change", () => {
   rowsWith(["membership"])(`
     11d.58 [19 20] a configuration that was removed from the log does not hold up the next change
       leads 3 | 3x propose then changeMembership n1 n2 then lose       | configurations 1
-              | n2 elect then 3x n2 beat then elect then 3x beat       | configurations 0, leader, commitIndex 4
+              | n2 elect then 3x n2 heartbeat then elect then 3x heartbeat       | configurations 0, leader, commitIndex 4
               | changeMembership n1 n3                                 | not declined
   `)
 
@@ -79,7 +79,7 @@ group("11d", "Every kind of change", () => {
       for (const voters of lists) {
         const cluster = clusterWithLeader(["membership"], 5, { voters: from })
         cluster.handle("n1", { type: "changeMembership", voters })
-        cluster.beat("n1", 8, ({ id, commitIndex }) => !voters.includes(id) || commitIndex === 4)
+        cluster.heartbeatRounds("n1", 8, ({ id, commitIndex }) => !voters.includes(id) || commitIndex === 4)
 
         const [first = ""] = voters
         cluster.elect(first)
@@ -87,7 +87,7 @@ group("11d", "Every kind of change", () => {
 
         const end = lastIndex(cluster.node(first).log)
         const isDone = (id: string): boolean => !voters.includes(id) || cluster.node(id).commitIndex >= end
-        cluster.beat(first, 8, ({ id }) => isDone(id))
+        cluster.heartbeatRounds(first, 8, ({ id }) => isDone(id))
         const late = servers(5).filter((id) => !isDone(id))
         if (late.length > 0) same(late, [], `${cluster.story()}\nnew voters that have not committed the next command`)
       }
@@ -130,9 +130,9 @@ group("11d", "Every kind of change", () => {
          | timeout                                            | follower, no RequestVote
       configured 3, voters n1 n2 n4, oldVoters n1 n2 n3
         | InstallSnapshot 2/2, term 2, voters n1 n5 or InstallSnapshot 9/2, term 2, voters n1 n5 | voters n1 n5, oldVoters none
-      leads 4 | changeMembership n1 n2 n3 then 4x beat then compact | voters n1 n2 n3
+      leads 4 | changeMembership n1 n2 n3 then 4x heartbeat then compact | voters n1 n2 n3
               | changeMembership n1 then lose                       | voters n1
-              | n2 elect then 3x n2 beat                            | voters n1 n2 n3, oldVoters none
+              | n2 elect then 3x n2 heartbeat                            | voters n1 n2 n3, oldVoters none
 
     11d.50 [20 23] a change starts and ends even if the whole log was compacted
       leads 3 | compact then changeMembership n1 n2 | not declined, oldVoters n1 n2 n3

@@ -46,7 +46,7 @@ function requireResults(cluster: FullCluster, count: number, result: string, cau
 group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   check("11e.45", [32, 34], "more than a thousand reads can wait, and each gets its result", () => {
     const healthy = clusterWithWaitingReads(1_100)
-    healthy.beat("n1", 3)
+    healthy.heartbeatRounds("n1", 3)
     requireResults(healthy, 1_100, "readable", "all messages arrive, for three heartbeats")
 
     const deposed = clusterWithWaitingReads(300)

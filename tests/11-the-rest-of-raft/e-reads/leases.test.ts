@@ -31,16 +31,16 @@ group("11e", "Leases", () => {
 
     11e.30 [35] a lease is not extended by heartbeats or by reads served under it
       leads 3, lease 100 | read 1000 then settle then read 1040 then read 1080 then read 1099 | answered 1 2 3 4
-                         | 3x beat then read 1120                                             | waiting 5
+                         | 3x heartbeat then read 1120                                             | waiting 5
 
     11e.43 [34 35] a read within the lease overtakes one that is waiting, and both are served
       leads 3, lease 100 | read 1000 then settle then read then read 1010 | answered 1 3, waiting 2
-                         | 3x beat                                        | answered 2
+                         | 3x heartbeat                                        | answered 2
 
     11e.31 [35] a read without \`now\` neither uses nor starts a lease
       leads 3, lease 100 | read then settle then read 1    | answered 1, waiting 2
       leads 3, lease 100 | read 1000 then settle then read | answered 1, waiting 2
-      leads 3, lease 100 | read then read then read 1000 then 3x beat then read 1010 | answered 1 2 3, waiting 4
+      leads 3, lease 100 | read then read then read 1000 then 3x heartbeat then read 1010 | answered 1 2 3, waiting 4
 
     11e.32 [35] if \`stepWith\` was given no lease, every read needs a round
       leads 3 | read 1000 then settle then read 1000 then read 1001 | answered 1, waiting 2 3
@@ -50,8 +50,8 @@ group("11e", "Leases", () => {
 
     11e.34 [35] a lease ends with the term, so a re-elected leader needs a new round
       leads 3, lease 100 | read 1000 then settle                                    | answered 1
-                         | deposed then lose then elect then 3x beat then read 1010 | waiting 2
-                         | 3x beat then read 1020                                   | answered 2 3
+                         | deposed then lose then elect then 3x heartbeat then read 1010 | waiting 2
+                         | 3x heartbeat then read 1020                                   | answered 2 3
 
     11e.35 [30 35] even with a lease, an entry from the leader's own term must be committed first
       leads 3, lease 100 | deposed then lose then timeout then all-but AppendEntries | leader
@@ -72,7 +72,7 @@ group("11e", "Leases", () => {
 
     11e.38 [35] leases resume in a later term
       leads 3, lease 100 | transferLeadership to n2                  | told n2
-                         | deposed then lose then elect then 3x beat |
+                         | deposed then lose then elect then 3x heartbeat |
                          | read 1000 then settle then read 1010      | answered 1 2
   `)
 

@@ -53,12 +53,12 @@ group("11e", "Reads", () => {
 
     11e.12 [31] replies from an earlier term do not count, regardless of their round
       leads 3 | read then restart then lose then elect or read then deposed then lose then elect |
-              | beat then read then ConfirmResponse, from n2 n3, term 1                          | waiting 2
+              | heartbeat then read then ConfirmResponse, from n2 n3, term 1                          | waiting 2
               | ConfirmResponse                                                                  | answered 2
 
     11e.13 [31] replies from before a leader was deposed do not count when it leads again
       leads 5 | read then ConfirmResponse then deposed then lose then elect |
-              | beat then read then ConfirmResponse, from n3                | waiting 2
+              | heartbeat then read then ConfirmResponse, from n3                | waiting 2
 
     11e.14 [31] a server that receives a Confirm follows the sender, restarts its timer and replies
       n1 | Confirm, round 8 | follower, leader n2, currentTerm 5, resetElectionTimer, ConfirmResponse to n2 term 5 round 8
@@ -74,7 +74,7 @@ group("11e", "Reads", () => {
   rowsWith(["reads", "membership"])(`
     11e.8 [31] if the configuration changes during a round, the new configuration's majorities are needed
       leads 5, voters n1 n2 n3 | changeMembership n1 n4 n5 then read then ConfirmResponse, from n4 n5 | waiting 1
-                               | lose then cut n2 n3 then heartbeatTimeout                            |
+                               | lose then partition n2 n3 then heartbeatTimeout                            |
                                | 4x: heartbeatTimeout then lose Confirm then settle                   | oldVoters n1 n2 n3
                                | ConfirmResponse, from n4 n5, round #1                                | waiting 1
                                | ConfirmResponse, round #1                                            | answered 1
@@ -123,7 +123,7 @@ group("11e", "Reads that wait", () => {
     11e.22 [34] each read gets one reply, even if every message arrives twice or late
       leads 3 | 2x read                                            |
               | 4x: heartbeatTimeout then copies                   | answered 1 2
-              | settle then deposed then lose then elect then beat | answered 1 2
+              | settle then deposed then lose then elect then heartbeat | answered 1 2
   `)
 
   rowsWith(["reads", "prevote"])(`

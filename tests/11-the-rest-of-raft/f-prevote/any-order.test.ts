@@ -43,7 +43,7 @@ group("11f", "Events in any order", { timeFactor: 3 }, () => {
     compareWithModel(["prevote", "transfer", "flow"], { walks: 13, meanwhile: ["snapshots", "reads"] })
 
     // One case is not left to chance: a leader that has served a read still steps down once the replies stop.
-    const row = "leads 3 | read then 2x beat then electionTimeout | leader | electionTimeout | follower"
+    const row = "leads 3 | read then 2x heartbeat then electionTimeout | leader | electionTimeout | follower"
     rowWith(["prevote", "reads"])(row)
   })
 

@@ -213,21 +213,21 @@ group("11f", "Check-quorum", () => {
               | elect then lose then 2x electionTimeout                                       | follower
 
     11f.34 [36 38 41] a server that was cut off does not depose the leader when it returns
-      leads 3 | cut n3                                     |
-              | 10x: n3 timeout then beat                  |
-              | heal then n3 timeout then settle then beat | all currentTerm 1, all leader n1
+      leads 3 | partition n3                                     |
+              | 10x: n3 timeout then heartbeat                  |
+              | heal then n3 timeout then settle then heartbeat | all currentTerm 1, all leader n1
 
     11f.35 [36 37 38] when the leader is gone, another one is elected quickly
-      leads 5 | cut n1 then all minimumElectionTimeout then n2 electionTimeout then settle | n2 leader n2
+      leads 5 | partition n1 then all minimumElectionTimeout then n2 electionTimeout then settle | n2 leader n2
               | 2x timeout                                                                 | steps down
-              | heal then n2 beat                                                          | leader n2
+              | heal then n2 heartbeat                                                          | leader n2
               | RequestVote, from n3, term 9                                               | effects none
   `)
 
   // Six heartbeats give n1 ample time to find that n3 needs its snapshot. No chunk arrives, so n1 is still sending it.
   rowsWith(["prevote", "snapshots"])(`
     11f.59 [41] a leader that has stepped down sends no more chunks of its snapshot
-      leads 3 | cut n3 then 3x propose then 3x beat then compact then heal        |
+      leads 3 | partition n3 then 3x propose then 3x heartbeat then compact then heal        |
               | 6x: heartbeatTimeout then all-but InstallSnapshot                 |
               | lose then 2x timeout                                              | steps down
               | received 1, from n3                                               | effects none

@@ -29,7 +29,7 @@ group("11f", "Transfer", () => {
       elected | success 0 then transferLeadership to n2 | told n2
 
     11f.41 [43] a successor that is missing entries receives them first, even if they are committed
-      leads 3 | cut n2 then 2x propose then 3x beat then lose then heal                              | commitIndex 3
+      leads 3 | partition n2 then 2x propose then 3x heartbeat then lose then heal                              | commitIndex 3
               | transferLeadership to n2                                                             | no TimeoutNow
               | lose then n2 AppendEntries, from n1, prevLog 1/1, entries 1 then success 3, from n3  |
               | all-but AppendEntries                                                                | untold, told n2
@@ -42,7 +42,7 @@ group("11f", "Transfer", () => {
 
     11f.44 [44] during a transfer, the leader refuses proposals, and the refusal does not include a leader
       leads 3 |                                                                 | takes proposals
-              | 3x beat then propose then lose n2 then transferLeadership to n2 | refuses proposals, told n2, refuses proposals
+              | 3x heartbeat then propose then lose n2 then transferLeadership to n2 | refuses proposals, told n2, refuses proposals
 
     11f.45 [44] the other servers still include the leader's name when they refuse proposals
       leads 3 | transferLeadership to n2 |
@@ -111,7 +111,7 @@ group("11f", "Taking over", () => {
                          | read 1010                                           | waiting 2
                          | electionTimeout then read 1020                      | waiting 3
       leads 3, lease 100 | transferLeadership to n2                            | told n2
-                         | lose then deposed then elect then 2x beat           | leader
+                         | lose then deposed then elect then 2x heartbeat           | leader
                          | read 1000 then settle then transferLeadership to n2 | answered 1, told n2
                          | electionTimeout then read 1010                      | waiting 2
 
@@ -121,7 +121,7 @@ group("11f", "Taking over", () => {
 
   rowsWith(["transfer", "snapshots"])(`
     11f.67 [43 44] during a transfer, the leader still compacts, and a successor may catch up from the snapshot
-      leads 3 | cut n2 then propose then 2x beat then transferLeadership to n2 then compact | snapshot 2/1
+      leads 3 | partition n2 then propose then 2x heartbeat then transferLeadership to n2 then compact | snapshot 2/1
               | heal then 4x heartbeatTimeout then all-but TimeoutNow                       | told n2, n2 end 2
   `)
 
@@ -132,7 +132,7 @@ group("11f", "Taking over", () => {
   `)
 
   check("11f.50", [36, 43, 45], "the successor wins even though all servers have just heard from a leader", () => {
-    const row = `leads 5 | propose then lose n2 then transferLeadership to n2 then 2x beat then n2 beat
+    const row = `leads 5 | propose then lose n2 then transferLeadership to n2 then 2x heartbeat then n2 heartbeat
         | all currentTerm 2, all leader n2, level | n2 propose | accepted 3/2`
     rowWith(["transfer"])(row)
     rowWith(["transfer", "prevote"])(row)

@@ -76,9 +76,9 @@ group("11g", "Probing", () => {
       log (1/2), elected   | success false then heartbeatTimeout | messages n2 = 0, messages n3 >= 1
 
     11g.45 [47 72 73 74] a follower that was cut off catches up
-      leads 3 | cut n3                  |
+      leads 3 | partition n3                  |
               | 3x: propose then settle | commitIndex 4
-              | heal then 3x beat       | all end 4, all commitIndex 4
+              | heal then 3x heartbeat       | all end 4, all commitIndex 4
   `)
 
   rowsWith(["flow", "backtracking"])(`

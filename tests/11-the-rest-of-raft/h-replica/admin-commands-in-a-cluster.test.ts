@@ -24,7 +24,7 @@ class ReplicaCluster {
 
     this.n1 = this.start("n1")
     this.n1.handle({ type: "minimumElectionTimeout" }, { type: "electionTimeout" })
-    this.beat(3)
+    this.heartbeatRounds(3)
   }
 
   /** Starts a server on an empty disk. */
@@ -45,7 +45,7 @@ class ReplicaCluster {
   }
 
   /** Fires n1's heartbeat timer, and delivers messages until there are none left, or for 200 rounds. */
-  beat(times: number): void {
+  heartbeatRounds(times: number): void {
     for (let i = 0; i < times; i++) {
       this.n1.handle({ type: "heartbeatTimeout" })
       for (let round = 0; round < 200; round++) {
@@ -62,7 +62,7 @@ class ReplicaCluster {
   adminCommand(line: string, server = this.n1): string {
     const { length } = server.replies
     server.request("operator", plain(`RAFT ${line}`))
-    this.beat(20)
+    this.heartbeatRounds(20)
 
     const replies = server.replies.slice(length).map(({ reply }) => reply)
     const [reply] = replies
@@ -141,11 +141,11 @@ group("11h", "Admin commands", () => {
     const cluster = new ReplicaCluster(3)
     cluster.up.delete("n2")
     cluster.n1.handleText(["a: RAFT transfer n2", "b: RAFT transfer n2"])
-    cluster.beat(30)
+    cluster.heartbeatRounds(30)
     same(cluster.n1.answers.toSorted(), ["a ERR", "b ERR"], "n2 is down; two operators send RAFT transfer n2")
 
     cluster.n1.handleText(["c: RAFT transfer n2", "c gives up"])
-    cluster.beat(20)
+    cluster.heartbeatRounds(20)
     same(cluster.n1.answers.slice(2), ["c UNKNOWN"], "then a third one sends it and gives up")
   })
 
@@ -184,11 +184,11 @@ group("11h", "Followers that are behind", () => {
     for (const { more, compactAt } of cases) {
       const cluster = new ReplicaCluster(3, { compactAt })
       for (let i = 0; i < 5; i++) cluster.n1.request("a", plain("INCR n"))
-      cluster.beat(3)
+      cluster.heartbeatRounds(3)
 
       const n2 = cluster.start("n2")
       for (let i = 0; i < more; i++) cluster.n1.request("a", plain("INCR n"))
-      cluster.beat(20)
+      cluster.heartbeatRounds(20)
 
       const scenario = `compactAt ${compactAt}; n2 acknowledges everything and then loses its log; ${more} more requests and 20 heartbeats follow`
       same(lastIndex(n2.node.log), lastIndex(cluster.n1.node.log), `${scenario}: where n2's log ends`)
@@ -199,10 +199,10 @@ group("11h", "Followers that are behind", () => {
   function withLongSnapshot(): ReplicaCluster {
     const cluster = new ReplicaCluster(3, { compactAt: 8 })
     cluster.up.delete("n3")
-    cluster.beat(60)
+    cluster.heartbeatRounds(60)
     for (let i = 0; i < 20; i++) {
       cluster.n1.request("a", plain(i < 6 ? `SET k${i} ${"x".repeat(project.maxChunk)}` : "INCR n"))
-      cluster.beat(1)
+      cluster.heartbeatRounds(1)
     }
     return cluster
   }

@@ -368,8 +368,11 @@ function runAdminCommand(random: Random): void {
 
   leader.adminCommand(`${isTransfer ? "transfer" : "members"} ${named.join(" ")}`.trim())
   // Nobody has the whole log yet, and the servers that are being added have the most.
-  const beat = ["heartbeatTimeout", ...responding.map((id) => `success ${voters.includes(id) ? 1 : 3}, from ${id}`)]
-  for (let i = 0; i < 12 && leader.n1.replies.length === 0; i++) leader.receives(...beat)
+  const heartbeatRound = [
+    "heartbeatTimeout",
+    ...responding.map((id) => `success ${voters.includes(id) ? 1 : 3}, from ${id}`),
+  ]
+  for (let i = 0; i < 12 && leader.n1.replies.length === 0; i++) leader.receives(...heartbeatRound)
 
   const { isAccepted, handsOver, successors } = predictOutcome(situation, { isTransfer, named })
   leader.expectReply(isAccepted ? "a bulk string" : "ERR")

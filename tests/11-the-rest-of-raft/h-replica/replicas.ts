@@ -79,11 +79,11 @@ export class Server {
     if (inputs[0] !== "n2 follows") return this.handle(...inputs.flatMap((text) => this.#inputsOf(text)))
 
     // "n2 follows": for three heartbeats, n2 acknowledges the whole log and confirms the leader.
-    const beat = () => [
+    const heartbeatRound = () => [
       ...this.handleText(["heartbeatTimeout"]),
       ...this.handleText(["success all", "ConfirmResponse"]),
     ]
-    return [...beat(), ...beat(), ...beat()]
+    return [...heartbeatRound(), ...heartbeatRound(), ...heartbeatRound()]
   }
 
   #inputsOf(text: string): readonly FullInput<string>[] {

@@ -130,12 +130,12 @@ function finish(cluster: DiskCluster, counting: CountingClients): boolean {
 
     const unanswered = clients.filter((client) => counting.hasPending(client))
     for (const client of unanswered) cluster.handle(leader.id, counting.nextRequest(client, leader.id, false))
-    cluster.beat(leader.id, 3)
+    cluster.heartbeatRounds(leader.id, 3)
     if (clients.some((client) => counting.hasPending(client))) continue
     if (!cluster.isUp(leader.id) || cluster.node(leader.id).role !== "leader") return false
 
     cluster.handle(leader.id, counting.nextRequest(finalReader, leader.id, true))
-    cluster.beat(leader.id, 3)
+    cluster.heartbeatRounds(leader.id, 3)
     if (counting.hasPending(finalReader)) continue
 
     same(counting.seen, counting.begun, `${cluster.story()}\nthe final count, once every request has a reply`)

@@ -25,7 +25,7 @@ export interface RowState {
   request: FullEvent | undefined
 }
 
-/** Matches `3x: propose then beat`, a cell that is repeated. */
+/** Matches `3x: propose then heartbeat`, a cell that is repeated. */
 const repeatedCell = /^(?<rounds>\d+)x: (?<text>.+)$/
 
 /** Matches `3x n2 electionTimeout`. The count and the server are optional. */
@@ -109,11 +109,11 @@ const acts: Readonly<Record<string, Act>> = {
   /** `rest 7/4`: n2 sends the remaining chunks of that snapshot, after those the server already has. */
   rest: (cluster, id, [position]) => sendRest(cluster, id, String(position)),
 
-  beat: withoutEffects((cluster, id) => cluster.beat(id, 1)),
+  heartbeat: withoutEffects((cluster, id) => cluster.heartbeatRounds(id, 1)),
   elect: withoutEffects((cluster, id) => cluster.elect(id)),
   restart: withoutEffects((cluster, id) => cluster.restart(id)),
   settle: withoutEffects((cluster) => cluster.settleOrFail()),
-  cut: withoutEffects((cluster, _, ids) => cluster.cut(...ids)),
+  partition: withoutEffects((cluster, _, ids) => cluster.partition(...ids)),
   heal: withoutEffects((cluster) => cluster.heal()),
 
   /** Drops the messages in flight that have the given types or receivers (default: all messages). */

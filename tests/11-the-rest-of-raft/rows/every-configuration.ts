@@ -37,8 +37,8 @@ function onlyN1Counts(row: string): boolean {
 function n2Decides(row: string): boolean {
   if (onlyFollows(row)) return true
 
-  const involvesOthers = /\b(from|to|cut) n[3-9]|\bn[3-9] has/.test(row)
-  const silencesN2 = /\b(cut|lose|all-but)( \w+)? n2/.test(row)
+  const involvesOthers = /\b(from|to|partition) n[3-9]|\bn[3-9] has/.test(row)
+  const silencesN2 = /\b(partition|lose|all-but)( \w+)? n2/.test(row)
   const hasOtherSize = /\b(leads|servers) [^3]/.test(row)
   return !involvesOthers && !silencesN2 && !hasOtherSize
 }

@@ -2,7 +2,7 @@
  * The notation of project 11's rows. It extends that of `tests/raft/rows.ts`, so read that first. A row is:
  * a cluster | events | what must be true afterwards | more events | …
  *
- *     leads 3 | cut n3 then 2x propose then beat | n2 end 3, n3 end 1 | heal then 3x beat | all end 3
+ *     leads 3 | partition n3 then 2x propose then heartbeat | n2 end 3, n3 end 1 | heal then 3x heartbeat | all end 3
  *
  * Read: n1 leads three servers. n3 is cut off, n1 receives two commands, and sends a heartbeat. Now n2's log ends at
  * index 3, and n3's still at 1. After the network has healed, and three more heartbeats, all logs end at index 3.
@@ -21,7 +21,7 @@
  *     elected        like `n1`, and all others have voted for it
  *     replicating n2     like `elected`, and n2 has n1's log and was sent one more entry
  *
- * Events (`notation.ts`) and actions such as `cut` and `beat` (`acts.ts`) are separated by `then`:
+ * Events (`notation.ts`) and actions such as `partition` and `heartbeat` (`acts.ts`) are separated by `then`:
  *
  *     n2 electionTimeout            an event on n2 instead of n1; `all` means every server
  *     3x propose                    three times; `3x:` at the start repeats the whole cell
@@ -32,7 +32,7 @@
  *     InstallSnapshot 7/4 0-100     the first 100 of its 300 characters; `0-0 of 0` is an empty snapshot
  *     received 100                  an InstallSnapshotResponse; or `installed`
  *     ConfirmResponse, round #2     a reply to n1's second round; by default, to its latest
- *     beat                          a heartbeatTimeout, then `settle`: messages are delivered until none is left
+ *     heartbeat                     a heartbeatTimeout, then `settle`: messages are delivered until none is left
  *     lose                          all messages in flight are lost; `lose n2` or `lose Confirm` selects some
  *     all-but n2                    all messages are delivered, except those to n2 (or of a type)
  *     copies                        a copy of each message in flight is delivered

@@ -53,7 +53,7 @@ export function clusterWithLeader(chapters: readonly Chapter[], n = 3, options: 
   const cluster = clusterOf(chapters, servers(n), savedAs({ voters: servers(n), ...options, currentTerm: 0 }), options)
   cluster.elect("n1")
   cluster.propose("n1", "first")
-  cluster.beat("n1", 3)
+  cluster.heartbeatRounds("n1", 3)
   return cluster
 }
 

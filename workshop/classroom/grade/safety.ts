@@ -79,8 +79,8 @@ export function formatLimitFeedback(record: StageRecord): readonly string[] {
   const failed = failedSafetyChecks(checks)
   const unsafe = failed.filter((check) => check.unsafe)
   const most = `at most ${limit.percent}% of its points`
-  const isCut = limit.pointsWithout > record.points
-  const cost = isCut ? ` Without that limit, it would have ${limit.pointsWithout} of ${maxPoints}.` : ""
+  const isPartitioned = limit.pointsWithout > record.points
+  const cost = isPartitioned ? ` Without that limit, it would have ${limit.pointsWithout} of ${maxPoints}.` : ""
 
   const formatItem = ({ id, rules, title }: (typeof failed)[number]): string =>
     `- Check ${id} (${formatRules(rules)}) asks that ${title}.`

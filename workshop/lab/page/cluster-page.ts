@@ -107,8 +107,8 @@ function twoLeadersIn(servers: readonly ServerData[]): readonly Mark[] {
 }
 
 function rowOf({ id, port, lastIndex, lastTerms, commitIndex, periods }: ServerData): Row {
-  const { health = "stopped", isCut = false, role = null, term } = periods.at(-1) ?? {}
-  const row = { id, detail: `port ${port}`, tag: isCut ? `${id} is cut off` : undefined }
+  const { health = "stopped", isPartitioned = false, role = null, term } = periods.at(-1) ?? {}
+  const row = { id, detail: `port ${port}`, tag: isPartitioned ? `${id} is cut off` : undefined }
   if (health !== "running") return { ...row, role: health, isAway: true }
   if (role === null) return { ...row, role: "no reply", isAway: true }
 
@@ -118,20 +118,20 @@ function rowOf({ id, port, lastIndex, lastTerms, commitIndex, periods }: ServerD
     label: `#${base + i + 1}`,
     term: lastTerms.at(i - count), // counted from the end
   }))
-  return { ...row, role, term, isAway: isCut, log: { base, entries, commitIndex } }
+  return { ...row, role, term, isAway: isPartitioned, log: { base, entries, commitIndex } }
 }
 
 const button = (command: ClusterCommand["command"], what: string, label: string): Markup =>
   html`<button id="${command}-${what}" data-command="${JSON.stringify({ command, what })}">${label} ${what}</button>`
 
 function controlsView({ id, periods }: ServerData): Markup {
-  const { health, isCut } = periods.at(-1) ?? {}
+  const { health, isPartitioned } = periods.at(-1) ?? {}
   const isAlive = health === "running" || health === "paused"
   const startLabel = health === "paused" ? "Resume" : "Start"
 
   const kill = isAlive && button("kill", id, "Kill")
   const pauseOrStart = health === "running" ? button("pause", id, "Pause") : button("start", id, startLabel)
-  const network = isCut ? button("connect", id, "Connect") : button("cut off", id, "Cut off")
+  const network = isPartitioned ? button("connect", id, "Connect") : button("cut off", id, "Cut off")
   return html`<div class="moves">${kill} ${pauseOrStart} ${network}</div>`
 }
 

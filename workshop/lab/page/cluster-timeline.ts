@@ -60,7 +60,7 @@ function serverLineView({ id, periods }: ServerData, now: number, toX: Scale): M
     <div class="periods">${drawn}</div>`
 }
 
-function periodView({ health, isCut, role, term }: Period, from: number, to: number): Markup {
+function periodView({ health, isPartitioned, role, term }: Period, from: number, to: number): Markup {
   let kind = ""
   let label = ""
   if (health !== "running") {
@@ -74,5 +74,7 @@ function periodView({ health, isCut, role, term }: Period, from: number, to: num
   }
 
   const style = `left:${from}%;width:${to - from}%;${termStyle(term)}`
-  return html`<span class="period ${kind} ${isCut && "cut-off"}" style="${style}"><small>${label}</small></span>`
+  return html`<span class="period ${kind} ${isPartitioned && "cut-off"}" style="${style}"
+    ><small>${label}</small></span
+  >`
 }

@@ -129,7 +129,7 @@ async function startCluster(after: After, project: number, { isWatched = false }
   const server = await bundleReference(project, undefined, join(folder, "program"))
   const command = isWatched ? server.toSpliced(1, 0, printPeak) : server
 
-  const cluster = await LocalCluster.open(after, command, join(folder, "data"), { canBeCut: isWatched })
+  const cluster = await LocalCluster.open(after, command, join(folder, "data"), { canBePartitioned: isWatched })
   cluster.heal()
   return cluster
 }

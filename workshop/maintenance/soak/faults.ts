@@ -61,12 +61,12 @@ export const faults = {
     }
   },
 
-  "cut off": (context) => cut(context, "isCut"),
+  "cut off": (context) => partition(context, "isPartitioned"),
 
   /** The victims can send but not receive. */
-  "cut one way": (context) => cut(context, "isCut", { bothWays: false }),
+  "one-way partition": (context) => partition(context, "isPartitioned", { bothWays: false }),
 
-  silence: (context) => cut(context, "isSilent"),
+  silence: (context) => partition(context, "isSilent"),
 
   "second start": perVictim(async (id, context) => {
     await context.cluster.ready(id) // after a restart, the server may not have locked its files yet
@@ -142,9 +142,9 @@ const faultsOf11 = {
 export const allFaults = { ...faults, ...faultsOf11 }
 
 /** Interrupts the connections between victims and other servers, but not those among victims. */
-async function cut(
+async function partition(
   { cluster, victims, lasting }: Context,
-  how: "isCut" | "isSilent",
+  how: "isPartitioned" | "isSilent",
   { bothWays = true } = {},
 ): Promise<void> {
   const others = cluster.ids.filter((id) => !victims.includes(id))

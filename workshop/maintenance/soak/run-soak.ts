@@ -103,7 +103,7 @@ export function runSoak(soak: Soak, printLine: (line: string) => void): Promise<
   return withCleanUp(async (after) => {
     const ids = serverNames(serverCountFor(seed))
     const command = await serverCommand(soak)
-    const cluster = await LocalCluster.open(after, command, join(folder, "data"), { ids, canBeCut: true })
+    const cluster = await LocalCluster.open(after, command, join(folder, "data"), { ids, canBePartitioned: true })
     cluster.heal()
 
     const { connectCluster: connect } = await linkClient(reference)

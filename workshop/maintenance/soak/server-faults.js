@@ -1,6 +1,6 @@
 /**
  * Loaded into each server in a soak test so that signals can inject faults. SIGALRM: its clock jumps. SIGXFSZ: the disk
- * fills up in the middle of the next write. SIGIO: every sync fails.
+ * fills up in the middle of the next write. SIGIO: every fsync fails.
  */
 import fs from "node:fs"
 import { syncBuiltinESMExports } from "node:module"

@@ -55,8 +55,8 @@ export function focusOn<R extends Raft>(
     if (property.kind !== "always" || figure3Meanings.has(property.name)) return property
     return {
       ...property,
-      broken: (moment) => {
-        const what = property.broken(moment)
+      broken: (transition) => {
+        const what = property.broken(transition)
         return what !== null && isWanted(kindOf({ property: property.name, what })) ? what : null
       },
     }

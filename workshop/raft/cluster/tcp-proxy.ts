@@ -6,7 +6,7 @@ export class TcpProxy {
   readonly #server: Server
   /** Maps each socket to the one its data is forwarded to. */
   readonly #ends = new Map<Socket, Socket>()
-  #cut = false
+  #isPartitioned = false
   #silent = false
   /** Sees what is sent over later connections, as an eavesdropper would. */
   onData: ((bytes: Buffer) => void) | undefined
@@ -19,7 +19,7 @@ export class TcpProxy {
 
   private constructor(server: Server, to: number) {
     this.#server = server.on("connection", (incoming) => {
-      if (this.#cut) incoming.destroy()
+      if (this.#isPartitioned) incoming.destroy()
       else this.#join(incoming, createConnection({ port: to, host: "127.0.0.1" }))
     })
   }
@@ -29,9 +29,9 @@ export class TcpProxy {
   }
 
   /** While this is true, existing connections are closed and new ones refused. */
-  set isCut(cut: boolean) {
-    this.#cut = cut
-    if (cut) {
+  set isPartitioned(isPartitioned: boolean) {
+    this.#isPartitioned = isPartitioned
+    if (isPartitioned) {
       for (const socket of this.#ends.keys()) socket.destroy()
     }
   }
@@ -46,7 +46,7 @@ export class TcpProxy {
   }
 
   close(): void {
-    this.isCut = true
+    this.isPartitioned = true
     this.#server.close()
   }
 

@@ -1,8 +1,8 @@
-import type { Always, Moment, Property } from "../../../projects/08-testing/contract.ts"
+import type { Always, Transition, Property } from "../../../projects/08-testing/contract.ts"
 
 /** A property of one step of one server. */
 export interface Law extends Always {
-  broken(step: Pick<Moment, "before" | "after" | "effects">): string | null
+  broken(step: Pick<Transition, "before" | "after" | "effects">): string | null
 }
 
 /** What a search checks besides project 8's properties. */

@@ -1,7 +1,7 @@
 /** What a Raft behind `--program` is judged by, besides Figure 3. Each rule holds for a Raft of any design. */
 
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { Always, Moment, Violation } from "../../../projects/08-testing/contract.ts"
+import type { Always, Transition, Violation } from "../../../projects/08-testing/contract.ts"
 import type { Law, Laws } from "../link/laws.ts"
 import { isProgramNode, type ProgramNode } from "./program-node.ts"
 import type { ServerFailure } from "./protocol.ts"
@@ -52,7 +52,7 @@ export const rules: Laws = {
  * Finds a commit without a majority. Project 8's "leaders count only what followers have" cannot: it reads our
  * `matchIndex`.
  */
-function earlyCommit({ before, after, nodes }: Moment): string | null {
+function earlyCommit({ before, after, nodes }: Transition): string | null {
   const { id, role, log, commitIndex } = after
   if (role !== "leader" || commitIndex <= before.commitIndex) return null
 

@@ -1,7 +1,7 @@
 /** How the story of a counterexample describes a Raft behind `--program`, which has its own messages and snapshots. */
 
 import type { Message } from "../../../projects/03-planning/contract.ts"
-import type { Moment } from "../../../projects/08-testing/contract.ts"
+import type { Transition } from "../../../projects/08-testing/contract.ts"
 import type { Wording } from "../../../projects/08-testing/given/extensions.ts"
 import { choiceIn, isProgramNode, snapshotCommand, type ProgramNode } from "./program-node.ts"
 
@@ -19,10 +19,10 @@ export const wording: Wording = {
   messageDetails: (message) =>
     "text" in message ? `sent in term ${message.term}; ${String(message.text)}` : undefined,
 
-  applied: (moment) => reportOf(moment)?.did,
+  applied: (transition) => reportOf(transition)?.did,
 
-  remark: (moment) => {
-    const report = reportOf(moment)
+  remark: (transition) => {
+    const report = reportOf(transition)
     if (report?.note) return report.note
 
     // The effect of a choice shows only in later steps, so the story must not say that nothing changes.
@@ -47,6 +47,6 @@ export function isEquivalent(a: Message, b: Message): boolean {
 }
 
 /** If the state is the same object as before, the program was not called, and its report is an old one. */
-function reportOf({ before, after }: Moment): ProgramNode["report"] | undefined {
+function reportOf({ before, after }: Transition): ProgramNode["report"] | undefined {
   return after !== before && isProgramNode(after) ? after.report : undefined
 }

@@ -1,6 +1,6 @@
 /** What becomes of a client's read in project 11, and the property that its answer must have. */
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { Moment, Violation } from "../../../projects/08-testing/contract.ts"
+import type { Transition, Violation } from "../../../projects/08-testing/contract.ts"
 import type { FullEffect, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
 
 /** Reads bypass the log, so the properties of Figure 3 say nothing about them. */
@@ -27,7 +27,7 @@ export const waitingReads = (node: RaftNode): readonly number[] =>
   hasProject11(node) ? node.reading.waiting.map(({ read }) => read) : []
 
 /** The reads that a step answered or refused. */
-export function readResults({ after, effects, history }: Moment): readonly ReadResult[] {
+export function readResults({ after, effects, history }: Transition): readonly ReadResult[] {
   const all: readonly FullEffect[] = effects
   return all.flatMap((effect): readonly ReadResult[] => {
     if (effect.type === "notReadable") return [{ type: "refused", read: effect.read, leader: effect.leader }]
@@ -44,16 +44,16 @@ export function readResults({ after, effects, history }: Moment): readonly ReadR
  * Finds a read that was answered without an entry that it had to see.
  * @param committedBefore  returns the highest index that any server had committed before a read arrived
  */
-export function staleRead(moment: Moment, committedBefore: (read: number) => number): Violation | null {
-  for (const result of readResults(moment)) {
+export function staleRead(transition: Transition, committedBefore: (read: number) => number): Violation | null {
+  for (const result of readResults(transition)) {
     const needed = committedBefore(result.read)
     if (result.type === "refused" || result.upTo >= needed) continue
 
-    const missed = moment.history.committed.slice(result.upTo, needed).map(({ command }) => command)
+    const missed = transition.history.committed.slice(result.upTo, needed).map(({ command }) => command)
     const at = missed.findLastIndex((command) => typeof command === "string")
     const command = missed[at]
     const entry = typeof command === "string" ? `${command} (entry ${result.upTo + at + 1})` : `entry ${needed}`
-    const what = `${entry} was committed before read ${result.read} arrived, but ${moment.after.id} answered without having applied it`
+    const what = `${entry} was committed before read ${result.read} arrived, but ${transition.after.id} answered without having applied it`
     return { property: freshReads.name, what }
   }
   return null

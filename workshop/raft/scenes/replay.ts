@@ -145,22 +145,22 @@ export class SceneReplayer {
       if (!acted) return { ...emptyFrame, possible: false }
 
       this.#worlds[at + 1] = acted.world
-      const { moment } = acted
+      const { transition } = acted
       const removed = action.type === "deliver" || action.type === "drop" ? world.inFlight.indexOf(action.message) : -1
-      if (!moment) return { ...emptyFrame, removed }
+      if (!transition) return { ...emptyFrame, removed }
 
       const { inspect, properties, laws } = this.#tools
       const stillInFlight = removed === -1 ? world.inFlight.length : world.inFlight.length - 1
       const sent = acted.world.inFlight.slice(stillInFlight)
       return {
         possible: true,
-        after: moment.after,
+        after: transition.after,
         removed,
         sent,
         because: this.#because,
-        reads: readResults(moment),
-        broken: inspect(properties, moment) ?? staleRead(moment, (read) => this.#committedBefore(read, at)),
-        brokenLaw: inspect(laws, moment),
+        reads: readResults(transition),
+        broken: inspect(properties, transition) ?? staleRead(transition, (read) => this.#committedBefore(read, at)),
+        brokenLaw: inspect(laws, transition),
       }
     } catch (error) {
       const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error)

@@ -4,18 +4,18 @@
  * the logs that it changed.
  */
 import type { Index, RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { Moment, Property } from "../../../projects/08-testing/contract.ts"
+import type { Transition, Property } from "../../../projects/08-testing/contract.ts"
 import { figure3Meanings } from "../link/meanings.ts"
 
 /** The same properties, with the same verdicts and messages. Only those of Figure 3 are changed. */
 export function onRecentEntries(properties: readonly Property[]): readonly Property[] {
   /** All properties look at the same moment in turn, so its recent part is computed once. */
-  let last: { readonly whole: Moment; readonly recent: Moment } | undefined
+  let last: { readonly whole: Transition; readonly recent: Transition } | undefined
 
   return properties.map((property) => {
     if (property.kind !== "always" || !figure3Meanings.has(property.name)) return property
 
-    const broken = (whole: Moment): string | null => {
+    const broken = (whole: Transition): string | null => {
       if (property.of === "step" && whole.before.log === whole.after.log) return property.broken(whole)
       if (last?.whole !== whole) last = { whole, recent: recentPart(whole) }
       // A violation is described from the whole logs, so that its indexes are right.
@@ -25,21 +25,21 @@ export function onRecentEntries(properties: readonly Property[]): readonly Prope
   })
 }
 
-function recentPart(moment: Moment): Moment {
-  const { before, after, nodes, history } = moment
+function recentPart(transition: Transition): Transition {
+  const { before, after, nodes, history } = transition
   // A new leader must have all committed entries, however old.
   const isNewRole = after.role !== before.role || after.currentTerm !== before.currentTerm
-  if (isNewRole || [before, ...nodes].some(({ log }) => log.base.index > 0)) return moment
+  if (isNewRole || [before, ...nodes].some(({ log }) => log.base.index > 0)) return transition
 
   // One old entry stays. If two logs agree on it, they were already found to agree on all before it (Log Matching).
   const skipCount = Math.min(countUnchanged(before, after), before.commitIndex, before.lastApplied) - 1
-  if (!(skipCount > 0)) return moment // also for NaN, which a faulty Raft can cause
+  if (!(skipCount > 0)) return transition // also for NaN, which a faulty Raft can cause
 
   const { leaders, committed, applied } = history
   return {
     before: withoutFirstEntries(skipCount, before),
     after: withoutFirstEntries(skipCount, after),
-    effects: moment.effects,
+    effects: transition.effects,
     nodes: nodes.map((node) => withoutFirstEntries(skipCount, node)),
     history: { leaders, committed: committed.slice(skipCount), applied: applied.slice(skipCount) },
   }

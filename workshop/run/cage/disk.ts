@@ -5,7 +5,7 @@ import { join, resolve, sep } from "node:path"
 import { isCaged } from "../messages.ts"
 
 /**
- * Files cannot be synced under Node's permission model, so syncing is a no-op here. No data is lost without a real
+ * Files cannot be fsynced under Node's permission model, so fsyncing is a no-op here. No data is lost without a real
  * power failure. This module runs before the suite's own files, which may count the calls.
  */
 if (isCaged) {

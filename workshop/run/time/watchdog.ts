@@ -38,7 +38,7 @@ export class Watchdog {
   readonly #stopwatch: Stopwatch
   /** The time limit of the call that is running, if it has one. */
   #callLimit: number | null = null
-  #lastBeat = 0
+  #lastHeartbeat = 0
   /** The first sample after the last heartbeat. */
   #start: Times | undefined
   #hasInterrupted = false
@@ -48,8 +48,8 @@ export class Watchdog {
   }
 
   /** Records a heartbeat. `callLimit` is in milliseconds. */
-  beat(callLimit: number | null): void {
-    this.#lastBeat = performance.now()
+  heartbeat(callLimit: number | null): void {
+    this.#lastHeartbeat = performance.now()
     if (callLimit !== null && callLimit === this.#callLimit) return // the same call is still running
 
     this.#callLimit = callLimit
@@ -66,8 +66,8 @@ export class Watchdog {
 
     const poll = async (): Promise<void> => {
       await turn() // first read any reports that have already arrived
-      const hasRecentBeat = performance.now() - this.#lastBeat < maxSilence
-      if (isOver || (!onSample && hasRecentBeat)) return
+      const hasRecentHeartbeat = performance.now() - this.#lastHeartbeat < maxSilence
+      if (isOver || (!onSample && hasRecentHeartbeat)) return
 
       const sample = await this.#stopwatch.sample(isWaitingForUs())
       if (isOver) return
@@ -85,7 +85,7 @@ export class Watchdog {
     }
     const timer = setTimeout(() => void pollAndRepeat(), samplingInterval)
 
-    this.beat(null)
+    this.heartbeat(null)
     try {
       return await work
     } finally {

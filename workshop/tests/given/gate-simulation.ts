@@ -42,7 +42,7 @@ const chances = {
 }
 
 /** In each tick, a random number selects the first of these events whose limit is above it. */
-const faultLimits = { stop: 0.012, start: 0.045, cut: 0.055, reconnect: 0.085 }
+const faultLimits = { stop: 0.012, start: 0.045, partition: 0.055, reconnect: 0.085 }
 
 /** When a packet is sent, its link keeps this many of the earlier ones. */
 const maxBacklog = 30
@@ -66,7 +66,7 @@ interface Link {
   readonly to: string
   /** As in project 3's network, packets wait in their sender's memory while the receiver is down. */
   queue: Stamped[]
-  isCut: boolean
+  isPartitioned: boolean
 }
 
 export type GateResult = "all is well" | "a committed entry is lost" | "the cluster does not recover"
@@ -80,7 +80,7 @@ export class GateSimulation {
   readonly #reusesIds: boolean
   readonly #folders = new Map<string, Folder>()
   readonly #running = new Map<string, Server>()
-  readonly #links = names.flatMap((from) => names.map((to): Link => ({ from, to, queue: [], isCut: false })))
+  readonly #links = names.flatMap((from) => names.map((to): Link => ({ from, to, queue: [], isPartitioned: false })))
   /** Every entry that any server has applied, by its index. */
   readonly #applied = new Map<number, string>()
   #isLost = false
@@ -266,10 +266,10 @@ export class GateSimulation {
       this.#stop(a)
     } else if (dice < faultLimits.start) {
       this.#start(a)
-    } else if (dice < faultLimits.cut) {
-      for (const link of between) link.isCut = true
+    } else if (dice < faultLimits.partition) {
+      for (const link of between) link.isPartitioned = true
     } else if (dice < faultLimits.reconnect) {
-      for (const link of between) link.isCut = false
+      for (const link of between) link.isPartitioned = false
     }
 
     const leader = this.#leader()
@@ -277,14 +277,14 @@ export class GateSimulation {
   }
 
   #heal(): void {
-    for (const link of this.#links) link.isCut = false
+    for (const link of this.#links) link.isPartitioned = false
     for (const name of names) this.#start(name)
   }
 
   #deliver(): void {
     for (const link of this.#links) {
       const server = this.#running.get(link.to)
-      if (!server || link.isCut) continue
+      if (!server || link.isPartitioned) continue
 
       while (link.queue[0] && this.#random() < chances.delivery) {
         const [packet, ...rest] = link.queue

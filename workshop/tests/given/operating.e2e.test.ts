@@ -316,7 +316,7 @@ test("with a secret, recorded packets are refused, also after their sender has r
 
   const cluster = await LocalCluster.open(afterTest, program, makeTree("operator-data"), {
     ids: ["n1", "n2"],
-    canBeCut: true,
+    canBePartitioned: true,
   })
 
   const recorded: Buffer[] = []

@@ -47,7 +47,7 @@ async function restart(
 }
 
 /**
- * Waits until a server has asked another for its vote five times, or some server leads. The cluster needs `canBeCut`.
+ * Waits until a server has asked another for its vote five times, or some server leads. The cluster needs `canBePartitioned`.
  */
 async function waitForCampaign(cluster: LocalCluster, from: string, to: string): Promise<void> {
   let asked = 0
@@ -59,7 +59,7 @@ async function waitForCampaign(cluster: LocalCluster, from: string, to: string):
 }
 
 async function openCluster(): Promise<LocalCluster> {
-  return await LocalCluster.open(afterTest, await programOf(11), makeTree("operator-data"), { canBeCut: true })
+  return await LocalCluster.open(afterTest, await programOf(11), makeTree("operator-data"), { canBePartitioned: true })
 }
 
 test("a wiped server that is started with --new does not vote for one that has never met it", longTimeout, async () => {
@@ -68,8 +68,8 @@ test("a wiped server that is started with --new does not vote for one that has n
   await cluster.leader(["n1", "n2"])
 
   // n3 joins without ever reaching n2.
-  cluster.connection("n2", "n3").isCut = true
-  cluster.connection("n3", "n2").isCut = true
+  cluster.connection("n2", "n3").isPartitioned = true
+  cluster.connection("n3", "n2").isPartitioned = true
   cluster.start("n3", ["--join"])
 
   await waitUntil("n2 to know that n3 is a voter", async () => {

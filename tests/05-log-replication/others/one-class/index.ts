@@ -72,7 +72,7 @@ class Replicator {
     return this.#close()
   }
 
-  beat(): Change<RaftNode, Effect> {
+  heartbeat(): Change<RaftNode, Effect> {
     if (this.#role === "leader") for (const server of this.#nextIndex.keys()) this.#send(server)
     return this.#close()
   }
@@ -175,7 +175,7 @@ export const replication: Feature<RaftNode, ReplicationEvent, Effect> = {
   name: "replication",
   handlers: {
     propose: (node, { command }) => new Replicator(node).propose(command),
-    heartbeatTimeout: (node) => new Replicator(node).beat(),
+    heartbeatTimeout: (node) => new Replicator(node).heartbeat(),
     AppendEntries: (node, message) => new Replicator(node).follow(message),
     AppendEntriesResponse: (node, message) => new Replicator(node).learn(message),
   },

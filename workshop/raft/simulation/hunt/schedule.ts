@@ -60,7 +60,7 @@ export function scheduleOf(testing: Pick<Testing, "begin" | "act">, raft: Raft, 
     world = acted?.world ?? world
     if (happening.type !== "step") continue
 
-    const effects = acted?.moment?.effects ?? []
+    const effects = acted?.transition?.effects ?? []
     const sent = effects.filter((effect) => effect.type === "send").map(({ message }) => message)
     for (const [i, message] of happening.seen.sent.entries()) counterparts.set(message, sent[i] ?? message)
   }

@@ -1,7 +1,7 @@
 /** Given: files that are read and written in one go. Errors name the file. */
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path"
-import { withPathInErrors, syncFolder } from "../../../../10-the-system/given/internal/sync-folder.ts"
+import { withPathInErrors, fsyncFolder } from "../../../../10-the-system/given/internal/fsync-folder.ts"
 
 /** Reads a whole file as UTF-8. */
 export function readText(file: string): string {
@@ -25,5 +25,5 @@ export function replaceText(file: string, text: string): void {
   }
 
   renameSync(draft, file)
-  syncFolder(dirname(file))
+  fsyncFolder(dirname(file))
 }

@@ -5,7 +5,7 @@
 import { lastIndex, lastTerm } from "#04-the-log"
 import { existsSync, rmSync } from "node:fs"
 import { join } from "node:path"
-import { syncFolder } from "../../../../10-the-system/given/internal/sync-folder.ts"
+import { fsyncFolder } from "../../../../10-the-system/given/internal/fsync-folder.ts"
 import type { Saved } from "../../../contract.ts"
 import { readText, replaceText } from "./files.ts"
 import { withNames } from "../members/names.ts"
@@ -39,5 +39,5 @@ export function requireEnd(where: string, saved: Saved): void {
   }
 
   rmSync(file)
-  syncFolder(where)
+  fsyncFolder(where)
 }

@@ -52,15 +52,15 @@ export function openJournal({ folder, where, id, voters }: JournalOptions): Jour
     }
   }
   if (end < bytes.length) folder.truncate(name, end)
-  folder.syncFolder()
-  folder.sync(name)
+  folder.fsyncFolder()
+  folder.fsync(name)
   return {
     node: { ...node, log: { ...node.log, entries } },
     save: (before, after) => {
       const text = JSON.stringify(changes(before, after))
       if (text === "{}") return
       for (const part of [text, "\n"]) folder.append(name, Buffer.from(part))
-      folder.sync(name)
+      folder.fsync(name)
     },
     close: () => folder.close(),
   }

@@ -59,14 +59,14 @@ export function openJournal({ folder, where, id, voters }: JournalOptions): Jour
   const [node, end] = replay(isWhole ? [...lines, tail] : lines, initialNode(id, voters), `${where}/${name}`)
   if (isWhole) folder.append(name, Buffer.from("\n"))
   else folder.truncate(name, end)
-  folder.sync(name)
-  folder.syncFolder()
+  folder.fsync(name)
+  folder.fsyncFolder()
   return {
     node,
     save: (before, after) => {
       folder.append(name, Buffer.from(toLines(before, after)))
-      folder.sync(name)
-      folder.syncFolder()
+      folder.fsync(name)
+      folder.fsyncFolder()
     },
     close: () => folder.close(),
   }

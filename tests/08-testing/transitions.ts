@@ -1,8 +1,8 @@
 /**
- * The shorthand for moments and histories, which are built without any of the student's code. A *moment* is what a
+ * The shorthand for transitions and histories, which are built without any of the student's code. A *transition* is what a
  * property judges: one server's step, all servers' states after it, and the history so far. For example,
  *
- *     momentOf({
+ *     transitionOf({
  *       before: [candidate("n3", { currentTerm: 9, log: logOf(1, 2) })],
  *       after: { id: "n3", role: "leader" },
  *       history: { leaders: { 7: "n1" }, committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }) },
@@ -12,23 +12,23 @@
  * their initial state. Earlier, n1 led term 7, entry 1 was committed in term 1, and entry 2 in term 7.
  */
 import type { Entry, Index, Json, Log, RaftNode, Term } from "../../projects/03-planning/contract.ts"
-import type { History, Moment } from "../../projects/08-testing/contract.ts"
+import type { HistoryVariables, Transition } from "../../projects/08-testing/contract.ts"
 import { candidate, entryOf, leader, server, servers } from "../raft/build.ts"
 import { emptyHistory, figure3, remember } from "../raft/reference.ts"
 
-export interface MomentSpec {
+export interface TransitionSpec {
   /** Servers that are not listed are in their initial state. */
   readonly before?: readonly RaftNode[]
   /** What changes in one server. With a `role`, its vote and a leader's tables are set to match. */
   readonly after: Pick<RaftNode, "id"> & Partial<RaftNode>
-  readonly history?: Partial<History>
+  readonly history?: Partial<HistoryVariables>
 }
 
 /**
- * The moment when one server's state changes. No property is broken beforehand, so it makes no difference
+ * The transition when one server's state changes. No property is broken beforehand, so it makes no difference
  * whether a property looks at the whole cluster or only at what has changed.
  */
-export function momentOf(change: MomentSpec): Moment {
+export function transitionOf(change: TransitionSpec): Transition {
   const nodes = servers(3).map((id) => change.before?.find((node) => node.id === id) ?? server(id))
   const before = nodes.find(({ id }) => id === change.after.id)
   if (!before) throw new Error(`unknown server ${change.after.id}`)
@@ -37,7 +37,7 @@ export function momentOf(change: MomentSpec): Moment {
 
   const idle = { before, after: before, effects: [], nodes, history }
   const wrong = figure3.find(({ broken }) => broken(idle) !== null)
-  if (wrong) throw new Error(`broken before the moment: ${wrong.name}`)
+  if (wrong) throw new Error(`broken before the transition: ${wrong.name}`)
 
   const now = nodes.map((node) => (node === before ? after : node))
   return { before, after, effects: [], nodes: now, history: remember(history, after) }
@@ -52,7 +52,9 @@ function withFields(before: RaftNode, fields: Partial<RaftNode>): RaftNode {
 }
 
 /** A history's committed entries, from index 1: each one's term, and the term in which it was committed. */
-export function committed(...all: readonly { readonly term: Term; readonly by: Term }[]): History["committed"] {
+export function committed(
+  ...all: readonly { readonly term: Term; readonly by: Term }[]
+): HistoryVariables["committed"] {
   return all.map(({ term, by }, i) => ({ ...entryOf(i + 1, term), by }))
 }
 

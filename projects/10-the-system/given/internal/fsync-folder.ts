@@ -2,11 +2,11 @@ import { closeSync, fsyncSync, mkdirSync, openSync } from "node:fs"
 import { dirname, resolve } from "node:path"
 
 /**
- * Given. Puts a folder's list of names on disk. Syncing a file saves only its contents: after a power failure, a new
- * file may be gone unless its folder was synced too.
+ * Given. Puts a folder's list of names on disk. Fsyncing a file saves only its contents: after a power failure, a new
+ * file may be gone unless its folder was fsynced too.
  */
-export function syncFolder(path: string): void {
-  if (process.platform === "win32") return // Windows cannot sync a folder
+export function fsyncFolder(path: string): void {
+  if (process.platform === "win32") return // Windows cannot fsync a folder
 
   const handle = openSync(path, "r")
   try {
@@ -22,12 +22,12 @@ export function makeFolder(path: string): void {
   const outermostNew = mkdirSync(whole, { recursive: true })
   if (outermostNew === undefined) return
 
-  // Each new folder's name is stored in its parent, so sync the parents, from the innermost outwards.
-  for (let made = whole; made.length >= outermostNew.length; made = dirname(made)) syncFolder(dirname(made))
+  // Each new folder's name is stored in its parent, so fsync the parents, from the innermost outwards.
+  for (let made = whole; made.length >= outermostNew.length; made = dirname(made)) fsyncFolder(dirname(made))
 }
 
 /**
- * Given. Node names the file only if opening it fails. This adds it to errors from reading, writing and syncing too.
+ * Given. Node names the file only if opening it fails. This adds it to errors from reading, writing and fsyncing too.
  */
 export function withPathInErrors<T>(path: string, work: () => T): T {
   try {
