@@ -2,7 +2,7 @@
  * An exercise is a file of a project that nothing builds on. The project's `index.ts` does not export it, and its
  * checks load it on its own. So a mistake in it fails no other check, and our version never stands in for it (ADR 57).
  */
-import { folder, parseStage, type Stage } from "./stages.ts"
+import { folder, planningStage, electionStage, type Stage } from "./stages.ts"
 
 export interface Exercise {
   readonly stage: Stage
@@ -17,7 +17,7 @@ export interface Exercise {
 }
 
 export const rollCall: Exercise = {
-  stage: parseStage("3"),
+  stage: planningStage,
   group: "3g",
   file: "roll-call.ts",
   page: "roll-call.md",
@@ -25,7 +25,7 @@ export const rollCall: Exercise = {
 }
 
 export const ownServer: Exercise = {
-  stage: parseStage("7"),
+  stage: electionStage,
   group: "7j",
   file: "own-server.ts",
   page: "own-server.md",

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { writeAtomically } from "../lib/files.ts"
 import { isInAnotherLanguage } from "./project-files.ts"
-import { stagesOf, type Stage } from "./stages.ts"
+import { stagesOf, raftStages, type Stage } from "./stages.ts"
 import { root, scratch } from "../lib/root.ts"
 import { UsageError } from "../lib/usage-error.ts"
 
@@ -53,7 +53,7 @@ export function chooseRoute(route: Route): void {
 
 /** All projects, in the order of a route. Default: the learner's. */
 export function stagesOnRoute(route = chosenRoute() ?? "whole"): readonly Stage[] {
-  const isForeign = route === "raft-first" && stagesOf([4, 5, 6, 7]).some((stage) => isInAnotherLanguage(stage))
+  const isForeign = route === "raft-first" && raftStages.some((stage) => isInAnotherLanguage(stage))
   const order = isForeign ? raftFirstInAnotherLanguage : orders[route]
   return order.flatMap((n) => stagesOf([n]))
 }

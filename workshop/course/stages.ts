@@ -10,27 +10,144 @@ export interface Stage {
   /** The folder's name in `projects/`, `tests/` and `solutions/`. */
   readonly name: string
   readonly title: string
+  /**
+   * A warm-up comes before Raft, a `raft` project writes a part of the algorithm, a tool tests a Raft, and a store runs
+   * one as real servers.
+   */
+  readonly kind: "warm-up" | "raft" | "tool" | "store"
+  /** How many processes share its suite, if the machine has as many cores. A longer suite gets more. */
+  readonly processes: number
+  /** Processes beyond those, whatever the number of cores, for a suite that spends most of its time waiting. */
+  readonly extraProcesses?: number
+  /** Whether its tests wait for sockets, disks and processes. The tests of all other projects are CPU-bound. */
+  readonly isIoBound?: boolean
+  /** If only its server can be written in another language, these are the groups that test it as a black box. */
+  readonly blackBoxGroups?: readonly string[]
+  /** Whether its suite has no seeds to spare, so that it runs all of them even on a slower language. */
+  readonly needsAllSeeds?: boolean
 }
 
-const table: readonly (readonly [name: string, title: string])[] = [
-  ["01-kv-server", "Key-value server"],
-  ["02-traffic-light", "Traffic light"],
-  ["03-planning", "Planning"],
-  ["04-the-log", "The log"],
-  ["05-log-replication", "Log replication"],
-  ["06-consensus", "Consensus"],
-  ["07-leader-election", "Leader election"],
-  ["08-testing", "Testing"],
-  ["09-simulation", "Simulation"],
-  ["10-the-system", "The system"],
-  ["11-the-rest-of-raft", "The rest of Raft"],
+export const kvServerStage: Stage = {
+  n: 1,
+  name: "01-kv-server",
+  title: "Key-value server",
+  kind: "warm-up",
+  processes: 1,
+  isIoBound: true,
+  blackBoxGroups: ["1d", "1f"],
+}
+
+export const trafficLightStage: Stage = {
+  n: 2,
+  name: "02-traffic-light",
+  title: "Traffic light",
+  kind: "warm-up",
+  processes: 1,
+}
+
+export const planningStage: Stage = {
+  n: 3,
+  name: "03-planning",
+  title: "Planning",
+  kind: "warm-up",
+  processes: 1,
+  extraProcesses: 1,
+  isIoBound: true,
+}
+
+export const logStage: Stage = {
+  n: 4,
+  name: "04-the-log",
+  title: "The log",
+  kind: "raft",
+  processes: 2,
+}
+
+export const replicationStage: Stage = {
+  n: 5,
+  name: "05-log-replication",
+  title: "Log replication",
+  kind: "raft",
+  processes: 2,
+  needsAllSeeds: true,
+}
+
+export const consensusStage: Stage = {
+  n: 6,
+  name: "06-consensus",
+  title: "Consensus",
+  kind: "raft",
+  processes: 2,
+  needsAllSeeds: true,
+}
+
+/** The last of the projects that make up a Raft. */
+export const electionStage: Stage = {
+  n: 7,
+  name: "07-leader-election",
+  title: "Leader election",
+  kind: "raft",
+  processes: 2,
+  needsAllSeeds: true,
+}
+
+export const testingStage: Stage = {
+  n: 8,
+  name: "08-testing",
+  title: "Testing",
+  kind: "tool",
+  processes: 4,
+}
+
+export const simulationStage: Stage = {
+  n: 9,
+  name: "09-simulation",
+  title: "Simulation",
+  kind: "tool",
+  processes: 4,
+}
+
+export const systemStage: Stage = {
+  n: 10,
+  name: "10-the-system",
+  title: "The system",
+  kind: "store",
+  processes: 4,
+  extraProcesses: 2,
+  isIoBound: true,
+  blackBoxGroups: ["10f"],
+}
+
+/** The stage that extends Raft. Only the lab links its bugs into a Raft; the searches do not know its messages. */
+export const fullStage: Stage = {
+  n: 11,
+  name: "11-the-rest-of-raft",
+  title: "The rest of Raft",
+  kind: "store",
+  processes: 4,
+  isIoBound: true,
+}
+
+/** All stages, in the order of their numbers. */
+export const stages: readonly Stage[] = [
+  kvServerStage,
+  trafficLightStage,
+  planningStage,
+  logStage,
+  replicationStage,
+  consensusStage,
+  electionStage,
+  testingStage,
+  simulationStage,
+  systemStage,
+  fullStage,
 ]
 
-export const stages: readonly Stage[] = table.map(([name, title], index) => ({
-  n: index + 1,
-  name,
-  title,
-}))
+/** The stages that make up Raft. Their mutants are linked into complete Raft implementations. */
+export const raftStages: readonly Stage[] = stages.filter(({ kind }) => kind === "raft")
+
+/** The stages whose code a running Raft needs. These are `raftStages`, and the kernel and the node of project 3. */
+export const stagesOfWholeRaft: readonly Stage[] = [planningStage, ...raftStages]
 
 /** Parses `4` or `04-the-log`. */
 export function parseStage(text: string): Stage {

@@ -1,7 +1,7 @@
 /** Explores all states of project 2's crossing, so that the traffic light page can show it without running its code. */
 import { existsSync } from "node:fs"
 import type { CrossingEvent, Project, SetLight } from "../../projects/02-traffic-light/contract.ts"
-import { parseStage } from "../course/stages.ts"
+import { trafficLightStage } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
 import { codeSourceOf } from "../run/load-mutants.ts"
 import { runWithin } from "../suite/time-limit.ts"
@@ -37,7 +37,7 @@ const events: readonly CrossingEvent[] = [
   { type: "button", direction: "EW" },
 ]
 
-const stage = parseStage("2")
+const stage = trafficLightStage
 
 /**
  * No correct crossing has this many states. If there are more, the state probably contains a number that keeps growing.

@@ -4,7 +4,7 @@ import { basename, join } from "node:path"
 import { filesIn } from "../lib/files.ts"
 import { languageOf } from "../course/project-files.ts"
 import { readSkeletons, type Skeletons } from "../course/skeletons.ts"
-import { folder, stages, type Stage } from "../course/stages.ts"
+import { folder, stages, kvServerStage, systemStage, type Stage } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
 import { root } from "../lib/root.ts"
 import { isStarted } from "./progress.ts"
@@ -71,8 +71,8 @@ export function skeletonIn(language: string | undefined, stage: Stage): Skeleton
 
   // In projects 1 and 10, only the server is in the other language. In project 10, it is a standalone program that the
   // suite starts.
-  if (stage.n === 1) return { ...files, [server]: forward(["startServer"]) }
-  if (stage.n === 10) return { ...files, [index]: given + (shipped[index] ?? "") }
+  if (stage === kvServerStage) return { ...files, [server]: forward(["startServer"]) }
+  if (stage === systemStage) return { ...files, [index]: given + (shipped[index] ?? "") }
 
   const names = exportsIn(shipped[`${path}/contract.ts`] ?? "")
   const kept = Object.entries(files).filter(([file]) => !file.endsWith(".ts") || /\/(given\/|contract)/.test(file))

@@ -7,7 +7,7 @@ import { dirname, join } from "node:path"
 import { filesIn } from "../lib/files.ts"
 import { kit, sealedPath } from "../course/sealed/kit-info.ts"
 import { unseal, type Texts } from "../course/sealed/seal.ts"
-import { folder, parseStage, stages, type Stage } from "../course/stages.ts"
+import { folder, raftStages, type Stage } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
 import { root } from "../lib/root.ts"
 import { parseMutants, type Bug, type Swap, type Variant } from "../suite/mutants.ts"
@@ -29,12 +29,6 @@ export function sealedLink(name: string): string | undefined {
   }
   return unsealed[name]
 }
-
-/** The stages that make up Raft. Their mutants are linked into complete Raft implementations. */
-export const raftStages: readonly Stage[] = stages.filter(({ n }) => n >= 4 && n <= 7)
-
-/** The stage that extends Raft. Only the lab links its bugs into a Raft; the searches do not know its messages. */
-export const fullStage: Stage = parseStage("11")
 
 interface Mutants {
   readonly bugs: readonly Bug[]

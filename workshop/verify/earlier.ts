@@ -1,12 +1,12 @@
 /** Project 11 runs on the student's own projects 4 to 7, so its suite must also pass on their variants. */
-import { folder, type Stage } from "../course/stages.ts"
+import { folder, fullStage, type Stage } from "../course/stages.ts"
 import type { Edit, Variant } from "../suite/mutants.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
 import { mutantName, raftMutants } from "../run/load-mutants.ts"
 
 /** The variants of projects 4 to 7, as variants of `stage`. */
 export function earlierVariants(stage: Stage): readonly Variant[] {
-  if (stage.n !== 11) return []
+  if (stage !== fullStage) return []
 
   return raftMutants().flatMap(({ stage: earlier, variants }) =>
     variants.map((variant) => ({

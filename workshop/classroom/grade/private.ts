@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs"
 import { join } from "node:path"
 import { hashFiles, readFiles } from "../../lib/files.ts"
-import { parseStage, stages, type Stage } from "../../course/stages.ts"
+import { stages, testingStage, raftStages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
-import { loadMutants, codeSourceOf, privateBugs, raftStages } from "../../run/load-mutants.ts"
+import { loadMutants, codeSourceOf, privateBugs } from "../../run/load-mutants.ts"
 import { applyEdits } from "../../suite/mutants.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import { filesBelow, pathFrom, questionsFile, seemsMeantToCount, withImports } from "./private-files.ts"
@@ -28,7 +28,7 @@ export interface PrivateFolder {
 export const nothingPrivate: PrivateFolder = { folder: "", checks: () => [], hasBugs: false, files: [], digest: "" }
 
 /** The project in which students' checks must find the planted bugs. */
-const bugHunt: Stage = parseStage("8")
+const bugHunt: Stage = testingStage
 
 export const addsChecks = ({ checks, hasBugs }: PrivateFolder, stage: Stage): boolean =>
   checks(stage).length > 0 || (hasBugs && stage.n === bugHunt.n)

@@ -189,7 +189,7 @@ export class SubmissionJudge {
       privateFolder.folder === ""
         ? []
         : [privateFolder.folder, ...privateFolder.files.filter((file) => !file.startsWith(privateFolder.folder))]
-    const untrusted = !trust && stage.n < 10 // projects 10 and 11 are too large to reload for every check
+    const untrusted = !trust && stage.kind !== "store" // projects 10 and 11 are too large to reload for every check
 
     return withCleanUp(async (after) => {
       const hardLimitSeconds = 2 * seconds + 60 // well above `seconds`, which normally ends the run

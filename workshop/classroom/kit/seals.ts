@@ -7,11 +7,11 @@ import { bundleDefaults } from "../../run/compile/compile.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { bundleSuite, suiteName } from "../../run/bundle-suite.ts"
 import { allEntries, entryFor, linkedText, type EntryName } from "../../raft/link/link.ts"
-import { mixtures, codeSourceOf, fullStage, loadMutants, mutantName, raftMutants } from "../../run/load-mutants.ts"
+import { mixtures, codeSourceOf, loadMutants, mutantName, raftMutants } from "../../run/load-mutants.ts"
 import { sealedPath } from "../../course/sealed/kit-info.ts"
 import { seal, type Texts } from "../../course/sealed/seal.ts"
 import { sourcesIn, type Files } from "../../lib/files.ts"
-import { folder, stages, type Stage } from "../../course/stages.ts"
+import { folder, stages, fullStage, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 
 export async function sealSuites(): Promise<Files> {

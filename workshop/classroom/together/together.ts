@@ -4,7 +4,7 @@ import { join, dirname } from "node:path"
 import { promisify } from "node:util"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { isInAnotherLanguage } from "../../course/project-files.ts"
-import { parseStage, parseStages } from "../../course/stages.ts"
+import { electionStage, raftStages, stagesOfWholeRaft } from "../../course/stages.ts"
 import { bundleText, bundleProject } from "../../run/bundle.ts"
 import { limitBundler } from "../../run/compile/bundler-process.ts"
 import { cagedCommand, environment, openCage } from "../../run/cage/cage.ts"
@@ -29,9 +29,6 @@ export const inAnotherLanguage = "not tried, since this command can run only Typ
 export interface ClassOutcome extends Pick<StudentOutcome, "verdict"> {
   readonly members: readonly string[]
 }
-
-/** The last of the projects that make up a Raft. */
-const lastStage = parseStage("7")
 
 /** The limits for one search: CPU time in seconds, memory in MiB. */
 const limits = { seconds: 60, memory: 1024 }
@@ -99,18 +96,20 @@ async function bundleRaft(
   submission: Submission,
   folder: string,
 ): Promise<{ readonly module: string | null; readonly problem?: NoSearch }> {
-  const { files } = readSubmission(submission, parseStages("3-7"))
+  const { files } = readSubmission(submission, stagesOfWholeRaft)
 
   return await withCleanUp(async (after) => {
-    const subject = layOut("a submission", lastStage, files)
+    const subject = layOut("a submission", electionStage, files)
     after(() => removeTree(subject.tree))
 
-    if (!isStarted(lastStage, subject.tree)) return { module: null, problem: "not started" } as const
+    if (!isStarted(electionStage, subject.tree)) return { module: null, problem: "not started" } as const
 
-    const isForeign = parseStages("4-7").some((stage) => isInAnotherLanguage(stage, subject.tree))
+    const isForeign = raftStages.some((stage) => isInAnotherLanguage(stage, subject.tree))
     if (isForeign) return { module: null, problem: inAnotherLanguage } as const
 
-    return await bundleProject(lastStage, codeSourceForTool(subject, lastStage, undefined), folder, { isFenced: true })
+    return await bundleProject(electionStage, codeSourceForTool(subject, electionStage, undefined), folder, {
+      isFenced: true,
+    })
   }).catch(() => ({ module: null, problem: "does not load" }) as const)
 }
 

@@ -1,5 +1,5 @@
 import type { Project as Testing } from "../../../projects/08-testing/contract.ts"
-import { stagesOf, type Stage } from "../../course/stages.ts"
+import { replicationStage, consensusStage, electionStage, stagesOfWholeRaft, type Stage } from "../../course/stages.ts"
 import { choosesProgram } from "../../raft/program/index.ts"
 import { isDeterministic, saveSchedule } from "../../raft/scenes/saved-scenes.ts"
 import { chooseRaft, type Choice, type Chosen } from "../../raft/choose/choose.ts"
@@ -18,8 +18,8 @@ const timeLimitMs = 2_000
 const usualSchedules = 2_000
 const schedulesForProgram = 50
 
-/** The ids of the checks whose failures a search can reproduce: those of projects 5 to 7. */
-const reproducibleId = /^[5-7]/
+/** The projects whose failures a search can reproduce. */
+const reproducibleStages = [replicationStage, consensusStage, electionStage]
 
 /**
  * After a failed check, searches for a Figure 3 violation with the same cause. Returns instructions for viewing the
@@ -41,7 +41,7 @@ export async function counterexample(
 
 function hasReproducibleFailure(outcome: SuiteOutcome): boolean {
   const next = nextToFix(outcome)
-  if (!next?.failure || !reproducibleId.test(next.id) || exerciseCheckedBy(next)) return false
+  if (!next?.failure || !reproducibleStages.includes(outcome.stage) || exerciseCheckedBy(next)) return false
   return !["not-written", "hung", "load"].includes(next.failure.kind)
 }
 
@@ -52,7 +52,7 @@ function hasUnusedUnfinishedProject(tested: Stage): boolean {
   const isUsed = (stage: Stage): boolean =>
     stage === tested || (stage.n < tested.n && !laterProjects(tested).includes(stage))
 
-  return stagesOf([3, 4, 5, 6, 7]).some((stage) => isStarted(stage) && !canBuildOn(stage) && !isUsed(stage))
+  return stagesOfWholeRaft.some((stage) => isStarted(stage) && !canBuildOn(stage) && !isUsed(stage))
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { Bounds, Exhausted, Violation } from "../../../projects/08-testing/contract.ts"
-import { parseStage } from "../../course/stages.ts"
+import { testingStage } from "../../course/stages.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { bold, count, red, wrapForTerminal } from "../../lib/text/style.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
@@ -19,7 +19,7 @@ const link = (source: CodeSource) => linkTesting(source)
 /** `workshop exhaust`: tries every schedule within the bounds. True if no property is violated. */
 export async function exhaust(options: ExhaustOptions): Promise<boolean> {
   const heading = `Exhaustive search · ${options.servers} servers`
-  return withRaft(heading, parseStage("8"), options, link, (chosen, testing) => {
+  return withRaft(heading, testingStage, options, link, (chosen, testing) => {
     const started = performance.now()
     const result = tryAll(options, chosen, testing)
 

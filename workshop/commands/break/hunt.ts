@@ -4,7 +4,7 @@
  */
 import type { CreateNemesis } from "../../../projects/09-simulation/contract.ts"
 import { hasReference, requireSuites } from "../../course/sealed/kit-info.ts"
-import { parseStage, stages } from "../../course/stages.ts"
+import { stages, simulationStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
@@ -45,7 +45,7 @@ export interface HuntOptions extends Omit<Choice, "servers"> {
   readonly hint?: boolean
 }
 
-const stage = parseStage("9")
+const stage = simulationStage
 
 /** A nemesis needs nothing of the earlier projects but their types, so a mistake in those must not get in its way. */
 const learnersCode: CodeSource = {

@@ -5,7 +5,7 @@ import { linkTesting } from "../../raft/link/link.ts"
 import type { TestingWithLaws } from "../../raft/link/with-laws.ts"
 import { isUnusual } from "../../raft/link/unusual.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
-import { parseStage } from "../../course/stages.ts"
+import { testingStage } from "../../course/stages.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, wrapForTerminal, red, wrap } from "../../lib/text/style.ts"
@@ -31,7 +31,7 @@ const link = (source: CodeSource, { program }: Chosen) => linkTesting(source, pr
  * none is found.
  */
 export async function search(options: RandomOptions): Promise<boolean> {
-  return withRaft(`Search · ${options.servers} servers`, parseStage("8"), options, link, (chosen, testing) =>
+  return withRaft(`Search · ${options.servers} servers`, testingStage, options, link, (chosen, testing) =>
     searchWith(options, chosen, testing),
   )
 }

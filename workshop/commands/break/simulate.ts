@@ -16,7 +16,7 @@ import {
 } from "../../raft/simulation/runs.ts"
 import { onRecentEntries } from "../../raft/simulation/recent.ts"
 import { requireWritable } from "../../lib/files.ts"
-import { parseStage } from "../../course/stages.ts"
+import { simulationStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { searchForScene } from "./counterexample.ts"
@@ -59,7 +59,7 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
   const options = resolveOptions(given)
   const choice = { ...options, servers: options.servers ?? usualServers }
 
-  return withRaft(formatHeading(options), parseStage("9"), choice, link, async (chosen, simulation, source) => {
+  return withRaft(formatHeading(options), simulationStage, choice, link, async (chosen, simulation, source) => {
     const testing = await linkTesting(reference, chosen.program?.laws)
     const hunting = await linkHunting(chosen.raft)
     if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)

@@ -59,7 +59,7 @@ function formatSuggestions(): readonly string[] {
   const started = stages.filter((stage) => isStarted(stage))
   const isNew = started.length === 0
   const isRaftFirst = chosenRoute() === "raft-first"
-  const hasBegunRaft = started.some(({ n }) => n >= 4)
+  const hasBegunRaft = started.some(({ kind }) => kind !== "warm-up")
 
   const lines: string[] = []
   const suggest = (question: string, answer: string) => lines.push(`${question.padEnd(labelWidth)} ${answer}`)

@@ -4,7 +4,7 @@ import { filledInFor, linkMutant, linkRaft, linkTesting } from "../../raft/link/
 import { findBug } from "../../raft/link/changed-rafts.ts"
 import { reference } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
-import { parseStage } from "../../course/stages.ts"
+import { parseStage, testingStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, count, dim, green, mark, red, wrap, messageOf } from "../../lib/text/style.ts"
@@ -16,7 +16,6 @@ const timeLimit = 5_000
 
 /** `workshop test 8 --bug ID`: shows which of the student's own checks detect a planted bug. True if one does. */
 export async function tryChecks(stageText: string | undefined, id: string, on: Whose): Promise<boolean> {
-  const testingStage = parseStage("8")
   if (stageText === undefined || parseStage(stageText) !== testingStage) {
     throw new UsageError("--bug is for project 8's checks: npx workshop test 8 --bug ID")
   }

@@ -1,6 +1,6 @@
 import type { After } from "../../lib/clean-up.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
-import { parseStage } from "../../course/stages.ts"
+import { parseStage, trafficLightStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bundleServer } from "../../run/bundle.ts"
 import { describeUnwritten, formatReplacedWork } from "../../run/compile/fill-in.ts"
@@ -68,7 +68,7 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   }
 
   if (name === "traffic-light") {
-    const crossing = bug === undefined ? (subject ?? "mine") : findBug(bug, [parseStage("2")]).bug.id
+    const crossing = bug === undefined ? (subject ?? "mine") : findBug(bug, [trafficLightStage]).bug.id
     return { address: await serveCrossing(after, crossing, options), title: "The traffic light" }
   }
 

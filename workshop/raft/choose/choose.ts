@@ -4,7 +4,7 @@ import { isStarted, wasDone } from "../../run/progress.ts"
 import { type CodeSource, reference } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
 import { skippedProjects } from "../../course/routes.ts"
-import { parseStage, type Stage } from "../../course/stages.ts"
+import { planningStage, logStage, electionStage, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { describeUnwritten, type FilledIn } from "../../run/compile/fill-in.ts"
@@ -190,12 +190,13 @@ interface LoadedSubject extends Pick<Chosen, "raft" | "what"> {
 
 async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedSubject> {
   // On the route "Raft first", the learner's own code begins with project 4.
-  const first = skippedProjects().includes(3) && !isStarted(parseStage("3")) ? 4 : 3
-  const yours = on === "ours" ? "your project 7" : `your projects ${first} to 7`
+  const skipsPlanning = skippedProjects().includes(planningStage.n) && !isStarted(planningStage)
+  const first = skipsPlanning ? logStage : planningStage
+  const yours = on === "ours" ? "your project 7" : `your projects ${first.n} to 7`
   const what = { ours: "our solution", mine: yours }[name] ?? name
   const onOurs = on === "ours" && name !== "ours" ? ", with our earlier projects" : ""
 
-  const raft = await linkRaft(findCode(name, parseStage("7"), on))
+  const raft = await linkRaft(findCode(name, electionStage, on))
   const consensus = { ...raft.consensus, serve: withPlaces(raft.consensus.serve) }
   const filledIn = filledInFor(raft)
   return {

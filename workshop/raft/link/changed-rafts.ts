@@ -2,10 +2,10 @@
  * Our Raft with one change: all that `--bug` can name, and the list that the lab, the site and the game choose from.
  */
 import { kit } from "../../course/sealed/kit-info.ts"
-import { type Stage, stages } from "../../course/stages.ts"
+import { stages, fullStage, raftStages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { reference } from "../../run/code-source.ts"
-import { fullStage, linkableMutants, raftStages } from "../../run/load-mutants.ts"
+import { linkableMutants } from "../../run/load-mutants.ts"
 import type { Bug, Variant } from "../../suite/mutants.ts"
 import { linkedText, mutantText } from "./link.ts"
 import { parseRaftName } from "./raft-name.ts"
@@ -116,10 +116,10 @@ function runsInLab({ planted, unsafe }: RaftChange): boolean {
 
 /** A command that can run a change. */
 function commandFor(change: RaftChange): string {
-  const n = change.planted?.stage.n ?? 0
+  const stage = change.planted?.stage
   if (runsInLab(change)) return "lab"
   if (change.planted?.bug.edit.some(({ file }) => file === "crossing.ts")) return "lab traffic-light"
-  return n >= 10 ? `lab --cluster --project ${n}` : `verify ${n}`
+  return stage?.kind === "store" ? `lab --cluster --project ${stage.n}` : `verify ${stage?.n ?? 0}`
 }
 
 function findForLab(id: string): RaftChange {

@@ -1,10 +1,10 @@
 import { importedStages } from "../../course/project-files.ts"
-import { type Stage, parseStage } from "../../course/stages.ts"
+import { parseStage, raftStages, type Stage } from "../../course/stages.ts"
 import { findSubject, codeSourceForTool, reference, type CodeSource } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
 import { isStarted, NothingWritten } from "../../run/progress.ts"
 import { bundleServer } from "../../run/bundle.ts"
-import { codeSourceOf, raftStages } from "../../run/load-mutants.ts"
+import { codeSourceOf } from "../../run/load-mutants.ts"
 import { findBug } from "./changed-rafts.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 

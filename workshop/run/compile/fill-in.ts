@@ -5,7 +5,7 @@
 import { isInAnotherLanguage } from "../../course/project-files.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
-import { folder, type Stage } from "../../course/stages.ts"
+import { folder, logStage, testingStage, systemStage, type Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../code-source.ts"
 import type { Promised } from "./promises.ts"
 import type { Attempt } from "./student-files.ts"
@@ -31,15 +31,15 @@ export function mayFillIn({ fillIn, neverFillIn = [], tree }: CodeSource, stage:
   // From here on, `fillIn` is the number of the project under test.
 
   // In another language, project 10 is only the server. The suite needs a client to talk to it.
-  if (stage.n === 10 && promised.file === "client.ts" && isInAnotherLanguage(stage, tree)) return true
+  if (stage === systemStage && promised.file === "client.ts" && isInAnotherLanguage(stage, tree)) return true
   if (fillIn === stage.n) {
     const isGiven = promised.stubs.length === 0
     return isGiven || (promised.isOptional && !neverFillIn.includes(promised.file))
   }
 
   // With our Raft at hand, project 8's checks could find every planted bug by comparing the two.
-  const isRaftLogic = stage.n > 4 || promised.name === "appendEntries"
-  if (fillIn === 8 && isRaftLogic) return false
+  const isRaftLogic = stage.n > logStage.n || promised.name === "appendEntries"
+  if (fillIn === testingStage.n && isRaftLogic) return false
   return stage.n < fillIn
 }
 

@@ -4,12 +4,12 @@
  */
 import { createHash } from "node:crypto"
 import { availableParallelism } from "node:os"
-import { stagesOf, type Stage } from "../../../course/stages.ts"
+import { raftStages, stages, type Stage } from "../../../course/stages.ts"
 import { withCleanUp } from "../../../lib/clean-up.ts"
 import { inParallel } from "../../../lib/concurrency.ts"
 import { print, progressLine } from "../../../lib/text/output.ts"
 import { removeTree } from "../../../lib/trees.ts"
-import { loadMutants, raftStages } from "../../../run/load-mutants.ts"
+import { loadMutants } from "../../../run/load-mutants.ts"
 import { SuiteRunner } from "../../../run/suite-runner.ts"
 import type { Bug } from "../../../suite/mutants.ts"
 import { median } from "../statistics.ts"
@@ -23,7 +23,7 @@ interface Question {
 
 type Answer = Question & Screen
 
-const otherStages = stagesOf([1, 2, 3, 8, 9, 10, 11])
+const otherStages = stages.filter(({ kind }) => kind !== "raft")
 
 /** How many bugs of each project are tried. */
 const sampleSizes = { daily: 12, weekly: 20 }
