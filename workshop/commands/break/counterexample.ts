@@ -27,16 +27,29 @@ const reproducibleStages = [replicationStage, consensusStage, electionStage]
  */
 export async function counterexample(
   outcome: SuiteOutcome,
-  { on, isLight }: SessionOptions,
+  { on, effort }: SessionOptions,
 ): Promise<readonly string[]> {
   if (!hasReproducibleFailure(outcome) || hasUnusedUnfinishedProject(outcome.stage)) return []
 
-  console.log = () => undefined // the student's code now runs thousands of times in this process
+  // The student's code now runs thousands of times in this process.
+  return await withoutConsoleLog(async () => {
+    const choice = { subject: undefined, on: on === "ours" ? on : undefined, bug: undefined, servers: 3 }
+    const chosen = await chooseRaft(choice)
+    const testing = await linkTesting(reference)
+    return searchForScene(testing, chosen, choice, usualSchedules * effort.maxThoroughness)
+  })
+}
 
-  const choice = { subject: undefined, on: on === "ours" ? on : undefined, bug: undefined, servers: 3 }
-  const chosen = await chooseRaft(choice)
-  const testing = await linkTesting(reference)
-  return searchForScene(testing, chosen, choice, isLight ? usualSchedules / 10 : usualSchedules)
+/** Silences `console.log` until `work` has ended. */
+async function withoutConsoleLog<T>(work: () => Promise<T>): Promise<T> {
+  const log = console.log
+  console.log = () => undefined
+
+  try {
+    return await work()
+  } finally {
+    console.log = log
+  }
 }
 
 function hasReproducibleFailure(outcome: SuiteOutcome): boolean {

@@ -12,6 +12,7 @@ import { formatSummary } from "../results/report.ts"
 import { formatFirstFailure } from "../results/failure.ts"
 import { formatNumbered } from "../../lib/text/list.ts"
 import { namedStage } from "../../run/progress.ts"
+import { fullEffort } from "../../run/effort.ts"
 
 /**
  * `workshop blame`: finds the faulty project by testing with the student's earlier projects, then with ours. True if
@@ -65,7 +66,7 @@ async function runSuite(stage: Stage, on: Whose, what: string): Promise<SuiteOut
   }
 
   const outcome = await withCleanUp((after) => {
-    const session = new TestSession(after, stage, { subject: "mine", on, isLight: false })
+    const session = new TestSession(after, stage, { subject: "mine", on, effort: fullEffort })
     return session.run({ onCheck }, { seed: null, only: [], isTrial: on === "ours" })
   })
   progress.clear()

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { program } from "../../commands/main.ts"
+import { createProgram } from "../../commands/main.ts"
 import { changedRafts } from "../../raft/link/changed-rafts.ts"
 import { exitCodes, expectExit, expectSuccess, expectUsageError, runInProcess } from "../helpers/run-here.ts"
 
@@ -12,7 +12,7 @@ test("--help has every command, in four groups, on 40 lines of 80 columns", asyn
   expect(headings).toEqual(["Learn", "See", "Break", "Teach"])
 
   const listed = out.match(/(?<=^ {2})\w+/gm)
-  const names = program.commands.map((command) => command.name())
+  const names = createProgram().commands.map((command) => command.name())
   expect(listed?.toSorted()).toEqual(names.toSorted())
 })
 

@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { CommanderError } from "commander"
 import { vi } from "vitest"
 import type { Document } from "../../book/markdown.ts"
-import { program } from "../../commands/main.ts"
+import { createProgram } from "../../commands/main.ts"
 import { root } from "../../lib/root.ts"
 import { commandsIn, shellProblem, wordsOf } from "./shell.ts"
 
@@ -14,6 +14,7 @@ const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
 const wouldRun = new Error("the command would run")
 let isChecking = false
 
+const program = createProgram()
 program.hook("preAction", () => {
   if (isChecking) throw wouldRun
 })

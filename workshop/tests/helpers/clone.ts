@@ -11,6 +11,7 @@ import { writeFiles } from "../../lib/files.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { root } from "../../lib/root.ts"
 import { capture, exitCodes, expectExit, type CommandResult } from "./run-here.ts"
+import type { Effort } from "../../run/effort.ts"
 
 /** Even on a busy machine, only a hung process takes this long. */
 export const hangTimeoutMs = 600_000
@@ -162,6 +163,8 @@ export class Clone extends SharedClone {
   }
 }
 
+const lightEffort: Effort = { maxThoroughness: 0.1, maxProcesses: 1, checksTypes: false }
+
 /**
  * A clone whose commands run in this process, with fewer seeds and no type check, at less than half the cost.
  * They must run one at a time, and paths must be absolute.
@@ -175,9 +178,8 @@ export class LightClone extends Clone {
   override async workshop(...args: readonly string[]): Promise<CommandResult> {
     this.#main ??= await this.#load()
     const run = this.#main
-    const isLight = true
 
-    return await capture(() => run(args, isLight))
+    return await capture(() => run(args, lightEffort))
   }
 
   /** Loads the clone's own bundle of the command, since `root` is fixed when a module loads. */

@@ -37,7 +37,6 @@ export async function capture(run: () => Promise<void>): Promise<CommandResult> 
   const err = recordWrites(process.stderr)
 
   const savedExitCode = process.exitCode
-  const log = console.log
   process.exitCode = 0
 
   try {
@@ -45,7 +44,6 @@ export async function capture(run: () => Promise<void>): Promise<CommandResult> 
     return { code: Number(process.exitCode), out: out(), err: err() }
   } finally {
     process.exitCode = savedExitCode
-    console.log = log // `workshop test` silences it while it searches for a counterexample
     vi.restoreAllMocks()
   }
 }

@@ -1,0 +1,11 @@
+/** Limits on how much work `workshop test` does. */
+export interface Effort {
+  /** The largest share of the usual random seeds and schedules that is run, from 0 to 1. */
+  readonly maxThoroughness: number
+  /** The most processes that may share a suite. */
+  readonly maxProcesses: number
+  /** Whether the project's type errors are looked for. */
+  readonly checksTypes: boolean
+}
+
+export const fullEffort: Effort = { maxThoroughness: 1, maxProcesses: Infinity, checksTypes: true }
