@@ -158,7 +158,7 @@ export function brokenRules(
   }
 
   if (failure?.kind === "mutated" && !exerciseCheckedBy(check)) {
-    const aboutPurity = readSpec(stage).rules.filter(({ text }) => /^(Pure|Plain data)/.test(text))
+    const aboutPurity = readSpec(stage).rules.filter(({ isAboutPurity }) => isAboutPurity)
     return aboutPurity.map(({ number }) => number)
   }
 

@@ -59,6 +59,15 @@ describe("specs", () => {
     ])
   })
 
+  test("a marker, not the wording, says which rule is about purity", () => {
+    const page = ["## Rules", item(1, "**Pure.** a"), item(2, "**Hands off.** b <!--purity-->")]
+
+    expect(parseRules(page.join("\n"))).toMatchObject([
+      { text: "Pure. a", isAboutPurity: false },
+      { text: "Hands off. b", isAboutPurity: true },
+    ])
+  })
+
   test("a page of version 2, which a student has kept for their notes, is recognized as outdated", () => {
     const page = ["## Rules", "1. **Name.** a", "   b", "", "<!-- -->", "", "41. _Further_ (in your `f`): c"]
 
