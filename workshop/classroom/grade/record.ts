@@ -13,6 +13,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import type { Stage } from "../../course/stages.ts"
 import { brokenRules, nextToFix, passes, type CheckOutcome } from "../../run/outcome.ts"
 import { person } from "./person.ts"
+import { formatLocation } from "../../lib/location.ts"
 
 const maxMessageLength = 2_000
 const unprintable = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\ufffe\uffff]|\p{Surrogate}/gu
@@ -156,7 +157,11 @@ function errorOf({ kind, place, thrownAt, summary }: Failure): string | undefine
   if (kind === "broken") return undefined
   if (kind === "hung") return kind
 
-  return studentLine(thrownAt) ?? studentLine(place) ?? printable(summary).replace(/\d+/g, "")
+  return (
+    studentLine(thrownAt && formatLocation(thrownAt)) ??
+    studentLine(place && formatLocation(place)) ??
+    printable(summary).replace(/\d+/g, "")
+  )
 }
 
 /** Returns a `file:line` from `projects/` on, or `undefined` if it is not in a file that the student wrote. */

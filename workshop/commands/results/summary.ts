@@ -26,6 +26,7 @@ import type { Printed, RunRecord } from "./run-record.ts"
 import { stateInModules } from "../../run/places/module-state.ts"
 import { projectsInUse } from "../../run/stand-ins.ts"
 import { isUndecided } from "../../suite/protocol.ts"
+import { formatLocation } from "../../lib/location.ts"
 
 /** The failure to show, if there is one that the learner can fix now. */
 export function firstFailure({ next }: RunRecord): CheckOutcome | undefined {
@@ -124,7 +125,7 @@ function sharedStateBlocks(record: RunRecord): readonly Block[] {
   const shownFirst = ids.toSorted((a, b) => Number(b === shown) - Number(a === shown))
   const variables =
     subject === "mine" ? [stage, ...projectsInUse(stage)].flatMap((project) => stateInModules(project)) : []
-  const names = variables.slice(0, 2).map(({ name, place }) => `\`${name}\` at ${place}`)
+  const names = variables.slice(0, 2).map(({ name, place }) => `\`${name}\` at ${formatLocation(place)}`)
   const ending = names.length > 0 ? `: see ${names.join(" and ")}` : "."
 
   const text =

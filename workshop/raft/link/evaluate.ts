@@ -1,6 +1,7 @@
 import { SourceMap, type SourceMapPayload } from "node:module"
 import { Script } from "node:vm"
 import { deepFreeze } from "../../suite/freeze.ts"
+import type { Location } from "../../lib/location.ts"
 
 /** The source maps of the evaluated modules, in base 64. Stack traces call the module at position N `linked-N.cjs`. */
 const maps: string[] = []
@@ -31,23 +32,24 @@ const stackFrame = /^ +at (.+):(\d+):(\d+)\)?$/gm
 const studentPath = /\bprojects\/[\w-]+\/(?!given\/)(?!.*\bprojects\/).+$/
 
 /** The topmost stack frame in a student's project, in any language, such as `projects/04-the-log/index.ts:12`. */
-export function studentFrameOf({ stack = "" }: Error): string | undefined {
+export function studentFrameOf({ stack = "" }: Error): Location | undefined {
   for (const [, file = "", row = "", column = ""] of stack.matchAll(stackFrame)) {
     const moduleNumber = /linked-(\d+)\.cjs$/.exec(file)?.[1]
     const map = maps[Number(moduleNumber)]
-    const place = map === undefined ? `${file}:${row}` : originalPlace(map, Number(row), Number(column))
+    const place = map === undefined ? { file, line: Number(row) } : originalPlace(map, Number(row), Number(column))
+    if (!place) continue
 
-    const inProject = studentPath.exec(place.replaceAll("\\", "/"))?.[0]
+    const inProject = studentPath.exec(place.file.replaceAll("\\", "/"))?.[0]
     if (inProject === undefined) continue
 
-    const isUnmappedJavaScript = map === undefined && /\.[cm]?js:/.test(inProject)
-    if (!isUnmappedJavaScript) return inProject
+    const isUnmappedJavaScript = map === undefined && /\.[cm]?js$/.test(inProject)
+    if (!isUnmappedJavaScript) return { ...place, file: inProject }
   }
   return undefined
 }
 
-function originalPlace(map: string, row: number, column: number): string {
+function originalPlace(map: string, row: number, column: number): Location | undefined {
   const payload = JSON.parse(Buffer.from(map, "base64").toString()) as SourceMapPayload
   const entry = new SourceMap(payload).findEntry(row - 1, column - 1)
-  return "originalSource" in entry ? `${entry.originalSource}:${entry.originalLine + 1}` : ""
+  return "originalSource" in entry ? { file: entry.originalSource, line: entry.originalLine + 1 } : undefined
 }

@@ -2,6 +2,7 @@ import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.
 import { deepFreeze, isMutation } from "../../suite/freeze.ts"
 import { studentFrameOf } from "./evaluate.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
+import { formatLocation } from "../../lib/location.ts"
 
 /** Combines several Raft implementations so that each server can run a different one. */
 export function mixRafts(raftOf: (id: string) => Raft): Raft {
@@ -55,7 +56,7 @@ export function withPlaces<Args extends readonly unknown[], Result>(
 
       const place = studentFrameOf(error.cause instanceof Error ? error.cause : error)
       if (place === undefined) throw error
-      throw Object.assign(new Error(atPlace(error.message, place)), { name: error.name })
+      throw Object.assign(new Error(atPlace(error.message, formatLocation(place))), { name: error.name })
     }
   }
 }

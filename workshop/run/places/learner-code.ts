@@ -6,12 +6,12 @@ import { foreignSourceOf, ownFiles } from "../../course/project-files.ts"
 import type { Stage } from "../../course/stages.ts"
 import { readFiles } from "../../lib/files.ts"
 import { escapeRegExp } from "../../lib/text/escape-regexp.ts"
+import type { Location } from "../../lib/location.ts"
 
 export interface Line {
   readonly file: string
   readonly text: string
-  /** `file:line` */
-  readonly place: string
+  readonly place: Location
   /** The declaration at the top of the file that the line belongs to. */
   readonly owner: string
   /** `guards`, `handlers` or `rules`, if the line is in that table of a feature. */
@@ -59,7 +59,7 @@ export function linesIn(
       owner = topLevelDeclaration.exec(text)?.[1] ?? owner
       const isTopLevel = /^\S/.test(text)
       table = isTopLevel ? undefined : (startOfTable.exec(text)?.[1] ?? table)
-      lines.push({ file, text, place: `${file}:${i + 1}`, owner, table })
+      lines.push({ file, text, place: { file, line: i + 1 }, owner, table })
     }
   }
 

@@ -3,6 +3,7 @@ import { skeletonOf } from "../../course/skeletons.ts"
 import type { Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { LearnerCode } from "./learner-code.ts"
+import type { Location } from "../../lib/location.ts"
 
 /**
  * What looks like state that outlives a call: a `let`, an object that starts empty or comes from `new`, or a static
@@ -20,7 +21,7 @@ const statePatterns = [
 export function stateInModules(
   stage: Stage,
   tree = root,
-): readonly { readonly name: string; readonly place: string }[] {
+): readonly { readonly name: string; readonly place: Location }[] {
   const lines = new LearnerCode(stage, tree).lines
   return statePatterns.flatMap((pattern) =>
     lines.flatMap(({ file, text, place }) => {

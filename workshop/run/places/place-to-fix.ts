@@ -5,17 +5,18 @@ import type { CheckOutcome, SuiteOutcome } from "../outcome.ts"
 import { isGiven, LearnerCode } from "./learner-code.ts"
 import { stateInModules } from "./module-state.ts"
 import { findSuspects } from "./suspects.ts"
+import type { Location } from "../../lib/location.ts"
 
 /**
- * Returns `file:line` for the line that threw, the stub that was reached, or the one function that a wrong result can
+ * Returns the line that threw, the stub that was reached, or the one function that a wrong result can
  * come from. Otherwise, returns a file or the project's folder.
  */
-export function placeToFix(outcome: SuiteOutcome, check: CheckOutcome, tree = root): string {
+export function placeToFix(outcome: SuiteOutcome, check: CheckOutcome, tree = root): Location {
   const { stage } = outcome
-  const { place = "", kind, functionName = "", trail } = check.failure ?? {}
+  const { place, kind, functionName = "", trail } = check.failure ?? {}
   const folder = `${workingFolderOf(stage, tree)}/`
-  const isInProjects = /^projects\/\S+$/.test(place)
-  if (kind === "load") return isInProjects ? place : folder
+  const isInProjects = place !== undefined && /^projects\/\S+$/.test(place.file)
+  if (kind === "load") return isInProjects ? place : { file: folder }
 
   const [state] = check.passesAlone ? stateInModules(stage, tree) : []
   if (state) return state.place
@@ -26,11 +27,13 @@ export function placeToFix(outcome: SuiteOutcome, check: CheckOutcome, tree = ro
 
   // If an earlier project throws after this one has changed the state, that state is the more likely cause.
   const hasActed = trail?.acted.some((part) => code.findPart(part) !== undefined) === true
-  const isLearners = isInProjects && !isGiven(place)
-  if (isLearners && (place.startsWith(folder) || !hasActed)) return place
+  const isLearners = isInProjects && !isGiven(place.file)
+  if (isLearners && (place.file.startsWith(folder) || !hasActed)) return place
 
   const { functions, file } = findSuspects(outcome, check, code)
   const [only] = functions
   if (only && functions.length === 1) return only.place
-  return code.lines.some((line) => line.file === file) ? (file ?? folder) : folder
+
+  const isStudentsFile = file !== undefined && code.lines.some((line) => line.file === file)
+  return { file: isStudentsFile ? file : folder }
 }

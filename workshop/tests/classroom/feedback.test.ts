@@ -8,6 +8,7 @@ import { forStudent } from "../../classroom/grade/secrets.ts"
 import { parseStage, stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { usualOptions, type Failure } from "../../suite/protocol.ts"
+import { formatLocation, type Location } from "../../lib/location.ts"
 
 interface FailedCheck {
   readonly id: string
@@ -35,7 +36,13 @@ function resultOf(n: number, ...failed: readonly FailedCheck[]): StageResult {
 const ada = { student: "ada", id: null, email: null, place: "ada", commit: null, submitted: null, remarks: [] }
 const studentWith = (...stages: StageResult[]): StudentRecord => ({ ...ada, stages })
 const wrong = (summary: string): Failure => ({ kind: "broken", summary })
-const threw = (summary: string, at: string): Failure => ({ kind: "threw", summary, at, place: at, thrownAt: at })
+const threw = (summary: string, place: Location): Failure => ({
+  kind: "threw",
+  summary,
+  at: formatLocation(place),
+  place,
+  thrownAt: place,
+})
 
 test.each([4, 7, 11])("feedback on %i projects begins with one screen that has a rule for each", (size) => {
   const screenRows = 24
@@ -71,9 +78,12 @@ test("a result from an earlier release may cite a rule that has been removed", (
 })
 
 test("each line that throws is told once, whatever the rule or the project", () => {
-  const one = "projects/04-the-log/index.ts:7"
-  const other = "projects/04-the-log/index.ts:9"
-  const calledFromProject5 = { ...threw("STORY d", "projects/05-log-replication/index.ts:3"), thrownAt: one }
+  const one = { file: "projects/04-the-log/index.ts", line: 7 }
+  const other = { file: "projects/04-the-log/index.ts", line: 9 }
+  const calledFromProject5 = {
+    ...threw("STORY d", { file: "projects/05-log-replication/index.ts", line: 3 }),
+    thrownAt: one,
+  }
 
   const student = studentWith(
     resultOf(

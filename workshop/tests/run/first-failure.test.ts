@@ -73,10 +73,10 @@ const win = (node) => undefined`
   function lineFor(rule: number, event: string, ...parts: readonly string[]): string | undefined {
     const trail = { called: ["step"], events: [event], acted: parts.map((part) => `voting.${part}`) }
     const failed = checkOf("7h.1", [rule], { trail })
-    const [named, line] = placeToFix(outcomeOf([...passing, failed]), failed, tree).split(":")
+    const { file: named, line } = placeToFix(outcomeOf([...passing, failed]), failed, tree)
 
     expect(named).toBe(file)
-    return line === undefined ? undefined : renamed.split("\n")[Number(line) - 1]
+    return line === undefined ? undefined : renamed.split("\n")[line - 1]
   }
 
   test("is the function behind a handler, although a guard has acted too", () => {

@@ -15,6 +15,7 @@ import type { Bug } from "../../../suite/mutants.ts"
 import { median } from "../statistics.ts"
 import { plant } from "./planted-work.ts"
 import { coreRulesOf, judgeScreen, runCore, type Screen } from "./screens.ts"
+import { formatLocation } from "../../../lib/location.ts"
 
 interface Question {
   readonly stage: Stage
@@ -95,7 +96,7 @@ const isRight = ({ isRuleRight, placeIs }: Screen): boolean => isRuleRight && pl
 
 function formatMiss({ bug, check, rules, isRuleRight, place, placeIs }: Answer): string {
   const rule = isRuleRight ? "right" : `[${rules.join(" ")}] for [${bug.breaks.join(" ")}]`
-  return `  ${bug.id}: ${check}; rule ${rule}; place ${placeIs} (${place})`
+  return `  ${bug.id}: ${check}; rule ${rule}; place ${placeIs} (${formatLocation(place)})`
 }
 
 export function formatFigures(screens: readonly Screen[]): string {

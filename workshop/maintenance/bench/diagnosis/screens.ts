@@ -11,12 +11,13 @@ import type { Bug } from "../../../suite/mutants.ts"
 import type { CheckInfo } from "../../../suite/protocol.ts"
 import { leadsTo } from "./functions.ts"
 import type { PlantedWork } from "./planted-work.ts"
+import type { Location } from "../../../lib/location.ts"
 
 /** How well the screen explains one bug. */
 export interface Screen {
   readonly check: string
   readonly rules: readonly number[]
-  readonly place: string
+  readonly place: Location
   /** Whether it shows a rule that the bug breaks, and at most one other. */
   readonly isRuleRight: boolean
   readonly placeIs: "right" | "wrong" | "only a file"
@@ -62,8 +63,7 @@ export function judgeScreen(outcome: SuiteOutcome, bug: Bug, work: PlantedWork):
   }
 }
 
-function judgePlace(place: string, { sources, edited }: PlantedWork): Screen["placeIs"] {
-  const [file = "", line] = place.split(":")
+function judgePlace({ file, line }: Location, { sources, edited }: PlantedWork): Screen["placeIs"] {
   if (line === undefined) return "only a file"
-  return leadsTo(sources, { file, line: Number(line) }, edited) ? "right" : "wrong"
+  return leadsTo(sources, { file, line }, edited) ? "right" : "wrong"
 }
