@@ -1,6 +1,5 @@
 /** "Break this flawed Raft from this position": how such a question is made. */
 import type { Random } from "../lib/random.ts"
-import { isSame } from "../raft/scenes/scene.ts"
 import { harmIn, hasWrite, leadersIn } from "../game/harm.ts"
 import { startOf } from "../game/level.ts"
 import { formatMoves, parseMoves, renamingsOf, type Move } from "../game/moves.ts"
@@ -14,6 +13,7 @@ import { findItem } from "./bank/topics.ts"
 import { randomHistory, serverIds } from "./history.ts"
 import type { BreakQuestion } from "./questions.ts"
 import type { ExamRafts } from "./rafts.ts"
+import { isSame } from "../lib/is-same.ts"
 
 export function puzzleForFlaw(flaw: Flaw, rafts: ExamRafts): Puzzle {
   return {

@@ -1,5 +1,5 @@
 /** A game is a level and a list of moves. This file works out everything else from those two. */
-import { formatAction, type Note, type Scene } from "../raft/scenes/scene.ts"
+import type { Note, Scene } from "../raft/scenes/scene.ts"
 import { flawIn } from "./flaw.ts"
 import { harmIn, type Goal, type Harm } from "./harm.ts"
 import { startOf, type GameSetup } from "./level.ts"
@@ -11,6 +11,7 @@ import { messagesIn, newPosition, type GameRaft, type Position } from "./positio
 import { sentencesIn, narrate, type Sentence, type Story } from "./story.ts"
 import type { Message } from "../../projects/03-planning/contract.ts"
 import type { Action } from "../../projects/08-testing/contract.ts"
+import { requestOf, toSceneAction, type SceneAction } from "../raft/scenes/scene-action.ts"
 
 /** A level's Raft, and the same Raft without the flaw. */
 export interface Rafts {
@@ -103,7 +104,7 @@ export function sceneOf(level: Playable, rafts: Rafts, moves: readonly Move[]): 
   const start = newPosition(rafts.flawed, level.servers)
   const allMoves = [...parseMoves(level.start), ...moves]
 
-  const actions: string[] = []
+  const actions: SceneAction[] = []
   const notes: Note[] = [
     { at: 0, text: "This is your game, one message at a time. What the game calls “saved” is “committed” here." },
   ]
@@ -111,7 +112,7 @@ export function sceneOf(level: Playable, rafts: Rafts, moves: readonly Move[]): 
 
   for (const played of playAll(rafts.flawed, start, allMoves)) {
     for (const { action, result } of played.steps) {
-      actions.push(formatGameAction(action, inFlight))
+      actions.push(toNamedAction(action, inFlight))
       const delivered = action.type === "deliver" ? inFlight.indexOf(action.message) : -1
       inFlight = [...inFlight.filter((_, i) => i !== delivered), ...messagesIn(result)]
     }
@@ -124,9 +125,11 @@ export function sceneOf(level: Playable, rafts: Rafts, moves: readonly Move[]): 
   return { title: `Break Raft: ${level.title}`, servers: level.servers, raft: level.raft, actions, notes }
 }
 
-/** An action in scene notation. A write keeps its name from the game, as in `p1:A`. */
-function formatGameAction(action: Action, inFlight: readonly Message[]): string {
-  const text = formatAction(action, { inFlight })
-  const isWrite = action.type === "propose" && text.startsWith("p") // reads and membership changes have other letters
-  return isWrite && typeof action.command === "string" ? `${text}:${action.command}` : text
+/** Converts an action for the lab. A write keeps its name from the game, such as `A`. */
+function toNamedAction(action: Action, inFlight: readonly Message[]): SceneAction {
+  const isWrite = action.type === "propose" && requestOf(action) === null
+  if (isWrite && typeof action.command === "string") {
+    return { type: "proposeNamed", server: action.server, command: action.command }
+  }
+  return toSceneAction(action, { inFlight })
 }

@@ -1,7 +1,7 @@
 /** Expands a move into the lab's actions, and performs them. It has no I/O, clock or randomness. */
 import type { Message, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Action } from "../../projects/08-testing/contract.ts"
-import { isSame, isYes } from "../raft/scenes/scene.ts"
+import { isYes } from "../raft/scenes/scene.ts"
 import { holdsMessage, serversIn, type Hold, type Move } from "./moves.ts"
 import {
   isReply,
@@ -16,6 +16,7 @@ import {
   type Position,
   type Result,
 } from "./position.ts"
+import { isSame } from "../lib/is-same.ts"
 
 /** One of the lab's actions, and what it did. */
 export interface Step {

@@ -3,7 +3,6 @@
  */
 import type { Message, Term } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
-import { requestOf } from "../raft/scenes/scene.ts"
 import { formatMove } from "./moves.ts"
 import {
   describeMoveFailure,
@@ -15,6 +14,7 @@ import {
 import type { Played, Step } from "./play.ts"
 import { newReadAnswers, nodeIn, type Position } from "./position.ts"
 import { describeRefusal } from "./reasons.ts"
+import { requestOf } from "../raft/scenes/scene-action.ts"
 
 export interface Sentence {
   readonly text: string

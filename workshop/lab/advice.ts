@@ -2,15 +2,15 @@
 import type { Message, RaftNode } from "../../projects/03-planning/contract.ts"
 import { lastIndex, lastTerm, type ClusterState } from "../raft/scenes/replay.ts"
 import { hasProject11 } from "../raft/scenes/reads.ts"
-import { commandName, formatAction, type AnyMessage } from "../raft/scenes/scene.ts"
+import { commandName, type AnyMessage } from "../raft/scenes/scene.ts"
 import { expectedAnswer } from "../raft/scenes/replies.ts"
-import { formatServerAction } from "./server-actions.ts"
+import { toMessageAction, type SceneAction } from "../raft/scenes/scene-action.ts"
 
 export interface Advice {
   readonly situation: string
   readonly instruction: string
-  /** The next action, in scene notation; `null` when all commands are committed. */
-  readonly action: string | null
+  /** The next action; `null` when all commands are committed. */
+  readonly action: SceneAction | null
 }
 
 /** Returns advice for any cluster state. Following it always leads to a committed command. */
@@ -51,11 +51,11 @@ function adviseTimeout(id: string, { nodes }: ClusterState): Advice {
   return {
     situation,
     instruction: `You are the clock: let ${id} time out, so that it starts an election.`,
-    action: formatServerAction("timeout", id),
+    action: { type: "timeout", server: id },
   }
 }
 
-const deliver = (message: Message, state: ClusterState): string => formatAction({ type: "deliver", message }, state)
+const deliver = (message: Message, state: ClusterState): SceneAction => toMessageAction("deliver", message, state)
 
 const adviseAnswer = (answer: Message, state: ClusterState): Advice => ({
   situation: `${answer.from} has replied, but the reply has not reached ${answer.to} yet.`,
@@ -66,7 +66,7 @@ const adviseAnswer = (answer: Message, state: ClusterState): Advice => ({
 const adviseHeartbeat = (leaderId: string, situation: string): Advice => ({
   situation,
   instruction: "Make it send a heartbeat.",
-  action: formatServerAction("heartbeat", leaderId),
+  action: { type: "heartbeat", server: leaderId },
 })
 
 /** Returns advice that gets the candidate another vote; `null` if no message in flight can lead to a vote. */
@@ -126,7 +126,7 @@ function adviseLeader(leader: RaftNode, state: ClusterState): Advice {
     return {
       situation,
       instruction: "Now you are a client: send it a command.",
-      action: formatServerAction("propose", id),
+      action: { type: "propose", server: id },
     }
   }
 

@@ -3,7 +3,7 @@
  * true of another Raft.
  */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
-import { commonPrefixLength } from "../raft/scenes/action-tree.ts"
+import { countSharedActions } from "../raft/scenes/action-tree.ts"
 import { entryAt, firstViolation, lastIndex, type ClusterState, type Replay } from "../raft/scenes/replay.ts"
 import { isYes, type AnyMessage, type Note } from "../raft/scenes/scene.ts"
 
@@ -24,7 +24,7 @@ export interface ReplayDifference {
  * note must also agree in everything that the note may describe.
  */
 export function firstDifference(story: Replay, replay: Replay, notes: readonly Note[] = []): ReplayDifference | null {
-  const shared = commonPrefixLength(story.actions, replay.actions)
+  const shared = countSharedActions(story.actions, replay.actions)
   for (const [at, now] of replay.states.slice(0, shared + 1).entries()) {
     const before = story.states[at - 1]
     const old = story.states[at]

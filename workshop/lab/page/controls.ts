@@ -3,24 +3,31 @@ import type { Message, RaftNode } from "../../../projects/03-planning/contract.t
 import { choiceCommand, isPossible, isProgramNode } from "../../raft/program/program-node.ts"
 import { hasProject11 } from "../../raft/scenes/reads.ts"
 import type { ClusterState } from "../../raft/scenes/replay.ts"
-import { formatAction } from "../../raft/scenes/scene.ts"
 import { termStyle } from "../../web/board/shapes.ts"
 import { html, type Markup } from "../../web/markup.ts"
-import { formatServerAction, type ServerActionKind } from "../server-actions.ts"
 import { paraphrase } from "./descriptions.ts"
+import {
+  toMessageAction,
+  type SceneAction,
+  type ServerAction,
+  type MessageAction,
+} from "../../raft/scenes/scene-action.ts"
+import { formatAction, isSameAction } from "../../raft/scenes/notation.ts"
 
 /**
- * Makes the button for an action in scene notation.
+ * Makes the button for an action.
  * @param hiddenLabel  completes its label for a screen reader
  */
-type Button = (action: string, label: string | Markup, hiddenLabel: string) => Markup
+type Button = (action: SceneAction, label: string | Markup, hiddenLabel: string) => Markup
 
 /** @param next  the action to highlight */
-export function controlsView(node: RaftNode, state: ClusterState, next: string | null): Markup {
-  const button: Button = (action, label, hiddenLabel) =>
-    html`<button id="do-${action}" data-act="${action}" class="${action === next && "next"}">
+export function controlsView(node: RaftNode, state: ClusterState, next: SceneAction | null): Markup {
+  const button: Button = (action, label, hiddenLabel) => {
+    const written = formatAction(action)
+    return html`<button id="do-${written}" data-act="${written}" class="${isSameAction(action, next) && "next"}">
       ${label}<span class="visually-hidden"> ${hiddenLabel}</span>
     </button>`
+  }
 
   return html`<div class="inbox">${choicesView(node, button)}${inboxView(node, state, next, button)}</div>
     <div class="moves">${actionsView(node, button)}</div>`
@@ -36,8 +43,8 @@ export function promptView(state: ClusterState): Markup {
 function actionsView(node: RaftNode, button: Button): readonly Markup[] {
   const { id, role } = node
   const buttons: Markup[] = []
-  const add = (kind: ServerActionKind, label: string, hiddenLabel: string): void => {
-    buttons.push(button(formatServerAction(kind, id), label, hiddenLabel))
+  const add = (type: ServerAction["type"], label: string, hiddenLabel: string): void => {
+    buttons.push(button({ type, server: id }, label, hiddenLabel))
   }
 
   if (role === "leader") {
@@ -60,7 +67,7 @@ function choicesView(node: RaftNode, button: Button): Markup | false {
   if (!isProgramNode(node) || node.choices.length === 0) return false
 
   const choices = [...new Set(node.choices)].map((choice) => {
-    const action = formatAction({ type: "propose", server: node.id, command: choiceCommand(choice) }, { inFlight: [] })
+    const action: SceneAction = { type: "proposeExactly", server: node.id, command: choiceCommand(choice) }
     return button(action, choice, `on ${node.id}`)
   })
 
@@ -77,11 +84,11 @@ export function deliverableMessages({ inFlight, nodes }: ClusterState): readonly
 }
 
 /** Only the most likely message is visible at first, since there may be hundreds. */
-function inboxView({ id }: RaftNode, state: ClusterState, next: string | null, button: Button): Markup {
+function inboxView({ id }: RaftNode, state: ClusterState, next: SceneAction | null, button: Button): Markup {
   const incoming = deliverableMessages(state).filter(({ to }) => to === id)
   const deliveries = incoming.map((message) => {
-    const action = formatAction({ type: "deliver", message }, state)
-    return { message, action, isSuggested: action === next }
+    const action = toMessageAction("deliver", message, state)
+    return { message, action, isSuggested: isSameAction(action, next) }
   })
 
   deliveries.sort((a, b) => Number(b.isSuggested) - Number(a.isSuggested))
@@ -96,15 +103,15 @@ function inboxView({ id }: RaftNode, state: ClusterState, next: string | null, b
     ${likeliest}`
 }
 
-function messageView(action: string, message: Message, { nodes }: ClusterState, button: Button): Markup {
+function messageView(action: MessageAction, message: Message, { nodes }: ClusterState, button: Button): Markup {
   const name = `${message.type} from ${message.from} to ${message.to}`
   const { text, fields } = paraphrase(message)
   const label = html`<b>Deliver “${text}”</b><small>${message.type} from ${message.from}, ${fields}</small>`
   const canDuplicate = isPossible({ type: "duplicate", message }, nodes)
 
   const deliver = button(action, label, `to ${message.to}`)
-  const lose = button(`${action}-`, "Lose", name)
-  const duplicate = canDuplicate && button(`${action}+`, "Twice", `deliver ${name} and keep a copy`)
+  const lose = button({ ...action, type: "drop" }, "Lose", name)
+  const duplicate = canDuplicate && button({ ...action, type: "duplicate" }, "Twice", `deliver ${name} and keep a copy`)
 
   // Once a message is gone, its notation stands for an older one, so these buttons must not keep the focus.
   return html`<div class="message" data-once style="${termStyle(message.term)}">${deliver}${lose}${duplicate}</div>`

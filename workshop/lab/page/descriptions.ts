@@ -4,8 +4,9 @@ import type { Action } from "../../../projects/08-testing/contract.ts"
 import type { FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { choiceIn } from "../../raft/program/program-node.ts"
 import { hasProject11 } from "../../raft/scenes/reads.ts"
-import { commandName, isYes, requestOf, type AnyMessage } from "../../raft/scenes/scene.ts"
+import { commandName, isYes, type AnyMessage } from "../../raft/scenes/scene.ts"
 import { html, type Markup } from "../../web/markup.ts"
+import { requestOf } from "../../raft/scenes/scene-action.ts"
 
 /** A message of a Raft behind `--program` has none of our fields, only a name and a description. */
 export const isOpaque = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>

@@ -2,14 +2,15 @@
  * Decides what the lab tells the reader at the current step (a note, a question or advice), and what it offers next.
  */
 import { firstViolation, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
-import { counterparts, parseAction, programInScenes, type Note } from "../../raft/scenes/scene.ts"
-import { currentBranch, commonPrefixLength } from "../../raft/scenes/action-tree.ts"
+import { counterparts, programInScenes, type Note } from "../../raft/scenes/scene.ts"
+import { currentBranch, countSharedActions } from "../../raft/scenes/action-tree.ts"
 import { advise, type Advice } from "../advice.ts"
 import { describeEnding, notesBefore } from "../story.ts"
 import { html, joinWithSpaces, type Markup } from "../../web/markup.ts"
 import { deliveredMessage, questionView, reasonView, requestsIn } from "./reasons.ts"
 import type { LabSession } from "./lab-session.ts"
 import { differenceView } from "./step-details.ts"
+import { resolveAction, type SceneAction } from "../../raft/scenes/scene-action.ts"
 
 /** The branch of the action tree that began as the scene's own actions. */
 const sceneBranch = 0
@@ -19,8 +20,8 @@ export interface Guide {
   readonly story: Markup
   /** What to do next, with its buttons. */
   readonly moves: Markup
-  /** The action to highlight, in scene notation. */
-  readonly action: string | null
+  /** The action to highlight. */
+  readonly action: SceneAction | null
   /** Whether the reader is only watching a scene with notes. */
   readonly isWatching: boolean
   /** Whether later steps are hidden, because the reader is predicting. */
@@ -119,8 +120,8 @@ function nextQuestionView({ replay: { states, actions }, pendingAction, at }: La
   const state = states[at]
   if (!state) return null
 
-  const upcoming = pendingAction ?? actions[at] ?? ""
-  const action = parseAction([...actions.slice(0, at), upcoming], at, state)
+  const upcoming = pendingAction ?? actions[at]
+  const action = upcoming ? resolveAction([...actions.slice(0, at), upcoming], at, state) : null
   return questionView(action, state)
 }
 
@@ -224,7 +225,7 @@ function departureView(states: readonly ClusterState[], departure: number, isEnd
 
 /** Returns the notes that apply to the current branch and the selected Raft. */
 function notesOf({ scene, tree, difference }: LabSession): readonly Note[] {
-  const shared = commonPrefixLength(currentBranch(tree), scene.actions)
+  const shared = countSharedActions(currentBranch(tree), scene.actions)
   return notesBefore(scene.notes, difference).filter(({ at }) => at <= shared)
 }
 

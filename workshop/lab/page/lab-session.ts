@@ -2,10 +2,10 @@ import { createQueue } from "../../lib/concurrency.ts"
 import type { LabData } from "../lab-files.ts"
 import { isNotable } from "../../raft/scenes/replay.ts"
 import { firstDifference, notesBefore, type ReplayDifference } from "../story.ts"
-import { formatAction, type Scene } from "../../raft/scenes/scene.ts"
+import type { Scene } from "../../raft/scenes/scene.ts"
 import {
   currentBranch,
-  commonPrefixLength,
+  countSharedActions,
   addAction,
   createTree,
   type ActionTree,
@@ -13,14 +13,18 @@ import {
 import type { Guess } from "./reasons.ts"
 import { messageOf } from "../../web/page/common.ts"
 import { fetchReplay, type FetchedReplay } from "./fetch-replay.ts"
+import { toMessageAction, type SceneAction } from "../../raft/scenes/scene-action.ts"
 
 /** The time between automatic steps, in milliseconds. */
 const pause = 250
 
-/** In scene notation: delivers a RequestVote (`V`) or an AppendEntries (`A`), and with `+` keeps a copy. */
-const requestDelivery = /^[VA][\d.]+\+?$/
+/** Whether an action delivers a request whose reply the reader can predict. */
+function deliversRequest(action: SceneAction): boolean {
+  if (action.type !== "deliver" && action.type !== "duplicate") return false
+  return action.messageType === "RequestVote" || action.messageType === "AppendEntries"
+}
 
-const emptyReplay: FetchedReplay = { what: "", actions: [], states: [], next: "" }
+const emptyReplay: FetchedReplay = { what: "", actions: [], states: [], next: null }
 
 /** The part of a session that survives a reload. */
 export type SavedSession = Pick<LabSession, "scene" | "raft" | "tree">
@@ -45,13 +49,13 @@ export class LabSession {
   /** The server that the reader has chosen; `null` while they follow the suggested actions. */
   chosen: string | null = null
   /** The action that delivers the message which the reader has chosen at this step. */
-  chosenDelivery: string | null = null
+  chosenDelivery: SceneAction | null = null
   /** Whether the reader is only watching. Applies as long as the scene has notes to show. */
   isWatching = true
   /** Whether to ask for a prediction before every reply. */
   isPredicting = false
   /** An action waiting for the reader's prediction. */
-  pendingAction: string | null = null
+  pendingAction: SceneAction | null = null
   guess: Guess | null = null
   /** Set while steps are taken automatically. */
   running: { readonly isRandom: boolean } | null = null
@@ -105,7 +109,7 @@ export class LabSession {
     const notes = savedRaft === scene.raft ? scene.notes : notesBefore(scene.notes, this.difference)
 
     const actions = currentBranch(tree)
-    const shared = commonPrefixLength(actions, scene.actions)
+    const shared = countSharedActions(actions, scene.actions)
     return { ...scene, raft: savedRaft, actions, notes: notes.filter(({ at }) => at <= shared) }
   }
 
@@ -134,13 +138,13 @@ export class LabSession {
 
     this.isWatching = false
     this.chosen = message.to
-    this.chosenDelivery = formatAction({ type: "deliver", message }, state)
+    this.chosenDelivery = toMessageAction("deliver", message, state)
     this.draw()
   }
 
   /** Performs an action. If predictions are on, a request is not delivered until the reader has predicted the reply. */
-  async act(action: string): Promise<void> {
-    if (this.isPredicting && requestDelivery.test(action)) {
+  async act(action: SceneAction): Promise<void> {
+    if (this.isPredicting && deliversRequest(action)) {
       this.pendingAction = action
       this.draw()
     } else {
@@ -151,8 +155,8 @@ export class LabSession {
   /** Records a prediction and performs the action that was waiting for it. */
   async predict(yes: boolean): Promise<void> {
     this.guess = { at: this.at, yes }
-    const action = this.pendingAction ?? currentBranch(this.tree)[this.tree.at] ?? ""
-    await this.goTo(addAction(this.tree, action))
+    const action = this.pendingAction ?? currentBranch(this.tree)[this.tree.at]
+    if (action) await this.goTo(addAction(this.tree, action))
   }
 
   /** Changes the position or branch and shows the result. */
@@ -184,7 +188,7 @@ export class LabSession {
 
   async #update(): Promise<void> {
     const { scene, raft, replay: before } = this
-    const replayOn = (raft: string, actions: readonly string[]): Promise<FetchedReplay> =>
+    const replayOn = (raft: string, actions: readonly SceneAction[]): Promise<FetchedReplay> =>
       fetchReplay(raft, { servers: scene.servers, actions, seed: this.#seed }, this.data)
 
     try {
@@ -231,7 +235,10 @@ export class LabSession {
     await this.goTo({ at: currentBranch(this.tree).length })
 
     await this.#run({ isRandom: true }, async () => {
-      await this.goTo(addAction(this.tree, this.replay.next))
+      const { next } = this.replay
+      if (next === null) return false
+
+      await this.goTo(addAction(this.tree, next))
       return this.problem === null && !isNotable(this.replay.states)
     })
   }

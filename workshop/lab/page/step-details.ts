@@ -4,12 +4,14 @@ import { isProgramNode } from "../../raft/program/program-node.ts"
 import { firstViolation, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
 import { describeRead, freshReads, hasProject11 } from "../../raft/scenes/reads.ts"
 import type { ReplayDifference } from "../story.ts"
-import { commonPrefixLength, type ActionTree } from "../../raft/scenes/action-tree.ts"
-import { isSame, programInScenes } from "../../raft/scenes/scene.ts"
+import { countSharedActions, type ActionTree } from "../../raft/scenes/action-tree.ts"
+import { programInScenes } from "../../raft/scenes/scene.ts"
 import type { LabSession } from "./lab-session.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { reasonView } from "./reasons.ts"
 import { describeAction, fieldsOf, referencesView, paraphrase } from "./descriptions.ts"
+import { isSame } from "../../lib/is-same.ts"
+import { formatActions } from "../../raft/scenes/notation.ts"
 
 /** @param backTo  the step that undoes "Next", which may have taken several */
 export function stepperView({ replay: { actions }, at }: LabSession, backTo: number | undefined): Markup {
@@ -35,7 +37,7 @@ export function stepView({ replay: { states, actions }, at, raft }: LabSession):
 
   const { action, frame } = state
   const impossible = html`This step is not possible: no such message is in flight, or this network does not allow it
-  (<code>${actions[at - 1] ?? ""}</code>)`
+  (<code>${formatActions(actions.slice(at - 1, at))}</code>)`
   const parts = (frame?.because ?? []).map((part) => html`<code>${part}</code> `)
   const decidedBy = parts.length > 0 && html`<p class="soft">Decided by ${parts}</p>`
   const references = action && raft !== programInScenes && referencesView(action)
@@ -119,7 +121,7 @@ export function branchesView({ branches, current }: ActionTree): Markup {
   if (branches.length < 2) return html``
 
   const buttons = branches.map((branch, i) => {
-    const sharedSteps = commonPrefixLength(branch, branches[current] ?? [])
+    const sharedSteps = countSharedActions(branch, branches[current] ?? [])
     const from = i === current ? "this one" : `from step ${sharedSteps + 1} on`
     return html`<button id="branch-${i}" data-branch="${i}">${i + 1}<small> ${from}</small></button> `
   })

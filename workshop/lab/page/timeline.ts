@@ -1,10 +1,10 @@
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
 import { hasProject11 } from "../../raft/scenes/reads.ts"
-import { requestOf } from "../../raft/scenes/scene.ts"
 import { termStyle } from "../../web/board/shapes.ts"
 import { html, type Markup } from "../../web/markup.ts"
 import { formatArrowLabel } from "./descriptions.ts"
+import { requestOf } from "../../raft/scenes/scene-action.ts"
 
 /** A space-time diagram: one line per server, with arrows for messages. Time goes from left to right. */
 export interface Timeline {

@@ -7,6 +7,7 @@ import type { Scene } from "../../raft/scenes/scene.ts"
 import { serveCourse } from "../../book/server.ts"
 import { linkRaft, linkTesting } from "../../raft/link/link.ts"
 import { printMeasurements } from "./statistics.ts"
+import type { SceneAction } from "../../raft/scenes/scene-action.ts"
 
 const length = 1_000
 
@@ -31,7 +32,7 @@ async function randomScene(): Promise<Scene> {
   const servers = 5
   const seed = 1
 
-  const actions: string[] = []
+  const actions: SceneAction[] = []
   while (actions.length < length) actions.push(replayer.respond({ servers, actions, seed }).next)
 
   return { title: "A long scene", servers, raft: "solutions", actions, notes: [] }

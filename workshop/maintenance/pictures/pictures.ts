@@ -13,6 +13,7 @@ import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import { drawPicture, drawSteps, styleSheet, type Replayed } from "./draw.ts"
 import { pathOf, playsPathOf, seriesOf, stepsOf, type Picture, type Play, type Series } from "../../book/series.ts"
+import { formatAction, parseActions } from "../../raft/scenes/notation.ts"
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 
@@ -22,7 +23,8 @@ export async function replayOnReference({ raft, servers, actions }: Scene): Prom
   const { initial, frames } = loaded.replay({ servers, actions, seed: 0 })
 
   const impossible = frames.findIndex(({ possible }) => !possible)
-  if (impossible !== -1) throw new Error(`action ${impossible + 1} (${actions[impossible]}) cannot happen`)
+  const action = actions[impossible]
+  if (action) throw new Error(`action ${impossible + 1} (${formatAction(action)}) cannot happen`)
 
   return { states: applyFrames(initial, frames, actions), hasBug: raft !== "solutions" && raft !== "solutions-11" }
 }
@@ -62,7 +64,7 @@ async function addPicturesOf(scene: Scene, allSeries: readonly Series[], files: 
 
 async function drawPlay(scene: Scene, series: Series, picture: Picture, play: Play): Promise<readonly string[]> {
   const { whatIf } = play
-  const actions = whatIf ? [...scene.actions.slice(0, picture.at), ...whatIf.actions.split(" ")] : scene.actions
+  const actions = whatIf ? [...scene.actions.slice(0, picture.at), ...parseActions(whatIf.actions)] : scene.actions
   const replayed = await replayOnReference({ ...scene, actions, raft: whatIf?.raft ?? scene.raft })
   return drawSteps(replayed, { ...series, hide: play.hide ?? series.hide }, stepsOf(picture, play))
 }

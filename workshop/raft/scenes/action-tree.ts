@@ -1,4 +1,7 @@
-export type Branch = readonly string[]
+import type { SceneAction } from "./scene-action.ts"
+import { formatAction } from "./notation.ts"
+
+export type Branch = readonly SceneAction[]
 
 /** All sequences of actions that the reader has tried. Continuing from the middle of a branch creates a new branch. */
 export interface ActionTree {
@@ -17,16 +20,20 @@ export function currentBranch({ branches, current }: ActionTree): Branch {
 }
 
 /** Adds an action at the current position, or follows a branch that continues with it. */
-export function addAction(tree: ActionTree, action: string): ActionTree {
+export function addAction(tree: ActionTree, action: SceneAction): ActionTree {
   const { branches, current, at } = tree
   const branch = currentBranch(tree)
   const actions = [...branch.slice(0, at), action]
 
-  const existing = [branch, ...branches].find((other) => commonPrefixLength(other, actions) === actions.length)
+  const existing = [branch, ...branches].find((other) => countSharedActions(other, actions) === actions.length)
   if (existing) return { branches, current: branches.indexOf(existing), at: at + 1 }
   if (at === branch.length) return { branches: branches.with(current, actions), current, at: at + 1 }
   return { branches: [...branches, actions], current: branches.length, at: at + 1 }
 }
+
+/** Returns how many actions two branches have in common before they differ. */
+export const countSharedActions = (a: Branch, b: Branch): number =>
+  commonPrefixLength(a.map(formatAction), b.map(formatAction))
 
 /** Returns the length of the common prefix of two lists. */
 export function commonPrefixLength<T>(a: readonly T[], b: readonly T[]): number {

@@ -6,8 +6,8 @@ import type { TestingWithLaws } from "../link/with-laws.ts"
 import { moreActions } from "../program/more-actions.ts"
 import { isPossible, isProgramNode } from "../program/program-node.ts"
 import { hasProject11, readResults, staleRead, type ReadResult } from "./reads.ts"
-import { parseAction, formatAction } from "./scene.ts"
-import { commonPrefixLength } from "./action-tree.ts"
+import { countSharedActions } from "./action-tree.ts"
+import { resolveAction, toSceneAction, isNewProposal, type SceneAction } from "./scene-action.ts"
 
 /** What one action changed. */
 export interface Frame {
@@ -38,7 +38,7 @@ export interface ClusterState {
 
 export interface ReplayRequest {
   readonly servers: number
-  readonly actions: readonly string[]
+  readonly actions: readonly SceneAction[]
   /** The seed for `next`. */
   readonly seed: number
 }
@@ -48,11 +48,11 @@ export interface ReplayResponse {
   readonly initial: readonly RaftNode[]
   readonly frames: readonly Frame[]
   /** A random action that could follow. */
-  readonly next: string
+  readonly next: SceneAction
 }
 
 export interface Replay {
-  readonly actions: readonly string[]
+  readonly actions: readonly SceneAction[]
   /** The initial state, followed by the state after each action. */
   readonly states: readonly ClusterState[]
 }
@@ -84,7 +84,7 @@ export class SceneReplayer {
   #servers = 0
   #worlds: World[] = []
   #frames: Frame[] = []
-  #actions: readonly string[] = []
+  #actions: readonly SceneAction[] = []
 
   constructor(tools: TestingWithLaws, raft: Raft & { readonly restart?: Restart }) {
     this.#tools = tools
@@ -109,16 +109,16 @@ export class SceneReplayer {
     return { initial: this.world(0).nodes, frames, next: this.#suggest(seed) }
   }
 
-  play(servers: number, actions: readonly string[]): readonly Frame[] {
+  play(servers: number, actions: readonly SceneAction[]): readonly Frame[] {
     // A Raft behind `--program` is judged by the history of its whole run, so undoing an action needs a new cluster.
-    const goesBack = commonPrefixLength(actions, this.#actions) < this.#actions.length
+    const goesBack = countSharedActions(actions, this.#actions) < this.#actions.length
     if (servers !== this.#servers || (goesBack && this.world(0).nodes.some(isProgramNode))) {
       this.#worlds = [this.#tools.begin(this.#raft, servers)]
       this.#actions = []
     }
     this.#servers = servers
 
-    const reused = Math.min(commonPrefixLength(actions, this.#actions), this.#frames.length)
+    const reused = Math.min(countSharedActions(actions, this.#actions), this.#frames.length)
     this.#frames.length = reused
     this.#worlds.length = reused + 1
 
@@ -135,7 +135,7 @@ export class SceneReplayer {
 
   #playAction(at: number): Frame {
     const world = this.world(at)
-    const action = parseAction(this.#actions, at, world)
+    const action = resolveAction(this.#actions, at, world)
     this.#because = []
     this.#worlds.push(world) // stays as the next world if the action is impossible or throws
 
@@ -170,37 +170,37 @@ export class SceneReplayer {
 
   /**
    * The highest index committed before a read arrived.
-   * @param read  its number. Read N is sent by the scene's Nth action that starts with `g`
+   * @param read  its number. Read N is sent by the scene's Nth `read` action
    * @param now  the current action, which counts as the arrival if there is no such action
    */
   #committedBefore(read: number, now: number): number {
     const actions = this.#actions.slice(0, now + 1)
-    const arrivals = [...actions.keys()].filter((at) => actions[at]?.startsWith("g"))
+    const arrivals = [...actions.keys()].filter((at) => actions[at]?.type === "read")
     return this.world(arrivals[read - 1] ?? now).history.committed.length
   }
 
-  /** Returns a random action that is possible next, in the notation of `scene.ts`. */
-  #suggest(seed: number): string {
+  /** Returns a random action that is possible next. */
+  #suggest(seed: number): SceneAction {
     const world = this.world(this.#actions.length)
     const next = random(seed + this.#actions.length)
 
     const leaders = world.nodes.filter((node) => node.role === "leader" && hasProject11(node))
     if (leaders.length > 0 && next() < chances.project11Request) {
-      const letter = pick(["m", "k", "g"], next) // change the members, compact or read
-      return letter + pick(leaders, next).id.slice(1)
+      const type = pick(["members", "compact", "read"] as const, next)
+      return { type, server: pick(leaders, next).id }
     }
 
     const programAction = moreActions(seed + this.#actions.length)(world)
-    if (programAction && isPossible(programAction, world.nodes)) return formatAction(programAction, world)
+    if (programAction && isPossible(programAction, world.nodes)) return toSceneAction(programAction, world)
 
     let action = this.#tools.suggest(world, next)
     while (!isPossible(action, world.nodes)) action = this.#tools.suggest(world, next)
 
-    const hasProposed = this.#actions.some((earlier) => earlier.startsWith("p"))
+    const hasProposed = this.#actions.some(isNewProposal)
     if (action.type === "propose" && hasProposed && next() < chances.repeatedCommand) {
-      return `r${action.server.slice(1)}`
+      return { type: "repeat", server: action.server }
     }
-    return formatAction(action, world)
+    return toSceneAction(action, world)
   }
 }
 
@@ -211,13 +211,13 @@ export class SceneReplayer {
 export function applyFrames(
   nodes: readonly RaftNode[],
   frames: readonly Frame[],
-  actions: readonly string[],
+  actions: readonly SceneAction[],
 ): readonly ClusterState[] {
   let inFlight: readonly Message[] = []
   const states: ClusterState[] = [{ nodes, inFlight, action: null, frame: null }]
 
   for (const [at, frame] of frames.entries()) {
-    const action = frame.possible ? parseAction(actions, at, { nodes, inFlight }) : null
+    const action = frame.possible ? resolveAction(actions, at, { nodes, inFlight }) : null
     nodes = nodes.map((node) => (node.id === frame.after?.id ? frame.after : node))
     inFlight = [...inFlight.filter((_, i) => i !== frame.removed), ...frame.sent]
     states.push({ nodes, inFlight, action, frame })

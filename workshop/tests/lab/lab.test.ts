@@ -1,6 +1,6 @@
 /**
  * Tests the lab without a browser: replaying scenes, advice, branches and links. Actions such as `t1` (n1 times out)
- * and `V12` (n2 gets n1's RequestVote) are explained in `workshop/raft/scenes/scene.ts`.
+ * and `V12` (n2 gets n1's RequestVote) are explained in `workshop/raft/scenes/notation.ts`.
  */
 import { expect, test } from "vitest"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
@@ -11,18 +11,12 @@ import { withFrozenInput } from "../../raft/link/wrap-raft.ts"
 import { advise } from "../../lab/advice.ts"
 import { loadRaft } from "../../raft/scenes/load-raft.ts"
 import { applyFrames, SceneReplayer, isNotable, type ClusterState } from "../../raft/scenes/replay.ts"
-import {
-  formatAction,
-  fromLink,
-  parseScene,
-  toLink,
-  formatScene,
-  formatSchedule,
-  type Scene,
-} from "../../raft/scenes/scene.ts"
+import { fromLink, parseScene, toLink, formatScene, type Scene } from "../../raft/scenes/scene.ts"
 import { firstDifference } from "../../lab/story.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import { currentBranch, addAction, createTree } from "../../raft/scenes/action-tree.ts"
+import { toSceneAction, toSceneActions, type SceneAction } from "../../raft/scenes/scene-action.ts"
+import { formatAction, formatActions, parseAction, parseActions } from "../../raft/scenes/notation.ts"
 
 const testing = await linkTesting(reference)
 const raft = await linkRaft(reference)
@@ -31,12 +25,12 @@ const buggyRaft = await linkMutant(stage, bug)
 
 /**
  * Searches for a violation.
- * @returns its schedule in scene notation
+ * @returns its schedule as a scene's actions
  */
-function findCounterexample(): readonly string[] {
+function findCounterexample(): readonly SceneAction[] {
   const { found } = testing.search({ raft: buggyRaft, servers: 3, seed: 1 })
   const shrunk = testing.shrink(buggyRaft, found?.schedule ?? { servers: 3, actions: [] })
-  return formatSchedule(testing, buggyRaft, shrunk)
+  return toSceneActions(testing, buggyRaft, shrunk)
 }
 
 const figure8 = findCounterexample()
@@ -45,8 +39,8 @@ const figure8 = findCounterexample()
 function randomActions(
   replayer: SceneReplayer,
   { servers, seed, length }: { servers: number; seed: number; length: number },
-): readonly string[] {
-  let actions: readonly string[] = []
+): readonly SceneAction[] {
+  let actions: readonly SceneAction[] = []
   while (actions.length < length) {
     const { next } = replayer.respond({ servers, actions, seed })
     actions = [...actions, next]
@@ -54,7 +48,7 @@ function randomActions(
   return actions
 }
 
-const play = (replayer: SceneReplayer, actions: readonly string[], servers = 3): readonly ClusterState[] =>
+const play = (replayer: SceneReplayer, actions: readonly SceneAction[], servers = 3): readonly ClusterState[] =>
   applyFrames(testing.begin(raft, servers).nodes, replayer.play(servers, actions), actions)
 
 test("a counterexample saved as a scene violates the same property; pages reconstruct the same states", () => {
@@ -88,17 +82,17 @@ test("when a scene is replayed against different code, the first difference is f
 test("following the advice leads to a committed command: in six steps from the start, and also from any other state", () => {
   const replayer = new SceneReplayer(testing, raft)
 
-  const followAdvice = (actions: readonly string[], servers: number): readonly string[] => {
+  const followAdvice = (actions: readonly SceneAction[], servers: number): readonly SceneAction[] => {
     while (actions.length < 150) {
       const state = play(replayer, actions, servers).at(-1) ?? expect.fail()
       const { action } = advise(state)
       if (action === null) return actions
       actions = [...actions, action]
     }
-    throw new Error(`following the advice did not lead to a commit: ${actions.join(" ")}`)
+    throw new Error(`following the advice did not lead to a commit: ${formatActions(actions)}`)
   }
 
-  expect(followAdvice([], 3)).toEqual(["t1", "V12", "v21", "p1", "A12", "a21"])
+  expect(followAdvice([], 3)).toEqual(parseActions("t1 V12 v21 p1 A12 a21"))
 
   for (let seed = 0; seed < 60; seed++) {
     const servers = 3 + (seed % 3)
@@ -159,7 +153,7 @@ test.each(changedRafts().filter(({ isFull }) => isFull))(
     /** For each action, the property that it violates, if any. */
     async function violationsOn(name: string) {
       const { replay } = await loadRaft(name)
-      const { frames } = replay({ servers, actions: actions.split(" "), seed: 0 })
+      const { frames } = replay({ servers, actions: parseActions(actions), seed: 0 })
       return frames.map(({ broken }) => broken?.property)
     }
 
@@ -179,21 +173,21 @@ test("the lab also runs bugs that it does not list, unless they are in a part of
 
 test("a read may miss what is committed while it waits; the advice leads to its answer", async () => {
   const replayer = new SceneReplayer(testing, await linkFull(reference))
-  const stateAfter = (actions: string) => play(replayer, actions.split(" ")).at(-1) ?? expect.fail()
+  const stateAfter = (actions: string) => play(replayer, parseActions(actions)).at(-1) ?? expect.fail()
   const answered = { type: "answered", read: 1, upTo: 2, command: "x=1" }
 
   expect(stateAfter(`${elected} g1 Q12 ${newWrite} q21`).frame).toMatchObject({ broken: null, reads: [answered] })
   expect(stateAfter(`${elected} g1 g2`).frame?.reads).toEqual([{ type: "refused", read: 2, leader: "n1" }])
 
   const adviceAfter = (actions: string) => advise(stateAfter(`${elected} ${actions}`)).action
-  expect(adviceAfter("g1")).toBe("Q13")
-  expect(adviceAfter("g1 Q13")).toBe("q31")
+  expect(adviceAfter("g1")).toEqual(parseAction("Q13"))
+  expect(adviceAfter("g1 Q13")).toEqual(parseAction("q31"))
   expect(adviceAfter("g1 Q13 q31")).toBeNull()
-  expect(adviceAfter("g1 Q12- Q13-")).toBe("h1")
+  expect(adviceAfter("g1 Q12- Q13-")).toEqual(parseAction("h1"))
 
   for (const text of ["g1", "m1", "k1", "p1"]) {
     const action = stateAfter(`${elected} ${text}`).action ?? expect.fail()
-    expect(formatAction(action, { inFlight: [] })).toBe(text)
+    expect(formatAction(toSceneAction(action, { inFlight: [] }))).toBe(text)
   }
 })
 
@@ -218,7 +212,7 @@ test("random play on our project 11 answers reads, and raises no alarm", async (
 test("a scene without reads does not need chapter 5 of project 11", async () => {
   const edit = { find: "const { waiting, round, leaseUntil } = reading", replace: 'throw new Error("not written")' }
   const unwritten = await linkFull({ ...reference, edits: { "solutions/11-the-rest-of-raft/reads.ts": [edit] } })
-  const frames = new SceneReplayer(testing, unwritten).play(3, `${elected} h1 k1 g1`.split(" "))
+  const frames = new SceneReplayer(testing, unwritten).play(3, parseActions(`${elected} h1 k1 g1`))
 
   expect(frames.findIndex(({ broken }) => broken)).toBe(frames.length - 1)
 })
@@ -231,28 +225,28 @@ test("only new actions are computed; impossible actions and invalid results are 
   }
 
   const replayer = new SceneReplayer(testing, { ...raft, step })
-  replayer.play(3, ["t1", "V12"])
-  const frames = replayer.play(3, ["t1", "V13", "A12", "v31"])
+  replayer.play(3, parseActions("t1 V12"))
+  const frames = replayer.play(3, parseActions("t1 V13 A12 v31"))
 
   expect(taken).toEqual(["electionTimeout", "RequestVote", "RequestVote", "RequestVoteResponse"])
   expect(frames.map(({ possible }) => possible)).toEqual([true, true, false, true])
 
-  const states = play(replayer, ["t1", "V13", "v31"])
+  const states = play(replayer, parseActions("t1 V13 v31"))
   expect(states.map((_, i) => isNotable(states.slice(0, i + 1)))).toEqual([false, false, false, true])
 
   const malformed = { ...raft, step: (node: RaftNode) => ({ state: node }) } as unknown as typeof raft
-  const [frame] = new SceneReplayer(testing, withFrozenInput(malformed)).play(3, ["t1"])
+  const [frame] = new SceneReplayer(testing, withFrozenInput(malformed)).play(3, parseActions("t1"))
   expect(frame?.broken?.what).toContain("must return { state, effects, because }")
 })
 
 test("continuing from the middle of a branch creates a new branch and keeps the old one", () => {
-  const first = ["t1", "V12", "v21"].reduce(addAction, createTree([]))
-  const second = addAction({ ...first, at: 1 }, "V13")
+  const first = parseActions("t1 V12 v21").reduce(addAction, createTree([]))
+  const second = addAction({ ...first, at: 1 }, parseAction("V13"))
 
-  expect(second.branches).toEqual([currentBranch(first), ["t1", "V13"]])
-  expect(currentBranch(second)).toEqual(["t1", "V13"])
+  expect(second.branches).toEqual([currentBranch(first), parseActions("t1 V13")])
+  expect(currentBranch(second)).toEqual(parseActions("t1 V13"))
   expect(second.at).toBe(2)
-  expect(addAction({ ...second, at: 1 }, "V12")).toMatchObject({ current: 0, at: 2 })
+  expect(addAction({ ...second, at: 1 }, parseAction("V12"))).toMatchObject({ current: 0, at: 2 })
 })
 
 test("scenes can be saved to files and short links; damaged files and links are reported", async () => {

@@ -1,4 +1,4 @@
-/** Tests the lab in a browser. Actions such as `t1` and `V12` are explained in `workshop/raft/scenes/scene.ts`. */
+/** Tests the lab in a browser. Actions such as `t1` and `V12` are explained in `workshop/raft/scenes/notation.ts`. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"

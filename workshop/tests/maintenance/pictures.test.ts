@@ -8,6 +8,7 @@ import { filesIn } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { course } from "../../raft/scenes/course.ts"
 import { findScene } from "../../raft/scenes/saved-scenes.ts"
+import { parseActions } from "../../raft/scenes/notation.ts"
 
 const files = ["docs/diagrams", "docs/pictures"].flatMap((folder) => filesIn(folder))
 
@@ -28,7 +29,9 @@ test("every picture is used, and every scene is in the lab's menu", () => {
 
 test("nothing is drawn from an action that cannot happen or a step that does not exist", async () => {
   const scene = findScene("replicated-log")
-  await expect(replayOnReference({ ...scene, actions: ["t1", "A12"] })).rejects.toThrow("action 2 (A12) cannot happen")
+  await expect(replayOnReference({ ...scene, actions: parseActions("t1 A12") })).rejects.toThrow(
+    "action 2 (A12) cannot happen",
+  )
 
   const picture = { at: 99, caption: "", away: [], verdict: false }
   const replayed = await replayOnReference(scene)

@@ -8,8 +8,9 @@ import { boardView } from "../../web/board/board-view.ts"
 import { damageAt } from "../../web/board/damage.ts"
 import { columnsFor, spanOf } from "../../web/board/draw-row.ts"
 import type { Row } from "../../web/board/row.ts"
+import { parseActions } from "../../raft/scenes/notation.ts"
 
-const scene = (raft: string, actions: string): Scene => ({ ...newScene(3), raft, actions: actions.split(" ") })
+const scene = (raft: string, actions: string): Scene => ({ ...newScene(3), raft, actions: parseActions(actions) })
 
 // Each mark is written as its server, then the entry's index and the label, if it has them.
 test.each([

@@ -4,8 +4,8 @@
 import type { Entry, Index, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
 import { freshReads } from "../../raft/scenes/reads.ts"
 import { entryAt, firstViolation, lastIndex, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
-import { isSame } from "../../raft/scenes/scene.ts"
 import { labelOf, shownEntry, type Mark } from "./row.ts"
+import { isSame } from "../../lib/is-same.ts"
 
 interface IndexedEntry {
   readonly index: Index

@@ -6,8 +6,8 @@
 import type { Message, RaftEvent, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { Action, Project as Testing, Raft, Schedule } from "../../../../projects/08-testing/contract.ts"
 import type { Happening } from "../../../../projects/09-simulation/given/hunt.ts"
-import { isSame } from "../../scenes/scene.ts"
 import { isSnapshotCall, snapshotCommand } from "../../program/program-node.ts"
+import { isSame } from "../../../lib/is-same.ts"
 
 /**
  * Repeats the hunt's steps without its clock. The clients' commands get the short names that the lab uses, so the

@@ -6,10 +6,11 @@ import { openProgram, type ProgramChoice } from "../../../raft/program/index.ts"
 import { choiceCommand } from "../../../raft/program/program-node.ts"
 import type { Reply } from "../../../raft/program/protocol.ts"
 import { loadProgram } from "../../../raft/scenes/load-raft.ts"
-import { formatExactly } from "../../../raft/scenes/scene.ts"
 import { reference } from "../../../run/code-source.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { pythonAdapter } from "./adapters.ts"
+import { toExactProposal } from "../../../raft/scenes/scene-action.ts"
+import { parseAction, parseActions } from "../../../raft/scenes/notation.ts"
 
 type Step = readonly [server: string, reply: Partial<Reply>]
 
@@ -116,12 +117,12 @@ test("the lab forgets a commit that was taken back", async () => {
   const { replay } = await loadProgram(puppet(branches.flat()))
 
   for (const steps of branches) {
-    const { frames } = replay({ servers: 3, actions: steps.map(actionOf).map(formatExactly), seed: 1 })
+    const { frames } = replay({ servers: 3, actions: steps.map(actionOf).map(toExactProposal), seed: 1 })
     expect(frames.map(({ broken }) => broken)).toEqual(steps.map(() => null))
   }
 })
 
-// Actions are in the notation of scenes: see `raft/scenes/scene.ts`.
+// Actions are in the notation of scenes: see `raft/scenes/notation.ts`.
 test.for([
   { restriction: { duplicates: false }, before: "t1", action: "V12+" }, // delivers a copy of n1's RequestVote
   { restriction: { ordered: true }, before: "t1 t1 V12", action: "V12" }, // the older RequestVote after the newer
@@ -130,11 +131,11 @@ test.for([
   const program = pythonAdapter(context)
   const usual = await loadProgram(open({ program }))
   const restricted = await loadProgram(open({ program, ...restriction }))
-  const request = { servers: 3, actions: [...before.split(" "), action], seed: 1 }
+  const request = { servers: 3, actions: parseActions(`${before} ${action}`), seed: 1 }
 
   expect(usual.replay(request).frames.at(-1)?.possible).toBe(true)
   expect(restricted.replay(request).frames.at(-1)?.possible).toBe(false)
 
   const suggestions = Array.from({ length: 200 }, (_, seed) => restricted.replay({ ...request, seed }).next)
-  expect(suggestions).not.toContain(action)
+  expect(suggestions).not.toContainEqual(parseAction(action))
 })

@@ -6,6 +6,7 @@ import { applyFrames } from "../../../raft/scenes/replay.ts"
 import { expectedAnswer } from "../../../raft/scenes/replies.ts"
 import { courseScenes } from "../../../raft/scenes/saved-scenes.ts"
 import { isYes, type Scene } from "../../../raft/scenes/scene.ts"
+import { parseActions } from "../../../raft/scenes/notation.ts"
 
 const { replay } = await loadRaft("solutions")
 
@@ -29,7 +30,7 @@ function exchangesIn({ servers, actions }: Pick<Scene, "servers" | "actions">) {
 
 test("the lab and the game give the same reason for a refusal, and the reply itself gives none", () => {
   // n1 wins term 1, n2 begins term 2, and then n1's heartbeat reaches n2.
-  const exchanges = exchangesIn({ servers: 3, actions: "t1 V12 v21 t2 A12".split(" ") })
+  const exchanges = exchangesIn({ servers: 3, actions: parseActions("t1 V12 v21 t2 A12") })
   const { request, node, reply } = exchanges.at(-1) ?? expect.fail("no request was answered")
   const why = "it is in term 2, and the message is from term 1"
 
