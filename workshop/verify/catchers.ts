@@ -4,7 +4,7 @@
  * A spec's rules are either required (the "core") or optional ("further"). A learner whose core checks pass is told
  * "done", so it is not enough that an optional check catches a bug in a core rule.
  */
-import { furtherRules, isFurther } from "../course/core.ts"
+import { furtherRules, isFurther, groupOf } from "../course/core.ts"
 import { isSafetyId } from "../course/safety.ts"
 import type { Spec } from "../course/spec.ts"
 import type { Bug } from "../suite/mutants.ts"
@@ -42,7 +42,7 @@ export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "hasChapters">
 
     // A learner may do just one chapter, which is one group of checks. So the check must be in the rule's own group.
     // Only the chapter that contains the bug can fail, since a chapter's checks run no code from the others.
-    return cited.some(({ group }) => id.startsWith(`${group}.`))
+    return cited.some(({ group }) => group === groupOf({ id }))
   }
 
   const kind = further.size > 0 || spec.hasChapters ? "core check" : "check"

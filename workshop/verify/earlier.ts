@@ -1,8 +1,9 @@
 /** Project 11 runs on the student's own projects 4 to 7, so its suite must also pass on their variants. */
-import { folder, fullStage, type Stage } from "../course/stages.ts"
+import { folder, fullStage, replicationStage, type Stage } from "../course/stages.ts"
 import type { Edit, Variant } from "../suite/mutants.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
-import { mutantName, raftMutants } from "../run/load-mutants.ts"
+import { mutantName, raftMutants, loadMutants } from "../run/load-mutants.ts"
+import { groupOf } from "../course/core.ts"
 
 /** The variants of projects 4 to 7, as variants of `stage`. */
 export function earlierVariants(stage: Stage): readonly Variant[] {
@@ -22,6 +23,9 @@ function fromOtherProject(stage: Stage, edit: Edit): Edit {
   return { ...edit, file: `../../${folder("solutions", stage)}/${edit.file ?? "index.ts"}` }
 }
 
+const groupsThatUseStep = ["11b", "11c", "11d", "11e", "11f", "11g", "11h"]
+const groupsAboutReplication = ["11b", "11g"]
+
 /**
  * The checks that use `step` and start no servers. Several variants of project 5 cannot be combined. To save time, they
  * run only the two chapters that depend on it most, unless `full` is set.
@@ -31,7 +35,9 @@ export function checksOnEarlier(
   full: boolean,
   all: readonly CheckInfo[],
 ): readonly CheckInfo[] {
-  const isOnlyProject5 = variants.every(({ id }) => id.startsWith("5/"))
-  const groups = isOnlyProject5 && !full ? /^11[bg]\./ : /^11[b-h]\./
-  return all.filter(({ id, expensive }) => groups.test(id) && !expensive)
+  const idsInProject5 = loadMutants(replicationStage).variants.map((variant) => mutantName(replicationStage, variant))
+  const isOnlyProject5 = variants.every(({ id }) => idsInProject5.includes(id))
+
+  const groups = isOnlyProject5 && !full ? groupsAboutReplication : groupsThatUseStep
+  return all.filter((check) => groups.includes(groupOf(check)) && !check.expensive)
 }

@@ -10,6 +10,7 @@ import { firstStepProblems } from "./first-steps.ts"
 import { jobName, type Job } from "./jobs.ts"
 import { safetyProblem } from "./safety.ts"
 import { stepProblems } from "./steps.ts"
+import { groupOf } from "../course/core.ts"
 
 export interface Tally {
   readonly passed: number
@@ -223,7 +224,7 @@ export function ruleProblems(
       if (!numbers.includes(rule)) problems.push(`check ${id} refers to rule ${rule}, which is not in the spec`)
     }
     const [groupId = ""] = group.split(" ")
-    if (!id.startsWith(`${groupId}.`)) problems.push(`check ${id} is in group "${group}"`)
+    if (groupOf({ id }) !== groupId) problems.push(`check ${id} is in group "${group}"`)
   }
 
   for (const { title, rules } of spec.hints ?? []) {
