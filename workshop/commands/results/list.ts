@@ -37,13 +37,12 @@ export function formatGroups({ checks, decided, session, outcome, selection }: R
       const what = isOptional ? `optional: ${fallback}` : "not written yet"
       return `${heading}\n  ${mark.todo} ${count(group.length, "check")}: ${what}`
     }
-    if (groups.length > 1 && heading.includes("(given)") && group.every(({ failure }) => !failure)) {
-      return `${heading}\n  ${mark.pass} ${count(group.length, "check")}`
-    }
 
     const given = group.filter(
       (check) => groups.length > 1 && !check.failure && isOfGivenCode(readSpec(session.stage), check),
     )
+    if (given.length === group.length) return `${heading}\n  ${mark.pass} ${count(group.length, "check")}`
+
     const lines = group
       .filter((check) => !isLeftForLater(check) && !given.includes(check))
       .map((check) => formatLine(check, !isOptional && goesFurther(check) ? " (further)" : "", wrong))
