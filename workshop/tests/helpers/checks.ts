@@ -21,5 +21,6 @@ export const makeRule = (number: number, { isFurther = false } = {}) => ({
   line: 1,
   isFurther,
   isInCoreFunction: false,
+  isAboutPurity: false,
   isGiven: false,
 })
