@@ -1,5 +1,5 @@
 import type { Project as Testing } from "../../../projects/08-testing/contract.ts"
-import { stagesOf, type Stage } from "../../course/stages.ts"
+import { replicationStage, consensusStage, electionStage, stagesOfWholeRaft, type Stage } from "../../course/stages.ts"
 import { choosesProgram } from "../../raft/program/index.ts"
 import { isDeterministic, saveSchedule } from "../../raft/scenes/saved-scenes.ts"
 import { chooseRaft, type Choice, type Chosen } from "../../raft/choose/choose.ts"
@@ -18,8 +18,8 @@ const timeLimitMs = 2_000
 const usualSchedules = 2_000
 const schedulesForProgram = 50
 
-/** The ids of the checks whose failures a search can reproduce: those of projects 5 to 7. */
-const reproducibleId = /^[5-7]/
+/** The projects whose failures a search can reproduce. */
+const reproducibleStages = [replicationStage, consensusStage, electionStage]
 
 /**
  * After a failed check, searches for a Figure 3 violation with the same cause. Returns instructions for viewing the
@@ -27,21 +27,34 @@ const reproducibleId = /^[5-7]/
  */
 export async function counterexample(
   outcome: SuiteOutcome,
-  { on, isLight }: SessionOptions,
+  { on, effort }: SessionOptions,
 ): Promise<readonly string[]> {
   if (!hasReproducibleFailure(outcome) || hasUnusedUnfinishedProject(outcome.stage)) return []
 
-  console.log = () => undefined // the student's code now runs thousands of times in this process
+  // The student's code now runs thousands of times in this process.
+  return await withoutConsoleLog(async () => {
+    const choice = { subject: undefined, on: on === "ours" ? on : undefined, bug: undefined, servers: 3 }
+    const chosen = await chooseRaft(choice)
+    const testing = await linkTesting(reference)
+    return searchForScene(testing, chosen, choice, usualSchedules * effort.maxThoroughness)
+  })
+}
 
-  const choice = { subject: undefined, on: on === "ours" ? on : undefined, bug: undefined, servers: 3 }
-  const chosen = await chooseRaft(choice)
-  const testing = await linkTesting(reference)
-  return searchForScene(testing, chosen, choice, isLight ? usualSchedules / 10 : usualSchedules)
+/** Silences `console.log` until `work` has ended. */
+async function withoutConsoleLog<T>(work: () => Promise<T>): Promise<T> {
+  const log = console.log
+  console.log = () => undefined
+
+  try {
+    return await work()
+  } finally {
+    console.log = log
+  }
 }
 
 function hasReproducibleFailure(outcome: SuiteOutcome): boolean {
   const next = nextToFix(outcome)
-  if (!next?.failure || !reproducibleId.test(next.id) || exerciseCheckedBy(next)) return false
+  if (!next?.failure || !reproducibleStages.includes(outcome.stage) || exerciseCheckedBy(next)) return false
   return !["not-written", "hung", "load"].includes(next.failure.kind)
 }
 
@@ -52,7 +65,7 @@ function hasUnusedUnfinishedProject(tested: Stage): boolean {
   const isUsed = (stage: Stage): boolean =>
     stage === tested || (stage.n < tested.n && !laterProjects(tested).includes(stage))
 
-  return stagesOf([3, 4, 5, 6, 7]).some((stage) => isStarted(stage) && !canBuildOn(stage) && !isUsed(stage))
+  return stagesOfWholeRaft.some((stage) => isStarted(stage) && !canBuildOn(stage) && !isUsed(stage))
 }
 
 /**
