@@ -93,6 +93,11 @@ const cases: readonly { what: string; story: RegExp; steps: readonly Step[] }[] 
     steps: [votes("n3"), leads("n2", 2), votes("n2")],
   },
   {
+    what: "moves its vote while the winner may be hidden",
+    story: /^No property/,
+    steps: [votes("n3"), goesStale, votes("n2")],
+  },
+  {
     what: "moves its vote to a server that has not won",
     story: /^A vote is never forgotten/,
     steps: [votes("n3"), votes("n2")],

@@ -26,6 +26,13 @@ const countsTwice = [
 
 const savesNothing = inAdapter('self.done["save"][key] = value', "pass")
 
+/** Reports each applied command together with an index, which this Python expression computes. */
+const appliesWithIndex = (index: string): Edit =>
+  inRaft(
+    "execute(self.history[self.decided][1])",
+    `execute({"index": ${index}, "command": self.history[self.decided][1]})`,
+  )
+
 const pythonBugs = [
   {
     what: "votes twice",
@@ -67,6 +74,12 @@ const pythonBugs = [
     edits: [inRaft("execute(self.history[self.decided][1])", "execute(self.history[max(0, self.decided - 1)][1])")],
   },
   {
+    what: "applies a command with the wrong index",
+    options: "--schedules 3",
+    story: /applied in order, each once .*: broken.* applied x=1 as entry 0, but the next command is x=1, in entry 1/,
+    edits: [appliesWithIndex("self.decided")],
+  },
+  {
     what: "deletes a committed entry",
     options: "--schedules 3",
     story: /Committed entries stay in the log .*: broken/,
@@ -100,6 +113,11 @@ describe("the Python adapter", () => {
       exitCodes.success,
       /Safe and linearizable.*Not tested: - a change of leader.* no server crashed/,
     )
+  })
+
+  test("may give the index of each command that it applies", async (context) => {
+    const program = pythonAdapter(context, appliesWithIndex("self.decided + 1"))
+    await runWithProgram(program, "search --schedules 3", exitCodes.success, /no violation.*order of applied commands/)
   })
 
   test("in a hunt, it is a warning to make no progress, and a failure never to answer a client", async (context) => {

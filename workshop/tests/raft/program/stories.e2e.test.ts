@@ -98,6 +98,26 @@ test("a story has the choices that it needs, and their notes", async (context) =
   await expectSameInLab({ program }, out)
 })
 
+test("a server that has had a choice may append a command after the call propose", async (context) => {
+  const program = pythonAdapter(
+    context,
+    inReply('"choices": ["commands are held back"]'),
+    inAdapter(
+      'if call["call"] == "timeout":',
+      `if call["call"] == "choose":
+            self.held = []
+        elif call["call"] == "propose" and "held" in vars(self):
+            self.held.append(call["command"])
+        elif call["call"] == "heartbeat" and vars(self).get("held"):
+            self.peer.submit(self.held.pop(0))
+        elif call["call"] == "timeout":`,
+    ),
+  )
+
+  const out = await runWithProgram(program, "search --schedules 10", exitCodes.success, "no violation")
+  expect(out).not.toContain("`choices`") // it would be listed as not tested if no choice had been made
+})
+
 test("a program is started again when it asks for that, and its servers go on", async (context) => {
   const wearsOut = inAdapter(
     "    call = json.loads(line)\n",
