@@ -204,7 +204,6 @@ const steps = new Map([
   ["search", () => run("search --bug commit-old-term", exitCodes.failure, /Leader Completeness/)],
   ["simulate", () => run("simulate --subject ours --seconds 5", exitCodes.success, /linearizable/)],
   ["a hunt", () => run("simulate --until-failure --bug commit-old-term", exitCodes.failure, /Shrunk from/)],
-  ["--mit", () => run("search --mit docs", exitCodes.usageError, /use WSL/)],
   ["a ticket", () => run("hunt A", exitCodes.usageError, /nemesisA` is not written yet/)],
   ["lab", () => openPage("lab figure-8", /<script/)],
   ["the game", winLevel],
@@ -213,7 +212,6 @@ const steps = new Map([
   ["present", () => openPage("present day-1", /<section/)],
 ])
 
-if (process.platform !== "win32") steps.delete("--mit")
 if (isKit) steps.delete("present")
 
 const testedProjects = isKit ? [4, 8] : [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]

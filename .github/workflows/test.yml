@@ -40,11 +40,6 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - uses: actions/setup-go@v6 # for the tests of --mit
-        if: matrix.run == 'npm run test:e2e'
-        with:
-          go-version: "1.26"
-          cache: false
       - run: npm ci --no-fund --no-audit
       - run: ${{ matrix.run }}
 

@@ -102,28 +102,6 @@ jobs:
       - run: cp solutions/${{ matrix.language }}/* projects/${{ matrix.language }}/
       - run: for n in ${{ matrix.projects }}; do npx workshop test $n || exit 1; done
 
-  # --mit patches Go's runtime, so any release can break it. See workshop/raft/program/README.md.
-  newest-go:
-    needs: whose
-    if: needs.whose.outputs.ours == 'true'
-    runs-on: ubuntu-latest
-    timeout-minutes: 15
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 26
-          cache: npm
-      - uses: actions/setup-go@v6
-        with:
-          go-version: stable
-          check-latest: true
-          cache: false
-      - run: npm ci --no-fund --no-audit
-      - run: npm run test:e2e -- workshop/tests/raft/program/mit
-
   kit-and-types:
     needs: whose
     if: needs.whose.outputs.ours == 'true'

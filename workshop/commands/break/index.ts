@@ -109,7 +109,6 @@ function addSimulations(program: Command): void {
         "on",
         "bug",
         "program",
-        "mit",
       ]),
     )
     .action(lazyAction(async () => (await import("./hunt.ts")).hunt))

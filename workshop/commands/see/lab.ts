@@ -87,9 +87,7 @@ function chooseSceneAndRaft(name: string | undefined, { bug, subject, on, server
   if (subject !== undefined) return { scene, on, raft: raftInScenes(subject) }
 
   if (scene.raft === programInScenes) {
-    throw new UsageError(
-      `${name ?? ""}: this scene is for a Raft of your own design; add --program and its command, or --mit`,
-    )
+    throw new UsageError(`${name ?? ""}: this scene is for a Raft of your own design; add --program and its command`)
   }
 
   const isCourse = name !== undefined && Object.hasOwn(courseScenes(), name)

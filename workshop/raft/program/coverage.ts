@@ -15,20 +15,16 @@ type Occurrence =
   | ("commit" | "restart" | "succession" | "old entries" | "unknown entries")
   | ("snapshot" | "snapshot from a leader" | "snapshot from the disk" | "choice")
 
-/** How the list of what was not tested words the items that depend on the adapter. */
-export type Gaps = Readonly<Record<keyof typeof gapsOfAnyAdapter, string>>
+/** What is not tested if the adapter never reports an optional field. */
+const untestedWithoutField = [
+  { field: "vote", what: "forgotten votes" },
+  { field: "apply", what: "applying commands" },
+  { field: "reset", what: "when the election timer is reset" },
+  { field: "base", what: "snapshots" },
+] as const
 
-const gapsOfAnyAdapter = {
-  figure8: "If your Raft limits the entries in a message, set that limit to `maxEntries`",
-  duplicates: "duplicated messages (--no-duplicates)",
-  vote: "forgotten votes: the adapter reports no `vote`",
-  apply: "applying commands: the adapter reports no `apply`",
-  reset: "when the election timer is reset: the adapter reports no `reset`",
-  base: "snapshots: the adapter reports no `base`",
-  choices: "the adapter's `choices`, which only `search` makes",
-  always:
-    "your own timers, network, files, state machine and replies to clients; reads; commands sent to followers; membership changes; a crash in the middle of a call",
-}
+const neverTested =
+  "your own timers, network, files, state machine and replies to clients; reads; commands sent to followers; membership changes; a crash in the middle of a call"
 
 export class Coverage {
   readonly occurred = new Set<Occurrence>()
@@ -66,7 +62,7 @@ export class Coverage {
   }
 
   /** Says what was tested and what was not, for a verdict that finds nothing wrong. */
-  summarize(assumptions: Assumptions, gaps: Gaps = gapsOfAnyAdapter): CoverageSummary {
+  summarize(assumptions: Assumptions): CoverageSummary {
     const { occurred, givenUpVote } = this
 
     const tested = ["the five properties of Figure 3", "exceptions and hangs"]
@@ -82,11 +78,11 @@ export class Coverage {
       )
     }
 
-    const untested = [...this.#untestedSituations(assumptions, gaps), ...this.#untestedFeatures(gaps), gaps.always]
+    const untested = [...this.#untestedSituations(assumptions), ...this.#untestedFeatures(), neverTested]
     return { tested: tested.join(", "), untested, warnings }
   }
 
-  #untestedSituations({ ordered, duplicates, restarts }: Assumptions, gaps: Gaps): readonly string[] {
+  #untestedSituations({ ordered, duplicates, restarts }: Assumptions): readonly string[] {
     const { occurred } = this
     const untested: string[] = []
 
@@ -95,22 +91,23 @@ export class Coverage {
       untested.push("a change of leader: no leader ever took over a command from an earlier term")
     } else if (!occurred.has("old entries")) {
       untested.push(
-        `Figure 8: no follower ever received entries from an earlier term without one from the leader's own. ${gaps.figure8}`,
+        "Figure 8: no follower ever received entries from an earlier term without one from the leader's own. If your Raft limits the entries in a message, set that limit to `maxEntries`",
       )
     }
 
     if (!occurred.has("restart")) untested.push(restarts ? "restarts: no server crashed" : "restarts (--no-restarts)")
     if (ordered) untested.push("duplicated and reordered messages (--ordered)")
-    else if (!duplicates) untested.push(gaps.duplicates)
+    else if (!duplicates) untested.push("duplicated messages (--no-duplicates)")
 
     return untested
   }
 
   /** The optional parts of the protocol that the adapter lacks, or that no run has used. */
-  #untestedFeatures(gaps: Gaps): readonly string[] {
+  #untestedFeatures(): readonly string[] {
     const { occurred } = this
-    const optionalFields = ["vote", "apply", "reset", "base"] as const
-    const untested = optionalFields.filter((field) => !occurred.has(field)).map((field) => gaps[field])
+    const untested = untestedWithoutField
+      .filter(({ field }) => !occurred.has(field))
+      .map(({ field, what }) => `${what}: the adapter reports no \`${field}\``)
 
     if (occurred.has("snapshot")) {
       if (!occurred.has("snapshot from a leader")) untested.push("sending snapshots: no follower ever installed one")
@@ -122,7 +119,9 @@ export class Coverage {
     if (occurred.has("unknown entries")) {
       untested.push("some steps in which a server discarded entries before they could be seen")
     }
-    if (occurred.has("choices") && !occurred.has("choice")) untested.push(gaps.choices)
+    if (occurred.has("choices") && !occurred.has("choice")) {
+      untested.push("the adapter's `choices`, which only `search` makes")
+    }
 
     return untested
   }

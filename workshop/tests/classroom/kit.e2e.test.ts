@@ -18,7 +18,6 @@ import { newScene } from "../../raft/scenes/scene.ts"
 import { Repository, SharedClone, Terminal } from "../helpers/clone.ts"
 import { expectBookToWork, expectMissingPagesToBeExplained } from "../book/in-a-kit.ts"
 import { linkProblems } from "../docs/links.ts"
-import { hasCurrentGo, makeCourse } from "../raft/program/mit/course.ts"
 import { documents } from "../../book/pages.ts"
 import { tickets } from "../../../tests/09-simulation/tickets.ts"
 import { git } from "../../lib/git.ts"
@@ -262,14 +261,6 @@ describe("a student who runs our code", () => {
     await student.expectSuccess("run --subject ours docs/examples/04-append.ts", "")
 
     expectNoSolutionOnDisk(student)
-  })
-
-  test.runIf(hasCurrentGo())("can use --mit", async () => {
-    const student = newStudent()
-    const { code, out } = await student.workshop("search", "--schedules", "1", "--mit", makeCourse(2026))
-
-    expect(code).toBe(0)
-    expect(out).toContain("no violation")
   })
 
   test("finds Figure 8 in our Raft with a planted bug", async () => {

@@ -1,3 +1,0 @@
-module workshop.local/adapter
-
-go 1.25

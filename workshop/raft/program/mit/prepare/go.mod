@@ -1,3 +1,0 @@
-module prepare
-
-go 1.25

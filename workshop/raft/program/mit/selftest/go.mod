@@ -1,3 +1,0 @@
-module workshop.local/selftest
-
-go 1.25

@@ -1,0 +1,33 @@
+import { Command } from "commander"
+import { expect, test } from "vitest"
+import { program } from "../../commands/main.ts"
+import { refuseRemovedOptions, removedOptions } from "../../commands/removed-options.ts"
+import { expectUsageError, runInProcess } from "../helpers/run-here.ts"
+
+test.each([
+  "search --mit src/raft1",
+  "search --seed 1 --mit=src/raft1",
+  "simulate --mit",
+  "hunt A --mit src/raft1",
+  "lab --mit src/raft1",
+  "exam make --mit src/raft1",
+])("%s is refused, and the message names the replacement", async (words) => {
+  await expectUsageError(words, /--mit was removed in release 6\..* --program: see docs\/test-your-raft\/README\.md/)
+})
+
+test("no command's --help shows a removed option", async () => {
+  for (const command of program.commands) {
+    const { out } = await runInProcess(command.name(), "--help")
+    for (const spelling of Object.keys(removedOptions)) expect(out).not.toContain(`${spelling} [value]`)
+  }
+})
+
+test("a command keeps an option of the same name, and the arguments that it passes on", () => {
+  const command = new Command().option("--fields <names>").argument("[words...]").passThroughOptions().exitOverride()
+  refuseRemovedOptions(command)
+
+  command.parse(["--fields", "a", "SET", "--mit"], { from: "user" })
+
+  expect(command.opts()).toEqual({ fields: "a" })
+  expect(command.args).toEqual(["SET", "--mit"])
+})
