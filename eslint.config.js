@@ -75,7 +75,7 @@ export default defineConfig(
     files: [
       "{.ci,docs,solutions,tests,workshop}/**/*.{ts,js,cjs}",
       "projects/*/{contract.ts,given/**/*.ts}",
-      "{eslint,stryker,vitest}.*.{ts,js}",
+      "{eslint,vitest}.*.{ts,js}",
     ],
     plugins: { workshop: { rules: { "comment-width": commentWidth } } },
     rules: plainCode,

@@ -44,38 +44,6 @@ jobs:
       - run: npm ci --no-fund --no-audit
       - run: npm run bench diagnosis-all
 
-  # See docs/contributing/testing.md for details of this job.
-  mutants:
-    needs: whose
-    if: needs.whose.outputs.ours == 'true'
-    name: mutants of ${{ matrix.project }}
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        project:
-          - 01-kv-server
-          - 04-the-log
-          - 05-log-replication
-          - 06-consensus
-          - 07-leader-election
-          - 10-the-system
-          - 11-the-rest-of-raft
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 26
-          cache: npm
-      - run: npm ci --no-fund --no-audit
-      - run: npm install --no-save --no-fund --no-audit @stryker-mutator/core@9.6.1 @stryker-mutator/vitest-runner@9.6.1
-      - run: npx stryker run
-        env:
-          PROJECT: ${{ matrix.project }}
-
   # `npm run test:e2e` runs only a few checks from each suite for these languages.
   languages:
     needs: whose
