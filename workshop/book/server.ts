@@ -64,8 +64,7 @@ const patience = 1000
 async function findInBook(building: Promise<Book>, path: string): ReturnType<FindFile> {
   try {
     const book = await Promise.race([building, wait(patience, undefined, { ref: false })])
-    // Release 4 served the game at the top. The book's script sends such links on.
-    if (book) return book.files.get(path === gamePage ? "index.html" : path)
+    if (book) return book.files.get(path)
   } catch (error) {
     return formatNotice("The book could not be built", html`${messageOf(error)}`)
   }

@@ -3,8 +3,7 @@ import { join } from "node:path"
 import { writeAtomically } from "../lib/files.ts"
 import { isInAnotherLanguage } from "./project-files.ts"
 import { stagesOf, type Stage } from "./stages.ts"
-import { root, scratch } from "../lib/root.ts"
-import { UsageError } from "../lib/usage-error.ts"
+import { root } from "../lib/root.ts"
 
 /**
  * The orders in which a learner can take the projects. "Raft first" has elections second, so that the learner's own
@@ -35,14 +34,7 @@ export const routeFile = {
 export function chosenRoute(): Route | undefined {
   const file = join(root, routeFile.path)
   const lines = existsSync(file) ? readFileSync(file, "utf8").split("\n") : []
-  const route = lines.map((line) => line.trim()).find(isRoute)
-
-  if (route === undefined && existsSync(join(scratch, "route.txt"))) {
-    throw new UsageError(
-      `.workshop/route.txt is from release 3, and is no longer read. Copy its line to the end of ${routeFile.path}`,
-    )
-  }
-  return route
+  return lines.map((line) => line.trim()).find(isRoute)
 }
 
 const isRoute = (name: string): name is Route => Object.hasOwn(orders, name)

@@ -15,9 +15,7 @@ const breakQuestion = z.object({
   start: z.string(),
   solution: z.string(),
   /** The most moves that earn all points. */
-  limit: z.int({
-    error: "expected a limit on the moves. Papers from release 3 have none: mark them with release 4.0.0",
-  }),
+  limit: z.int(),
 })
 
 /** Who can win, and which entries are safe? There is one log for each server. */

@@ -1,7 +1,6 @@
 import { inBrowser, onContentUpdated, type Theme } from "vitepress"
 import DefaultTheme from "vitepress/theme"
 import { restoreBookmark, saveBookmarkBeforeLab } from "../../../workshop/book/page/bookmark.ts"
-import { redirectOldLinks } from "../../../workshop/book/page/old-links.ts"
 import { enablePlayers } from "../../../workshop/book/page/player.ts"
 import "../../../workshop/book/page/player.css"
 import "../../../workshop/web/page/colours.css"
@@ -9,7 +8,6 @@ import "../../../workshop/web/page/drawing.css"
 import "./site.css"
 
 if (inBrowser) {
-  redirectOldLinks()
   enablePlayers()
   saveBookmarkBeforeLab()
 }

@@ -41,9 +41,3 @@ export interface ServerContext {
   /** Call this after a crash, once the server's `node` holds the restarted state. */
   onCrash(before: RaftNode, after: RaftNode): void
 }
-
-/** @deprecated The name of `SavedStep` in release 4, for code that imports it. */
-export type Did = SavedStep
-
-/** @deprecated The name of `ServerContext` in release 4, for code that imports it. */
-export type Ground = ServerContext

@@ -73,10 +73,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     const other = cluster.ids.find((id) => id !== leader) ?? ""
 
     // Packets are not encrypted, so an outsider can read the members' ids.
-    const memberIdOf = (id: string): string => {
-      const identity = readIdentity(join(cluster.data, id))
-      return identity && identity !== "outdated" ? identity.member : ""
-    }
+    const memberIdOf = (id: string): string => readIdentity(join(cluster.data, id))?.member ?? ""
     const stamp = { cluster: null, from: memberIdOf(other), to: memberIdOf(leader) }
     const forged = { from: other, to: leader, term: 99, stamp }
     const messages = [

@@ -1,6 +1,4 @@
 import { spawnSync } from "node:child_process"
-import { existsSync } from "node:fs"
-import { join } from "node:path"
 import { sourcesIn } from "../../lib/files.ts"
 import { foreignSourceOf, languageOf } from "../../course/project-files.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
@@ -21,11 +19,9 @@ export async function solution(n: string, { yes }: Consent): Promise<boolean> {
 
   const foreign = foreignSolution(stage)
   const files = foreign === undefined ? sourcesIn(folder("solutions", stage)) : [foreign]
-  const language = languageOf(stage)
-  const note = language !== undefined && foreign === undefined ? `, in TypeScript (none in ${language} is here)` : ""
   process.stdout.write(
     [
-      bold(`Our solution for project ${n}${note}`),
+      bold(`Our solution for project ${n}`),
       ...files.map((file) => `  ${cyan(file)}`),
       dim("Yours may look different: any solution that passes the suite is correct."),
     ].join("\n") + "\n",
@@ -48,28 +44,18 @@ export async function diff(n: string, { yes }: Consent): Promise<boolean> {
   return true
 }
 
-/** Our solution in the student's language, if that is not TypeScript. Release 4.0.0 left these out of kits. */
+/** Our solution in the student's language, if that is not TypeScript. */
 function foreignSolution(stage: Stage): string | undefined {
   const language = languageOf(stage)
-  const path = language === undefined ? undefined : solutionIn(language, stage)
-  return path !== undefined && existsSync(join(root, path)) ? path : undefined
+  return language === undefined ? undefined : solutionIn(language, stage)
 }
 
-/**
- * The paths to the student's code and our solution.
- * @throws UsageError if ours is not here in the student's language
- */
+/** The paths to the student's code and our solution. */
 function pathsToCompare(stage: Stage): { readonly mine: string; readonly ours: string } {
-  const mine = foreignSourceOf(stage)
-  if (mine === undefined) return { mine: folder("projects", stage), ours: folder("solutions", stage) }
-
-  const ours = foreignSolution(stage)
-  if (ours !== undefined) return { mine, ours }
-
-  const advice = kit ? "\nTo get it in your language, ask your instructor to update the kit" : ""
-  throw new UsageError(
-    `cannot compare ${mine}: our solution to project ${stage.n} is here only in TypeScript. To read that, run: npx workshop solution ${stage.n}${advice}`,
-  )
+  return {
+    mine: foreignSourceOf(stage) ?? folder("projects", stage),
+    ours: foreignSolution(stage) ?? folder("solutions", stage),
+  }
 }
 
 /** In a kit, solutions are readable only once they are released. */

@@ -54,8 +54,7 @@ export function toReplace(source: CodeSource, stage: Stage, attempts: readonly A
     (attempt.state !== "finished" || isAlwaysFilledIn(attempt)) && mayFillIn(source, stage, attempt)
 
   return attempts.filter((attempt) => {
-    // A file that was begun with an older skeleton may have a stub where today's skeleton has the code.
-    if (attempt.stubs.length > 0 || attempt.state === "unfinished") return isReplaced(attempt)
+    if (attempt.stubs.length > 0) return isReplaced(attempt)
 
     // An export without stubs in the skeleton is given: a constant, an error class or a helper.
     const functions = attempts.filter(({ file, stubs }) => file === attempt.file && stubs.length > 0)

@@ -130,7 +130,7 @@ export class Imports {
   #resolveExercise({ stage, file }: Exercise): OnResolveResult {
     if (this.#source.reference.includes(stage.n)) return resolveToOurs({ stage, file })
 
-    // Work that was handed in with release 4 has no such file. That counts as not written.
+    // A student may delete this file, or not hand it in. That counts as not written, so the project still loads.
     const path = this.#files.pathOf(stage, file)
     return this.#files.text(path) === "" ? { path, namespace: "skeleton" } : { path }
   }

@@ -17,12 +17,9 @@ test("--help has every command, in four groups, on 40 lines of 80 columns", asyn
 })
 
 test.each([
-  ["--subject solutions", "use --subject ours"],
-  ["--subject n1=projects", "use --subject mine"],
-  ["--subject reference", "expected mine, ours or a folder"],
-  ["--on reference", "Expected mine or ours"],
-  ["--tools solutions", "Expected mine or ours"],
-])("%s, which release 3 took, is refused", async (option, advice) => {
+  ["--subject theirs", "expected mine, ours or a folder"],
+  ["--on theirs", "Expected mine or ours"],
+])("%s is refused", async (option, advice) => {
   await expectUsageError(`simulate --seconds 1 ${option}`, advice)
 })
 

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { splitCore, formatProgress } from "../../course/core.ts"
-import { hasOutdatedRules, parseHints, parseRules, readSpec } from "../../course/spec.ts"
+import { parseHints, parseRules, readSpec } from "../../course/spec.ts"
 import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { promisedBy, rulesOf } from "../../run/compile/promises.ts"
@@ -57,13 +57,6 @@ describe("specs", () => {
       { number: 7, text: "Name. a b", finePrint: "c d", isFurther: false },
       { number: 2, text: "Other. _Further_ (in your `f`): e", finePrint: "", isFurther: true, isInCoreFunction: true },
     ])
-  })
-
-  test("a page of version 2, which a student has kept for their notes, is recognized as outdated", () => {
-    const page = ["## Rules", "1. **Name.** a", "   b", "", "<!-- -->", "", "41. _Further_ (in your `f`): c"]
-
-    expect(hasOutdatedRules(page.join("\n"))).toBe(true)
-    expect(hasOutdatedRules("## Rules\n- **Name.** a <sub>rule 1</sub>\n\n1. my note")).toBe(false)
   })
 
   test("hints are the collapsed sections of HINTS.md and are not in the README", () => {

@@ -335,15 +335,11 @@ test.each(["--with-ours 1", "--update"])("kit %s does not write to a student's b
   expect(err).toContain("is on the branch ann")
 })
 
-test("a released solution is compared in the student's language, or not at all", async () => {
+test("a released solution is compared in the student's language", async () => {
   const student = cloneOf(newKit, "in Python")
   await student.expectSuccess("start 4 --language python", "the_log.py")
   release(student.path, readKit(student.path) ?? expect.fail("not a kit"), parseStages("4"))
 
   await student.expectSuccess("solution 4 --yes", "solutions/python/the_log.py")
   await student.expectSuccess("diff 4 --yes", "a/projects/python/the_log.py b/solutions/python/the_log.py")
-
-  rmSync(join(student.path, "solutions/python"), { recursive: true }) // as release 4.0.0 left it
-  await student.expectSuccess("solution 4 --yes", "in TypeScript")
-  await student.expectUsageError("diff 4 --yes", "only in TypeScript")
 })

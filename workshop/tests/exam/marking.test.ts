@@ -4,7 +4,7 @@ import { markBreak } from "../../exam/break-marking.ts"
 import { markLogs } from "../../exam/logs-marking.ts"
 import { safeEntriesIn, winnersIn } from "../../exam/logs-question.ts"
 import { markQuestion } from "../../exam/marking.ts"
-import { question as questionSchema, type BreakQuestion, type ExamQuestion } from "../../exam/questions.ts"
+import type { BreakQuestion, ExamQuestion } from "../../exam/questions.ts"
 import { loadExamRafts } from "../../exam/rafts.ts"
 import { readMoves } from "../../exam/written-answers.ts"
 import { parseMoves } from "../../game/moves.ts"
@@ -69,10 +69,6 @@ describe("an answer that breaks a Raft", () => {
     expect(markAfter("n1 copies to n2 n3 n4")).toMatchObject({ points: 3, slips: [] })
     expect(markAfter("n1 copies to n2 n3 n4").remarks.at(-1)?.text).toContain("took 6 moves, and the limit is 5")
     expect(mark(`n1 copies to n2 n3 n4 n5; ${solution}`).points).toBe(8)
-  })
-
-  test("a question from release 3, which has no limit, is refused", () => {
-    expect(() => questionSchema.parse({ ...question, limit: undefined })).toThrow("mark them with release 4.0.0")
   })
 
   test.each([

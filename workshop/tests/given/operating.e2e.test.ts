@@ -79,7 +79,8 @@ test(
     expect(await expectRefusal(cluster, "n1", "--new")).toContain("has been used")
 
     writeFileSync(join(folder, ".identity"), "{")
-    expect(await expectRefusal(cluster, "n1")).toContain(`${join(folder, ".identity")} is damaged. ${advice}`)
+    const problem = "is damaged, or was written by a release that this one cannot read"
+    expect(await expectRefusal(cluster, "n1")).toContain(`${join(folder, ".identity")} ${problem}. ${advice}`)
 
     rmSync(join(folder, ".identity")) // `cp n1/* elsewhere` leaves it behind
     expect(await expectRefusal(cluster, "n1")).toContain("move its hidden files too")
@@ -170,13 +171,8 @@ test("backup and restore: every write is there, and no session's name is given o
   expect(await sendToLeader(cluster, ["KEYS", "*"])).toEqual(["*0\r\n"])
 })
 
-test.for([
-  { release: 2, identity: { id: "n1", folder: "n1", cluster: 0, peers: {} } },
-  {
-    release: 3,
-    identity: { member: "n1@0000aaaa", cluster: { founder: "n1@0000aaaa", begunAt: 5 }, founders: ["n1"] },
-  },
-])("a folder of release $release is refused and left as it is", longTimeout, async ({ identity }) => {
+test("a folder whose identity has an unknown format is refused and left as it is", longTimeout, async () => {
+  const identity = { member: "n1@0000aaaa", cluster: null, founders: ["n1"] }
   const cluster = await startCluster(11, { voters: 1 })
   await writeKeys(cluster)
   await stop(cluster, "n1")
@@ -189,7 +185,7 @@ test.for([
   const before = contents()
 
   for (const flags of [[], ["--new"], ["--join"], ["--backup", pathIn(cluster, "n1.backup")]]) {
-    expect(await expectRefusal(cluster, "n1", ...flags)).toContain("was made before release 4")
+    expect(await expectRefusal(cluster, "n1", ...flags)).toContain("a release that this one cannot read")
   }
   expect(contents()).toEqual(before)
 })

@@ -233,10 +233,7 @@ browserTest.for(["04-the-log", "07-leader-election"])("on a laptop, the code of 
   expect(new Set(await page.evaluate<number[]>(overflows))).toEqual(new Set([0]))
 })
 
-browserTest("the front page has its game, and release 4's links to the lab still work", async () => {
+browserTest("the front page has its game", async () => {
   const page = await visit("", { viewport: laptop })
   await page.frameLocator("iframe").locator("#dock .next").waitFor()
-
-  await page.goto(addressOf("index.html#scene=figure-8"), { waitUntil: "commit" })
-  await page.getByRole("heading", { name: "Figure 8" }).waitFor()
 })

@@ -29,11 +29,8 @@ test("the roll call is part of project 3's core, but no later project waits for 
   expect(out).toMatch(/round 1 +-> nothing[^]*present: n1 n2, the meeting opens/)
 })
 
-test("work of release 4 has no roll call, and may have stubs for what is now given", async () => {
-  const withStub = clone.read(node).replace(/return \[\.\.\.new Set.*/, 'return notImplemented("others", "3, rule 5")')
-  const isMajority = "servers.filter(agrees).length > servers.length / 2"
-  expect(withStub).toContain('notImplemented("others"')
-  clone.write(node, withStub.replace(/notImplemented\("isMajority".*/, isMajority))
+test("a roll call whose file is missing counts as not written", async () => {
+  clone.write(node, clone.read("solutions/03-planning/node.ts"))
   rmSync(join(clone.path, rollCall))
 
   await clone.expectFailure("test 3", /`rollCall \(Who\)` is not written yet.* Next: make 3g\.1 pass/)
