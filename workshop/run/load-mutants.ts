@@ -54,7 +54,7 @@ export function loadMutants(stage: Stage): Mutants {
 
   const ids = [...bugs, ...variants].map(({ id }) => id)
   const duplicate = ids.find((id, i) => ids.indexOf(id) !== i)
-  if (duplicate !== undefined) throw new Error(`project ${stage.n} has two mutants named ${duplicate}`)
+  if (duplicate !== undefined) throw new UsageError(`project ${stage.n} has two mutants named ${duplicate}`)
 
   return { bugs, variants }
 }

@@ -1,5 +1,7 @@
 /** Parses and applies mutants: small changes to our solutions, which are either planted bugs or correct variants. */
 
+import { UsageError } from "../lib/usage-error.ts"
+
 /** Replaces text in a reference solution file. `find` must match exactly once. */
 export interface Edit {
   /** Relative to `solutions/NN-name/`. Default: `index.ts`. */
@@ -36,8 +38,10 @@ export interface Bug extends Variant {
 
 const reasonsToLimit = ["endangers data", "endangers data in a rare run", "too broken to be judged safe"] as const
 
-/** Ends the message for an edit that was written for an older version of its file. */
-export const staleAdvice = "If the file has changed, run npm run carry"
+/** Ends the message for an edit that does not fit its file. `verify/change-problems.ts` finds the reason. */
+export const staleAdvice = "To see why, run npx workshop verify"
+
+export const countMatches = (text: string, find: string): number => text.split(find).length - 1
 
 export function applyEdits(text: string, edits: readonly Edit[], where: string): string {
   let edited = text
@@ -46,7 +50,7 @@ export function applyEdits(text: string, edits: readonly Edit[], where: string):
 }
 
 function applyEdit(text: string, { find, replace, origin }: Edit, where: string): string {
-  const matches = text.split(find).length - 1
+  const matches = countMatches(text, find)
   if (matches === 1) return text.replace(find, () => replace) // a function, so that `$` has no special meaning
 
   const [firstLine = ""] = find.trim().split("\n")
@@ -90,6 +94,13 @@ export function parseMutants(text: string, where: string, swap?: Swap): readonly
     }
   }
 
+  const unanchored = mutants.flatMap(({ edit }) => edit).find(({ find, replace }) => find === "" && replace !== "")
+  if (unanchored) {
+    throw new UsageError(
+      `${unanchored.origin} only adds lines. To say where they go, add a line of the file, with a space in front`,
+    )
+  }
+
   return mutants
 }
 
@@ -103,7 +114,7 @@ const emptyEdit = (file: string, place: string, id: string) => ({
 /** Adds a line below a heading to that heading's mutant. */
 function addBodyLine(mutant: Draft | undefined, line: string, place: string, swap: Swap | undefined): void {
   const edit = mutant?.edit.at(-1)
-  if (!mutant || !edit) throw new Error(`${place}: expected "name [rules] what it does"`)
+  if (!mutant || !edit) throw new UsageError(`${place}: expected "name [rules] what it does"`)
 
   if (line.startsWith("# ")) {
     addComment(mutant, line.slice("# ".length))
@@ -115,7 +126,7 @@ function addBodyLine(mutant: Draft | undefined, line: string, place: string, swa
     if (!line.startsWith("+")) edit.find += `${line.slice(1)}\n`
     if (!line.startsWith("-")) edit.replace += `${line.slice(1)}\n`
   } else {
-    throw new Error(`${place}: expected a line with - or +`)
+    throw new UsageError(`${place}: expected a line that begins with -, + or a space`)
   }
 }
 

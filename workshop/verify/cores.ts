@@ -114,6 +114,9 @@ export async function makeStudentTree(choose: (stage: Stage, promised: Promised)
   return tree
 }
 
+/** `tests/steps.diff` may call `notImplemented` in our solution, whose copy therefore begins with this line. */
+export const stubImport = 'import { notImplemented } from "../not-implemented.ts"\n'
+
 /** A file that takes each export from its chosen version, and the two copies that it imports, by name. */
 function mixedFile(
   stage: Stage,
@@ -131,10 +134,9 @@ function mixedFile(
     ...namesFrom("broken").map((name) => `export const ${name} = broken\n`),
   ]
 
-  const mayUseStubs = 'import { notImplemented } from "../not-implemented.ts"\n' // see `steps.ts`
   return new Map([
     [file, lines.join("")],
-    [nameOfOurCopy(file), mayUseStubs + (solutionFile(stage, file) ?? "")],
+    [nameOfOurCopy(file), stubImport + (solutionFile(stage, file) ?? "")],
     [`skeleton-${file}`, skeleton],
   ])
 }

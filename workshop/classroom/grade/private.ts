@@ -1,11 +1,11 @@
-import { existsSync, readFileSync, realpathSync } from "node:fs"
+import { existsSync, realpathSync } from "node:fs"
 import { join } from "node:path"
 import { hashFiles, readFiles } from "../../lib/files.ts"
 import { parseStage, stages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { root } from "../../lib/root.ts"
-import { loadMutants, codeSourceOf, privateBugs, raftStages } from "../../run/load-mutants.ts"
-import { applyEdits } from "../../suite/mutants.ts"
+import { loadMutants, privateBugs, raftStages } from "../../run/load-mutants.ts"
+import { problemsIn } from "../../verify/change-problems.ts"
+import { changesInDiff } from "../../verify/changes.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import { filesBelow, pathFrom, questionsFile, seemsMeantToCount, withImports } from "./private-files.ts"
 
@@ -92,9 +92,8 @@ function requireBugs(folder: string, files: readonly string[]): void {
 
   for (const { stage, bug } of bugs) {
     if (loadMutants(stage).bugs.some((known) => known.id === bug.id)) throw new Error(`the id ${bug.id} is taken`)
-
-    for (const [path, edits] of Object.entries(codeSourceOf(stage, bug).edits ?? {})) {
-      applyEdits(readFileSync(join(root, path), "utf8"), edits, `${bug.id}, in ${path}`)
-    }
   }
+
+  const [problem] = problemsIn(files.flatMap((file) => changesInDiff(folder, file)))
+  if (problem !== undefined) throw new Error(problem)
 }

@@ -4,7 +4,8 @@ import { diff3Merge } from "node-diff3"
 import { format, resolveConfig } from "prettier"
 import { memoize } from "../../lib/memoize.ts"
 import { root } from "../../lib/root.ts"
-import { applyRenames, findRenames, inspect } from "./renames.ts"
+import { describeBrokenCode } from "../../verify/broken-code.ts"
+import { applyRenames, findRenames } from "./renames.ts"
 
 /** Three versions of a file. */
 export interface Versions {
@@ -19,7 +20,7 @@ export type Merged = { readonly text: string } | { readonly problem: string }
 /** Makes the same change in the new version of a file. */
 export async function merge(versions: Versions): Promise<Merged> {
   const { after } = versions
-  const { renames, before, known } = compare(versions.before)(after)
+  const { renames, before } = compare(versions.before)(after)
   const changed = applyRenames(versions.before, renames, versions.changed)
 
   // A longer name may make Prettier break a line. The merge is simplest if all three versions are broken alike.
@@ -30,23 +31,15 @@ export async function merge(versions: Versions): Promise<Merged> {
   if (text === undefined) return { problem: "it changes code that has been changed" }
   if (text === after) return { problem: "it no longer changes anything" }
 
-  const merged = inspect(text)
-  const undeclared = [...merged.unknown].filter((name) => !known.has(name))
-  if (merged.parses && undeclared.length === 0) return { text }
-
-  // A planted bug may have a syntax error or an undeclared name on purpose, so only new ones count.
-  const original = inspect(versions.changed)
-  if (original.parses && !merged.parses) return { problem: "the merged file has a syntax error" }
-
-  const lost = undeclared.find((name) => !original.unknown.has(name))
-  return lost === undefined ? { text } : { problem: `it uses \`${lost}\`, which is gone` }
+  const problem = describeBrokenCode(text)
+  return problem === undefined ? { text } : { problem: `the merged file ${problem}` }
 }
 
-/** Compares two versions of a file, once for all its changes. `known` has the globals that the new version uses. */
+/** Compares two versions of a file, once for all its changes. */
 const compare = memoize((before: string) =>
   memoize((after: string) => {
     const renames = findRenames(before, after)
-    return { renames, before: applyRenames(before, renames, before), known: inspect(after).unknown }
+    return { renames, before: applyRenames(before, renames, before) }
   }),
 )
 

@@ -48,18 +48,6 @@ export function applyRenames(original: string, renames: Renames, changed: string
   return text
 }
 
-/** Whether a file parses, and the names that it uses without declaring them. Globals are among those. */
-export function inspect(text: string): { readonly parses: boolean; readonly unknown: ReadonlySet<string> } {
-  const service = serviceFor(text)
-  const unknown = service
-    .getSemanticDiagnostics(fileName)
-    .filter(({ messageText }) =>
-      /^(Cannot find name|No value exists in scope)/.test(ts.flattenDiagnosticMessageText(messageText, "")),
-    )
-    .map(({ start = 0, length = 0 }) => text.slice(start, start + length))
-  return { parses: service.getSyntacticDiagnostics(fileName).length === 0, unknown: new Set(unknown) }
-}
-
 const fileName = "file.ts"
 
 function rename(text: string, position: number, name: string): string {

@@ -40,15 +40,19 @@ describe("an instructor's private folder", () => {
     const lineOfSolution =
       "    const has = (server: string) => server === node.id || (node.matchIndex[server] ?? 0) >= n"
     const bugs = (text: string) => ({ "bugs/06-consensus.diff": text })
-    const bug = (id: string, line: string) => bugs(`${id} [1] commitment.ts: x\n-${line}\n`)
+    const bug = (id: string, line: string, replacement = "const has = () => true") =>
+      bugs(`${id} [1] commitment.ts: x\n-${line}\n+${replacement}\n`)
 
     const checks = await checksOf("8", bug("own", lineOfSolution))
     expect(checks.map(({ id }) => id)).toContain("8g.13")
 
-    expect(() => open(bug("own", "matchhIndex"))).toThrow(/own, in solutions.*expected one match but found 0/)
+    expect(() => open(bug("own", "matchhIndex"))).toThrow(/own does not fit solutions.*not have the line "matchhIndex"/)
+    expect(() => open(bug("own", lineOfSolution, "const has = () => ture"))).toThrow(
+      /bugs\/06-consensus\.diff:1: own .* uses the undefined name `ture`/,
+    )
     expect(() => open(bug("commit-old-term", lineOfSolution))).toThrow("the id commit-old-term is taken")
     expect(() => open(bugs("-what is left out"))).toThrow("06-consensus.diff:1: expected")
-    expect(() => open(bugs("own [1] x\n?"))).toThrow("06-consensus.diff:2: expected a line with - or +")
+    expect(() => open(bugs("own [1] x\n?"))).toThrow("06-consensus.diff:2: expected a line that begins with -, + or a space")
   })
 
   test("an added check must have a unique id and refer to an existing rule", async () => {

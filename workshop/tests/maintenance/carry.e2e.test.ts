@@ -45,7 +45,7 @@ test("project 7's planted bugs follow a rename, also when Prettier then breaks l
   const rename = (text: string): string =>
     text.replace(variable, "aNameThatIsSoLongThatPrettierHasToBreakTheLinesThatUseIt")
   writeFileSync(join(tree, election), await prettify(rename(read(root, election))))
-  expect(() => editedTexts(tree, election)).toThrow(/bugs\.diff:\d+: [\w-]+ does not fit .*npm run carry/)
+  expect(() => editedTexts(tree, election)).toThrow(/bugs\.diff:\d+: [\w-]+ does not fit /)
 
   const { rewritten, stuck } = await carry(tree, (path) => read(root, path))
   expect(stuck).toEqual([])
@@ -82,7 +82,7 @@ test("changes in one line are merged by words, and what cannot be merged is list
 
   expect(stuck.map(({ change, problem }) => `${change.id} ${problem}`)).toEqual([
     expect.stringMatching(/^other-limit .*code that has been changed/),
-    expect.stringMatching(/^uses-spare .*uses `spare`, which is gone/),
+    expect.stringMatching(/^uses-spare .*uses the undefined name `spare`/),
   ])
   expect(read(tree, diff)).toBe(
     `strict [1] a\n# why\n-${line("<= limit && n > 1")}+${line("< limit && n > 1")}${stuckOnes}`,
@@ -123,6 +123,6 @@ test("a stale bug is reported with its file and line, and not as the learner's f
   clone.write(election, clone.read(election).replace(variable, "renamedInATest"))
   const named = /tests\/07-leader-election\/bugs\.diff:\d+: vote-twice does not fit solutions\/07/
 
-  await clone.expectFailure("verify 7", named)
+  expect(await clone.expectFailure("verify 7", named)).toMatch(/npm\s+run\s+carry/)
   expect(await clone.expectUsageError("search --bug vote-twice", named)).not.toContain("your files")
 })
