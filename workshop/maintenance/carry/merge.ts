@@ -18,7 +18,8 @@ export interface Versions {
 export type Merged = { readonly text: string } | { readonly problem: string }
 
 /** Makes the same change in the new version of a file. */
-export async function merge(versions: Versions): Promise<Merged> {
+export async function merge(original: Versions): Promise<Merged> {
+  const versions = withCurrentStubs(original)
   const { after } = versions
   const { renames, before } = compare(versions.before)(after)
   const changed = applyRenames(versions.before, renames, versions.changed)
@@ -33,6 +34,21 @@ export async function merge(versions: Versions): Promise<Merged> {
 
   const problem = describeBrokenCode(text)
   return problem === undefined ? { text } : { problem: `the merged file ${problem}` }
+}
+
+/** Matches a call to `notImplemented` in a skeleton, and captures the name of what is left to write. */
+const stubCall = /notImplemented\(\s*("[^"]*"),\s*"[^"]*",?\s*\)/g
+
+/**
+ * A new rule changes the numbers in a call to `notImplemented`, and a first step replaces that same call. So that this
+ * is no conflict, the older versions get the new numbers first.
+ */
+function withCurrentStubs({ before, changed, after }: Versions): Versions {
+  const current = new Map([...after.matchAll(stubCall)].map(([call, name]) => [name, call]))
+  const update = (text: string): string =>
+    text.replace(stubCall, (call, name: string) => (after.includes(call) ? call : (current.get(name) ?? call)))
+
+  return { before: update(before), changed: update(changed), after }
 }
 
 /** Compares two versions of a file, once for all its changes. */

@@ -89,6 +89,20 @@ test("changes in one line are merged by words, and what cannot be merged is list
   )
 })
 
+test("a first step still fits after a rule has been added to the stub that it replaces", async () => {
+  const stub = (rules: string): string => `  return notImplemented("lastTerm", "4, ${rules}")\n`
+  const skeleton = (rules: string): string => `export function lastTerm() {\n${stub(rules)}}\n`
+  const firstStep = (rules: string): string => `4a.1 a\n-${stub(rules)}+  return 0\n`
+
+  const diff = "tests/first-steps.diff"
+  const tree = makeFolder({ "projects/04-the-log/index.ts": skeleton("rules 1 and 19"), [diff]: firstStep("rule 1") })
+
+  const { stuck } = await carry(tree, () => skeleton("rule 1"))
+
+  expect(stuck).toEqual([])
+  expect(read(tree, diff)).toBe(firstStep("rules 1 and 19"))
+})
+
 test("an instructor's own bugs are carried too, from any folder", async () => {
   const tree = makeFolder({ "solutions/06-consensus/index.ts": "const max = 5\n" })
   const diff = "bugs/06-consensus.diff"
