@@ -63,7 +63,7 @@ class Findings {
       case "bug": {
         this.bugs.push({ ...job.bug, survivalReason: whySurvived(checks, job.bug) })
         const problem = safetyProblem(job.bug, checks)
-        if (problem !== undefined) this.safety.push(problem)
+        if (problem !== undefined) this.safety.push(`${job.bug.id} ${problem}`)
         break
       }
       case "variants":

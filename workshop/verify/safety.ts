@@ -6,8 +6,8 @@ import { isSafetyId, showsDanger } from "../course/safety.ts"
 import type { Bug } from "../suite/mutants.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 
-/** Describes how the results of the safety checks contradict what `bugs.diff` says about a bug. */
-export function safetyProblem({ id, unsafe, limitsMark }: Bug, checks: readonly CheckOutcome[]): string | undefined {
+/** Describes how the results of the safety checks contradict what `bugs.diff` says about a bug, as a clause. */
+export function safetyProblem({ unsafe, limitsMark }: Bug, checks: readonly CheckOutcome[]): string | undefined {
   const safetyChecks = checks.filter((check) => isSafetyId(check.id))
   if (safetyChecks.length === 0) return undefined // only projects 4 to 7 have them
 
@@ -17,17 +17,18 @@ export function safetyProblem({ id, unsafe, limitsMark }: Bug, checks: readonly 
   const isMarkedDangerous = unsafe !== undefined || limitsMark?.startsWith("endangers data") === true
   if (isMarkedDangerous) {
     if (danger) return undefined
-    return `${id} endangers data, but no safety check finds that: give one a situation that shows it`
+    return "is labelled as unsafe or as endangering data, but no safety test shows that. If it cannot lose or change data, remove that line below its heading. If it can, give a safety test a situation that shows it"
   }
 
   if (!failed) {
     if (limitsMark === undefined) return undefined
-    return `${id} passes the safety checks: remove its line "# ${limitsMark}"`
+    return `passes the safety checks: remove its line "# ${limitsMark}"`
   }
 
   const isMarkedTooBroken = limitsMark !== undefined // the other labels were handled above
   if (isMarkedTooBroken && !danger) return undefined
 
-  const mark = danger ? "endangers data" : "too broken to be judged safe"
-  return `${id} fails ${failed.id}, which limits the mark (${failed.failure?.summary ?? ""}): correct the check, or add "# ${mark}" to the bug`
+  const label = danger ? "endangers data" : "too broken to be judged safe"
+  const condition = danger ? "can lose or change data, or mislead a client" : "keeps a whole part from ever working"
+  return `fails the safety test ${failed.id}: ${failed.failure?.summary ?? ""}. If this bug ${condition}, add the line "# ${label}" below its heading. If not, correct the safety test, since failing it limits a student's score`
 }
