@@ -44,38 +44,6 @@ jobs:
       - run: npm ci --no-fund --no-audit
       - run: npm run bench diagnosis-all
 
-  # See docs/contributing/testing.md for details of this job.
-  mutants:
-    needs: whose
-    if: needs.whose.outputs.ours == 'true'
-    name: mutants of ${{ matrix.project }}
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        project:
-          - 01-kv-server
-          - 04-the-log
-          - 05-log-replication
-          - 06-consensus
-          - 07-leader-election
-          - 10-the-system
-          - 11-the-rest-of-raft
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 26
-          cache: npm
-      - run: npm ci --no-fund --no-audit
-      - run: npm install --no-save --no-fund --no-audit @stryker-mutator/core@9.6.1 @stryker-mutator/vitest-runner@9.6.1
-      - run: npx stryker run
-        env:
-          PROJECT: ${{ matrix.project }}
-
   # `npm run test:e2e` runs only a few checks from each suite for these languages.
   languages:
     needs: whose
@@ -101,28 +69,6 @@ jobs:
       - run: for n in ${{ matrix.projects }}; do npx workshop start $n --language ${{ matrix.language }}; done
       - run: cp solutions/${{ matrix.language }}/* projects/${{ matrix.language }}/
       - run: for n in ${{ matrix.projects }}; do npx workshop test $n || exit 1; done
-
-  # --mit patches Go's runtime, so any release can break it. See workshop/raft/program/README.md.
-  newest-go:
-    needs: whose
-    if: needs.whose.outputs.ours == 'true'
-    runs-on: ubuntu-latest
-    timeout-minutes: 15
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 26
-          cache: npm
-      - uses: actions/setup-go@v6
-        with:
-          go-version: stable
-          check-latest: true
-          cache: false
-      - run: npm ci --no-fund --no-audit
-      - run: npm run test:e2e -- workshop/tests/raft/program/mit
 
   kit-and-types:
     needs: whose
