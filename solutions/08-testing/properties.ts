@@ -164,7 +164,7 @@ const laterLeadersCommit: Sometimes = {
   happens: ({ history: { committed } }) => committed.some(({ by }) => by !== committed[0]?.by),
 }
 
-const aLogIsMended: Sometimes = {
+const aLogIsRepaired: Sometimes = {
   kind: "sometimes",
   name: "a follower loses an entry that was never committed",
   of: "step",
@@ -187,7 +187,7 @@ export const properties: readonly Property[] = [
   somebodyLeads,
   somethingIsCommitted,
   laterLeadersCommit,
-  aLogIsMended,
+  aLogIsRepaired,
   leadersCountWhatIsThere,
 ]
 

@@ -91,7 +91,7 @@ async function bundleExercise(
   const bundle = createPartsBundler(stage, source, join(outputFolder, group), {
     ...options,
     entry: moduleNameOf(exercise),
-    rehearses: isRequired ? options.rehearses : undefined, // what is not graded need not keep the grader's rules
+    emulates: isRequired ? options.emulates : undefined, // what is not graded need not keep the grader's rules
   })
   return await bundle([], parts)
 }

@@ -52,8 +52,8 @@ export const mustFail: CheckInfo = {
   points: 0,
 }
 
-/** Whether this process runs in the grader's sandbox, where it cannot start a bundler: see `cage/`. */
-export const isCaged = "permission" in process
+/** Whether this process runs in the grader's sandbox, where it cannot start a bundler: see `sandbox/`. */
+export const isSandboxed = "permission" in process
 
 /** The first byte of a report. Anything before it is output from the project. */
 const mark = "\0"
@@ -144,7 +144,7 @@ function readRequests(): void {
     })
     .on("close", () => {
       // A project can close the input itself. The parent would blame a SIGKILL on the machine, and not on the project.
-      if (isCaged) process.kill(process.pid, "SIGALRM")
+      if (isSandboxed) process.kill(process.pid, "SIGALRM")
       // A negative id means the whole process group: see `detached` in `suite-process.ts`.
       process.kill(process.platform === "win32" ? process.pid : -process.pid, "SIGKILL")
     })

@@ -115,14 +115,14 @@ const fieldOf = (schema: z.core.$ZodType, key: PropertyKey): z.core.$ZodType | u
   schema instanceof z.ZodObject ? (schema.shape[String(key)] as z.core.$ZodType | undefined) : undefined
 
 /** The first part of some data that does not fit its schema. */
-export interface Misfit {
+export interface TypeMismatch {
   /** Such as `effects[0].message`. Empty for the data as a whole. */
   readonly path: string
   readonly value: unknown
   readonly expected: string
 }
 
-export function findMisfit(data: unknown, whole: z.ZodType): Misfit | undefined {
+export function findTypeMismatch(data: unknown, whole: z.ZodType): TypeMismatch | undefined {
   const [issue] = whole.safeParse(data).error?.issues ?? []
   if (!issue) return undefined
 

@@ -7,7 +7,7 @@ export type Cause = [CheckRecord, ...CheckRecord[]]
 export const rulesBrokenIn = ({ blame, rules }: CheckRecord): readonly number[] => blame?.rules ?? rules
 
 /** The check that `test` would show. Older records do not say which it is. */
-export const firstToMend = ({ checks }: StageRecord): CheckRecord | undefined =>
+export const firstToFix = ({ checks }: StageRecord): CheckRecord | undefined =>
   checks.find(({ blame }) => blame?.isFirst) ?? checks.find(({ passed }) => !passed)
 
 /**
@@ -26,9 +26,9 @@ function isExplainedBy(first: CheckRecord, check: CheckRecord): boolean {
 /** A check that cites more rules would seem to explain every other failure. */
 const maxRulesOfSpecificCheck = 3
 
-/** Groups the failed checks, with the one to mend first at the start. Checks of unwritten code are left out. */
+/** Groups the failed checks, with the one to fix first at the start. Checks of unwritten code are left out. */
 export function causesOf(record: StageRecord): readonly Cause[] {
-  const next = firstToMend(record)
+  const next = firstToFix(record)
 
   function rank(check: CheckRecord): number {
     if (check === next) return 0

@@ -14,7 +14,7 @@ import {
 import { describeLateness } from "./lateness.ts"
 import { roundToHundredths } from "./marks.ts"
 import { formatLimit, formatLimitFeedback, formatRules } from "./safety.ts"
-import { rulesBrokenIn, causesOf, firstToMend, type Cause } from "./causes.ts"
+import { rulesBrokenIn, causesOf, firstToFix, type Cause } from "./causes.ts"
 import { linesOf } from "../../lib/text/fit.ts"
 import { clip, formatSome } from "../../lib/text/style.ts"
 
@@ -42,7 +42,7 @@ function formatMark(result: StageResult): string {
   return `Project ${formatProjectHeading(result.stage)}: ${mark}`
 }
 
-/** One screen with the marks and each project's first thing to mend, and then the remarks about files. */
+/** One screen with the marks and each project's first thing to fix, and then the remarks about files. */
 export function formatOverview(student: StudentRecord): string {
   const { stages, remarks } = student
   const adviceLines = Math.min(maxAdviceLines, Math.floor(screen.lines / stages.length) - 1)
@@ -66,8 +66,8 @@ function formatOverviewItem(result: StageResult, adviceLines: number): readonly 
 }
 
 function describeFirst(record: StageRecord): string {
-  const first = firstToMend(record)
-  if (!first) return "Nothing to mend."
+  const first = firstToFix(record)
+  if (!first) return "Nothing to fix."
   if (record.checks.every(({ unwritten }) => unwritten)) return "Not started."
 
   const rules = rulesBrokenIn(first)
@@ -75,10 +75,10 @@ function describeFirst(record: StageRecord): string {
     const message = (first.message ?? "").replace(/^scenario: .*\n/, "")
     // This text is the submission's, so it must not become a link or HTML.
     const escaped = message.replace(/[<[\\]/g, "\\$&")
-    return `Mend first: ${escaped.replace(/\s+/g, " ")}`
+    return `Fix first: ${escaped.replace(/\s+/g, " ")}`
   }
 
-  const coreAdvice = first.unwritten ? "Write next" : "Mend first"
+  const coreAdvice = first.unwritten ? "Write next" : "Fix first"
   const advice = coreAndFurtherOf(record).core.includes(first) ? coreAdvice : "Optional"
   const names = rulesOf(record.stage, first).map(({ text }) => firstSentence(text))
   const showsNames = names.length > 0 && names.length <= maxQuotedRules // a rule may have been removed since grading

@@ -32,10 +32,10 @@ export async function requireUsefulFiles(
 
     // If any one chapter completes a project, a new group would count as a chapter that a single check completes.
     const isNewGroup = (check: CheckInfo): boolean => !publicChecks.some((known) => groupOf(known) === groupOf(check))
-    const stray = added.find((check) => spec.hasChapters && !isFurther(spec, check) && isNewGroup(check))
-    if (stray) {
+    const unexpected = added.find((check) => spec.hasChapters && !isFurther(spec, check) && isNewGroup(check))
+    if (unexpected) {
       throw new UsageError(
-        `${place}: check ${stray.id} is in no chapter; use its chapter's group and a high number, such as ${stage.n}c.901`,
+        `${place}: check ${unexpected.id} is in no chapter; use its chapter's group and a high number, such as ${stage.n}c.901`,
       )
     }
   }

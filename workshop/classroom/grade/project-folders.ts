@@ -3,7 +3,7 @@ import { posix } from "node:path"
 import { languages } from "../../course/project-files.ts"
 import { stages, type Stage } from "../../course/stages.ts"
 import { formatSome, oneLine } from "../../lib/text/style.ts"
-import { depthOf } from "../../run/cage/graded-files.ts"
+import { depthOf } from "../../run/sandbox/graded-files.ts"
 import type { SubmittedFile } from "./unpack.ts"
 
 /** A path prefix and its replacement, or `null` if these files are ignored. */

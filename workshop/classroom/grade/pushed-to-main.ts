@@ -5,7 +5,7 @@ import { readCourseFiles } from "../../course/update/course-files.ts"
 import { historyOf, treeOf } from "../../course/update/git-files.ts"
 import { git, remoteCommit, remoteRef, tryGit } from "../../lib/git.ts"
 import { formatList, oneLine } from "../../lib/text/style.ts"
-import { isWanted } from "../../run/cage/graded-files.ts"
+import { isWanted } from "../../run/sandbox/graded-files.ts"
 
 export interface Branch {
   readonly name: string

@@ -5,7 +5,7 @@ import { root } from "../../lib/root.ts"
 import { messageOf, formatSome } from "../../lib/text/style.ts"
 import { isArchive, openArchive, type SubmittedFile, type Unpacked, listFolder } from "./unpack.ts"
 import { hasCode, hashFiles } from "../../lib/files.ts"
-import { isSource, isWanted, limits, whyIgnored } from "../../run/cage/graded-files.ts"
+import { isSource, isWanted, limits, whyIgnored } from "../../run/sandbox/graded-files.ts"
 import {
   describeIgnored,
   mapProjectFolders,

@@ -33,7 +33,7 @@ const check = z.object({
   /** Whether it is a safety check that found a danger. */
   unsafe: z.literal(true).optional(),
   /**
-   * For a failure: the rules that it breaks, what identifies its error if it has one, and whether to mend it first.
+   * For a failure: the rules that it breaks, what identifies its error if it has one, and whether to fix it first.
    * Never secret.
    */
   blame: z
@@ -191,7 +191,7 @@ function withoutPaths(text: string): string {
   }
 
   const scratchTree = /\.workshop\/trees\/[\w-]+\/?/g
-  const sandboxFolder = /\/[^\s'"]*workshop-cage-\w+/g
+  const sandboxFolder = /\/[^\s'"]*workshop-sandbox-\w+/g
   return relative.replace(scratchTree, "").replace(sandboxFolder, "TMPDIR")
 }
 

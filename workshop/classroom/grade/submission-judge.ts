@@ -9,7 +9,7 @@ import { messageOf } from "../../lib/text/style.ts"
 import { removeTree } from "../../lib/trees.ts"
 import { linkedFor } from "../../raft/link/link.ts"
 import { BrokenSuite } from "../../run/bundle-suite.ts"
-import { openCage } from "../../run/cage/cage.ts"
+import { openSandbox } from "../../run/sandbox/sandbox.ts"
 import { layOut, codeSourceFor, type Subject } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
 import { mustFail } from "../../run/messages.ts"
@@ -72,7 +72,7 @@ interface Run {
   readonly language?: string | undefined
 }
 
-/** Runs suites on submissions like `workshop test`, but in a sandbox (the "cage"): see ADR 24 and ADR 30. */
+/** Runs suites on submissions like `workshop test`, but in a sandbox (the "sandbox"): see ADR 24 and ADR 30. */
 export class SubmissionJudge {
   readonly #options: JudgeOptions
   readonly #runner: SuiteRunner
@@ -127,7 +127,7 @@ export class SubmissionJudge {
   }
 
   /**
-   * A failure counts against a student only if our solution passes that check, on this machine and in the same cage.
+   * A failure counts against a student only if our solution passes that check, on this machine and in the same sandbox.
    */
   async #requireOursToPass(stage: Stage, { checks, language }: Run): Promise<void> {
     const keyOf = ({ id }: CheckInfo): string => `${id} ${language ?? ""}`
@@ -195,7 +195,7 @@ export class SubmissionJudge {
       const hardLimitSeconds = 2 * seconds + 60 // well above `seconds`, which normally ends the run
       const sandbox = trust
         ? {}
-        : { cage: openCage(after, { readable, memory, seconds: hardLimitSeconds, link: linkedFor }) }
+        : { sandbox: openSandbox(after, { readable, memory, seconds: hardLimitSeconds, link: linkedFor }) }
 
       const results = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {
         config: { untrusted, thoroughness: thoroughnessFor(stage, subject.tree), ...config },

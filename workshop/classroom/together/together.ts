@@ -7,7 +7,7 @@ import { isInAnotherLanguage } from "../../course/project-files.ts"
 import { electionStage, raftStages, stagesOfWholeRaft } from "../../course/stages.ts"
 import { bundleText, bundleProject } from "../../run/bundle.ts"
 import { limitBundler } from "../../run/compile/bundler-process.ts"
-import { cagedCommand, environment, openCage } from "../../run/cage/cage.ts"
+import { sandboxedCommand, environment, openSandbox } from "../../run/sandbox/sandbox.ts"
 import { makeTree, removeTree } from "../../lib/trees.ts"
 import { codeSourceForTool, reference, layOut } from "../../run/code-source.ts"
 import { isStarted } from "../../run/progress.ts"
@@ -108,16 +108,16 @@ async function bundleRaft(
     if (isForeign) return { module: null, problem: inAnotherLanguage } as const
 
     return await bundleProject(electionStage, codeSourceForTool(subject, electionStage, undefined), folder, {
-      isFenced: true,
+      isSandboxed: true,
     })
   }).catch(() => ({ module: null, problem: "does not load" }) as const)
 }
 
 function runTrial(program: string, trial: ClusterTrial): Promise<StudentOutcome["verdict"]> {
   return withCleanUp(async (after) => {
-    const cage = openCage(after, { readable: [dirname(program)], ...limits })
-    const [command, args] = cagedCommand(cage, ["--no-warnings", program, JSON.stringify(trial)])
-    const options = { cwd: cage.folder, env: environment(cage), maxBuffer: maxOutputBytes }
+    const sandbox = openSandbox(after, { readable: [dirname(program)], ...limits })
+    const [command, args] = sandboxedCommand(sandbox, ["--no-warnings", program, JSON.stringify(trial)])
+    const options = { cwd: sandbox.folder, env: environment(sandbox), maxBuffer: maxOutputBytes }
     const { stdout } = await promisify(execFile)(command, args, options)
 
     // A submission may have printed something first.

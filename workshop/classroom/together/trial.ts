@@ -9,7 +9,7 @@ import { step } from "#07-leader-election"
 import * as testing from "#08-testing"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { mixRafts, withFrozenInput } from "../../raft/link/wrap-raft.ts"
-import { lockDown } from "../../run/cage/lockdown.ts"
+import { lockDown } from "../../run/sandbox/lockdown.ts"
 
 export interface ClusterTrial {
   /** For each server, the bundle of a student's project 7, or `null` for the reference solution. */

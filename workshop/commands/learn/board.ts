@@ -107,7 +107,7 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   }
 
   const result = savedResult(stage)
-  // After a run of only some checks (an empty fingerprint), their failure is still the next thing to mend.
+  // After a run of only some checks (an empty fingerprint), their failure is still the next thing to fix.
   const isCurrent = result !== undefined && (result.fingerprint === "" ? !result.isEdited : !result.stale)
   if (!isCurrent || !result.next) return formatNextCommand(`npx workshop test ${n}`, "shows your progress")
 

@@ -21,7 +21,7 @@ export function update(typed: string | undefined): void {
   const course = fetchMain(address)
   if (typed !== undefined) git(root, ["config", "--", addressSetting, absolute(typed)])
 
-  const { changes, kept, keptWork, strays } = takeUpdate(root, course)
+  const { changes, kept, keptWork, modifiedOnMain } = takeUpdate(root, course)
   if (changes.size > 0) {
     print(`${mark.pass} ${count(changes.size, "file")} updated and committed. Your own work is unchanged.`)
   }
@@ -39,7 +39,7 @@ export function update(typed: string | undefined): void {
 
   printKept(kept, course)
   printKeptWork(keptWork, course)
-  printStrays(strays)
+  printModifiedOnMain(modifiedOnMain)
   if (changes.has("package-lock.json")) print(`The packages have changed. Now run: ${cyan("npm ci")}`)
 }
 
@@ -53,11 +53,11 @@ function printKeptWork(keptWork: readonly string[], course: string): void {
   print("To read a new skeleton: " + cyan(`git show ${abbreviate(course)}:FILE`))
 }
 
-function printStrays(strays: readonly string[]): void {
-  if (strays.length === 0) return
+function printModifiedOnMain(modifiedOnMain: readonly string[]): void {
+  if (modifiedOnMain.length === 0) return
 
   print(yellow("On main, these files differ from the course's own, so those changes were not taken:"))
-  for (const path of strays) print(`  ${path}`)
+  for (const path of modifiedOnMain) print(`  ${path}`)
   print("Somebody may have pushed their work to main by mistake. Tell your instructor.")
 }
 

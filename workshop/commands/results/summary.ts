@@ -62,11 +62,11 @@ function remarkBlocks({ outcome }: RunRecord): readonly Block[] {
 function changeBlocks({ outcome, passedBefore }: RunRecord): readonly Block[] {
   if (!passedBefore) return []
 
-  const mended = outcome.checks.filter(({ id, failure }) => !failure && !passedBefore.has(id))
+  const fixed = outcome.checks.filter(({ id, failure }) => !failure && !passedBefore.has(id))
   const broken = outcome.checks.filter(({ id, failure }) => failure && !isUndecided(failure) && passedBefore.has(id))
 
   const lines: string[] = []
-  if (mended.length > 0) lines.push(`${mark.pass} ${green(describeChecks(mended, "passes now", "pass now"))}`)
+  if (fixed.length > 0) lines.push(`${mark.pass} ${green(describeChecks(fixed, "passes now", "pass now"))}`)
   if (broken.length > 0) lines.push(`${mark.fail} ${red(describeChecks(broken, "no longer passes", "no longer pass"))}`)
   return lines.length > 0 ? [block(lines)] : []
 }

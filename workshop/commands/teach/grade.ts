@@ -35,7 +35,7 @@ import {
   wrap,
   yellow,
 } from "../../lib/text/style.ts"
-import { requireCage } from "../../run/cage/cage.ts"
+import { requireSandbox } from "../../run/sandbox/sandbox.ts"
 import type { Whose } from "../../course/whose.ts"
 import {
   namesOf,
@@ -81,7 +81,7 @@ const pollIntervalMs = 10_000
  * @returns whether everything was graded
  */
 export async function grade(path: string, options: GradeOptions): Promise<boolean> {
-  requireCage("grade")
+  requireSandbox("grade")
   const found = findSubmissions(path)
 
   if (options.classroom50 !== undefined) return await gradeForClassroom50(path, options, found, options.classroom50)

@@ -6,7 +6,7 @@ import { tryTogether } from "../../classroom/together/together.ts"
 import { scratch } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, formatList, mark } from "../../lib/text/style.ts"
-import { requireCage } from "../../run/cage/cage.ts"
+import { requireSandbox } from "../../run/sandbox/sandbox.ts"
 
 const schedulesPerCluster = 1_000
 
@@ -15,7 +15,7 @@ const schedulesPerCluster = 1_000
  * property.
  */
 export async function together(path: string): Promise<void> {
-  requireCage("together")
+  requireSandbox("together")
   const { submissions } = findSubmissions(path)
 
   const clusters: Cluster[] = []

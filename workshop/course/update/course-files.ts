@@ -6,15 +6,15 @@ import { createHash } from "node:crypto"
 import { git, tryGit } from "../../lib/git.ts"
 import { isPlan, parseRecord, recordPath } from "../skeletons.ts"
 import { kitFile } from "../stages.ts"
-import { has, historyOf, toHistory, treeOf, type FileVersion, type History } from "./git-files.ts"
+import { has, versionsIn, toFileVersions, treeOf, type FileVersion, type FileVersions } from "./git-files.ts"
 
 export interface CourseFiles {
   /** What a student who has changed nothing should have, by path. */
   readonly latest: ReadonlyMap<string, FileVersion>
   /** The versions that are nobody's work, so that nothing is lost by replacing them. */
-  readonly history: History
+  readonly history: FileVersions
   /** The files in which `main` differs from `latest`. */
-  readonly strays: readonly string[]
+  readonly modifiedOnMain: readonly string[]
 }
 
 /** Whether the suites or the command cannot do without this file. */
@@ -28,41 +28,41 @@ const isDocument = (path: string): boolean => path.endsWith(".md") && !isPlan(pa
 const comesFromRecord = (path: string): boolean => /^projects\/[^/]+\//.test(path) && !isDocument(path)
 
 /** The record itself, the skeletons in other languages, and the files that all projects share. */
-function comesFromPublication(path: string): boolean {
+function comesFromRelease(path: string): boolean {
   const isShared = /^projects\/[^/]+$/.test(path) && !isDocument(path)
   return isShared || path === recordPath || path.startsWith("workshop/languages/")
 }
 
 /** @param course  the latest commit on the course's `main` */
 export function readCourseFiles(repository: string, course: string): CourseFiles {
-  const publications = publicationsOf(repository, course)
+  const releases = releasesOf(repository, course)
   const onMain = treeOf(repository, course)
-  const latest = latestFiles(repository, publications.newest, onMain)
+  const latest = latestFiles(repository, releases.newest, onMain)
 
-  const pushed = historyOf(repository, [course, "--"])
-  const published = historyOf(repository, [...publications.selection, "--"])
-  const recorded = recordedVersions(repository, publications)
+  const pushed = versionsIn(repository, [course, "--"])
+  const released = versionsIn(repository, [...releases.selection, "--"])
+  const recorded = recordedVersions(repository, releases)
 
   function versionsOf(path: string): ReadonlySet<string> | undefined {
     if (comesFromRecord(path)) return recorded.get(path)
-    if (comesFromPublication(path) && path !== recordPath) return published.get(path)
+    if (comesFromRelease(path) && path !== recordPath) return released.get(path)
     if (isNeeded(path)) return pushed.get(path)
 
     // If `main` has taken a change back, it may have been a student's, who must keep it.
     const wanted = latest.get(path)
     const isCode = /\.([cm]?[jt]s|py|go)$/.test(path)
-    const mayBeReverted = wanted === undefined || (isCode && has(published, path, wanted))
-    return mayBeReverted ? published.get(path) : pushed.get(path)
+    const mayBeReverted = wanted === undefined || (isCode && has(released, path, wanted))
+    return mayBeReverted ? released.get(path) : pushed.get(path)
   }
 
   const paths = [...new Set([...pushed.keys(), ...latest.keys()])]
   const history = new Map(paths.map((path) => [path, versionsOf(path) ?? new Set<string>()]))
-  const strays = paths.filter((path) => onMain.get(path)?.hash !== latest.get(path)?.hash).toSorted()
-  return { latest, history, strays }
+  const modifiedOnMain = paths.filter((path) => onMain.get(path)?.hash !== latest.get(path)?.hash).toSorted()
+  return { latest, history, modifiedOnMain }
 }
 
 /** The commits whose record of skeletons counts. */
-interface Publications {
+interface Releases {
   readonly newest: string
   /** Arguments for `git log` that select all of them. */
   readonly selection: readonly string[]
@@ -72,7 +72,7 @@ interface Publications {
  * In a kit, these are the commits that `workshop kit` made, since a student may have committed a changed record too.
  * Only that command changes `sources` in `kit.json`. The full repository has no such mark, so every commit counts.
  */
-function publicationsOf(repository: string, course: string): Publications {
+function releasesOf(repository: string, course: string): Releases {
   const options = ["--format=%H", "--no-patch", "--root", "--no-merges", "--full-history", "--date-order"]
   const output = git(repository, ["log", ...options, "-Gsources", course, "--", kitFile])
   const commits = output.split("\n").filter((commit) => commit !== "")
@@ -84,20 +84,20 @@ function publicationsOf(repository: string, course: string): Publications {
 
 function latestFiles(
   repository: string,
-  publication: string,
+  release: string,
   onMain: ReadonlyMap<string, FileVersion>,
 ): ReadonlyMap<string, FileVersion> {
-  const latest = new Map([...onMain].filter(([path]) => !comesFromRecord(path) && !comesFromPublication(path)))
+  const latest = new Map([...onMain].filter(([path]) => !comesFromRecord(path) && !comesFromRelease(path)))
 
-  const inPublication = treeOf(repository, publication)
-  for (const [path, version] of inPublication) {
-    if (comesFromPublication(path)) latest.set(path, version)
+  const inRelease = treeOf(repository, release)
+  for (const [path, version] of inRelease) {
+    if (comesFromRelease(path)) latest.set(path, version)
   }
 
-  const record = tryGit(repository, ["cat-file", "blob", `${publication}:${recordPath}`]) ?? ""
+  const record = tryGit(repository, ["cat-file", "blob", `${release}:${recordPath}`]) ?? ""
   for (const { path, text } of parseRecord(record).filter((file) => comesFromRecord(file.path))) {
-    const version = inPublication.get(path)
-    const isAsRecorded = version?.hash === hashOf(text, publication)
+    const version = inRelease.get(path)
+    const isAsRecorded = version?.hash === hashOf(text, release)
     latest.set(path, isAsRecorded ? version : store(repository, text))
   }
 
@@ -110,13 +110,13 @@ function store(repository: string, text: string): FileVersion {
 }
 
 /** Every text that the record has had. Reading only the added lines is much quicker than reading each record. */
-function recordedVersions(repository: string, { newest, selection }: Publications): History {
+function recordedVersions(repository: string, { newest, selection }: Releases): FileVersions {
   const format = ["--format=", "--patch", "--unified=0", "--text", "--no-color", "--root", "-m", "--full-history"]
   const patches = git(repository, ["log", ...format, ...selection, "--", recordPath])
   const added = new Set(patches.match(/(?<=^\+)projects\/.*/gm))
 
   const files = parseRecord([...added].join("\n"))
-  return toHistory(files.map(({ path, text }) => ({ path, hash: hashOf(text, newest) })))
+  return toFileVersions(files.map(({ path, text }) => ({ path, hash: hashOf(text, newest) })))
 }
 
 const sha1Digits = 40

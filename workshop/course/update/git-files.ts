@@ -8,9 +8,9 @@ export interface FileVersion {
 }
 
 /** The hashes of all versions of each file, by path. */
-export type History = ReadonlyMap<string, ReadonlySet<string>>
+export type FileVersions = ReadonlyMap<string, ReadonlySet<string>>
 
-export const has = (history: History, path: string, { hash }: FileVersion): boolean =>
+export const has = (history: FileVersions, path: string, { hash }: FileVersion): boolean =>
   history.get(path)?.has(hash) === true
 
 export function treeOf(repository: string, commit: string): ReadonlyMap<string, FileVersion> {
@@ -19,15 +19,15 @@ export function treeOf(repository: string, commit: string): ReadonlyMap<string, 
 }
 
 /** @param selection  arguments for `git log` that select commits */
-export function historyOf(repository: string, selection: readonly string[]): History {
+export function versionsIn(repository: string, selection: readonly string[]): FileVersions {
   const format = ["--format=", "--raw", "-z", "--no-abbrev", "--no-renames", "--root", "-m"]
   // An entry reads `:OLD-MODE NEW-MODE OLD-HASH NEW-HASH STATUS\0PATH`. The mode of a regular file starts with 100.
   const entries = git(repository, ["log", ...format, ...selection]).matchAll(/:\d+ 100\d+ \w+ (\w+) \w\0([^\0]+)/g)
 
-  return toHistory([...entries].map(([, hash = "", path = ""]) => ({ path, hash })))
+  return toFileVersions([...entries].map(([, hash = "", path = ""]) => ({ path, hash })))
 }
 
-export function toHistory(versions: readonly { readonly path: string; readonly hash: string }[]): History {
+export function toFileVersions(versions: readonly { readonly path: string; readonly hash: string }[]): FileVersions {
   const history = new Map<string, Set<string>>()
   for (const { path, hash } of versions) {
     const hashes = history.get(path) ?? new Set<string>()

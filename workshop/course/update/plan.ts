@@ -8,7 +8,7 @@ import { git } from "../../lib/git.ts"
 import { languages } from "../project-files.ts"
 import { stages } from "../stages.ts"
 import { isNeeded, readCourseFiles } from "./course-files.ts"
-import { has, historyOf, treeOf, type FileVersion } from "./git-files.ts"
+import { has, versionsIn, treeOf, type FileVersion } from "./git-files.ts"
 
 export interface UpdatePlan {
   /** By path. `undefined` means that the file is removed. */
@@ -20,7 +20,7 @@ export interface UpdatePlan {
    */
   readonly keptWork: readonly string[]
   /** Files whose changes on the course's `main` are not the course's own, and are not taken. */
-  readonly strays: readonly string[]
+  readonly modifiedOnMain: readonly string[]
 }
 
 /**
@@ -37,11 +37,11 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
 
   // The versions that are no news to this repository: those committed on its own branch, those in the course's first
   // commit, and the skeletons that earlier updates have merged in.
-  const committedHere = historyOf(repository, ["--first-parent", "HEAD", "--"])
-  const firstRelease = withLanguages(repository, historyOf(repository, ["--max-parents=0", course, "--"]))
+  const committedHere = versionsIn(repository, ["--first-parent", "HEAD", "--"])
+  const firstRelease = withLanguages(repository, versionsIn(repository, ["--max-parents=0", course, "--"]))
   const fetched = withLanguages(
     repository,
-    historyOf(repository, ["--full-history", "HEAD", "--", "projects", "workshop/languages"]),
+    versionsIn(repository, ["--full-history", "HEAD", "--", "projects", "workshop/languages"]),
   )
 
   const changes = new Map<string, FileVersion | undefined>()
@@ -66,7 +66,7 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
     else if (!has(fetched, path, wanted)) keptWork.push(path)
   }
 
-  return { changes, kept, keptWork, strays: courseFiles.strays }
+  return { changes, kept, keptWork, modifiedOnMain: courseFiles.modifiedOnMain }
 }
 
 /**

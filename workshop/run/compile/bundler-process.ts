@@ -1,5 +1,5 @@
 /**
- * A few lines of a submission can make the bundler use up all memory, or take years. It runs outside the cage, so it
+ * A few lines of a submission can make the bundler use up all memory, or take years. It runs outside the sandbox, so it
  * has its own limits.
  */
 import { spawnSync } from "node:child_process"
@@ -13,7 +13,7 @@ const limits = { computed: 15_000, memory: 1024 }
 
 /**
  * A backstop for memory that grows between two samples. On Linux, the bundler inherits this limit from us. It is a soft
- * limit, so a cage can set a higher one.
+ * limit, so a sandbox can set a higher one.
  * @returns a function that lifts the limit. It applies to this process too, and every thread uses up a large part of it
  */
 export async function limitBundler(): Promise<() => void> {

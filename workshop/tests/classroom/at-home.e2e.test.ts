@@ -105,7 +105,7 @@ test.each<[code: string, why: string, ...helpers: string[]]>([
 
   expect(atHome).toContain(why)
   for (const message of [atHome, atGrader]) expect(message).toContain(`${projectFolder}/index.ts:2`)
-  for (const path of [root, ".workshop", "workshop-cage"]) expect(atGrader).not.toContain(path)
+  for (const path of [root, ".workshop", "workshop-sandbox"]) expect(atGrader).not.toContain(path)
 })
 
 test.each([

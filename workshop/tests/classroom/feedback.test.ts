@@ -56,7 +56,7 @@ test.each([4, 7, 11])("feedback on %i projects begins with one screen that has a
   expect(screen).not.toMatch(/.{81}/)
 })
 
-test("the first thing to mend is the first on the spec's page, and a broken rule is told once", () => {
+test("the first thing to fix is the first on the spec's page, and a broken rule is told once", () => {
   const student = studentWith(
     resultOf(
       4,
@@ -66,7 +66,7 @@ test("the first thing to mend is the first on the spec's page, and a broken rule
     ),
   )
 
-  expect(formatOverview(student)).toContain("Mend first: rule 14 (Only a conflict removes entries). Check 4d.3")
+  expect(formatOverview(student)).toContain("Fix first: rule 14 (Only a conflict removes entries). Check 4d.3")
   expect(formatFeedback(student).match(/STORY ./g)).toEqual(["STORY b"])
   expect(formatFeedback(student)).toMatch(/same reason: 4d.5[^]*- 4a.1 \(rule 18\)/)
 })
@@ -74,7 +74,7 @@ test("the first thing to mend is the first on the spec's page, and a broken rule
 test("a result from an earlier release may cite a rule that has been removed", () => {
   const student = studentWith(resultOf(4, { id: "4f.3", rule: 17, failure: wrong("no") }))
 
-  expect(formatFeedback(student)).toContain("Mend first: rule 17. Check 4f.3")
+  expect(formatFeedback(student)).toContain("Fix first: rule 17. Check 4f.3")
 })
 
 test("each line that throws is told once, whatever the rule or the project", () => {

@@ -1,4 +1,4 @@
-/** Tests for grading a class, including the instructor's private folder. The "cage" is the grader's sandbox. */
+/** Tests for grading a class, including the instructor's private folder. The "sandbox" is the grader's sandbox. */
 import { cpSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
@@ -52,7 +52,9 @@ describe("an instructor's private folder", () => {
     )
     expect(() => open(bug("commit-old-term", lineOfSolution))).toThrow("the id commit-old-term is taken")
     expect(() => open(bugs("-what is left out"))).toThrow("06-consensus.diff:1: expected")
-    expect(() => open(bugs("own [1] x\n?"))).toThrow("06-consensus.diff:2: expected a line that begins with -, + or a space")
+    expect(() => open(bugs("own [1] x\n?"))).toThrow(
+      "06-consensus.diff:2: expected a line that begins with -, + or a space",
+    )
   })
 
   test("an added check must have a unique id and refer to an existing rule", async () => {
@@ -71,7 +73,7 @@ describe("an instructor's private folder", () => {
   })
 })
 
-test.each(["1", "5"])("in the cage, our project %s passes a check from each group", async (n) => {
+test.each(["1", "5"])("in the sandbox, our project %s passes a check from each group", async (n) => {
   const stage = parseStage(n)
   const { files } = readSubmission({ folder: join(root, "solutions") }, [stage])
   const checks = await makeJudge().judge(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
@@ -79,12 +81,12 @@ test.each(["1", "5"])("in the cage, our project %s passes a check from each grou
   expect(checks.filter(({ failure }) => failure)).toEqual([])
 })
 
-test("in the cage, where built-ins are frozen, our client passes the checks that replace clocks and timers", async () => {
+test("in the sandbox, where built-ins are frozen, our client passes the checks that replace clocks and timers", async () => {
   const checks = await makeJudge().judge(parseStage("10"), ourSubmission(undefined), onlyChecks("10e.28", "10e.31"))
   expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined])
 })
 
-test("in the cage, a server that hangs up properly passes the checks that hurry its timers and hold its writes", async () => {
+test("in the sandbox, a server that hangs up properly passes the checks that hurry its timers and hold its writes", async () => {
   const checks = await makeJudge().judge(
     parseStage("1"),
     ourSubmission(undefined),
@@ -93,12 +95,12 @@ test("in the cage, a server that hangs up properly passes the checks that hurry 
   expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined, undefined])
 })
 
-test("a suite that links Rafts works in the cage", async () => {
+test("a suite that links Rafts works in the sandbox", async () => {
   const checks = await makeJudge().judge(parseStage("8"), ourSubmission(undefined), onlyChecks("8g.1"))
   expect(checks).toMatchObject([{ id: "8g.1", failure: undefined }])
 })
 
-test("in the cage, our solutions get full marks and skeletons get none; earlier results are kept", async () => {
+test("in the sandbox, our solutions get full marks and skeletons get none; earlier results are kept", async () => {
   const scratch = makeFolder()
   const submissions = ["solutions", "projects"].map((student) => {
     const folder = join(scratch, "class", student)

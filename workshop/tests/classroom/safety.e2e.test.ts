@@ -116,8 +116,8 @@ test.each(raftStages)("in project $n, passing one more check never lowers the ma
   }
 
   const property = fc.property(fc.oneof(failures, fewFailures), kinds, percentIfUnsafe, (before, kind, unsafe) => {
-    const mendedId = before[0]?.[0]
-    const stillFailing = before.filter(([id]) => id !== mendedId)
+    const fixedId = before[0]?.[0]
+    const stillFailing = before.filter(([id]) => id !== fixedId)
 
     // The other checks may now fail in another way, as when an unwritten function gets written.
     const after = stillFailing.map(([id]) => [id, kind] as const)

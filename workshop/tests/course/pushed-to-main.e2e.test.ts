@@ -85,11 +85,11 @@ test.each<{ what: string; files: Texts }>([
   commit(host, files)
   const max = clone()
 
-  expect(update(nia).strays).toEqual(Object.keys(files).toSorted())
+  expect(update(nia).modifiedOnMain).toEqual(Object.keys(files).toSorted())
   for (const path of Object.keys(files)) expect(read(nia, path), path).toBe(course[path])
 
   git(host, ["revert", "--no-edit", "HEAD"])
-  expect(update(max).strays).toEqual([])
+  expect(update(max).modifiedOnMain).toEqual([])
   for (const path of Object.keys(files)) expect(read(max, path), path).toBe(work)
 })
 

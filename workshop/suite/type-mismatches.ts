@@ -5,7 +5,7 @@
 import { types } from "node:util"
 import { clip } from "../lib/text/style.ts"
 import type { Failure } from "./protocol.ts"
-import { anything, describeShape, findMisfit, isData, type Misfit, type Shape } from "./shapes.ts"
+import { anything, describeShape, findTypeMismatch, isData, type TypeMismatch, type Shape } from "./shapes.ts"
 import { show } from "./show.ts"
 
 /** Where a value came from: a call, a promise that a call returned, or an export or property. */
@@ -22,13 +22,13 @@ const verbs: Readonly<Record<Origin, { readonly did: string; readonly must: stri
  *   examined
  */
 export function shapeFailure(name: string, origin: Origin, value: unknown, shape: Shape): Failure | undefined {
-  const misfit = misfitOf(value, shape)
-  if (!misfit) return undefined
+  const mismatch = typeMismatchOf(value, shape)
+  if (!mismatch) return undefined
   if (types.isPromise(value)) value.catch(() => undefined) // nobody will await it
 
   const { did, must } = verbs[origin]
-  const { path, expected } = misfit
-  const got = types.isPromise(misfit.value) ? "a Promise" : clip(show(misfit.value), 80)
+  const { path, expected } = mismatch
+  const got = types.isPromise(mismatch.value) ? "a Promise" : clip(show(mismatch.value), 80)
   if (path === "") {
     const advice = origin === "property" ? "" : adviceFor(value, shape)
     return {
@@ -42,9 +42,9 @@ export function shapeFailure(name: string, origin: Origin, value: unknown, shape
   return { kind: "shape", summary, got: show(value), functionName: name }
 }
 
-function misfitOf(value: unknown, shape: Shape): Misfit | undefined {
+function typeMismatchOf(value: unknown, shape: Shape): TypeMismatch | undefined {
   if (shape === anything) return undefined
-  if (isData(shape) && !types.isPromise(value)) return findMisfit(value, shape)
+  if (isData(shape) && !types.isPromise(value)) return findTypeMismatch(value, shape)
   return fits(value, shape) ? undefined : { path: "", value, expected: describeShape(shape) }
 }
 
@@ -75,6 +75,6 @@ function adviceFor(value: unknown, shape: Shape): string {
   if (types.isPromise(value)) return ": it must not be `async`"
   if (value !== undefined) return ""
 
-  const allowsNull = misfitOf(null, shape) === undefined
+  const allowsNull = typeMismatchOf(null, shape) === undefined
   return allowsNull ? ", which is not the same as undefined" : ": is a `return` missing?"
 }

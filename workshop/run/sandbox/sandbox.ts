@@ -1,4 +1,4 @@
-/** The cage is the sandbox in which `grade` runs a submission. This file has its folder and its command line. */
+/** The folder and the command line of the sandbox in which `grade` runs a submission. */
 import { readdirSync, rmSync, symlinkSync, mkdtempSync, realpathSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -8,21 +8,21 @@ import type { CodeSource } from "../code-source.ts"
 import type { After } from "../../lib/clean-up.ts"
 
 /** A sandbox in which a suite runs together with untrusted code. */
-export interface Cage {
-  /** The only folder that is writable from inside the cage. */
+export interface Sandbox {
+  /** The only folder that is writable from inside the sandbox. */
   readonly folder: string
-  /** Additional files and folders that are readable from inside the cage. */
+  /** Additional files and folders that are readable from inside the sandbox. */
   readonly readable: readonly string[]
   /** The memory limit, in MiB. */
   readonly memory: number
   /** The CPU time after which the system kills the process, in seconds. */
   readonly seconds: number
-  /** Links a Raft for the suite, which cannot start a bundler in the cage. */
+  /** Links a Raft for the suite, which cannot start a bundler in the sandbox. */
   readonly link?: (source: CodeSource, entry: string) => Promise<string>
 }
 
-/** @throws UsageError on Windows, which has neither the limits nor the signals that a cage uses */
-export function requireCage(command: string): void {
+/** @throws UsageError on Windows, which has neither the limits nor the signals that a sandbox uses */
+export function requireSandbox(command: string): void {
   if (process.platform === "win32") {
     throw new UsageError(
       `${command} does not run on Windows: use WSL (https://learn.microsoft.com/windows/wsl/install)`,
@@ -30,9 +30,9 @@ export function requireCage(command: string): void {
   }
 }
 
-/** Creates a cage with an empty folder. The folder is outside the repository because socket paths must be short. */
-export function openCage(after: After, options: Omit<Cage, "folder">): Cage {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), "workshop-cage-")))
+/** Creates a sandbox with an empty folder. The folder is outside the repository because socket paths must be short. */
+export function openSandbox(after: After, options: Omit<Sandbox, "folder">): Sandbox {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), "workshop-sandbox-")))
   after(() => rmSync(folder, { recursive: true, force: true }))
   return { ...options, folder }
 }
@@ -45,17 +45,17 @@ const supportedFlags = process.allowedNodeEnvironmentFlags
  * While the suite is loading, it reads our files, such as planted bugs and packages, through this link. The link is
  * removed before a project is loaded. From then on, these files are unreachable.
  */
-const repositoryLink = ({ folder }: Cage): string => `${folder}-ours`
+const repositoryLink = ({ folder }: Sandbox): string => `${folder}-ours`
 
-export function linkRepository(cage: Cage): void {
-  unlinkRepository(cage)
-  // An earlier process may have left files in the cage.
-  for (const name of readdirSync(cage.folder)) rmSync(join(cage.folder, name), { recursive: true })
-  symlinkSync(root, repositoryLink(cage))
+export function linkRepository(sandbox: Sandbox): void {
+  unlinkRepository(sandbox)
+  // An earlier process may have left files in the sandbox.
+  for (const name of readdirSync(sandbox.folder)) rmSync(join(sandbox.folder, name), { recursive: true })
+  symlinkSync(root, repositoryLink(sandbox))
 }
 
-export function unlinkRepository(cage: Cage): void {
-  rmSync(repositoryLink(cage), { force: true })
+export function unlinkRepository(sandbox: Sandbox): void {
+  rmSync(repositoryLink(sandbox), { force: true })
 }
 
 /**
@@ -68,8 +68,8 @@ const reservedForCode = parseInt(process.versions.node) >= 24 ? 512 : 0
  * The command that runs Node under its permission model (https://nodejs.org/api/permissions.html): no processes,
  * threads or add-ons, and only the files listed here. Memory and CPU time are limited.
  */
-export function cagedCommand(cage: Cage, args: readonly string[]): readonly [string, readonly string[]] {
-  const { folder, readable, memory, seconds } = cage
+export function sandboxedCommand(sandbox: Sandbox, args: readonly string[]): readonly [string, readonly string[]] {
+  const { folder, readable, memory, seconds } = sandbox
   const limits = [
     "ulimit -c 0", // no core dumps
     "ulimit -f 200000", // the size of a file, in blocks
@@ -78,7 +78,7 @@ export function cagedCommand(cage: Cage, args: readonly string[]): readonly [str
   ]
   const script = `${limits.join("; ")}; exec "$@"`
 
-  const files = [folder, repositoryLink(cage), join(root, "node_modules"), ...readable]
+  const files = [folder, repositoryLink(sandbox), join(root, "node_modules"), ...readable]
   const flags = [
     supportedFlags.has("--permission") ? "--permission" : "--experimental-permission",
     ...files.map((path) => `--allow-fs-read=${path}`),
@@ -91,8 +91,8 @@ export function cagedCommand(cage: Cage, args: readonly string[]): readonly [str
   return ["/bin/sh", ["-c", script, "sh", process.execPath, ...flags, ...args]]
 }
 
-/** The environment variables for a caged process. None of ours are inherited. */
-export function environment(cage: Cage): NodeJS.ProcessEnv {
-  const { folder } = cage
-  return { TMPDIR: folder, HOME: folder, PATH: "/usr/bin:/bin", WORKSHOP_ROOT: repositoryLink(cage) }
+/** The environment variables for a sandboxed process. None of ours are inherited. */
+export function environment(sandbox: Sandbox): NodeJS.ProcessEnv {
+  const { folder } = sandbox
+  return { TMPDIR: folder, HOME: folder, PATH: "/usr/bin:/bin", WORKSHOP_ROOT: repositoryLink(sandbox) }
 }

@@ -52,7 +52,7 @@ async function openConsoles(
   words: (typeof typedHere)[number],
   ids: readonly string[],
 ): Promise<(id: string) => Terminal> {
-  const file = join(clone.path, "rehearsal.json")
+  const file = join(clone.path, "slide-commands.json")
   const address = async () => `127.0.0.1:${await freePort()}`
   const servers = ["n1", "n2", "n3"].map(async (id) => ({ id, raft: await address(), client: await address() }))
   writeFileSync(file, JSON.stringify(await Promise.all(servers)))

@@ -10,7 +10,7 @@ import { buildsOn, isInAnotherLanguage, languageOf } from "../../course/project-
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../code-source.ts"
 import { StudentFiles } from "../compile/student-files.ts"
-import { isAvailable, isZod, refuse } from "./fence.ts"
+import { isAvailable, isZod, refuse } from "./sandboxed-imports.ts"
 import { isTooLarge, limits, sourcesBelow, whyNotRead } from "./graded-files.ts"
 
 /**
@@ -26,7 +26,7 @@ function projectsThat(
   return written.filter((project) => project === stage || buildsOn(stage, project, tree))
 }
 
-/** The languages other than TypeScript that a project needs. With any of them, it is graded outside the cage. */
+/** The languages other than TypeScript that a project needs. With any of them, it is graded outside the sandbox. */
 export function languagesOf(source: CodeSource, stage: Stage): readonly string[] {
   const foreign = projectsThat((project) => isInAnotherLanguage(project, source.tree), source, stage)
   return [...new Set(foreign.flatMap((project) => languageOf(project, source.tree) ?? []))]
@@ -34,9 +34,9 @@ export function languagesOf(source: CodeSource, stage: Stage): readonly string[]
 
 /**
  * Only refuses imports, and resolves none.
- * @param isForCage  if not, the project may import any module or package
+ * @param isForSandbox  if not, the project may import any module or package
  */
-export function importRules(tree: string, isForCage: boolean): Plugin {
+export function importPolicy(tree: string, isForSandbox: boolean): Plugin {
   const files = new StudentFiles(tree)
 
   const whyRefused = ({ path, importer }: OnResolveArgs): string | undefined => {
@@ -44,7 +44,7 @@ export function importRules(tree: string, isForCage: boolean): Plugin {
     if (isAbsolute(path)) return "it is outside projects/ on the grader's machine; use a relative path"
     if (path.startsWith(".")) return whyFileIsRefused(tree, files, importer, path)
 
-    if (!isForCage) return undefined
+    if (!isForSandbox) return undefined
     if (!isBuiltin(path)) return "during grading, the only available package is zod"
     return isAvailable(path)
       ? undefined
@@ -87,10 +87,10 @@ function wildcardErrors(tree: string, files: StudentFiles, metafile: Metafile | 
 }
 
 /**
- * For `test`: refuses the files that `grade` would not read and that `importRules` never sees, because nothing imports
+ * For `test`: refuses the files that `grade` would not read and that `importPolicy` never sees, because nothing imports
  * them by path. These are a project's `index.ts`, and files in another language.
  */
-export function fileRules(source: CodeSource, stage: Stage): Plugin {
+export function filePolicy(source: CodeSource, stage: Stage): Plugin {
   return { name: "file rules", setup: (builder) => builder.onStart(() => ({ errors: fileErrors(source, stage) })) }
 }
 

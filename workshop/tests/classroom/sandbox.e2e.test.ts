@@ -1,4 +1,4 @@
-/** Tests the grader's sandbox, the "cage": no submission can gain points by an attack, or make others lose points. */
+/** Tests the grader's sandbox, the "sandbox": no submission can gain points by an attack, or make others lose points. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
@@ -21,7 +21,7 @@ const stage = parseStage("4")
 const config = { timeLimits: { computing: 500, waiting: 1_000 }, thoroughness: 0.1 }
 const options = { ...judgeOptions, seconds: 90, memory: 256, config }
 const judge = new SubmissionJudge(options)
-/** Runs suites without a cage, like `workshop test`. */
+/** Runs suites without a sandbox, like `workshop test`. */
 const trustingJudge = new SubmissionJudge({ ...options, trust: true })
 
 afterAll(() => {
@@ -111,7 +111,7 @@ describe("imports", () => {
     const subject = layOut("x", stage, submissionOf(text))
     const origin = codeSourceFor(subject, stage, "mine")
 
-    const bundled = bundleProject(stage, origin, makeTree("imports"), { maps: true, isFenced: true })
+    const bundled = bundleProject(stage, origin, makeTree("imports"), { maps: true, isSandboxed: true })
     const failure = await bundled.then(() => undefined, toLoadFailure)
 
     expect(failure?.summary).toContain(why)

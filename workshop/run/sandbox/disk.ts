@@ -2,13 +2,13 @@
 import fs from "node:fs"
 import { syncBuiltinESMExports } from "node:module"
 import { join, resolve, sep } from "node:path"
-import { isCaged } from "../messages.ts"
+import { isSandboxed } from "../messages.ts"
 
 /**
  * Files cannot be fsynced under Node's permission model, so fsyncing is a no-op here. No data is lost without a real
  * power failure. This module runs before the suite's own files, which may count the calls.
  */
-if (isCaged) {
+if (isSandboxed) {
   const nothing = (): void => undefined
   const done = (_: number, callback: (error: null) => void): void => {
     setImmediate(callback, null)

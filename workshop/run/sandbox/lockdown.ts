@@ -14,12 +14,12 @@ import { freezeShared } from "./harden.ts"
 import { stages } from "../../course/stages.ts"
 
 declare global {
-  /** For `fence.ts`: the modules that a project gets instead of Node's. */
+  /** For `sandboxed-imports.ts`: the modules that a project gets instead of Node's. */
   var workshopModules: Readonly<Record<string, unknown>> | undefined
 }
 
 /**
- * The Node modules that a project may import in a cage. The other modules can start programs or interfere with the
+ * The Node modules that a project may import in a sandbox. The other modules can start programs or interfere with the
  * process that runs the suite.
  */
 export const allowedModules: ReadonlySet<string> = new Set([
@@ -81,13 +81,13 @@ export function lockDown(folder: string): void {
  * For `test`: makes the same code fail that would fail after `lockDown`, but is not a security boundary. To find a
  * mistake, a student can still print, read the environment, and write a log in the current folder.
  */
-export function rehearseLockDown({ tree, stage }: RunSettings): void {
+export function emulateLockDown({ tree, stage }: RunSettings): void {
   // The suites of projects 10 and 11 make their servers' folders here. On macOS, the path has a symbolic link, which a
   // server's lock resolves.
   const isStore = stages.find(({ n }) => n === stage)?.kind === "store"
   const serverFolders = isStore ? [os.tmpdir(), "/dev/shm"].filter(fs.existsSync) : []
 
-  // So that `os.tmpdir()` works and "/tmp" does not, as in a cage. Windows reads TEMP.
+  // So that `os.tmpdir()` works and "/tmp" does not, as in a sandbox. Windows reads TEMP.
   process.env.TEMP = scratch
   process.env.TMPDIR = scratch
 

@@ -12,7 +12,7 @@ const replacedModules: Readonly<Record<string, object>> = { fs, "fs/promises": f
 
 const nameOf = (path: string): string => path.replace(/^node:/, "")
 
-/** Whether a project in a cage can import one of Node's modules. */
+/** Whether a project in a sandbox can import one of Node's modules. */
 export const isAvailable = (path: string): boolean =>
   Object.hasOwn(replacedModules, nameOf(path)) || allowedModules.has(nameOf(path))
 
@@ -20,21 +20,21 @@ export const isAvailable = (path: string): boolean =>
 export const isZod = (path: string): boolean => path === "zod" || path === "zod/v4"
 
 /**
- * Resolves a submission's imports. `import-rules.ts` has judged them as they are written; this looks at where they
+ * Resolves a submission's imports. `import-policy.ts` has judged them as they are written; this looks at where they
  * really lead, because the bundler runs with our permissions and could read any file.
  * @param tree  the folder with the submission's `projects/`
  * @param stage  the project being graded. Unused files from earlier projects are omitted, since zod alone would add
  *   40 ms to every check
  * @param zod  the path to zod
  */
-export function fence(tree: string, { name }: Stage, zod: () => Promise<string>): Plugin {
+export function sandboxedImports(tree: string, { name }: Stage, zod: () => Promise<string>): Plugin {
   const files = new StudentFiles(tree)
   return {
     name: "fence",
     setup: (builder) => {
       builder.onResolve({ filter: /.*/ }, async (args): Promise<OnResolveResult | undefined> => {
         const { path, kind, importer, resolveDir, pluginData } = args
-        const isRecursive = pluginData === fence // `builder.resolve` below calls this plugin again
+        const isRecursive = pluginData === sandboxedImports // `builder.resolve` below calls this plugin again
         if (isRecursive || kind === "entry-point") return undefined
         if (isBuiltin(path)) return resolveBuiltIn(args)
         if (isZod(path)) return { path: await zod() }
@@ -42,7 +42,7 @@ export function fence(tree: string, { name }: Stage, zod: () => Promise<string>)
 
         // The submission's own package.json could point to any file.
         const from = path.startsWith("#") ? tree : resolveDir
-        const found = await builder.resolve(path, { kind, importer, resolveDir: from, pluginData: fence })
+        const found = await builder.resolve(path, { kind, importer, resolveDir: from, pluginData: sandboxedImports })
 
         const isEarlier = files.has(found.path) && !found.path.includes(`/${name}/`)
         if (isEarlier) {
