@@ -14,13 +14,13 @@ export function explain(raft: Raft, schedule: Schedule, properties: readonly Pro
   const title = violation
     ? [`${violation.property}: broken after ${size}.`, violation.what]
     : [`No property is broken after ${size}.`]
-  return [...title, "", ...story(raft, taken, properties)].join("\n")
+  return [...title, "", ...trace(raft, taken, properties)].join("\n")
 }
 
 /**
  * Returns a numbered line for every action, plus a table of the logs whenever a server becomes leader and at the end.
  */
-function story(raft: ExtendedRaft, { servers, actions }: Schedule, properties: readonly Property[]): readonly string[] {
+function trace(raft: ExtendedRaft, { servers, actions }: Schedule, properties: readonly Property[]): readonly string[] {
   const { wording = {} } = raft
   const lines: string[] = []
   const width = String(actions.length).length

@@ -188,7 +188,7 @@ group("5g", "The whole cluster", () => {
       const match = matchIndex[id] ?? 0
       const isRight = next > match && match <= lastIndex(log)
       const expected = `${id}'s nextIndex above its matchIndex`
-      holds(isRight, `${scenario}\n${cluster.story(4)}`, expected, show({ nextIndex: next, matchIndex: match }))
+      holds(isRight, `${scenario}\n${cluster.trace(4)}`, expected, show({ nextIndex: next, matchIndex: match }))
     }
 
     makeLogsEqual(cluster)
@@ -237,7 +237,7 @@ group("5g", "The whole cluster", () => {
       const direct = sampledProject.step(node, message)
       const copied = sampledProject.step(again, message)
 
-      const scenario = `${cluster.story(3)}\nafter ${message.type}, on a server restored from JSON`
+      const scenario = `${cluster.trace(3)}\nafter ${message.type}, on a server restored from JSON`
       same(JSON.stringify(copied.state), JSON.stringify(direct.state), `${scenario}: the state`)
       same(copied.effects, direct.effects, `${scenario}: the effects`)
       cluster.deliver()

@@ -8,7 +8,7 @@ import type { Effect, Index, Json } from "../../projects/03-planning/contract.ts
 import type { Answer, Project, Service, StateMachine, Waiting } from "../../projects/06-consensus/contract.ts"
 import { lastIndex, termAt, termsOf } from "../raft/reference.ts"
 import { lenientSubject, unexamined } from "../raft/safety/arguments.ts"
-import type { Observation, Story } from "../raft/safety/check.ts"
+import type { Observation, Trace } from "../raft/safety/check.ts"
 import type { Choices } from "../raft/safety/choices.ts"
 import { Leaders } from "../raft/safety/leaders.ts"
 import { answer } from "./project.ts"
@@ -67,8 +67,8 @@ const moves = [
   { name: "refuse", weight: 1 },
 ] as const
 
-export function* oneService(choose: Choices, story: Story): Generator<Served> {
-  const run = new ServiceRun(choose, story)
+export function* oneService(choose: Choices, trace: Trace): Generator<Served> {
+  const run = new ServiceRun(choose, trace)
   if (choose.chance(0.7)) yield* run.make("accept")
   while (choose.beginMove(maxRunLength)) yield* run.make(choose.move(moves))
 }
@@ -81,19 +81,19 @@ class ServiceRun {
   /** The results of the entries that were applied, by the same names. */
   readonly results = new Map<string, Json>()
   readonly #choose: Choices
-  readonly #story: Story
+  readonly #trace: Trace
   readonly #leaders: Leaders
   readonly #machine: StateMachine<Json, Json>
   #service: Service<Json, string>
   #leads = false
 
-  constructor(choose: Choices, story: Story) {
+  constructor(choose: Choices, trace: Trace) {
     this.#choose = choose
-    this.#story = story
+    this.#trace = trace
     this.#leaders = new Leaders(choose, 0)
 
     const { description, machine } = choose.chance(0.25) ? lastCommandMachine : checksumMachine
-    story.push(
+    trace.push(
       () =>
         `the machine's state starts as ${initialState}, and then ${description}; a result is the state before the command`,
     )
@@ -128,7 +128,7 @@ class ServiceRun {
         if (this.#choose.chance(0.7)) yield* this.make("apply")
         return
       case "refuse":
-        this.#story.push(() => "serve gets `refused`, for another proposal")
+        this.#trace.push(() => "serve gets `refused`, for another proposal")
         return yield this.#serve([{ type: "refused", leader: this.#choose.pick([null, "n2"]) }], refusedProposal)
       case "apply": {
         const end = lastIndex(leaders.logOf(leaders.latest))
@@ -156,27 +156,27 @@ class ServiceRun {
 
     const early = all.splice(0, all.length - maxAcceptCalls)
     if (early.length > 0) {
-      this.#story.push(
+      this.#trace.push(
         () => `${early.length} more proposals are waiting: ${early[0]?.proposal} to ${early.at(-1)?.proposal}`,
       )
       this.#service = { ...this.#service, waiting: [...this.#service.waiting, ...early] }
     }
 
     for (const { index, proposal } of all) {
-      this.#story.push(() => `serve gets \`accepted\` with index ${index} and term ${term}, for proposal ${proposal}`)
+      this.#trace.push(() => `serve gets \`accepted\` with index ${index} and term ${term}, for proposal ${proposal}`)
       const applies = isLone ? this.#commit(index, "the same call") : []
       yield this.#serve([{ type: "accepted", index, term }, ...applies], proposal)
     }
   }
 
-  /** Commits entries, and returns their `apply` effects. `call` is what the story calls the receiver of the effects. */
+  /** Commits entries, and returns their `apply` effects. `call` is what the trace calls the receiver of the effects. */
   #commit(upTo: Index, call: string): readonly Effect[] {
     const leaders = this.#leaders
     const first = lastIndex(leaders.committed) + 1
     leaders.commit(leaders.logOf(leaders.latest), upTo)
     const entries = leaders.committed.entries.slice(first - leaders.committed.base.index - 1)
 
-    this.#story.push(() => {
+    this.#trace.push(() => {
       if (entries.length === 0) return `${call} gets only \`resetElectionTimer\``
 
       const commands = showOnOneLine(entries.map(({ command }) => command))

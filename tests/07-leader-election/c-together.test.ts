@@ -106,7 +106,7 @@ group("7g", "The whole cluster", () => {
     cluster.timeout("n3")
     cluster.settleOrFail()
 
-    const scenario = `n3 starts an election without the committed entry\n${cluster.story()}`
+    const scenario = `n3 starts an election without the committed entry\n${cluster.trace()}`
     holds(cluster.node("n3").role !== "leader", scenario, "n3 not to be the leader", cluster.format())
     same(cluster.leader(), undefined, `n3 starts an election in a newer term\n${cluster.format()}\nthe leader`)
 
@@ -127,7 +127,7 @@ group("7g", "The whole cluster", () => {
 
     const scenario = "n2 votes for n1 and crashes, and n3 starts an election in the same term"
     same(cluster.node("n2").votedFor, "n1", `${scenario}\n${cluster.format()}\nn2's votedFor`)
-    holds(cluster.node("n3").role !== "leader", cluster.story(), "n3 not to be the leader", cluster.format())
+    holds(cluster.node("n3").role !== "leader", cluster.trace(), "n3 not to be the leader", cluster.format())
   })
 
   check("7g.11", [18, 23], "Figure 8, with elections: an entry that can still be lost is not committed", () => {
@@ -169,7 +169,7 @@ group("7g", "The whole cluster", () => {
     cluster.propose(winner, "after all that")
     cluster.heartbeatRounds(winner, 8)
 
-    const scenario = `the whole Figure 8 sequence\n${cluster.story()}`
+    const scenario = `the whole Figure 8 sequence\n${cluster.trace()}`
     holds(cluster.history.committed > before, scenario, "the last command to be committed", cluster.format())
   })
 
@@ -185,7 +185,7 @@ group("7g", "The whole cluster", () => {
     cluster.propose("n1", "new")
     cluster.heartbeatRounds("n1", 20)
 
-    holds(cluster.hasEqualLogs(), cluster.story(), "all logs to be the same", cluster.format())
+    holds(cluster.hasEqualLogs(), cluster.trace(), "all logs to be the same", cluster.format())
     requireAllCommitted(cluster)
   })
 

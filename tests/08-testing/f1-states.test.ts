@@ -2,7 +2,7 @@
 import { check, group } from "#suite"
 import { figure3 } from "../raft/reference.ts"
 import { expectNoViolation, expectViolation } from "./expect-exhaust.ts"
-import { laws } from "./laws.ts"
+import { toyProperties } from "./toy-properties.ts"
 import { protocols } from "./protocols.ts"
 
 group("8f", "Exhaust", { timeFactor: 8 }, () => {
@@ -83,7 +83,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       for (const symmetry of [true, false]) {
         expectViolation(
           protocols.counters(3),
-          { servers: 2, crashes: 1, symmetry, properties: [laws.neverBack] },
+          { servers: 2, crashes: 1, symmetry, properties: [toyProperties.neverBack] },
           { actions: 2 },
         )
       }
@@ -117,7 +117,14 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     () => {
       expectNoViolation(
         protocols.random(54),
-        { servers: 2, terms: 1, entries: 1, messages: 2, crashes: 1, properties: [laws.stepsBack, laws.allLead] },
+        {
+          servers: 2,
+          terms: 1,
+          entries: 1,
+          messages: 2,
+          crashes: 1,
+          properties: [toyProperties.stepsBack, toyProperties.allLead],
+        },
         { states: 855, depth: 11, never: ["steps-back", "all-lead"] },
       )
 
@@ -129,7 +136,14 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
       expectNoViolation(
         protocols.random(57),
-        { servers: 2, terms: 1, entries: 1, messages: 2, crashes: 1, properties: [laws.stepsBack, laws.allLead] },
+        {
+          servers: 2,
+          terms: 1,
+          entries: 1,
+          messages: 2,
+          crashes: 1,
+          properties: [toyProperties.stepsBack, toyProperties.allLead],
+        },
         { states: 516, depth: 8, never: ["steps-back"] },
       )
 
@@ -173,7 +187,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
       expectNoViolation(
         protocols.random(91),
-        { servers: 3, terms: 1, messages: 1, properties: [laws.stepsBack, laws.allLead] },
+        { servers: 3, terms: 1, messages: 1, properties: [toyProperties.stepsBack, toyProperties.allLead] },
         { states: 127, depth: 12, never: ["steps-back"] },
       )
 
@@ -186,25 +200,33 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       for (const symmetry of [true, false]) {
         expectViolation(
           protocols.random(9),
-          { servers: 2, terms: 1, entries: 1, messages: 2, crashes: 1, symmetry, properties: [laws.noNotedLeader] },
+          {
+            servers: 2,
+            terms: 1,
+            entries: 1,
+            messages: 2,
+            crashes: 1,
+            symmetry,
+            properties: [toyProperties.noNotedLeader],
+          },
           { actions: 5 },
         )
 
         expectViolation(
           protocols.random(113),
-          { servers: 2, terms: 1, entries: 1, messages: 2, symmetry, properties: [laws.noNotedLeader] },
+          { servers: 2, terms: 1, entries: 1, messages: 2, symmetry, properties: [toyProperties.noNotedLeader] },
           { actions: 9 },
         )
 
         expectViolation(
           protocols.random(18),
-          { servers: 3, terms: 1, messages: 2, symmetry, properties: [laws.noNotedLeader] },
+          { servers: 3, terms: 1, messages: 2, symmetry, properties: [toyProperties.noNotedLeader] },
           { actions: 5 },
         )
 
         expectViolation(
           protocols.random(35),
-          { servers: 3, terms: 1, messages: 2, symmetry, properties: [laws.noNotedLeader] },
+          { servers: 3, terms: 1, messages: 2, symmetry, properties: [toyProperties.noNotedLeader] },
           { actions: 6 },
         )
       }

@@ -3,7 +3,7 @@ import { check, group, refuses } from "#suite"
 import type { Always } from "../../projects/08-testing/contract.ts"
 import { figure3 } from "../raft/reference.ts"
 import { expectNoViolation, expectViolation } from "./expect-exhaust.ts"
-import { laws } from "./laws.ts"
+import { toyProperties } from "./toy-properties.ts"
 import { project } from "./project.ts"
 import { planted, protocols } from "./protocols.ts"
 
@@ -11,15 +11,31 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   check("8f.13", [36], "the search finds a shortest schedule with a violation", () => {
     for (const servers of [1, 2, 3]) {
       for (const symmetry of [true, false]) {
-        expectViolation(protocols.jumpers, { servers, terms: 1, symmetry, properties: [laws.never(6)] }, { actions: 6 })
-        expectViolation(protocols.jumpers, { servers, terms: 1, symmetry, properties: [laws.never(8)] }, { actions: 4 })
-        expectViolation(protocols.jumpers, { servers, terms: 1, symmetry, properties: [laws.never(9)] }, { actions: 5 })
-        expectViolation(protocols.jumpers, { servers, terms: 1, symmetry, properties: [laws.never(1)] }, { actions: 1 })
+        expectViolation(
+          protocols.jumpers,
+          { servers, terms: 1, symmetry, properties: [toyProperties.never(6)] },
+          { actions: 6 },
+        )
+        expectViolation(
+          protocols.jumpers,
+          { servers, terms: 1, symmetry, properties: [toyProperties.never(8)] },
+          { actions: 4 },
+        )
+        expectViolation(
+          protocols.jumpers,
+          { servers, terms: 1, symmetry, properties: [toyProperties.never(9)] },
+          { actions: 5 },
+        )
+        expectViolation(
+          protocols.jumpers,
+          { servers, terms: 1, symmetry, properties: [toyProperties.never(1)] },
+          { actions: 1 },
+        )
       }
     }
     expectViolation(
       protocols.jumpers,
-      { servers: 2, terms: 1, properties: [laws.never(9), laws.never(8)] },
+      { servers: 2, terms: 1, properties: [toyProperties.never(9), toyProperties.never(8)] },
       { actions: 4 },
     )
   })
@@ -53,7 +69,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     for (const symmetry of [true, false]) {
       expectViolation(
         protocols.callers,
-        { servers: 3, terms: 1, messages: 4, symmetry, properties: [laws.votesBelow(2)] },
+        { servers: 3, terms: 1, messages: 4, symmetry, properties: [toyProperties.votesBelow(2)] },
         { actions: 4 },
       )
     }
@@ -62,10 +78,18 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   check("8f.16", [37], "a step that breaks a property is found even if it leads to a state already visited", () => {
     for (const servers of [1, 2]) {
       for (const symmetry of [true, false]) {
-        expectViolation(protocols.rings(4), { servers, symmetry, properties: [laws.neverBack] }, { actions: 4 })
+        expectViolation(
+          protocols.rings(4),
+          { servers, symmetry, properties: [toyProperties.neverBack] },
+          { actions: 4 },
+        )
       }
     }
-    expectViolation(protocols.resetters, { servers: 2, terms: 1, properties: [laws.noResetAt2] }, { actions: 3 })
+    expectViolation(
+      protocols.resetters,
+      { servers: 2, terms: 1, properties: [toyProperties.noResetAt2] },
+      { actions: 3 },
+    )
   })
 
   check("8f.17", [36, 37], "a step that throws is reported", () => {
@@ -110,7 +134,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
         terms: 1,
         messages: 8,
         mode: "rounds",
-        properties: [laws.votesBelow(1)],
+        properties: [toyProperties.votesBelow(1)],
       })
 
       expectViolation(protocols.voteAnnouncers, {
@@ -118,12 +142,18 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
         terms: 1,
         messages: 8,
         mode: "rounds",
-        properties: [laws.votesBelow(2)],
+        properties: [toyProperties.votesBelow(2)],
       })
 
       expectNoViolation(
         protocols.voteAnnouncers,
-        { servers: 3, terms: 1, messages: 8, mode: "rounds", properties: [laws.hearsWhoWon, laws.hasTwoVotes] },
+        {
+          servers: 3,
+          terms: 1,
+          messages: 8,
+          mode: "rounds",
+          properties: [toyProperties.hearsWhoWon, toyProperties.hasTwoVotes],
+        },
         { never: ["hears-who-won"] },
       )
     },
@@ -154,7 +184,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
       expectViolation(
         protocols.pingPong(5),
-        { servers: 2, messages: 4, mode: "rounds", symmetry: false, properties: [laws.never(5)] },
+        { servers: 2, messages: 4, mode: "rounds", symmetry: false, properties: [toyProperties.never(5)] },
         { actions: 6 },
       )
     },
@@ -181,7 +211,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
 
     expectViolation(
       protocols.counters(3),
-      { servers: 2, messages: 2, crashes: 1, mode: "rounds", symmetry: false, properties: [laws.neverBack] },
+      { servers: 2, messages: 2, crashes: 1, mode: "rounds", symmetry: false, properties: [toyProperties.neverBack] },
       { actions: 2 },
     )
 
@@ -190,7 +220,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       messages: 2,
       mode: "rounds",
       symmetry: false,
-      properties: [laws.neverBack],
+      properties: [toyProperties.neverBack],
     })
   })
 

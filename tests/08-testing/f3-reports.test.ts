@@ -3,7 +3,7 @@ import { check, forSeeds, group, matches, same } from "#suite"
 import type { Exhausted, ExhaustProgress } from "../../projects/08-testing/contract.ts"
 import { exhaust } from "../raft/reference.ts"
 import { expectNoViolation, expectViolation, formatSearch } from "./expect-exhaust.ts"
-import { laws, sometimesNames } from "./laws.ts"
+import { toyProperties, sometimesNames } from "./toy-properties.ts"
 import { project } from "./project.ts"
 import { protocols } from "./protocols.ts"
 
@@ -12,7 +12,11 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     for (const servers of [1, 2, 3]) {
       expectNoViolation(
         protocols.counters(3),
-        { servers, messages: 2, properties: [laws.stepsTo(1), laws.stepsTo(3), laws.stepsTo(4)] },
+        {
+          servers,
+          messages: 2,
+          properties: [toyProperties.stepsTo(1), toyProperties.stepsTo(3), toyProperties.stepsTo(4)],
+        },
         { never: ["steps-to-4"] },
       )
     }
@@ -20,7 +24,11 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     for (const servers of [1, 2, 3]) {
       expectNoViolation(
         protocols.counters(3),
-        { servers, mode: "rounds", properties: [laws.stepsTo(1), laws.stepsTo(3), laws.stepsTo(4)] },
+        {
+          servers,
+          mode: "rounds",
+          properties: [toyProperties.stepsTo(1), toyProperties.stepsTo(3), toyProperties.stepsTo(4)],
+        },
         { never: ["steps-to-4"] },
       )
     }
@@ -29,14 +37,14 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       for (const mode of ["messages", "rounds"] as const) {
         expectNoViolation(
           protocols.counters(3),
-          { servers, mode, properties: [laws.reaches(2), laws.reaches(5)] },
+          { servers, mode, properties: [toyProperties.reaches(2), toyProperties.reaches(5)] },
           { never: ["reaches-5"] },
         )
       }
     }
 
     for (const mode of ["messages", "rounds"] as const) {
-      expectNoViolation(protocols.idlers, { servers: 2, mode, properties: [laws.standsStill] }, { never: [] })
+      expectNoViolation(protocols.idlers, { servers: 2, mode, properties: [toyProperties.standsStill] }, { never: [] })
     }
 
     const { what, raft } = protocols.clocks
@@ -66,7 +74,11 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     expectWithLimit(125, { states: 125, complete: true })
     expectWithLimit(126, { states: 125, complete: true })
 
-    expectViolation(protocols.counters(100), { servers: 1, maxStates: 10, properties: [laws.never(9)] }, { actions: 9 })
+    expectViolation(
+      protocols.counters(100),
+      { servers: 1, maxStates: 10, properties: [toyProperties.never(9)] },
+      { actions: 9 },
+    )
     expectNoViolation(protocols.counters(1000000000), { servers: 2, maxStates: 500 }, { states: 500, complete: false })
   })
 
@@ -75,7 +87,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
       const { what, raft } = protocols.random(seed)
       const size = seed % 4 === 0 ? { servers: 3, messages: 1 } : { servers: 2, messages: 2 }
       const bounds = { servers: size.servers, terms: 1, entries: 0, messages: size.messages, crashes: 0 }
-      const options = { raft, bounds, symmetry: seed % 2 === 0, properties: [laws.stepsBack] }
+      const options = { raft, bounds, symmetry: seed % 2 === 0, properties: [toyProperties.stepsBack] }
 
       const { states, depth, never } = exhaust(options)
       matches(project.exhaust(options), { states, depth, never }, `${what}\n${formatSearch(options)}`)

@@ -2,7 +2,7 @@
 import { check, group, holds, matches, same, show } from "#suite"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
-import { observer } from "../08-testing/laws.ts"
+import { observer } from "../08-testing/toy-properties.ts"
 import { logOf, server } from "../raft/build.ts"
 import { watched } from "../raft/toy.ts"
 import { requireVaried } from "./chances.ts"

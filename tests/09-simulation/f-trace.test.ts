@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto"
 import { check, group, holds, matches, same, show } from "#suite"
 import type { Fault, SimulateOptions } from "../../projects/09-simulation/contract.ts"
-import { stateProperty } from "../08-testing/laws.ts"
+import { stateProperty } from "../08-testing/toy-properties.ts"
 import { correct as raft } from "../08-testing/rafts.ts"
 import { logOf } from "../raft/build.ts"
 import { lastIndex, termAt } from "../raft/reference.ts"

@@ -58,7 +58,7 @@ const longAbsence: CreateNemesis = () => {
   }
 }
 
-/** Follows the ticket's story literally: a follower is repaired, and then the leader dies. */
+/** Follows the ticket's trace literally: a follower is repaired, and then the leader dies. */
 const repair: CreateNemesis = () => {
   let repaired: ServerId | undefined
   return ({ after, others, down }) => {

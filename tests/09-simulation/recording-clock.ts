@@ -16,7 +16,7 @@ type Call = readonly [name: string, at: Millis]
 export class RecordingClock {
   readonly #clock: VirtualClock
   readonly #cancels = new Map<string, () => void>()
-  readonly #story: string[] = []
+  readonly #trace: string[] = []
   #calls: Call[] = []
   /** The callback that is running. */
   #running: string | undefined
@@ -60,13 +60,13 @@ export class RecordingClock {
 
   /** Runs the clock. `expected` lists each callback that must be called and its time, in order. */
   expectRun(until: Millis, expected: Readonly<Record<string, Millis>>): void {
-    same(this.#calls, [], `${this.#story.join(", ")}\nthe calls before the clock runs`)
+    same(this.#calls, [], `${this.#trace.join(", ")}\nthe calls before the clock runs`)
 
     const calls = this.run(until)
     const describe = (all: readonly Call[]): string => all.map(([name, at]) => `${name} at ${at}`).join(", ") || "none"
-    const story = this.#story.join(", ")
-    same(describe(calls), describe(Object.entries(expected)), `${story}\nthe calls and their times`)
-    same(this.#clock.now, until, `${story}\nthe current time`)
+    const trace = this.#trace.join(", ")
+    same(describe(calls), describe(Object.entries(expected)), `${trace}\nthe calls and their times`)
+    same(this.#clock.now, until, `${trace}\nthe current time`)
   }
 
   expectRefusal(method: "at" | "run", time: Millis): void {
@@ -77,6 +77,6 @@ export class RecordingClock {
   }
 
   #record(action: string): void {
-    this.#story.push(this.#running === undefined ? action : `(in ${this.#running}: ${action})`)
+    this.#trace.push(this.#running === undefined ? action : `(in ${this.#running}: ${action})`)
   }
 }

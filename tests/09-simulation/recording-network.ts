@@ -17,24 +17,24 @@ export function network(options: Partial<NetworkOptions> = {}, seed = 1): Networ
  */
 export class RecordingNetwork {
   readonly #network: Network
-  readonly #story: string[]
+  readonly #trace: string[]
   #partitions = 0
 
   constructor(options: Partial<NetworkOptions> = {}) {
     this.#network = network(options)
     const hasOptions = Object.keys(options).length > 0
-    this.#story = [hasOptions ? `latency 5 ms, but ${show(options)}` : "latency 5 ms"]
+    this.#trace = [hasOptions ? `latency 5 ms, but ${show(options)}` : "latency 5 ms"]
   }
 
   /** Blocks the links in one direction, and returns a function that undoes the partition. */
   partition(from: readonly string[], to: readonly string[]): () => void {
     this.#partitions++
     const name = `partition ${this.#partitions}`
-    this.#story.push(`${name}: from ${from.join(" and ")} to ${to.join(" and ")}`)
+    this.#trace.push(`${name}: from ${from.join(" and ")} to ${to.join(" and ")}`)
 
     const undo = this.#network.partition(from, to)
     return () => {
-      this.#story.push(`undo ${name}`)
+      this.#trace.push(`undo ${name}`)
       undo()
     }
   }
@@ -44,7 +44,7 @@ export class RecordingNetwork {
    * @param arrivals  empty if it must be lost, and `partition` if that direction must be partitioned
    */
   expectSend(from: string, to: string, arrivals: readonly Millis[] | "partitioned"): void {
-    const scenario = `${this.#story.join("\n")}\nfrom ${from} to ${to}`
+    const scenario = `${this.#trace.join("\n")}\nfrom ${from} to ${to}`
     same(this.#network.isPartitioned(from, to), arrivals === "partitioned", `${scenario}: isPartitioned`)
     same(
       this.#network.send(from, to, 0),

@@ -1,10 +1,10 @@
-/** Compares a step of projects 5 to 7 with Figure 2 and the laws, and says which rules of the spec it breaks. */
+/** Compares a step of projects 5 to 7 with Figure 2 and the invariants, and says which rules of the spec it breaks. */
 import { settings } from "#suite"
 import type { Effect, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Failure } from "../../workshop/suite/protocol.ts"
 import { sent } from "./build.ts"
 import {
-  brokenLaw,
+  brokenInvariant,
   commitmentRules,
   figure2,
   findBreach,
@@ -35,7 +35,7 @@ function rulesIn(stage: number) {
 export function findFault(step: PlayedStep): Failure | undefined {
   const { stage } = settings()
   const { before, event, after, effects } = step
-  const breach = findBreach(rulesIn(stage), before, event, after, effects) ?? findBrokenLaw(step)
+  const breach = findBreach(rulesIn(stage), before, event, after, effects) ?? findBrokenInvariant(step)
   if (!breach) return undefined
 
   const { project, rules } = stage === 7 ? asElectionRules(step, breach) : breach
@@ -47,8 +47,8 @@ export function findFault(step: PlayedStep): Failure | undefined {
   return { kind: "broken", summary, expected, got, rules: project === stage ? rules : [] }
 }
 
-/** The rules behind the laws that say more than the rules of Figure 2. */
-const rulesByLaw: Readonly<Record<string, Citation>> = {
+/** The rules behind the invariants that say more than the rules of Figure 2. */
+const rulesByInvariant: Readonly<Record<string, Citation>> = {
   "Committed entries stay in the log": { project: 6, rules: [7] },
   "Committed entries are applied in order, each once": { project: 6, rules: [8, 9] },
   "An accepted command is a new entry (project 5)": { project: 5, rules: [3] },
@@ -63,15 +63,15 @@ const rulesByMessage: Readonly<Record<Message["type"], Citation>> = {
   RequestVoteResponse: { project: 7, rules: [6, 9] },
 }
 
-/** Project 5's rule that nothing else changes. It covers the laws about later projects' fields. */
+/** Project 5's rule that nothing else changes. It covers the invariants about later projects' fields. */
 const noOtherChanges: Citation = { project: 5, rules: [20] }
 
-function findBrokenLaw(step: PlayedStep): Breach | undefined {
-  const violation = brokenLaw(step)
+function findBrokenInvariant(step: PlayedStep): Breach | undefined {
+  const violation = brokenInvariant(step)
   if (!violation) return undefined
 
   const untrue = sent(step.effects).find((message) => findInconsistency(step.before, step.after, message) !== null)
-  const cited = rulesByLaw[violation.property] ?? (untrue && rulesByMessage[untrue.type])
+  const cited = rulesByInvariant[violation.property] ?? (untrue && rulesByMessage[untrue.type])
   const citation = cited && cited.project <= settings().stage ? cited : noOtherChanges
   return { ...citation, expected: violation.property, got: violation.what }
 }

@@ -1,6 +1,6 @@
 import { fail, inFull } from "#suite"
 import type { Envelope, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
-import { History } from "./history.ts"
+import { SafetyMonitor } from "./safety-monitor.ts"
 
 /**
  * The limit is high because a follower that is thousands of entries behind may refuse one message per missing entry.
@@ -15,7 +15,7 @@ const eventsShown = { usually: 16, inFull: 10_000 }
  * lost or duplicated unless the check says so. Subclasses define how a server handles an event.
  */
 export abstract class Network<Node extends RaftNode, Message extends Envelope> {
-  readonly history = new History()
+  readonly history = new SafetyMonitor()
   /** Messages in flight, oldest first. */
   inFlight: readonly Message[] = []
   readonly #nodes = new Map<ServerId, Node>()
@@ -47,13 +47,13 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     this.history.begin(node)
   }
 
-  /** Adds a line to the trace that `story` returns. */
+  /** Adds a line to the trace that `trace` returns. */
   protected note(what: () => string): void {
     this.#trace.push(what)
   }
 
-  /** Lets the story begin with the servers as they are now, since a reader does not need the steps that set them up. */
-  beginStory(): void {
+  /** Lets the trace begin with the servers as they are now, since a reader does not need the steps that set them up. */
+  beginTrace(): void {
     if (inFull()) return
 
     this.#trace.length = 0
@@ -80,7 +80,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   }
 
   /** Describes what has happened so far: the servers' initial states, followed by the last `lines` events. */
-  story(lines = inFull() ? eventsShown.inFull : eventsShown.usually): string {
+  trace(lines = inFull() ? eventsShown.inFull : eventsShown.usually): string {
     const start = this.#trace.slice(0, this.#nodes.size)
     const events = this.#trace.slice(this.#nodes.size)
 
@@ -166,7 +166,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     if (this.settle()) return
 
     fail("broken", "the servers never stop sending: each message triggers more messages", {
-      scenario: this.story(),
+      scenario: this.trace(),
       expected: "the servers to stop sending when there are no further events",
       got: `${this.inFlight.length} messages still in flight after ${maxDeliveries} deliveries`,
     })

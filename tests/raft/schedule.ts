@@ -142,7 +142,7 @@ export function makeLogsEqual(cluster: Cluster): void {
   const terms = cluster.node("n1").log.entries.map(({ term }) => term)
   holds(
     cluster.hasEqualLogs(),
-    `one command and ${rounds} heartbeats, with no messages lost\n${cluster.story()}`,
+    `one command and ${rounds} heartbeats, with no messages lost\n${cluster.trace()}`,
     `the leader's log on every server: ${show(terms)}`,
     cluster.format(),
   )
@@ -275,7 +275,7 @@ export function recover(
   }
 
   fail("broken", "the cluster never recovered", {
-    scenario: `all faults have ended, and every server has timed out four times\n${cluster.story()}`,
+    scenario: `all faults have ended, and every server has timed out four times\n${cluster.trace()}`,
     expected,
     got: cluster.format(),
   })

@@ -52,8 +52,8 @@ export class Cluster extends Network<RaftNode, Message> {
       return effects
     } catch (failure) {
       // The earlier steps were right, so a wrong one can be understood without them.
-      const story = isStepAtFault && !inFull() ? formatStep(before, event) : this.story()
-      return rethrow(failure, story + formatActed(acted) + formatStateAtThrow(failure), { trail: lastCall() })
+      const trace = isStepAtFault && !inFull() ? formatStep(before, event) : this.trace()
+      return rethrow(failure, trace + formatActed(acted) + formatStateAtThrow(failure), { trail: lastCall() })
     }
   }
 
@@ -66,7 +66,7 @@ export class Cluster extends Network<RaftNode, Message> {
     try {
       this.history.step({ before, after: node, effects })
     } catch (failure) {
-      rethrow(failure, this.story())
+      rethrow(failure, this.trace())
     }
 
     this.inFlight = [...this.inFlight, ...sent(effects)]
@@ -112,7 +112,7 @@ export class Cluster extends Network<RaftNode, Message> {
       if (effects.length === 0 && Object.keys(got).length === 0) continue
 
       fail("broken", "after a step, the rules still had work to do", {
-        scenario: `${this.story()}\nnow ${node.id} receives a reply from a server that is not in the cluster`,
+        scenario: `${this.trace()}\nnow ${node.id} receives a reply from a server that is not in the cluster`,
         expected: "no change and no effects: the previous step should have left no work",
         got: show({ changed: got, effects }),
       })

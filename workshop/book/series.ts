@@ -18,7 +18,7 @@ const step = z.strictObject({
   away: z.array(z.string()).default([]),
   /** Whether to mark them as crashed instead. */
   crashed: z.boolean().optional(),
-  /** Whether to leave out messages, since the story is not about those of this step. */
+  /** Whether to leave out messages, since the trace is not about those of this step. */
   quiet: z.boolean().optional(),
   /** Whether to show how the receiver of the next message will reply. */
   verdict: z.boolean().default(false),

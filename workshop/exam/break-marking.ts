@@ -8,7 +8,7 @@ import type { Played } from "../game/play.ts"
 import { nodeIn, type Position } from "../game/position.ts"
 import { entryNames } from "../raft/scenes/replies.ts"
 import { solve, type Puzzle } from "../game/solve.ts"
-import { sentencesIn, narrate } from "../game/story.ts"
+import { sentencesIn, narrate } from "../game/narration.ts"
 import { flaws, type Flaw } from "./bank/flaws.ts"
 import { findItem } from "./bank/topics.ts"
 import { playUntilDecided, positionOn, puzzleForFlaw, wins } from "./break-question.ts"
@@ -84,12 +84,12 @@ function describeNearness(movesGained: number, shortestWin: number, wasStopped: 
 }
 
 function describeMove(played: Played, { goal }: Flaw, { real }: ExamRafts): string {
-  const story = narrate(played, remarksOnFlaw(played, real), played.failure ? [] : newNearMisses(played, goal))
-  return [...sentencesIn(story).map(({ text }) => text), ...describeKept(played)].join(" ")
+  const narration = narrate(played, remarksOnFlaw(played, real), played.failure ? [] : newNearMisses(played, goal))
+  return [...sentencesIn(narration).map(({ text }) => text), ...describeKept(played)].join(" ")
 }
 
 /**
- * Mentions conflicting entries that a follower has kept. The game's own story omits them, since it tells only changes.
+ * Mentions conflicting entries that a follower has kept. The game's own trace omits them, since it tells only changes.
  */
 function describeKept({ move, after, failure }: Played): readonly string[] {
   if (move.kind !== "copy" || failure) return []

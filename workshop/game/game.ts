@@ -8,7 +8,7 @@ import { newNearMisses } from "./near-misses.ts"
 import { offeredMoves } from "./offers.ts"
 import { isEffective, play, playAll, type Played, type Step } from "./play.ts"
 import { messagesIn, newPosition, type GameRaft, type Position } from "./position.ts"
-import { sentencesIn, narrate, type Sentence, type Story } from "./story.ts"
+import { sentencesIn, narrate, type Sentence, type Narration } from "./narration.ts"
 import type { Message } from "../../projects/03-planning/contract.ts"
 import type { Action } from "../../projects/08-testing/contract.ts"
 import { requestOf, toSceneAction, type SceneAction } from "../raft/scenes/scene-action.ts"
@@ -24,30 +24,30 @@ export type Playable = GameSetup & { readonly goal?: Goal }
 
 export interface Game {
   /** The moves that count. */
-  readonly stories: readonly Story[]
+  readonly narrations: readonly Narration[]
   readonly position: Position
   /** A move that failed or changed nothing. It is taken back, and so are any after it. */
-  readonly refused: Story | null
+  readonly refused: Narration | null
   /** Set if the game is won, which ends it. */
   readonly harm: Harm | null
 }
 
 export function playGame(level: Playable, rafts: Rafts, moves: readonly Move[]): Game {
-  const stories: Story[] = []
+  const narrations: Narration[] = []
   let position = startOf(level, rafts.flawed)
 
   for (const move of moves) {
     const played = playInLevel(level, rafts.flawed, position, move)
-    const story = narrateInLevel(level, rafts, played)
-    if (!isEffective(played)) return { stories, position, refused: story, harm: null }
+    const narration = narrateInLevel(level, rafts, played)
+    if (!isEffective(played)) return { narrations, position, refused: narration, harm: null }
 
-    stories.push(story)
+    narrations.push(narration)
     position = played.after
     const harm = level.goal && harmIn(position, level.goal)
-    if (harm) return { stories, position, refused: null, harm }
+    if (harm) return { narrations, position, refused: null, harm }
   }
 
-  return { stories, position, refused: null, harm: null }
+  return { narrations, position, refused: null, harm: null }
 }
 
 /** Refuses a move that the level does not offer. A URL can hold any move, and could otherwise beat the shortest win. */
@@ -72,7 +72,7 @@ function moveKey(move: Move): string {
   return [toolOf(move), server, ...others.toSorted()].join(" ")
 }
 
-function narrateInLevel({ goal }: Playable, { real }: Rafts, played: Played): Story {
+function narrateInLevel({ goal }: Playable, { real }: Rafts, played: Played): Narration {
   const remarks = remarksOnFlaw(played, real)
   if (isEffective(played)) return narrate(played, remarks, newNearMisses(played, goal))
 
@@ -117,8 +117,8 @@ export function sceneOf(level: Playable, rafts: Rafts, moves: readonly Move[]): 
       inFlight = [...inFlight.filter((_, i) => i !== delivered), ...messagesIn(result)]
     }
 
-    const story = narrateInLevel(level, rafts, played)
-    const sentences = sentencesIn(story).map(({ text }) => text)
+    const narration = narrateInLevel(level, rafts, played)
+    const sentences = sentencesIn(narration).map(({ text }) => text)
     notes.push({ at: actions.length, text: `That was “${formatMove(played.move)}”. ${sentences.join(" ")}` })
   }
 

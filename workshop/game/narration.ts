@@ -1,256 +1,158 @@
-/** Says what happened in a move. Every sentence is read from the servers' states and messages, never from the level. */
-import type { RaftNode } from "../../projects/03-planning/contract.ts"
+/**
+ * A move as a page shows it: messages that travel, positions, and sentences. It is plain data, so a server can send it.
+ */
+import type { Message, Term } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
-import { commonPrefixLength } from "../raft/scenes/action-tree.ts"
-import { entryAt } from "../raft/scenes/replay.ts"
-import { isYes, type AnyMessage } from "../raft/scenes/scene.ts"
-import type { MoveFailure, Played, Step } from "./play.ts"
-import { isReply, newReadAnswers, nodeIn, replyTo, writesIn, type Position } from "./position.ts"
+import { formatMove } from "./moves.ts"
 import {
-  copiesOf,
-  describeRefusal,
-  describeUncounted,
-  describeUnsaved,
-  describeWaiting,
-  majorityOf,
-} from "./reasons.ts"
-import { describeMismatch, entryNames } from "../raft/scenes/replies.ts"
+  describeMoveFailure,
+  describeOutcome,
+  describeStep,
+  formatMessageLabel,
+  formatReadAnswer,
+} from "./sentences.ts"
+import type { Played, Step } from "./play.ts"
+import { newReadAnswers, nodeIn, type Position } from "./position.ts"
+import { describeRefusal } from "./reasons.ts"
+import { requestOf } from "../raft/scenes/scene-action.ts"
+
+export interface Sentence {
+  readonly text: string
+  readonly kind: "event" | "flaw" | "near miss" | "failure"
+  /** Set if it says why a server refuses a request. */
+  readonly isRefusal?: true
+}
+
+/** A message on its way. Its ends are servers, `client`, or `network` for one that is held back. */
+export interface Flight {
+  readonly from: string
+  readonly to: string
+  readonly words: string
+  readonly term: Term
+  /** Missing if the client is one of the ends. */
+  readonly message?: Message
+}
+
+/** One moment of a narration: a message travels, if there is one. Then the page shows the sentences and `after`. */
+export interface Segment {
+  readonly flight: Flight | null
+  readonly sentences: readonly Sentence[]
+  readonly after: Position
+}
+
+export interface Narration {
+  /** In its written form. */
+  readonly move: string
+  readonly before: Position
+  readonly segments: readonly Segment[]
+  readonly after: Position
+}
+
+export const sentencesIn = ({ segments }: Narration): readonly Sentence[] =>
+  segments.flatMap(({ sentences }) => sentences)
+
+const asEvent = (text: string): Sentence => ({ text, kind: "event" })
 
 /**
- * The sentences on one step.
- * @param earlier  the position before it
+ * Turns a played move into its narration.
+ * @param remarks  returns sentences to add after a step
+ * @param last  sentences to add at the end
  */
-export function describeStep(step: Step, earlier: Position): readonly string[] {
-  const clauses = [
-    describeRestart(step),
-    describeAnswer(step),
-    describeRole(step) ?? describeVoteCount(step),
-    describeLog(step),
-    describeMembers(step),
-    ...describeSaved(step, earlier),
-    ...describeReads(step, earlier),
-  ]
-  return clauses.filter((clause) => clause !== null).map((clause) => `${clause}.`)
-}
+export function narrate(
+  played: Played,
+  remarks: (step: Step) => readonly Sentence[],
+  last: readonly Sentence[],
+): Narration {
+  const { move, before, steps, after } = played
 
-function describeRestart({ input, before, result: { state } }: Step): string | null {
-  if (input.type !== "restart") return null
+  const segments: Segment[] = []
+  for (const [i, step] of steps.entries()) {
+    // An election may need several timeouts to get past its voters' terms. Only the last is worth telling.
+    if (step.action.type === "timeout" && steps[i + 1]?.action.type === "timeout") continue
 
-  const { id, currentTerm, votedFor } = state
-  const candidate = votedFor === id ? "itself" : votedFor
-  const vote = candidate === null ? "no vote" : `its vote for ${candidate}`
-  const forgets = before.commitIndex > state.commitIndex ? ", but no longer knows what is saved" : ""
-  return `${id} restarts as a follower in term ${currentTerm}, with its log and ${vote}${forgets}`
-}
+    const earlier = steps[i - 1]?.after ?? before
+    const wasHeld = move.kind === "deliver" && i === 0
+    const flight = flightOf(step, earlier, wasHeld)
+    const sentences = [...eventSentences(step, earlier, played), ...remarks(step)]
 
-function describeAnswer({ input, before, result }: Step): string | null {
-  if (!("from" in input) || isReply(input)) return null
-
-  const reply = replyTo(input, result)
-  // Our Raft ignores a Confirm from an older term, whereas it refuses an AppendEntries. Either is correct.
-  if (!reply && input.type.startsWith("Confirm")) {
-    return `${before.id} does not confirm: it is in term ${before.currentTerm}`
-  }
-  if (!reply) return `${before.id} does not reply`
-
-  // A flawed server may go back to the request's older term, which is then not its reason to refuse.
-  const termWentBack = result.state.currentTerm < before.currentTerm
-  if (!isYes(reply)) return termWentBack ? null : describeRefusal(before, input)
-  if (input.type === "RequestVote") return `${before.id} votes for ${input.from}`
-
-  const mismatch = describeMismatch(before, input)
-  return mismatch === null ? null : `${before.id} says yes, although ${mismatch}`
-}
-
-function describeRole({ input, before, result: { state } }: Step): string | null {
-  if (input.type === "restart") return null
-
-  const { id, role, currentTerm } = state
-  const stepsDown = before.role === "leader" && role !== "leader"
-  const andStops = stepsDown ? ", and stops leading" : ""
-
-  if (currentTerm < before.currentTerm) return `${id} goes back to term ${currentTerm}${andStops}`
-  if (role === "candidate" && currentTerm > before.currentTerm) {
-    return `${id} starts an election for term ${currentTerm}, and votes for itself`
-  }
-  if (role === "leader" && before.role !== "leader") return `${id} has won the election, and leads term ${currentTerm}`
-  if (stepsDown) return `${id} hears of term ${currentTerm}${andStops}`
-  if (role === "follower" && before.role === "candidate") return `${id} gives up its election`
-  return null
-}
-
-function describeVoteCount({ input, before, result: { state } }: Step): string | null {
-  if (input.type !== "RequestVoteResponse" || !input.voteGranted) return null
-
-  const { id, role, currentTerm, votesGranted, voters, oldVoters } = state
-  const isCounted = votesGranted.length !== before.votesGranted.length
-  if (!isCounted) {
-    const hasAlreadyWon = role === "leader" && input.term === currentTerm
-    return hasAlreadyWon ? null : describeUncounted(before, input)
+    const answer = flightToClient(step, earlier)
+    if (answer) {
+      // The client knows only when the answer has arrived.
+      const beforeAnswer = { ...step.after, saved: earlier.saved, reads: earlier.reads }
+      segments.push({ flight, sentences, after: beforeAnswer })
+      segments.push({ flight: answer, sentences: [], after: step.after })
+    } else {
+      segments.push({ flight, sentences, after: step.after })
+    }
   }
 
-  const old = oldVoters.length === 0 ? "" : `, including a majority of the old ${oldVoters.length}`
-  return `${id} counts ${votesGranted.length} votes, and needs ${majorityOf(state)} of ${voters.length}${old}`
+  const outcome = outcomeSentences(played, segments)
+  segments.push({ flight: flightToNetwork(played), sentences: [...outcome, ...last], after })
+  return { move: formatMove(move), before, segments, after }
 }
 
-function describeLog({ before, result: { state } }: Step): string | null {
-  const keys = ({ log }: RaftNode): readonly string[] => log.entries.map((entry) => JSON.stringify(entry))
-  const kept = commonPrefixLength(keys(before), keys(state))
-  const removed = entryNames(before.log.entries.slice(kept))
-  const added = entryNames(state.log.entries.slice(kept))
+function eventSentences(step: Step, earlier: Position, played: Played): readonly Sentence[] {
+  const events = [...describeTermJump(step, played), ...describeStep(step, earlier)]
+  const refusal = "from" in step.input ? describeRefusal(step.before, step.input) : null
 
-  if (removed && added) return `${state.id} replaces ${removed} with ${added}`
-  if (removed) return `${state.id} deletes ${removed}`
-  if (added) return `${state.id} adds ${added} to its log`
-  return null
+  return events.map((text) => {
+    const isRefusal = refusal !== null && text.startsWith(refusal)
+    return isRefusal ? { text, kind: "event", isRefusal } : asEvent(text)
+  })
 }
 
-function describeMembers({ before, result: { state } }: Step): string | null {
-  const { id, role, voters, oldVoters, nextIndex } = state
-  if (role !== "leader") return null
+function outcomeSentences(played: Played, segments: readonly Segment[]): readonly Sentence[] {
+  if (played.failure) return [{ text: describeMoveFailure(played.failure, played.after), kind: "failure" }]
 
-  if (voters.length !== before.voters.length || oldVoters.length !== before.oldVoters.length) {
-    const old = oldVoters.length === 0 ? "" : `, and also a majority of the old ${oldVoters.length}`
-    return `${id} now needs ${majorityOf(state)} of ${voters.length} servers${old}`
+  const outcome = describeOutcome(played)
+  const isSilent = outcome.length === 0 && segments.every(({ sentences }) => sentences.length === 0)
+  return isSilent ? [asEvent("No log changes.")] : outcome.map(asEvent)
+}
+
+/** Says why a term goes up by more than 1. */
+function describeTermJump({ action, before }: Step, { move, before: start }: Played): readonly string[] {
+  if (action.type !== "timeout" || move.kind !== "elect") return []
+
+  const { id, currentTerm } = before
+  const isFirstTimeout = nodeIn(start, id).currentTerm === currentTerm
+  if (isFirstTimeout) return []
+
+  const ahead = move.voters.find((voter) => nodeIn(start, voter).currentTerm === currentTerm)
+  if (ahead === undefined) return []
+  return [`${ahead} is already in term ${currentTerm}, so ${id} needs a later one.`]
+}
+
+/** The message, or the client's request, that causes a step. */
+function flightOf({ action, before }: Step, earlier: Position, wasHeld: boolean): Flight | null {
+  if ("message" in action) {
+    const { message } = action
+    const { from, to, term } = message
+    return { from: wasHeld ? "network" : from, to, words: formatMessageLabel(message, earlier), term, message }
   }
+  if (action.type !== "propose" || typeof action.command !== "string") return null
 
-  const newcomers = Object.keys(nextIndex).filter((peer) => !voters.includes(peer) && !(peer in before.nextIndex))
-  return newcomers.length === 0 ? null : `${id} will make ${formatList(newcomers)} members once they have its log`
+  const request = requestOf(action)
+  let words = "Add servers"
+  if (request === null) words = `Write ${action.command}`
+  else if (request === "read") words = "Read"
+  return { from: "client", to: before.id, words, term: 0 }
 }
 
-function describeSaved({ result: { state, effects }, after }: Step, earlier: Position): readonly string[] {
-  const appliedEntries = effects.filter((effect) => effect.type === "apply").map(({ entry }) => entry)
-  const newlySaved = after.saved.slice(earlier.saved.length).map(({ entry }) => entry.command)
-  const savedEarlier = writesIn(appliedEntries).filter((write) => !newlySaved.includes(write))
-
-  const clauses: string[] = []
-  if (savedEarlier.length > 0) clauses.push(`${state.id} learns that ${formatSaved(savedEarlier)}`)
-  if (newlySaved.length > 0) {
-    const verb = state.role === "leader" ? "says" : "believes"
-    clauses.push(`${state.id} ${verb} that ${formatSaved(newlySaved)}`)
-  }
-  return clauses
+/** The message that a move holds back, if any. */
+function flightToNetwork({ before, after }: Played): Flight | null {
+  const { held } = after
+  if (!held || before.held) return null
+  return { from: held.from, to: "network", words: formatMessageLabel(held, after), term: held.term, message: held }
 }
 
-const formatSaved = (writes: readonly string[]): string =>
-  `${formatList(writes)} ${writes.length > 1 ? "are" : "is"} saved`
+/** What a step tells the client, if anything: that writes are saved, or the answer to a read. */
+function flightToClient({ after, result: { state } }: Step, earlier: Position): Flight | null {
+  const toClient = (words: string): Flight => ({ from: state.id, to: "client", words, term: state.currentTerm })
 
-export const formatReadAnswer = (writes: readonly string[]): string =>
-  writes.length === 0 ? "an empty list" : formatList(writes)
+  const newlyPromised = after.saved.filter(({ byLeader }, i) => byLeader && !earlier.saved[i]?.byLeader)
+  const writes = newlyPromised.map(({ entry }) => entry.command)
+  if (writes.length > 0) return toClient(`Saved: ${formatList(writes)}`)
 
-function describeReads({ result: { state, effects }, after }: Step, earlier: Position): readonly string[] {
-  const answers = newReadAnswers(earlier, after)
-  const clauses = answers.map((answer) => `${state.id} answers the read with ${formatReadAnswer(answer)}`)
-
-  const refusesRead = effects.some(({ type }) => type === "notReadable")
-  if (refusesRead) clauses.push(`${state.id} turns the read away`)
-  return clauses
-}
-
-/** The sentences on the position after a move: what is held, and what a leader still waits for. */
-export function describeOutcome({ move, before, after, steps }: Played): readonly string[] {
-  if (after.held && !before.held) {
-    const kind = isReply(after.held) ? "reply" : "request"
-    return [`You hold back ${after.held.from}'s ${kind} to ${after.held.to}.`]
-  }
-
-  const leader = "server" in move ? nodeIn(after, move.server) : steps.at(-1)?.result.state
-  if (leader?.role !== "leader") return []
-
-  if (move.kind === "read") {
-    const isWaiting = after.reads.at(-1)?.answer === null
-    return isWaiting ? [`${describeWaiting(leader)}.`] : []
-  }
-  if (move.kind !== "write" && move.kind !== "copy" && move.kind !== "deliver") return []
-
-  // Explain the write that the player expects to be saved: the new one, or else one with many copies.
-  const unsaved = unsavedWrites(leader, after)
-  const lastOnMajority = unsaved.findLast(({ index }) => copiesOf(leader, index) >= majorityOf(leader))
-  const expected = move.kind === "write" ? unsaved.at(-1) : (lastOnMajority ?? unsaved[0])
-  return expected ? [`${describeUnsaved(leader, expected.index, expected.entry)}.`] : []
-}
-
-/** The writes in a leader's log that neither it nor any other server treats as saved. */
-function unsavedWrites({ log, commitIndex }: RaftNode, { saved }: Position) {
-  const savedWrites = saved.map(({ entry }) => entry.command)
-  return log.entries
-    .map((entry, i) => ({ entry, index: i + 1 }))
-    .filter(({ index }) => index > commitIndex)
-    .filter(({ entry }) => typeof entry.command === "string" && !savedWrites.includes(entry.command))
-}
-
-export function describeMoveFailure(failure: MoveFailure, after: Position): string {
-  switch (failure.kind) {
-    case "no such server":
-      return `There are only the servers ${formatList(after.nodes.map(({ id }) => id))}.`
-    case "named twice":
-      return "The move names a server twice."
-    case "not in this level":
-      return "This level does not have that move."
-    case "nothing held":
-      return "No message is held back."
-    case "already holding":
-      return "You can hold back only one message at a time."
-    case "nothing to hold":
-      return "No message came that this move could hold back."
-    case "leads":
-      return `${failure.server} thinks that it leads, so it starts no election.`
-    case "not leader":
-      return `${failure.server} is not a leader.`
-    case "not candidate":
-      return `${failure.server} is not a candidate.`
-    case "not member":
-      return `${failure.server} starts no election.`
-    case "unknown to":
-      return `${failure.server} sends nothing to ${failure.other}.`
-    case "no vote":
-      return `${failure.server} is not elected.`
-    case "too few votes":
-      return `${failure.server} has too few votes.`
-    case "no change of members":
-      return `${failure.server} cannot add servers now.`
-    case "throws":
-      return `${failure.server} stops with an error: ${failure.error}`
-  }
-}
-
-/**
- * A few words for a message on its way.
- * @param position  before it arrives
- */
-export function formatMessageLabel(message: AnyMessage, position: Position): string {
-  switch (message.type) {
-    case "RequestVote":
-      return "Vote for me?"
-    case "AppendEntries":
-      return formatRequest(message, position)
-    case "AppendEntriesResponse":
-      if (message.success) return "Got it"
-      return message.term > nodeIn(position, message.to).currentTerm ? `No, it is term ${message.term}` : "No"
-    case "Confirm":
-      return "Do I still lead?"
-    case "ConfirmResponse":
-      return "Yes"
-    default:
-      return isYes(message) ? "Yes" : "No"
-  }
-}
-
-function formatRequest(message: Extract<AnyMessage, { type: "AppendEntries" }>, position: Position): string {
-  const { from, to, entries, prevLogIndex, prevLogTerm, leaderCommit } = message
-  if (entries.length > 2) return `Add ${entries.length} entries`
-  if (entries.length > 0) return `Add ${entryNames(entries)}`
-
-  // A heartbeat either asks about the previous entry, or brings the news that this entry is committed.
-  const previous = entryAt(nodeIn(position, from).log, prevLogIndex)
-  if (previous?.term !== prevLogTerm) return "I am the leader"
-
-  const name = typeof previous.command === "string" ? previous.command : `entry ${prevLogIndex}`
-  const receiver = nodeIn(position, to)
-  const hasEntry = entryAt(receiver.log, prevLogIndex)?.term === prevLogTerm
-  const learnsOfCommit = leaderCommit >= prevLogIndex && receiver.commitIndex < prevLogIndex
-  if (!hasEntry || !learnsOfCommit) return `Do you have ${name}?`
-
-  const capitalized = name.charAt(0).toUpperCase() + name.slice(1)
-  return `${capitalized} is saved`
+  const [answer] = newReadAnswers(earlier, after)
+  return answer ? toClient(`Answer: ${formatReadAnswer(answer)}`) : null
 }

@@ -3,7 +3,7 @@ import { formatList } from "../lib/text/list.ts"
 import { entryAt } from "../raft/scenes/replay.ts"
 import { anyHarmIn, harmIn, hasWrite, leadersIn, type Goal } from "./harm.ts"
 import type { Played } from "./play.ts"
-import type { Sentence } from "./story.ts"
+import type { Sentence } from "./narration.ts"
 import { writesIn, type Position } from "./position.ts"
 import { majorityOf } from "./reasons.ts"
 

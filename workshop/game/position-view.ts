@@ -5,9 +5,9 @@ import { boardView, sideView, type ServerSelection } from "../web/board/board-vi
 import { rowOf, describeTally, describeVote, type Mark } from "../web/board/row.ts"
 import { shownMessage, type ShownMessage } from "../web/board/message.ts"
 import { html, type Markup } from "../web/markup.ts"
-import { formatMessageLabel, formatReadAnswer } from "./narration.ts"
+import { formatMessageLabel, formatReadAnswer } from "./sentences.ts"
 import type { Position } from "./position.ts"
-import type { Flight } from "./story.ts"
+import type { Flight } from "./narration.ts"
 
 export interface PositionOptions {
   readonly selection?: ServerSelection | undefined

@@ -6,7 +6,7 @@ import { parseMoves, type Move } from "./moves.ts"
 import { newNearMisses } from "./near-misses.ts"
 import { playAll, type Played } from "./play.ts"
 import { newPosition, type GameRaft } from "./position.ts"
-import { narrate, type Story } from "./story.ts"
+import { narrate, type Narration } from "./narration.ts"
 
 export interface TurningPoint extends FlawDifference {
   /** The move, counted from 0. */
@@ -16,7 +16,7 @@ export interface TurningPoint extends FlawDifference {
 }
 
 export interface RaftTrial {
-  readonly stories: readonly Story[]
+  readonly narrations: readonly Narration[]
   /** The first harm of any kind, or the first error, with the move in which it happens. */
   readonly broken: (Harm & { readonly at: number }) | null
   /** The first step that the flawed Raft would get wrong and this one does not; `null` if the moves lead to none. */
@@ -31,7 +31,7 @@ export function tryOn(raft: GameRaft, level: Playable, rafts: Rafts, moves: read
 
   const noRemarks = () => []
   return {
-    stories: playerMoves.map((played) => narrate(played, noRemarks, newNearMisses(played, level.goal))),
+    narrations: playerMoves.map((played) => narrate(played, noRemarks, newNearMisses(played, level.goal))),
     broken: firstHarmIn(withOpening, opening.length),
     turningPoint: turningPointIn(playerMoves, rafts),
   }

@@ -239,7 +239,7 @@ func (s *server) describe(r *reply) {
 	}
 }
 
-// text describes a message in a story.
+// text describes a message in a trace.
 func text(m pb.Message) string {
 	switch {
 	case m.Reject:

@@ -1,9 +1,9 @@
-// What Figure 2 requires of a server for each event. `laws.ts` says what no step may do; the rules in `figure-2/` say
+// What Figure 2 requires of a server for each event. `invariants.ts` says what no step may do; the rules in `figure-2/` say
 // only what a step must do. The suites for projects 5 to 7 also check every step against them, so they must not depend
 // on those projects.
 
 import type { Effect, RaftEvent, RaftNode, Step } from "../../../projects/03-planning/contract.ts"
-import { brokenLaw } from "../laws.ts"
+import { brokenInvariant } from "../invariants.ts"
 import { commitmentRules } from "./figure-2/commitment.ts"
 import { electionRules } from "./figure-2/election.ts"
 import { replicationRules } from "./figure-2/replication.ts"
@@ -32,7 +32,7 @@ export function findBreach(
   return null
 }
 
-/** Wraps `step` so that it throws if a step breaks a law or one of the given rules. */
+/** Wraps `step` so that it throws if a step breaks an invariant or one of the given rules. */
 export function withRuleChecks<E extends RaftEvent>(
   step: Step<RaftNode, E, Effect>,
   rules: readonly Rule[] = figure2,
@@ -43,7 +43,7 @@ export function withRuleChecks<E extends RaftEvent>(
     const breach = findBreach(rules, before, event, after, effects)
     const broken = breach
       ? `expected ${breach.expected}, got ${breach.got}`
-      : brokenLaw({ before, after, effects })?.what
+      : brokenInvariant({ before, after, effects })?.what
     if (broken === undefined) return stepped
 
     const details = [before, event, stepped].map((value) => JSON.stringify(value))

@@ -79,7 +79,7 @@ export class Attacker {
     try {
       undo = this.#cluster.begin(fault)
     } finally {
-      this.#report("begins", attack) // if a crash itself breaks a property, the story needs it
+      this.#report("begins", attack) // if a crash itself breaks a property, the trace needs it
     }
 
     const end = (): void => {

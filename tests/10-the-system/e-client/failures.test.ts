@@ -36,15 +36,15 @@ function parseOnce(line: string) {
  * one.
  */
 function requireNumbers(sent: readonly string[], scenario: string): void {
-  const story = `${scenario}\nthe commands sent:\n${sent.join("\n")}`
+  const trace = `${scenario}\nthe commands sent:\n${sent.join("\n")}`
   const distinct = sent.filter((line, i) => line !== sent[i - 1]).map(parseOnce)
 
   for (const [i, { session, number, command }] of distinct.entries()) {
     const previous = distinct[i - 1] ?? { session, number: "0", command: "" }
-    holds(session === previous.session, story, "one session", `sessions ${previous.session} and ${session}`)
-    holds(/^[1-9]\d{0,14}$/.test(number), story, "a number from 1 to 999,999,999,999,999", show(number))
-    holds(Number(number) > Number(previous.number), story, "increasing numbers", `${number} after ${previous.number}`)
-    holds(command !== previous.command, story, "the same number for a retry", `${previous.number}, then ${number}`)
+    holds(session === previous.session, trace, "one session", `sessions ${previous.session} and ${session}`)
+    holds(/^[1-9]\d{0,14}$/.test(number), trace, "a number from 1 to 999,999,999,999,999", show(number))
+    holds(Number(number) > Number(previous.number), trace, "increasing numbers", `${number} after ${previous.number}`)
+    holds(command !== previous.command, trace, "the same number for a retry", `${previous.number}, then ${number}`)
   }
 }
 

@@ -78,7 +78,7 @@ function crashOnce(
   const sent = cluster.inFlight
   cluster.boot("n1")
 
-  const description = `a crash ${where}: ${diskStates[outcome]?.what ?? ""}\n${cluster.story()}`
+  const description = `a crash ${where}: ${diskStates[outcome]?.what ?? ""}\n${cluster.trace()}`
   return {
     sent,
     replies,

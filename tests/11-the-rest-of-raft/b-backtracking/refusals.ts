@@ -38,11 +38,11 @@ export function countRefusals(leaderTerms: readonly Term[], followerTerms: reado
       const [next] = attemptsIn(cluster) // a rule of project 5 may send more
       same(next?.prevLogIndex, expectedPrevLogIndex, "prevLogIndex in n1's attempt after that refusal")
     } catch (failure) {
-      rethrow(failure, cluster.story())
+      rethrow(failure, cluster.trace())
     }
   }
 
-  holds(false, cluster.story(), "the leader to retry until n2 accepts", "no further attempt")
+  holds(false, cluster.trace(), "the leader to retry until n2 accepts", "no further attempt")
   return Number.POSITIVE_INFINITY
 }
 

@@ -1,7 +1,7 @@
 import type { AppendEntries, Conflict, Index, Log, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import { sentOf } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
-import { failProperty } from "../../raft/history.ts"
+import { failProperty } from "../../raft/safety-monitor.ts"
 import type { FullStepped } from "../rows/configurations.ts"
 
 /** Chapter 2's rules, as conditions on a single step. They hold in all of the chapter's rows and schedules. */

@@ -7,7 +7,7 @@ import type { Index, ServerId, Term } from "../../../projects/03-planning/contra
 import type { FullNode, InstallSnapshot } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { sentOf } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
-import { failProperty } from "../../raft/history.ts"
+import { failProperty } from "../../raft/safety-monitor.ts"
 import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
 
 /** The start of a snapshot, which a follower has collected. */

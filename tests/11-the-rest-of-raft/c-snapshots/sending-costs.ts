@@ -33,7 +33,7 @@ export function measureSending(): { scenario: string; offsets: readonly number[]
     }
   }
 
-  const scenario = `a snapshot of 12 times maxChunk characters; every message arrives twice\n${cluster.story()}`
+  const scenario = `a snapshot of 12 times maxChunk characters; every message arrives twice\n${cluster.trace()}`
   // Each heartbeat may repeat one chunk. If there are more repeats, the caller reports that as the failure.
   const isRepeating = offsets.length > new Set(offsets).size + heartbeats
   if (!isRepeating) same(cluster.node("n2").log.base.index, 5, `${scenario}\nwhere n2's log starts`)

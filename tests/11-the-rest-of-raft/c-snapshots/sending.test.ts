@@ -200,7 +200,7 @@ group("11c", "Catching up from a snapshot", () => {
 
     cluster.heartbeatRounds("n1", 4)
     const { commitIndex, snapshot } = cluster.node("n3")
-    same([commitIndex, snapshot.lastIncludedIndex], [4, 4], `${cluster.story()}\nn3's commitIndex and snapshot index`)
+    same([commitIndex, snapshot.lastIncludedIndex], [4, 4], `${cluster.trace()}\nn3's commitIndex and snapshot index`)
   })
 
   check("11c.55", [12, 13, 17], "if every message arrives twice, chunks are still repeated only by heartbeats", () => {

@@ -60,7 +60,7 @@ group("11c", "Snapshots", () => {
     const hasCaughtUp = () => cluster.node("n2").lastApplied === cluster.node("n1").log.entries.length
     cluster.heartbeatRounds("n1", 120, hasCaughtUp)
 
-    const scenario = `${cluster.story()}\nn2's lastApplied`
+    const scenario = `${cluster.trace()}\nn2's lastApplied`
     same(cluster.node("n2").lastApplied, cluster.node("n1").lastApplied, scenario)
   })
 

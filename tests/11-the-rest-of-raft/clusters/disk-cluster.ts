@@ -140,7 +140,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       this.#up.set(id, { disk, storage, replica })
       this.begin(replica.node)
     } catch (failure) {
-      if (!disk.isDown) rethrow(failure, this.story())
+      if (!disk.isDown) rethrow(failure, this.trace())
       this.note(() => `${id} loses power again while starting`)
       this.#down.set(id, this.#filesAfterCrash(disk))
     }
@@ -169,7 +169,7 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
       if (hasSurvived) this.#compareMachines(replica)
       else this.crash(id)
     } catch (failure) {
-      rethrow(failure, this.story())
+      rethrow(failure, this.trace())
     }
   }
 

@@ -82,8 +82,8 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       this.inFlight = [...this.inFlight, ...messages]
       return effects
     } catch (failure) {
-      const story = this.story() + formatActed(this.#acted.get(id)) + formatStateAtThrow(failure)
-      return rethrow(failure, story, { trail: lastCall() })
+      const trace = this.trace() + formatActed(this.#acted.get(id)) + formatStateAtThrow(failure)
+      return rethrow(failure, trace, { trail: lastCall() })
     }
   }
 
@@ -143,7 +143,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
     if (this.node(id).role === "leader") return
 
     const what = "times out three times but never wins, although all messages arrive and no server hears from a leader"
-    fail("broken", `${id} ${what}`, { scenario: this.story(), expected: `${id} leads`, got: this.format() })
+    fail("broken", `${id} ${what}`, { scenario: this.trace(), expected: `${id} leads`, got: this.format() })
   }
 }
 

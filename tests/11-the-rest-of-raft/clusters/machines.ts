@@ -9,7 +9,7 @@ import type {
   Snapshot,
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { entryOf } from "../../raft/build.ts"
-import { failProperty } from "../../raft/history.ts"
+import { failProperty } from "../../raft/safety-monitor.ts"
 import { isConfiguration } from "../rows/configurations.ts"
 
 /**

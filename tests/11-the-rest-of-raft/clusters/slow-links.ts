@@ -120,11 +120,11 @@ export class SlowLinks {
     // Late replies may still make the leader send more.
     for (let i = 0; i < 10 && isWithinBudget(); i++) this.run(heartbeatMs)
 
-    const story = `${scenario}\n${id} lacks ${formatSize(lacks)}, and its link carries ${formatSize(this.speed)} a second`
-    holds(isWithinBudget(), story, `it is sent at most ${formatSize(budget)}`, `${formatSize(link.sent)} so far`)
+    const trace = `${scenario}\n${id} lacks ${formatSize(lacks)}, and its link carries ${formatSize(this.speed)} a second`
+    holds(isWithinBudget(), trace, `it is sent at most ${formatSize(budget)}`, `${formatSize(link.sent)} so far`)
     holds(
       isInTime,
-      story,
+      trace,
       `it catches up within ${seconds} simulated seconds`,
       `it has not, after ${formatSize(link.sent)}`,
     )

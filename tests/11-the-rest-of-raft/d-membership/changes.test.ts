@@ -89,7 +89,7 @@ group("11d", "Every kind of change", () => {
         const isDone = (id: string): boolean => !voters.includes(id) || cluster.node(id).commitIndex >= end
         cluster.heartbeatRounds(first, 8, ({ id }) => isDone(id))
         const late = servers(5).filter((id) => !isDone(id))
-        if (late.length > 0) same(late, [], `${cluster.story()}\nnew voters that have not committed the next command`)
+        if (late.length > 0) same(late, [], `${cluster.trace()}\nnew voters that have not committed the next command`)
       }
     }
   })
@@ -107,7 +107,7 @@ group("11d", "Every kind of change", () => {
       const log = { ...logOf(), entries: [...entries.slice(0, kept), { term, command: null }] }
       const prevLogIndex = term === 5 ? 0 : kept // at first, n1's log is empty
       cluster.handle("n1", appendEntries(leader("n2", { currentTerm: term, log }), "n1", prevLogIndex))
-      same(cluster.node("n1").voters, voters, `${cluster.story()}\nthe voters`)
+      same(cluster.node("n1").voters, voters, `${cluster.trace()}\nthe voters`)
     }
 
     overwrite(5, entries.length, ["n2", "n5"])
@@ -120,7 +120,7 @@ group("11d", "Every kind of change", () => {
     const more = [only("n3", "n4"), ...filler].map((command) => ({ term: 10, command }))
     const log = { ...logOf(), entries: [...cluster.node("n1").log.entries, ...more] }
     cluster.handle("n1", appendEntries(leader("n2", { currentTerm: 10, log }), "n1", 1))
-    same(cluster.node("n1").voters, ["n3", "n4"], `${cluster.story()}\nthe voters`)
+    same(cluster.node("n1").voters, ["n3", "n4"], `${cluster.trace()}\nthe voters`)
   })
 
   rowsWith(["membership", "snapshots"])(`

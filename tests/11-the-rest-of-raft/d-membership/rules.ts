@@ -3,7 +3,7 @@ import type { Index, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Configuration, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { sent } from "../../raft/build.ts"
 import { entryAt, lastIndex, termAt } from "../../raft/reference.ts"
-import { failProperty } from "../../raft/history.ts"
+import { failProperty } from "../../raft/safety-monitor.ts"
 import {
   configurationUpTo,
   isConfiguration,

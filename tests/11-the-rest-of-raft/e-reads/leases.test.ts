@@ -109,7 +109,7 @@ group("11e", "Leases", () => {
 
       const { cluster, readReceivers } = timed
       const open = [...readReceivers.keys()].filter((read) => !cluster.machines.readResults.has(read))
-      same(open, [], `${cluster.story()}\nreads still pending long after the last fault`)
+      same(open, [], `${cluster.trace()}\nreads still pending long after the last fault`)
     })
   })
 })

@@ -11,14 +11,14 @@ import { compactedAfter, sessionRequests, leaderOfThree, snapshotOf } from "./ro
 /** n1 leads, and has committed an entry. The check plays the other servers. Operator `o` gives the admin commands. */
 class Leader {
   readonly n1: Server
-  readonly #story: string[]
+  readonly #trace: string[]
   /** How many of the operator's replies have been checked. */
   #checkedReplies = 0
 
   constructor(count = 3, cluster = addresses) {
     this.n1 = new Server("n1", { chapters: ["membership", "transfer"], voters: servers(count), cluster }).lead()
     for (const input of ["voteGranted, from n3", "success all, from n2 n3"]) this.n1.handleText([input])
-    this.#story = [`n1 leads ${count} servers; \`cluster\` has ${Object.keys(cluster).join(" ")}`]
+    this.#trace = [`n1 leads ${count} servers; \`cluster\` has ${Object.keys(cluster).join(" ")}`]
   }
 
   /** Gives n1 a batch of inputs. */
@@ -28,7 +28,7 @@ class Leader {
 
   receivesTimes(count: number, ...inputs: readonly string[]): this {
     for (let i = 0; i < count; i++) this.n1.handleText(inputs)
-    this.#story.push(`${count}x ${inputs.join(" and ")}`)
+    this.#trace.push(`${count}x ${inputs.join(" and ")}`)
     return this
   }
 
@@ -41,7 +41,7 @@ class Leader {
     for (let i = 0; i < count; i++) {
       for (const input of ["heartbeatTimeout", `success all, from ${ids}`]) this.n1.handleText([input])
     }
-    this.#story.push(`${count} heartbeats, acknowledged by ${ids}`)
+    this.#trace.push(`${count} heartbeats, acknowledged by ${ids}`)
     return this
   }
 
@@ -68,7 +68,7 @@ class Leader {
   }
 
   get scenario(): string {
-    return this.#story.join("\n")
+    return this.#trace.join("\n")
   }
 }
 

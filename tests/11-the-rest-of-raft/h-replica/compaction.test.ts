@@ -34,14 +34,14 @@ const smallStore = (): Partial<Limits> => ({ maxState: JSON.stringify(soleLeader
 
 /** Follows a server's batches, and compares each with rules 54 and 55. */
 class CompactionChecker {
-  readonly #story: string[]
+  readonly #trace: string[]
   readonly #compactAt: number
   /** The machine after each entry, on a follower that never compacts. */
   readonly machines: readonly Server["machine"][]
   readonly log
 
   constructor(who: string, compactAt: number, commands: readonly Json[]) {
-    this.#story = [`${who} with compactAt ${compactAt} and a small \`maxState\``]
+    this.#trace = [`${who} with compactAt ${compactAt} and a small \`maxState\``]
     this.#compactAt = compactAt
     this.log = { ...logOf(), entries: commands.map((command) => ({ term: 1, command })) }
 
@@ -55,7 +55,7 @@ class CompactionChecker {
   }
 
   note(what: string): void {
-    this.#story.push(what)
+    this.#trace.push(what)
   }
 
   handle(server: Server, what: string, inputs: readonly FullInput<string>[]): void {
@@ -65,7 +65,7 @@ class CompactionChecker {
 
     const { log, lastApplied, snapshot } = server.node
     this.note(`${what}: lastApplied is ${lastApplied}, and the log starts after ${log.base.index}`)
-    const scenario = this.#story.join("\n")
+    const scenario = this.#trace.join("\n")
     if (log.base.index === before) {
       return holds(!wasDue, scenario, "compaction, immediately or with the next inputs", "none")
     }
@@ -91,7 +91,7 @@ class CompactionChecker {
 
   #compare(json: string, index: number, what: string): void {
     const expected = JSON.stringify(this.machines[index])
-    const scenario = `${this.#story.join("\n")}\n${what}, compared with that of a server that has applied ${index} entries`
+    const scenario = `${this.#trace.join("\n")}\n${what}, compared with that of a server that has applied ${index} entries`
     if (json !== expected) same(JSON.parse(json), JSON.parse(expected), scenario) // texts are much faster to compare
   }
 
@@ -99,7 +99,7 @@ class CompactionChecker {
   idle(server: Server): void {
     for (let i = 0; i < 2; i++) this.handle(server, "heartbeatTimeout", [{ type: "heartbeatTimeout" }])
     const expected = "fewer than compactAt applied entries in the log"
-    holds(appliedInLog(server) < this.#compactAt, this.#story.join("\n"), expected, `${appliedInLog(server)}`)
+    holds(appliedInLog(server) < this.#compactAt, this.#trace.join("\n"), expected, `${appliedInLog(server)}`)
   }
 }
 
@@ -188,7 +188,7 @@ const rolesOfN3 = {
  */
 class Leader {
   readonly #n1: Server
-  readonly #story: string[]
+  readonly #trace: string[]
 
   constructor(length = maxChunk + 1, place: keyof typeof rolesOfN3 = "a voter", more: readonly Chapter[] = []) {
     const donor = soleLeader()
@@ -201,7 +201,7 @@ class Leader {
     // Without chapter 4, a joint configuration stays.
     const chapters: readonly Chapter[] = place === "being added" ? ["snapshots", "membership"] : ["snapshots"]
     this.#n1 = leaderOfThree({ chapters: [...chapters, ...more], compactAt: 8, saved: { ...saved, snapshot } })
-    this.#story = [
+    this.#trace = [
       `compactAt 8; n1 leads; its snapshot ends at 10 and has ${snapshot.data.length} characters; n3 is ${place}`,
     ]
     if (place === "being added") this.receives("success all").receives("changeMembership n1 n2 n3")
@@ -214,7 +214,7 @@ class Leader {
 
   receivesTimes(count: number, ...inputs: readonly string[]): this {
     for (let i = 0; i < count; i++) this.#n1.handleText(inputs)
-    this.#story.push(`${count}x ${inputs.join(" and ")}`)
+    this.#trace.push(`${count}x ${inputs.join(" and ")}`)
     return this
   }
 
@@ -240,18 +240,18 @@ class Leader {
     const match = matchIndex["n3"] ?? 0
     const expected = `n1 keeps the entries after ${match}`
     const got = `its log starts after ${log.base.index}`
-    holds(log.base.index <= match, this.#story.join("\n"), expected, got)
+    holds(log.base.index <= match, this.#trace.join("\n"), expected, got)
     return this
   }
 
   hasForgottenN3(): this {
-    same(this.#n1.node.matchIndex["n3"], 0, `${this.#story.join("\n")}\nn3's matchIndex`)
+    same(this.#n1.node.matchIndex["n3"], 0, `${this.#trace.join("\n")}\nn3's matchIndex`)
     return this
   }
 
   hasCompacted(expected: boolean): this {
     this.receives("heartbeatTimeout")
-    same(this.#n1.node.log.base.index > 10, expected, `${this.#story.join("\n")}\nwhether n1 has compacted its log`)
+    same(this.#n1.node.log.base.index > 10, expected, `${this.#trace.join("\n")}\nwhether n1 has compacted its log`)
     return this
   }
 }

@@ -29,14 +29,14 @@ interface SentRequest {
 class Pipelines {
   readonly #random: Random
   readonly #n1: Server
-  readonly #story: string[]
+  readonly #trace: string[]
   #requests: SentRequest[] = []
   #batch: string[] = []
   #count = 0
 
   constructor(random: Random, lease: number | null) {
     this.#random = random
-    this.#story = [
+    this.#trace = [
       `n1 leads three servers, ${lease === null ? "without" : "with"} a lease, and has answered all requests`,
     ]
 
@@ -73,7 +73,7 @@ class Pipelines {
   endBatch(): void {
     const inputs = this.#batch.splice(0)
     if (inputs.length === 0) return
-    this.#story.push(inputs.join(" and "))
+    this.#trace.push(inputs.join(" and "))
     this.#n1.handleText(inputs)
   }
 
@@ -109,7 +109,7 @@ class Pipelines {
       "there is one",
     )
 
-    this.#story.length = 1 // keep the line that describes the start
+    this.#trace.length = 1 // keep the line that describes the start
     this.#requests = []
     replies.length = 0
   }
@@ -141,7 +141,7 @@ class Pipelines {
   }
 
   #require(isTrue: boolean, expected: string, got: string): void {
-    if (!isTrue) holds(false, this.#story.join("\n"), expected, got)
+    if (!isTrue) holds(false, this.#trace.join("\n"), expected, got)
   }
 }
 

@@ -138,7 +138,7 @@ function finish(cluster: DiskCluster, counting: CountingClients): boolean {
     cluster.heartbeatRounds(leader.id, 3)
     if (counting.hasPending(finalReader)) continue
 
-    same(counting.seen, counting.begun, `${cluster.story()}\nthe final count, once every request has a reply`)
+    same(counting.seen, counting.begun, `${cluster.trace()}\nthe final count, once every request has a reply`)
     return true
   }
   return false

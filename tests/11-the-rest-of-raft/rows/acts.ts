@@ -169,7 +169,7 @@ function answerAs(cluster: FullCluster, id: ServerId, end: number): readonly Ful
   }
 
   return fail("broken", `${id} has n1's log up to ${end}, but never receives the entries after that`, {
-    scenario: cluster.story(),
+    scenario: cluster.trace(),
     expected: `${id} to be sent matching entries or an InstallSnapshot`,
     got: "neither",
   })
@@ -193,7 +193,7 @@ function acknowledgeChunks(cluster: FullCluster, id: ServerId): readonly FullEff
   for (let chunks = 0; chunks < 40; chunks++) {
     const message = chunkInFlight(cluster, id)
     if (!message) break
-    same(message.offset, end, `${cluster.story()}\nwhere the next chunk for ${id} starts`)
+    same(message.offset, end, `${cluster.trace()}\nwhere the next chunk for ${id} starts`)
     if (message.done) return []
 
     end += message.data.length
@@ -201,7 +201,7 @@ function acknowledgeChunks(cluster: FullCluster, id: ServerId): readonly FullEff
   }
 
   return fail("broken", `${id} acknowledges each chunk of the snapshot, but never receives the last one`, {
-    scenario: cluster.story(),
+    scenario: cluster.trace(),
     expected: "a chunk with `done` set",
     got: "none",
   })

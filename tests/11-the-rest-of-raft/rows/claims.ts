@@ -47,7 +47,7 @@ function checkOnServers(row: RowState, ids: readonly ServerId[], phrase: Phrase)
     try {
       matches(got, expected, `${id}: ${what}`)
     } catch (failure) {
-      rethrow(failure, `${cluster.story()}\n${cluster.describeNow(id)}`) // formatted only now, since that is slow
+      rethrow(failure, `${cluster.trace()}\n${cluster.describeNow(id)}`) // formatted only now, since that is slow
     }
   }
 }

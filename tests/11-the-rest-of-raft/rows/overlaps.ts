@@ -210,7 +210,7 @@ export function checkOverlaps(name: keyof typeof activities, addModels: AddModel
         }
       } catch (failure) {
         const plan = stages.map(({ description }) => description).join("; ")
-        rethrow(failure, `with the chapters ${show(chapters)}, in this order: ${plan}\n${walk.story()}`)
+        rethrow(failure, `with the chapters ${show(chapters)}, in this order: ${plan}\n${walk.trace()}`)
       }
     }
   }

@@ -97,7 +97,7 @@ export const rowWith = (chapters: readonly Chapter[]) =>
   })
 
 function play(cluster: FullCluster, steps: readonly string[]): void {
-  cluster.beginStory()
+  cluster.beginTrace()
 
   const row: RowState = { cluster, before: cluster.nodes, effects: [], last: undefined, request: undefined }
   for (let i = 0; i < steps.length; i += 2) {

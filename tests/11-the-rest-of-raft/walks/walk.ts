@@ -16,7 +16,7 @@ import type {
 import { Random } from "../../../workshop/lib/random.ts"
 import { compacted, logOf, sentOf, servers } from "../../raft/build.ts"
 import { lastIndex, termAt } from "../../raft/reference.ts"
-import { checkLaws } from "../../raft/history.ts"
+import { checkInvariants } from "../../raft/safety-monitor.ts"
 import { configurationUpTo, type FullStepped } from "../rows/configurations.ts"
 import { formatFullEvent, formatFullNode } from "../rows/format.ts"
 import { toHistoryEffects } from "../clusters/full-cluster.ts"
@@ -79,7 +79,7 @@ export class Walk {
     this.#history.push(step)
     for (const { round } of sentOf(effects, "Confirm")) this.#context.rounds.add(round)
 
-    checkLaws({ before, after, effects: effects.flatMap(toHistoryEffects) })
+    checkInvariants({ before, after, effects: effects.flatMap(toHistoryEffects) })
     for (const model of this.models) model.observe(step)
   }
 
@@ -124,7 +124,7 @@ export class Walk {
     holds(false, `now ${formatFullNode(this.node)}`, expected, got ?? (formatEffects(effects) || "no effects"))
   }
 
-  story(): string {
+  trace(): string {
     const lines = this.#history.map(({ event, before, after, effects }) => {
       const role = before.role === after.role ? "" : `; now a ${after.role}`
       const lists = formatLists(before) === formatLists(after) ? "" : `; now ${formatLists(after)}`
@@ -272,7 +272,7 @@ export function runWalks({ chapters: modelled, meanwhile = [], lease = null, cou
           if (walk.node.role === "leader" && !mayStartElection(walk.node)) walk.handle({ type: "heartbeatTimeout" })
         }
       } catch (failure) {
-        rethrow(failure, walk.story(), { trail: lastCall() })
+        rethrow(failure, walk.trace(), { trail: lastCall() })
       }
     },
     () => `one server with the chapters ${show(chapters)}${leaseText}`,

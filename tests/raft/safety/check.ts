@@ -14,7 +14,7 @@ import { isInOneCall, runWithin } from "../../../workshop/suite/time-limit.ts"
 import { Choices, shrink, type Recording } from "./choices.ts"
 
 /** The lines that describe a run. They are functions, so that they are formatted only for a failure. */
-export type Story = (() => string)[]
+export type Trace = (() => string)[]
 
 /** What the project did in one step of a run. */
 export interface Observation {
@@ -23,8 +23,8 @@ export interface Observation {
   readonly shape: z.ZodType
 }
 
-/** Runs the project, adds what happens to `story`, and yields after each step. It is resumed only after a safe step. */
-export type Run<T> = (choose: Choices, story: Story) => Iterable<T>
+/** Runs the project, adds what happens to `trace`, and yields after each step. It is resumed only after a safe step. */
+export type Run<T> = (choose: Choices, trace: Trace) => Iterable<T>
 
 /** Describes what is dangerous about a result. Returns `null` if nothing is. */
 export type Danger<T> = (seen: T) => string | null
@@ -83,8 +83,8 @@ export function checkSafety<T extends Observation>(
       const finding = survey().simplest(id)
       const danger = finding?.dangers.get(id)
       if (finding && danger !== undefined) {
-        const { story, trail } = finding
-        return fail("broken", danger, { scenario: formatStory(story), got: danger, rules, trail })
+        const { trace, trail } = finding
+        return fail("broken", danger, { scenario: formatTrace(trace), got: danger, rules, trail })
       }
 
       if (exercised.has(id)) return
@@ -94,11 +94,11 @@ export function checkSafety<T extends Observation>(
   }
 }
 
-/** A long story is shown with a gap in the middle. */
+/** A long trace is shown with a gap in the middle. */
 const linesShown = { total: 20, beforeGap: 8 }
 
-function formatStory(story: Story): string {
-  const lines = story.map((line) => line())
+function formatTrace(trace: Trace): string {
+  const lines = trace.map((line) => line())
   const omitted = inFull() ? 0 : lines.length - linesShown.total
   if (omitted > 1) lines.splice(linesShown.beforeGap, omitted, `… ${omitted} steps …`)
   return lines.join("\n")
@@ -108,7 +108,7 @@ function formatStory(story: Story): string {
 interface Finding<T> {
   readonly run: Run<T>
   readonly choices: Choices
-  readonly story: Story
+  readonly trace: Trace
   readonly steps: readonly T[]
   readonly dangers: ReadonlyMap<SafetyId, string>
   /** The code that ran in the last step. */
@@ -119,7 +119,7 @@ const isWellFormed = ({ steps }: Finding<Observation>): boolean =>
   steps.every(({ shape, result }) => shape.safeParse(result).success)
 
 const shortestFirst = (a: Finding<Observation>, b: Finding<Observation>): number =>
-  a.story.length - b.story.length || a.choices.entryLoad - b.choices.entryLoad
+  a.trace.length - b.trace.length || a.choices.entryLoad - b.choices.entryLoad
 
 /** Each endless loop takes a long time to notice, so after this many, a check judges what it has seen so far. */
 const maxLoops = 3
@@ -206,7 +206,7 @@ class Survey<T extends Observation> {
 
       const candidate = this.#tryRun(first.run, new Choices(simpler))
       if (!candidate?.dangers.has(id)) return false
-      if (candidate.story.length > first.story.length) return false
+      if (candidate.trace.length > first.trace.length) return false
 
       reductions.push(candidate)
       return true
@@ -219,19 +219,19 @@ class Survey<T extends Observation> {
   }
 
   #tryRun(run: Run<T>, choose: Choices): Finding<T> | undefined {
-    const story: Story = []
+    const trace: Trace = []
     const steps: T[] = []
     const dangers = new Map<SafetyId, string>()
 
     try {
-      for (const seen of run(choose, story)) {
+      for (const seen of run(choose, trace)) {
         steps.push(seen)
         for (const { id, danger, work } of this.#invariants) {
           const what = danger(seen)
           if (what !== null) dangers.set(id, what)
           if (!this.exercised.has(id) && work.isDone(seen)) this.exercised.add(id)
         }
-        if (dangers.size > 0) return { run, choices: choose, story, steps, dangers, trail: lastCall() }
+        if (dangers.size > 0) return { run, choices: choose, trace, steps, dangers, trail: lastCall() }
       }
     } catch (error) {
       if (!(error instanceof CheckFailure)) return undefined // a result of the wrong shape, which other checks report

@@ -6,7 +6,7 @@ import { isEqual } from "#suite"
 import type { Message, RaftNode, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import * as build from "../build.ts"
 import { lastIndex, termAt } from "../reference.ts"
-import type { Story } from "./check.ts"
+import type { Trace } from "./check.ts"
 import type { Choices } from "./choices.ts"
 import { Leaders } from "./leaders.ts"
 import { everyVoter, hasQuorum, chooseNames, chooseSubset } from "./members.ts"
@@ -46,8 +46,8 @@ function movesFor(role: RaftNode["role"]) {
   return possible.map((move) => ({ name: move.name, weight: move[role] }))
 }
 
-export function* oneServer(choose: Choices, story: Story): Generator<WatchedStep> {
-  const others = new RestOfCluster(choose, story)
+export function* oneServer(choose: Choices, trace: Trace): Generator<WatchedStep> {
+  const others = new RestOfCluster(choose, trace)
   const movesByRole = { follower: movesFor("follower"), candidate: movesFor("candidate"), leader: movesFor("leader") }
 
   if (choose.chance(0.9) && others.server.node.role === "leader") yield* others.make("heartbeat")
@@ -69,11 +69,11 @@ class RestOfCluster {
   readonly #termsAsLeader = new Set<Term>()
   readonly #sent: Message[] = []
 
-  constructor(choose: Choices, story: Story) {
+  constructor(choose: Choices, trace: Trace) {
     this.#choose = choose
     this.#leaders = new Leaders(choose)
     this.#names = chooseNames(choose, clusterSizes)
-    this.server = new WatchedServer(chooseServer(choose, this.#leaders, this.#names), this.#leaders, story)
+    this.server = new WatchedServer(chooseServer(choose, this.#leaders, this.#names), this.#leaders, trace)
     this.#firstTerm = this.server.node.currentTerm
   }
 

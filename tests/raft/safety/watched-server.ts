@@ -22,7 +22,7 @@ import { formatEventAt, formatLog, formatNode } from "../format.ts"
 import { change, stepped } from "../shapes.ts"
 import { inTerm } from "../stepped-cluster.ts"
 import { lenientSubject, unexamined } from "./arguments.ts"
-import type { Observation, Story } from "./check.ts"
+import type { Observation, Trace } from "./check.ts"
 import type { Leaders } from "./leaders.ts"
 import { lastTermOf } from "./logs.ts"
 import type { Members } from "./members.ts"
@@ -70,18 +70,18 @@ export class WatchedServer {
   hasMissedLead = false
   readonly id: ServerId
   readonly leaders: Leaders
-  readonly #story: Story
+  readonly #trace: Trace
   readonly #receivedByTerm = new Map<Term, Received>()
 
-  constructor(node: RaftNode, leaders: Leaders, story: Story) {
+  constructor(node: RaftNode, leaders: Leaders, trace: Trace) {
     this.node = node
     this.members = node
     this.id = node.id
     this.leaders = leaders
-    this.#story = story
+    this.#trace = trace
 
     if (node.votedFor !== null) this.receivedIn(node.currentTerm).eligible.add(node.votedFor)
-    story.push(() => formatNode(node))
+    trace.push(() => formatNode(node))
   }
 
   receivedIn(term: Term): Received {
@@ -105,7 +105,7 @@ export class WatchedServer {
     const before = this.node
     const senderLog = this.#recordMessage(event)
     const sender = (): string => (senderLog ? `; the sender: ${formatLog(senderLog)}` : "")
-    this.#story.push(() => `${this.id} receives ${formatEventAt(before, event)}${sender()}`)
+    this.#trace.push(() => `${this.id} receives ${formatEventAt(before, event)}${sender()}`)
 
     const result = project.step(before, event)
     yield* this.#submit({
@@ -140,7 +140,7 @@ export class WatchedServer {
       return
     }
 
-    this.#story.push(() => "lead is called")
+    this.#trace.push(() => "lead is called")
     const result = project.lead(before)
     const after = { ...before, ...result.set }
     const effects = result.effects ?? []
@@ -166,16 +166,16 @@ export class WatchedServer {
 
   /** Replaces the server's state, as the code of a later project would. */
   replaceState(what: string, node: RaftNode): void {
-    this.#story.push(() => `${this.id} ${what}`)
+    this.#trace.push(() => `${this.id} ${what}`)
     this.node = node
   }
 
   /** Yields a step to be judged, and then adopts its result. */
   *#submit(step: WatchedStep): Generator<WatchedStep> {
     const { before, after } = step
-    this.#story.push(() => `afterwards, ${formatNode(after)}`)
+    this.#trace.push(() => `afterwards, ${formatNode(after)}`)
     yield step
-    this.#story.pop() // only the last state is shown
+    this.#trace.pop() // only the last state is shown
 
     this.node = after
     const hasNewLeaderLog = after.role === "leader" && (after.log !== before.log || before.role !== "leader")

@@ -5,7 +5,7 @@
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import * as build from "../build.ts"
 import { lastIndex } from "../reference.ts"
-import type { Story } from "./check.ts"
+import type { Trace } from "./check.ts"
 import type { Choices } from "./choices.ts"
 import { Leaders } from "./leaders.ts"
 import { lastTermOf } from "./logs.ts"
@@ -37,9 +37,9 @@ function takeMessages(choose: Choices, list: Message[]): readonly Message[] {
   return list.splice(first, count)
 }
 
-export function* wholeCluster(choose: Choices, story: Story): Generator<WatchedStep> {
+export function* wholeCluster(choose: Choices, trace: Trace): Generator<WatchedStep> {
   const leaders = new Leaders(choose)
-  const servers = chooseFollowers(choose, leaders).map((node) => new WatchedServer(node, leaders, story))
+  const servers = chooseFollowers(choose, leaders).map((node) => new WatchedServer(node, leaders, trace))
   const inFlight: Message[] = []
   const delivered: Message[] = []
 

@@ -163,12 +163,12 @@ function formatCause(record: StageRecord, [first, ...others]: Cause, earlier: re
 
   const line = throwingLineOf(first)
   const same = line && earlier.find(({ checks }) => checks.some((check) => throwingLineOf(check) === line))
-  const story = same
+  const trace = same
     ? [`The error comes from the same line as in project ${same.stage}:\n\n${quoted(line)}\n`]
     : [quoteRules(record.stage, first), `${quoted(first.message ?? "")}\n`]
 
   const also = others.length === 0 ? "" : `Probably for the same reason: ${formatIds(others)}.\n`
-  return [heading, ...story, also].filter(Boolean).join("\n")
+  return [heading, ...trace, also].filter(Boolean).join("\n")
 }
 
 /** The line in the student's code that threw, as `file:line`, if one did. */

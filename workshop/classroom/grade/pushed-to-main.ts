@@ -2,7 +2,7 @@
 import { isForwarder } from "../../course/project-files.ts"
 import { isForWriting } from "../../course/skeletons.ts"
 import { readCourseFiles } from "../../course/update/course-files.ts"
-import { historyOf, treeOf } from "../../course/update/git-files.ts"
+import { versionsIn, treeOf } from "../../course/update/git-files.ts"
 import { git, remoteCommit, remoteRef, tryGit } from "../../lib/git.ts"
 import { formatList, oneLine } from "../../lib/text/style.ts"
 import { isWanted } from "../../run/sandbox/graded-files.ts"
@@ -53,7 +53,7 @@ function workIn(clone: string, main: string, commits: readonly string[]) {
   const shipped = [...history].filter(([path]) => /^(projects|workshop\/languages)\//.test(path))
   const ours = new Set(shipped.flatMap(([, hashes]) => [...hashes]))
 
-  const pushed = historyOf(clone, ["--full-history", ...commits, "--", "projects"])
+  const pushed = versionsIn(clone, ["--full-history", ...commits, "--", "projects"])
   const written = [...pushed].filter(([path]) => /^projects\/[^/]+\//.test(path) && isForWriting(path))
   const versions = written.flatMap(([path, hashes]) => [...hashes].map((hash) => ({ path, hash })))
   return versions.filter(({ path, hash }) => !ours.has(hash) && isWanted(path))

@@ -46,14 +46,14 @@ export function formatTogetherPage(clusters: readonly Cluster[]): string {
     </tr>`
   })
 
-  const stories = clusters.flatMap((cluster) => {
+  const traces = clusters.flatMap((cluster) => {
     const { verdict, owners } = cluster
     if (typeof verdict !== "object" || verdict === null) return []
 
     const servers = withOwners(owners.map((_, i) => `n${i + 1}`).join(", "), cluster)
     return [
       html`<h2>${servers}</h2>
-        <pre>${verdict.story}</pre>`,
+        <pre>${verdict.trace}</pre>`,
     ]
   })
 
@@ -62,6 +62,6 @@ export function formatTogetherPage(clusters: readonly Cluster[]): string {
     html`<table class="wall sentences">
         ${rows}
       </table>
-      ${stories}`,
+      ${traces}`,
   )
 }

@@ -18,7 +18,7 @@ export interface ClusterTrial {
 }
 
 /** A violation and the shortest schedule that leads to it, or `null`. */
-export type TrialVerdict = { readonly property: string; readonly what: string; readonly story: string } | null
+export type TrialVerdict = { readonly property: string; readonly what: string; readonly trace: string } | null
 
 const ours: Raft = { initialNode, step }
 
@@ -34,7 +34,7 @@ function findViolation(rafts: readonly Raft[], schedules: number): TrialVerdict 
 
   const shortest = testing.shrink(raft, found.schedule)
   const { violation } = testing.replay(raft, shortest)
-  return violation && { ...violation, story: testing.explain(raft, shortest) }
+  return violation && { ...violation, trace: testing.explain(raft, shortest) }
 }
 
 const { modules, schedules } = JSON.parse(process.argv[2] ?? "") as ClusterTrial

@@ -75,8 +75,8 @@ export function printStoppedEarly(command: string): void {
   print(`${dim("Stopped after a minute. To go on:")} ${cyan(command)}`)
 }
 
-/** Reports a broken law while the search for its consequences goes on. */
-export function printBrokenLaw({ property, what }: Violation, seed: number, program: Program | undefined): void {
+/** Reports a broken invariant while the search for its consequences goes on. */
+export function printBrokenInvariant({ property, what }: Violation, seed: number, program: Program | undefined): void {
   printWarning(`Seed ${seed} breaks a rule. ${property}: ${what}.`)
   program?.adviceFor(property, []).forEach(printWarning)
 }

@@ -5,7 +5,7 @@ import { bold, count, red, wrapForTerminal } from "../../lib/text/style.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
 import type { Chosen } from "../../raft/choose/choose.ts"
 import { linkTesting } from "../../raft/link/link.ts"
-import type { TestingWithLaws } from "../../raft/link/with-laws.ts"
+import type { TestingWithInvariants } from "../../raft/link/with-invariants.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { printWarning } from "./effort.ts"
 import { printFound, printNoViolation } from "./verdict.ts"
@@ -45,7 +45,7 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
   })
 }
 
-function tryAll(options: ExhaustOptions, { raft }: Chosen, testing: TestingWithLaws): Exhausted {
+function tryAll(options: ExhaustOptions, { raft }: Chosen, testing: TestingWithInvariants): Exhausted {
   const line = progressLine()
   const mode = options.rounds ? "rounds" : "messages"
 
@@ -53,18 +53,18 @@ function tryAll(options: ExhaustOptions, { raft }: Chosen, testing: TestingWithL
     line.show(() => `… ${count(states, "state")}, depth ${depth}`)
   }
 
-  function onBrokenLaw({ property, what }: Violation): void {
+  function onBrokenInvariant({ property, what }: Violation): void {
     line.clear()
     printWarning(`A step breaks a rule. ${property}: ${what}.`)
   }
 
-  const result = testing.searchSafetyThenLaws(
+  const result = testing.searchSafetyThenInvariants(
     raft,
     (watched, wanted) => {
       const { properties = testing.properties } = wanted
       return testing.exhaust({ raft: watched, bounds: options, mode, properties, onProgress })
     },
-    onBrokenLaw,
+    onBrokenInvariant,
   )
   line.clear()
   return result

@@ -36,7 +36,7 @@ import { checkTypes } from "../../run/type-check.ts"
 import { runWithin } from "../../suite/time-limit.ts"
 import { printWarning } from "./effort.ts"
 import { formatTypeProblems } from "../results/summary.ts"
-import { printHuntStory } from "./story.ts"
+import { printHuntTrace } from "./print-trace.ts"
 import { isMutation } from "../../suite/freeze.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
@@ -148,9 +148,9 @@ async function attackTicketRaft(name: TicketName, contest: Contest, options: Hun
     return false
   }
 
-  // The story names the step that breaks the ticket's rule. Nothing is searched, so no steps need watching.
-  const testing = await linkTesting(reference, { laws: [ticket.rule], watchedSteps: 0 })
-  printHuntStory(testing, { raft }, trial.hit, { subject: undefined, on: undefined, bug: ticket.bug, servers: 3 })
+  // The trace names the step that breaks the ticket's rule. Nothing is searched, so no steps need watching.
+  const testing = await linkTesting(reference, { invariants: [ticket.rule], watchedSteps: 0 })
+  printHuntTrace(testing, { raft }, trial.hit, { subject: undefined, on: undefined, bug: ticket.bug, servers: 3 })
 
   const won = green(`Ticket ${name} is won.`)
   const command = `npx workshop hunt ${name} --subject mine`
@@ -218,8 +218,8 @@ async function attackOtherRaft(
     printWarning("That may be a bug, or the simulator's timers may not suit this Raft.")
   }
 
-  const testing = await linkTesting(reference, program?.laws)
-  printHuntStory(testing, program ? { raft, program } : { raft }, best, { ...options, servers: 3 })
+  const testing = await linkTesting(reference, program?.invariants)
+  printHuntTrace(testing, program ? { raft, program } : { raft }, best, { ...options, servers: 3 })
   return false
 }
 

@@ -2,14 +2,21 @@ import type { Found, Raft, Searched, SearchOptions, Violation } from "../../../p
 import { inClusterOf, type Chosen } from "../../raft/choose/choose.ts"
 import { focusOn, kindOf, rankOf } from "../../raft/choose/findings.ts"
 import { linkTesting } from "../../raft/link/link.ts"
-import type { TestingWithLaws } from "../../raft/link/with-laws.ts"
+import type { TestingWithInvariants } from "../../raft/link/with-invariants.ts"
 import { isUnusual } from "../../raft/link/unusual.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
 import { testingStage } from "../../course/stages.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, count, cyan, dim, wrapForTerminal, red, wrap } from "../../lib/text/style.ts"
-import { announceUnusual, effortFor, printBrokenLaw, printCoverage, printStoppedEarly, printWarning } from "./effort.ts"
+import {
+  announceUnusual,
+  effortFor,
+  printBrokenInvariant,
+  printCoverage,
+  printStoppedEarly,
+  printWarning,
+} from "./effort.ts"
 import { RandomSearch } from "./random-search.ts"
 import { printFound, printNoViolation } from "./verdict.ts"
 
@@ -24,7 +31,7 @@ const defaultSchedules = 20_000
 /** After a search that finds nothing, one more schedule runs in an unusual cluster for every so many. */
 const schedulesPerUnusual = 10
 
-const link = (source: CodeSource, { program }: Chosen) => linkTesting(source, program?.laws)
+const link = (source: CodeSource, { program }: Chosen) => linkTesting(source, program?.invariants)
 
 /**
  * `workshop search`: looks for a violation using random schedules and explains the shortest counterexample. True if
@@ -37,7 +44,12 @@ export async function search(options: RandomOptions): Promise<boolean> {
 }
 
 /** @param usualCount  how many schedules came before, if these are the additional ones in unusual clusters */
-function searchWith(options: RandomOptions, chosen: Chosen, testing: TestingWithLaws, usualCount?: number): boolean {
+function searchWith(
+  options: RandomOptions,
+  chosen: Chosen,
+  testing: TestingWithInvariants,
+  usualCount?: number,
+): boolean {
   const searcher = new RandomSearch(effortFor(options, options.schedules, defaultSchedules))
   const report = options.keepGoing ? reportAll : reportFirst
   const isFound = report(searcher, options, chosen, testing)
@@ -76,31 +88,31 @@ function formatCommand({ servers, seed, schedules, keepGoing }: RandomOptions, {
   return command + repeatOptions
 }
 
-/** Returns the first violation of a safety property, or else the worst broken law (a rule about a single step). */
+/** Returns the first violation of a safety property, or else the worst broken invariant (a rule about a single step). */
 function findFirst(
   searcher: RandomSearch,
   { servers, seed }: RandomOptions,
   chosen: Chosen,
-  testing: TestingWithLaws,
+  testing: TestingWithInvariants,
 ): Found | null {
-  let worstLaw: Pick<Found, "violation" | "seed"> | undefined
+  let worstInvariant: Pick<Found, "violation" | "seed"> | undefined
 
-  function onBrokenLaw(violation: Violation): void {
+  function onBrokenInvariant(violation: Violation): void {
     searcher.line.clear()
-    printBrokenLaw(violation, searcher.currentSeed, chosen.program)
-    if (!worstLaw) print(`  ${dim("The search goes on, to see whether that does harm…")}`)
+    printBrokenInvariant(violation, searcher.currentSeed, chosen.program)
+    if (!worstInvariant) print(`  ${dim("The search goes on, to see whether that does harm…")}`)
 
-    const isWorst = !worstLaw || rankOf(violation, testing) < rankOf(worstLaw.violation, testing)
-    if (isWorst) worstLaw = { violation, seed: searcher.currentSeed }
+    const isWorst = !worstInvariant || rankOf(violation, testing) < rankOf(worstInvariant.violation, testing)
+    if (isWorst) worstInvariant = { violation, seed: searcher.currentSeed }
   }
 
   function searchFor(raft: Raft, { properties }: Pick<SearchOptions, "properties">): Pick<Searched, "found"> {
-    // The second call, if no safety property broke: repeat just the schedule that broke the worst law.
-    if (properties === testing.laws && worstLaw) {
-      const { violation, seed: lawSeed } = worstLaw
-      const law = testing.laws.filter(({ name }) => name === violation.property)
-      const cluster = inClusterOf({ ...chosen, raft }, servers, lawSeed)
-      return testing.search({ raft: cluster.raft, servers, seed: lawSeed, schedules: 1, properties: law })
+    // The second call, if no safety property broke: repeat just the schedule that broke the worst invariant.
+    if (properties === testing.invariants && worstInvariant) {
+      const { violation, seed: invariantSeed } = worstInvariant
+      const invariant = testing.invariants.filter(({ name }) => name === violation.property)
+      const cluster = inClusterOf({ ...chosen, raft }, servers, invariantSeed)
+      return testing.search({ raft: cluster.raft, servers, seed: invariantSeed, schedules: 1, properties: invariant })
     }
 
     const options = { raft, servers, seed, properties: testing.properties }
@@ -108,7 +120,7 @@ function findFirst(
     return { found }
   }
 
-  return testing.searchSafetyThenLaws(chosen.raft, searchFor, onBrokenLaw).found
+  return testing.searchSafetyThenInvariants(chosen.raft, searchFor, onBrokenInvariant).found
 }
 
 /** Prints a counterexample for the first violation. True if there is one. */
@@ -116,7 +128,7 @@ function reportFirst(
   searcher: RandomSearch,
   options: RandomOptions,
   chosen: Chosen,
-  testing: TestingWithLaws,
+  testing: TestingWithInvariants,
 ): boolean {
   const { servers } = options
   const found = findFirst(searcher, options, chosen, testing)
@@ -124,18 +136,18 @@ function reportFirst(
   chosen.verify()
   if (!found) return false
 
-  const isLaw = testing.laws.some(({ name }) => name === found.violation.property)
-  const where = isLaw
+  const isInvariant = testing.invariants.some(({ name }) => name === found.violation.property)
+  const where = isInvariant
     ? `the broken rule with seed ${found.seed}, but no harm from it in ${summary}`
     : `in ${summary}, with seed ${found.seed}`
   print(wrapForTerminal(`${bold(red("Found"))} ${where}.`))
-  // The schedule may break a lesser law first, which must not take over the story.
-  const focus = isLaw ? focusOn((kind) => kind === found.violation.property, testing, chosen.raft) : undefined
+  // The schedule may break a lesser invariant first, which must not take over the trace.
+  const focus = isInvariant ? focusOn((kind) => kind === found.violation.property, testing, chosen.raft) : undefined
   const subject = inClusterOf({ ...chosen, raft: focus?.raft ?? chosen.raft }, servers, found.seed)
   printFound(subject, focus?.testing ?? testing, found, options)
   chosen.program?.coverage().warnings.forEach(printWarning)
 
-  const again = formatCommand({ ...options, seed: found.seed, schedules: isLaw ? 1 : undefined }, chosen)
+  const again = formatCommand({ ...options, seed: found.seed, schedules: isInvariant ? 1 : undefined }, chosen)
   print(`${dim("To reproduce:")} ${cyan(again)}`)
   if (chosen.program) print(dim("There may be other findings. To see them all, search with --keep-going."))
   return true
@@ -145,7 +157,12 @@ function reportFirst(
  * `search --keep-going`: prints a counterexample for each kind of violation, the worst first, and lists them. True if
  * there is one.
  */
-function reportAll(searcher: RandomSearch, options: RandomOptions, chosen: Chosen, testing: TestingWithLaws): boolean {
+function reportAll(
+  searcher: RandomSearch,
+  options: RandomOptions,
+  chosen: Chosen,
+  testing: TestingWithInvariants,
+): boolean {
   const { raft, properties } = focusOn((kind) => !searcher.kinds.has(kind), testing, chosen.raft)
   const { servers, seed } = options
 

@@ -1,6 +1,6 @@
 import type { Raft, SearchOptions, Violation } from "../../../projects/08-testing/contract.ts"
 import { linkHunting, linkSimulation, linkTesting } from "../../raft/link/link.ts"
-import type { TestingWithLaws } from "../../raft/link/with-laws.ts"
+import type { TestingWithInvariants } from "../../raft/link/with-invariants.ts"
 import { inClusterOf, type Choice, type Chosen } from "../../raft/choose/choose.ts"
 import { reference, type CodeSource } from "../../run/code-source.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
@@ -21,13 +21,13 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { searchForScene } from "./counterexample.ts"
 import { notJudged, printRun, printVerdict } from "./run-report.ts"
-import { printHuntStory } from "./story.ts"
+import { printHuntTrace } from "./print-trace.ts"
 import { bold, clip, count, cyan, dim, red, wrap } from "../../lib/text/style.ts"
 import {
   announceUnusual,
   type Effort,
   effortFor,
-  printBrokenLaw,
+  printBrokenInvariant,
   printCoverage,
   printNothingFound,
   printStoppedEarly,
@@ -50,7 +50,7 @@ const huntsPerUnusual = 3
 const link = (source: CodeSource, { raft }: Chosen) => linkSimulation(source, raft)
 
 interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
-  readonly testing: TestingWithLaws
+  readonly testing: TestingWithInvariants
   readonly areOurs: boolean
 }
 
@@ -60,7 +60,7 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
   const choice = { ...options, servers: options.servers ?? usualServers }
 
   return withRaft(formatHeading(options), simulationStage, choice, link, async (chosen, simulation, source) => {
-    const testing = await linkTesting(reference, chosen.program?.laws)
+    const testing = await linkTesting(reference, chosen.program?.invariants)
     const hunting = await linkHunting(chosen.raft)
     if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)
     return simulateWith(options, chosen, { simulation, hunting, testing, areOurs: source === reference })
@@ -133,8 +133,8 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
   const line = progressLine()
 
   let current = seed
-  /** The seed that first broke a law (a rule about a single step). It is run again if nothing worse is found. */
-  let lawSeed: number | undefined
+  /** The seed that first broke an invariant (a rule about a single step). It is run again if nothing worse is found. */
+  let invariantSeed: number | undefined
   const onTime = (time: () => number) => line.show(() => `… seed ${current}: ${(time() / 1000).toFixed(0)} s simulated`)
 
   function runSeed(next: number, watched: Raft, wanted: Wanted, recent: Wanted): SimulationVerdict {
@@ -152,21 +152,21 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
     const recent = { properties: onRecentEntries(wanted.properties ?? testing.properties) }
     const run = (next: number) => runSeed(next, watched, wanted, recent)
 
-    const isSingleRun = !untilFailure || wanted.properties === testing.laws
-    if (isSingleRun) return trySeeds(run, lawSeed ?? seed, () => true)
+    const isSingleRun = !untilFailure || wanted.properties === testing.invariants
+    if (isSingleRun) return trySeeds(run, invariantSeed ?? seed, () => true)
 
     const finalSeed = seed + effort.maxTries - 1
     return trySeeds(run, seed, (last) => last === finalSeed || effort.isOver())
   }
 
-  function onBrokenLaw(violation: Violation): void {
-    lawSeed ??= current
+  function onBrokenInvariant(violation: Violation): void {
+    invariantSeed ??= current
     line.clear()
-    printBrokenLaw(violation, current, program)
+    printBrokenInvariant(violation, current, program)
   }
 
   const raft = program ? withRegularSnapshots(chosen.raft) : chosen.raft
-  const tried = testing.searchSafetyThenLaws(raft, searchFor, onBrokenLaw)
+  const tried = testing.searchSafetyThenInvariants(raft, searchFor, onBrokenInvariant)
   line.clear()
   return tried
 }
@@ -235,14 +235,14 @@ function formatEffort({ hunts, longRuns }: SeedSearchResult, started: number): s
 /** A hunt is short enough to be shrunk to a counterexample. For any other run, a search may find one. */
 function printCounterexample(
   { result, hunted }: SimulationVerdict,
-  testing: TestingWithLaws,
+  testing: TestingWithInvariants,
   chosen: Chosen,
   choice: Choice,
 ): void {
   if (!result.violation) return
 
   if (hunted) {
-    const isPrinted = printHuntStory(testing, chosen, hunted, choice)
+    const isPrinted = printHuntTrace(testing, chosen, hunted, choice)
     if (isPrinted) return
   }
   if (isAboutProgress(result.violation)) return // a search has no clock

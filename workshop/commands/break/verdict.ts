@@ -7,7 +7,7 @@ import type { Chosen } from "../../raft/choose/choose.ts"
 import type { ToolChoice } from "../../raft/choose/with-raft.ts"
 import { isDeterministic } from "../../raft/scenes/saved-scenes.ts"
 import { printNothingFound, printWarning, type Tried } from "./effort.ts"
-import { printStory } from "./story.ts"
+import { printTrace } from "./print-trace.ts"
 
 /**
  * @param earlierCount  how many counterexamples for the same property have been printed already
@@ -23,7 +23,7 @@ export function printFound(
   const { raft, program } = chosen
   const { property, what } = found.violation
   if (isDeterministic(testing, raft, found.schedule)) {
-    return printStory(testing, chosen, found.schedule, options, earlierCount) ?? found.violation
+    return printTrace(testing, chosen, found.schedule, options, earlierCount) ?? found.violation
   }
 
   if (program) {

@@ -1,21 +1,21 @@
-/** Plays a story on the board: each message travels, and then its effects appear. */
+/** Plays a narration on the board: each message travels, and then its effects appear. */
 import { html, type Markup } from "../../web/markup.ts"
 import type { Position } from "../position.ts"
-import { sentencesIn, type Flight, type Sentence, type Story } from "../story.ts"
+import { sentencesIn, type Flight, type Sentence, type Narration } from "../narration.ts"
 
 /** In milliseconds: long enough to read a few words. */
 const flightTime = 850
 
 /** What has happened so far, and the message that is travelling. */
-interface StoryFrame {
+interface NarrationFrame {
   readonly position: Position
   readonly sentences: readonly Sentence[]
   readonly flight: Flight | null
 }
 
-export class StoryAnimator {
-  /** Set while a story plays. */
-  frame: StoryFrame | null = null
+export class NarrationAnimator {
+  /** Set while a narration plays. */
+  frame: NarrationFrame | null = null
   /** Identifies the current call of `play`, so that an earlier call notices that it was skipped. */
   #run: symbol | null = null
   readonly #draw: () => void
@@ -24,16 +24,16 @@ export class StoryAnimator {
     this.#draw = draw
   }
 
-  /** Resolves after the story has ended or was skipped. With reduced motion, that is at once. */
-  async play(story: Story): Promise<void> {
+  /** Resolves after the narration has ended or was skipped. With reduced motion, that is at once. */
+  async play(narration: Narration): Promise<void> {
     this.skip()
     const run = Symbol()
     this.#run = run
 
-    const beats = matchMedia("(prefers-reduced-motion: reduce)").matches ? [] : story.beats
-    let position = story.before
+    const segments = matchMedia("(prefers-reduced-motion: reduce)").matches ? [] : narration.segments
+    let position = narration.before
     const told: Sentence[] = []
-    for (const { flight, sentences, after } of beats) {
+    for (const { flight, sentences, after } of segments) {
       this.frame = { position, sentences: told, flight }
       this.#draw()
       if (flight) await new Promise((resolve) => setTimeout(resolve, flightTime))
@@ -66,11 +66,11 @@ export function sentencesView(sentences: readonly Sentence[]): Markup {
   return html`${paragraphs}`
 }
 
-export const storyView = (story: Story): Markup => sentencesView(sentencesIn(story))
+export const narrationView = (narration: Narration): Markup => sentencesView(sentencesIn(narration))
 
 /** The messages of a move as a list, for those who did not see them travel. */
-export function messagesView({ beats }: Story): Markup | false {
-  const flights = beats.map(({ flight }) => flight).filter((flight) => flight !== null)
+export function messagesView({ segments }: Narration): Markup | false {
+  const flights = segments.map(({ flight }) => flight).filter((flight) => flight !== null)
   if (flights.length === 0) return false
 
   const name = (place: string): string => (place === "network" ? "held back" : place)

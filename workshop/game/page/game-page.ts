@@ -1,7 +1,7 @@
 /** Chooses the screen from the address, and passes clicks and keys to it. */
 import { createQueue } from "../../lib/concurrency.ts"
 import { runAndShowErrors, isFramed, onClick, onSave } from "../../web/page/common.ts"
-import { focusFirst, makeRoomFor, uncoverStory } from "../../web/page/frame.ts"
+import { focusFirst, makeRoomFor, uncoverNarration } from "../../web/page/frame.ts"
 import { showSiteHeader } from "../../web/page/site-header.ts"
 import { guide } from "../guide.ts"
 import { findLevel, levels } from "../levels/index.ts"
@@ -26,7 +26,7 @@ function draw(): void {
   showView(screen.view())
   // While messages travel, there may be no button for the focus. It waits on the dock until there is.
   if (document.activeElement?.id === "dock") focusFirst("#dock .next", ".suggested")
-  if (hasActed) uncoverStory()
+  if (hasActed) uncoverNarration()
 }
 
 /** Does one thing at a time, so that two quick taps make two moves in the right order. */

@@ -6,13 +6,13 @@ import type { Level } from "../level.ts"
 import { parseMoves, serversIn } from "../moves.ts"
 import type { Position } from "../position.ts"
 import { positionView } from "../position-view.ts"
-import { sentencesIn } from "../story.ts"
+import { sentencesIn } from "../narration.ts"
 import { writeAddress } from "./address.ts"
 import { query } from "./query.ts"
 import { moveButtonsView, skipView } from "./controls.ts"
 import { markGuideSeen } from "./progress.ts"
 import { headView, type Clicks, type GameScreen, type View } from "./screen.ts"
-import { messagesView, sentencesView, StoryAnimator } from "./animator.ts"
+import { messagesView, sentencesView, NarrationAnimator } from "./animator.ts"
 import { richText } from "./words.ts"
 
 export class GuideScreen implements GameScreen {
@@ -22,13 +22,13 @@ export class GuideScreen implements GameScreen {
   #game: Game | null = null
   #chosen: string | null = null
   readonly #then: Level | undefined
-  readonly #animator: StoryAnimator
+  readonly #animator: NarrationAnimator
 
   /** @param nextLevel  the level to offer at the end */
   constructor(done: number, nextLevel: Level | undefined, draw: () => void) {
     this.#done = Number.isInteger(done) ? Math.max(0, Math.min(done, lessons.length)) : 0
     this.#then = nextLevel
-    this.#animator = new StoryAnimator(draw)
+    this.#animator = new NarrationAnimator(draw)
   }
 
   readonly clicks: Clicks = {
@@ -40,8 +40,8 @@ export class GuideScreen implements GameScreen {
       if (move !== lessons[this.#done]?.move) return
 
       const game = await this.#load(this.#done + 1)
-      const story = game.refused ?? game.stories.at(-1)
-      if (story) void this.#animator.play(story)
+      const narration = game.refused ?? game.narrations.at(-1)
+      if (narration) void this.#animator.play(narration)
     },
     do: (what) => {
       if (what === "skip") this.#animator.skip()
@@ -71,7 +71,7 @@ export class GuideScreen implements GameScreen {
     const head = headView(guide.title)
     if (!this.#game) return { head }
 
-    const { position, stories, refused } = this.#game
+    const { position, narrations, refused } = this.#game
     const lesson = lessons[this.#done]
     const { frame } = this.#animator
     const suggested = lesson && !frame ? actingServer(lesson) : null
@@ -81,19 +81,19 @@ export class GuideScreen implements GameScreen {
       showsVotes: false,
     })
     const brief = briefView(this.#done)
-    if (frame) return { head, brief, board, story: sentencesView(frame.sentences), dock: skipView }
+    if (frame) return { head, brief, board, narration: sentencesView(frame.sentences), dock: skipView }
 
     // A lesson says in its own words what has happened. Only a refusal is quoted.
-    const story = refused ?? stories.at(-1)
-    const refusal = story ? sentencesIn(story).filter(({ isRefusal }) => isRefusal) : []
+    const narration = refused ?? narrations.at(-1)
+    const refusal = narration ? sentencesIn(narration).filter(({ isRefusal }) => isRefusal) : []
     return {
       head,
       brief,
       board,
-      story: html`${sentencesView(refusal)}
+      narration: html`${sentencesView(refusal)}
         <p>${richText(lesson?.text ?? lastLesson)}</p>`,
       dock: lesson ? this.#taskView(lesson, position) : nextLevelView(this.#then),
-      rest: story && messagesView(story),
+      rest: narration && messagesView(narration),
     }
   }
 

@@ -9,7 +9,7 @@ import type { YourRaftVerdict } from "../your-raft.ts"
 import { writeAddress, type GameAddress } from "./address.ts"
 import { query, queryServer, isSite } from "./query.ts"
 import { addToProgress, loadProgress } from "./progress.ts"
-import { StoryAnimator } from "./animator.ts"
+import { NarrationAnimator } from "./animator.ts"
 
 /** The winning moves on another Raft. `at` is the move that the board shows. */
 export type WinReplay =
@@ -21,7 +21,7 @@ export const actingServerOf = (move: string | null): string | null => /n\d/.exec
 
 export class LevelState {
   readonly level: Level
-  readonly animator: StoryAnimator
+  readonly animator: NarrationAnimator
   game: Game | null = null
   /** The server that the player has chosen. */
   chosen: string | null = null
@@ -43,12 +43,12 @@ export class LevelState {
 
   constructor(level: Level, draw: () => void) {
     this.level = level
-    this.animator = new StoryAnimator(draw)
+    this.animator = new NarrationAnimator(draw)
     this.#draw = draw
   }
 
   get moves(): readonly string[] {
-    return this.game?.stories.map(({ move }) => move) ?? []
+    return this.game?.narrations.map(({ move }) => move) ?? []
   }
 
   get isWon(): boolean {
@@ -93,8 +93,8 @@ export class LevelState {
 
     this.isOwn = true
     const game = await this.#load([...this.moves, move])
-    const story = game.refused ?? game.stories.at(-1)
-    if (story) void this.animator.play(story)
+    const narration = game.refused ?? game.narrations.at(-1)
+    if (narration) void this.animator.play(narration)
     if (!game.harm) return
 
     const par = parOf(this.level) ?? 0
@@ -156,18 +156,18 @@ export class LevelState {
   }
 
   showMove(at: number): void {
-    const story = this.replay?.trial?.stories[at]
-    if (!this.replay || !story) return
+    const narration = this.replay?.trial?.narrations[at]
+    if (!this.replay || !narration) return
 
     this.replay = { ...this.replay, at }
-    void this.animator.play(story)
+    void this.animator.play(narration)
   }
 
   async #load(moves: readonly string[]): Promise<Game> {
     const game = await query({ kind: "game", level: this.level.id, moves: moves.join(";") })
     this.animator.skip()
 
-    const acceptedMoves = game.stories.map(({ move }) => move)
+    const acceptedMoves = game.narrations.map(({ move }) => move)
     const scene = await query({ kind: "scene", level: this.level.id, moves: acceptedMoves.join(";") })
     this.labLink = `index.html#s=${await toLink(scene)}`
 

@@ -12,7 +12,7 @@ import { moveButtonsView, skipView, toolsView } from "./controls.ts"
 import { actingServerOf, type LevelState } from "./level-state.ts"
 import { loadProgress } from "./progress.ts"
 import { headView, type View } from "./screen.ts"
-import { messagesView, sentencesView, storyView } from "./animator.ts"
+import { messagesView, sentencesView, narrationView } from "./animator.ts"
 import { winView } from "./win-view.ts"
 import { richText } from "./words.ts"
 
@@ -32,7 +32,7 @@ export function levelView(state: LevelState): View {
     head,
     brief: briefView(level),
     board: positionView(animator.frame?.position ?? game.position, options),
-    story: animator.frame ? sentencesView(animator.frame.sentences) : textView(state, game),
+    narration: animator.frame ? sentencesView(animator.frame.sentences) : textView(state, game),
     rest: detailsView(state, game),
   }
   return isWon ? { ...view, ...winView(state, game, options) } : { ...view, dock: dockView(state, game) }
@@ -80,8 +80,8 @@ function openingView({ level, challenge }: LevelState): Markup {
   return joinWithSpaces(paragraphs)
 }
 
-/** What the player has asked for last: a hint, the reply to a claim, or the story of a move. */
-function textView(state: LevelState, { stories, refused }: Game): Markup {
+/** What the player has asked for last: a hint, the reply to a claim, or the narration of a move. */
+function textView(state: LevelState, { narrations, refused }: Game): Markup {
   const { level, hints, advice, claim } = state
   if (claim === "choosing") return html``
 
@@ -95,8 +95,8 @@ function textView(state: LevelState, { stories, refused }: Game): Markup {
   if (advice) return adviceView(advice)
   if (hints.isOpen) return hintsView(state)
 
-  const story = refused ?? stories.at(-1)
-  return story ? storyView(story) : openingView(state)
+  const narration = refused ?? narrations.at(-1)
+  return narration ? narrationView(narration) : openingView(state)
 }
 
 function adviceView(advice: MoveHint | "thinking"): Markup {
@@ -128,9 +128,9 @@ function hintsView({ level, hints, moves }: LevelState): Markup {
     </p>`
 }
 
-function dockView(state: LevelState, { position, stories }: Game): Markup {
+function dockView(state: LevelState, { position, narrations }: Game): Markup {
   const { level, chosen, advice, claim } = state
-  if (claim === "choosing") return html`${claimsView(level.claims ?? [])}${toolsView(stories.length, backView)}`
+  if (claim === "choosing") return html`${claimsView(level.claims ?? [])}${toolsView(narrations.length, backView)}`
 
   const moves = offeredMoves(position, level.tools).filter(
     (move) => move.kind === "deliver" || serversIn(move)[0] === chosen,
@@ -140,11 +140,11 @@ function dockView(state: LevelState, { position, stories }: Game): Markup {
   // While messages travel, the board is behind `position`. A server that is drawn as a candidate has no leader's moves.
   const drawn = state.animator.frame?.position ?? position
   const isRoleChanging = chosen !== null && nodeIn(drawn, chosen).role !== nodeIn(position, chosen).role
-  if (isRoleChanging) return html`${skipView}${toolsView(stories.length, levelToolsView(state))}`
+  if (isRoleChanging) return html`${skipView}${toolsView(narrations.length, levelToolsView(state))}`
 
   const prompt = (chosen === null || moves.length === 0) && html`<p class="prompt">${formatPrompt(state, position)}</p>`
   const controls = moveButtonsView(moves, position, suggested)
-  const tools = toolsView(stories.length, levelToolsView(state))
+  const tools = toolsView(narrations.length, levelToolsView(state))
   return html`${prompt}${controls}${tools}`
 }
 
@@ -177,16 +177,16 @@ function claimsView(claims: readonly SafetyClaim[]): Markup {
 
 function detailsView(
   { level, hints, labLink, replay, challenge, isWon, isOwn }: LevelState,
-  { stories, refused }: Game,
+  { narrations, refused }: Game,
 ): Markup {
   const showsTheirWin = isWon && !isOwn
   const reveal =
     challenge && !showsTheirWin && html`<p><button id="reveal" data-do="reveal">Show their solution</button></p>`
-  const story = replay?.trial?.stories[replay.at] ?? refused ?? stories.at(-1)
-  if (!story) return html`${reveal}`
+  const narration = replay?.trial?.narrations[replay.at] ?? refused ?? narrations.at(-1)
+  if (!narration) return html`${reveal}`
 
-  const moves = stories.map(({ move }) => html`<li>${move}</li>`)
-  const winningStory = isWon && !replay && storyView(story)
+  const moves = narrations.map(({ move }) => html`<li>${move}</li>`)
+  const winningNarration = isWon && !replay && narrationView(narration)
   const texts = level.hints.slice(0, hints.given)
   if (level.news !== undefined) texts.unshift(level.news)
   const reminders = texts.map((text) => html`<p>${richText(text)}</p>`)
@@ -197,7 +197,7 @@ function detailsView(
       <ol>
         ${moves}
       </ol>
-      ${winningStory}${messagesView(story)}${reminders}
+      ${winningNarration}${messagesView(narration)}${reminders}
       <div class="tools">
         <button id="again" data-do="again">Start over</button>
         <a class="button" id="lab" href="${labLink}">Open in the lab</a>

@@ -36,7 +36,7 @@ function draw(cluster: ClusterData): void {
   makeRoomFor(cluster.servers.length, { lanes: 0 })
   show("head", titleView("The live cluster", cluster.what))
   show("board", serversView(cluster))
-  show("story", summaryView(cluster))
+  show("narration", summaryView(cluster))
   show("history", historyView(cluster))
   show("dock", dockView(cluster))
 }

@@ -23,7 +23,7 @@ const eventNames = ["a second passes", "the north-south button is pressed", "the
 function draw(): void {
   show("head", titleView("The traffic light", graph.what))
   show("brief", html`${graphs.length > 1 && selectView()}`)
-  show("story", searchView(graph))
+  show("narration", searchView(graph))
 
   const visited = visitedStates()
   const state = graph.states[visited.at(-1) ?? 0]

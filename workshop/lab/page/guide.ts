@@ -5,7 +5,7 @@ import { firstViolation, violationOf, type ClusterState } from "../../raft/scene
 import { counterparts, programInScenes, type Note } from "../../raft/scenes/scene.ts"
 import { currentBranch, countSharedActions } from "../../raft/scenes/action-tree.ts"
 import { advise, type Advice } from "../advice.ts"
-import { describeEnding, notesBefore } from "../story.ts"
+import { describeEnding, notesBefore } from "../replay-difference.ts"
 import { html, joinWithSpaces, type Markup } from "../../web/markup.ts"
 import { deliveredMessage, questionView, reasonView, requestsIn } from "./reasons.ts"
 import type { LabSession } from "./lab-session.ts"
@@ -17,7 +17,7 @@ const sceneBranch = 0
 
 export interface Guide {
   /** The text about the current step. */
-  readonly story: Markup
+  readonly narration: Markup
   /** What to do next, with its buttons. */
   readonly moves: Markup
   /** The action to highlight. */
@@ -64,7 +64,7 @@ interface GuideContent extends Narration {
 export function guideFor(session: LabSession): Guide {
   const content = chooseContent(session)
   return {
-    story: storyView(session, content),
+    narration: narrationView(session, content),
     moves: movesView(session, content),
     action: session.chosenDelivery ?? content.advice?.action ?? null,
     isWatching: content.isWatching,
@@ -125,7 +125,7 @@ function nextQuestionView({ replay: { states, actions }, pendingAction, at }: La
   return questionView(action, state)
 }
 
-function storyView(session: LabSession, content: GuideContent): Markup {
+function narrationView(session: LabSession, content: GuideContent): Markup {
   const { replay, difference, guess, problem, raft, scene, at } = session
   const { hasNotes, note, isAtNote, brokenAt, departsAt, endsAt, question, advice } = content
   const { states } = replay

@@ -1,7 +1,7 @@
 import { createQueue } from "../../lib/concurrency.ts"
 import type { LabData } from "../lab-files.ts"
 import { isNotable } from "../../raft/scenes/replay.ts"
-import { firstDifference, notesBefore, type ReplayDifference } from "../story.ts"
+import { firstDifference, notesBefore, type ReplayDifference } from "../replay-difference.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import {
   currentBranch,

@@ -39,7 +39,7 @@ export function serversView(
 
   const messages = selection
     ? messagesByHand(state, next, selection)
-    : messagesInStory(state, replay.states.slice(at + 1), isolated)
+    : messagesInScene(state, replay.states.slice(at + 1), isolated)
   return boardView(rows, { selection, messages: messages.map((message) => toShown(message, state)) })
 }
 
@@ -54,7 +54,7 @@ function messagesByHand(state: ClusterState, next: Action | null, { chosen }: Se
 }
 
 /** A scene leaves many messages in flight for good. Returns those that it goes on with, then those just sent. */
-function messagesInStory(
+function messagesInScene(
   { inFlight, frame }: ClusterState,
   later: readonly ClusterState[],
   isolated: readonly string[],

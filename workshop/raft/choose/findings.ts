@@ -2,24 +2,24 @@
 
 import type { Project as Testing, Property, Raft, Violation } from "../../../projects/08-testing/contract.ts"
 import { figure3Meanings } from "../link/meanings.ts"
-import { failureRules } from "../program/rules.ts"
-import type { TestingWithLaws } from "../link/with-laws.ts"
+import { failureInvariants } from "../program/invariants.ts"
+import type { TestingWithInvariants } from "../link/with-invariants.ts"
 import { placeIn } from "../link/wrap-raft.ts"
 
 /** Project 8's name for an exception in `step`. */
 const stepThrows = "step throws"
 
 const isFailure = (property: string): boolean =>
-  property === stepThrows || Object.values(failureRules).includes(property)
+  property === stepThrows || Object.values(failureInvariants).includes(property)
 
 /** The kinds of violation, worst first. */
 const ranks = { figure3: 0, otherHarmToData: 1, serverStops: 2, ruleBrokenWithoutHarm: 3 }
 
-/** The worst violation has the lowest rank. Laws come last, in the order of their list. */
-export function rankOf({ property }: Violation, { laws }: TestingWithLaws): number {
+/** The worst violation has the lowest rank. Invariants come last, in the order of their list. */
+export function rankOf({ property }: Violation, { invariants }: TestingWithInvariants): number {
   if (figure3Meanings.has(property)) return ranks.figure3
 
-  const position = laws.findIndex(({ name }) => name === property)
+  const position = invariants.findIndex(({ name }) => name === property)
   if (position !== -1) return ranks.ruleBrokenWithoutHarm + position
   return isFailure(property) ? ranks.serverStops : ranks.otherHarmToData
 }
@@ -48,10 +48,10 @@ export interface Focus<R extends Raft> {
  */
 export function focusOn<R extends Raft>(
   isWanted: (kind: string) => boolean,
-  tools: TestingWithLaws,
+  tools: TestingWithInvariants,
   raft: R,
 ): Focus<R> {
-  const properties = [...tools.properties, ...tools.laws].map((property): Property => {
+  const properties = [...tools.properties, ...tools.invariants].map((property): Property => {
     if (property.kind !== "always" || figure3Meanings.has(property.name)) return property
     return {
       ...property,

@@ -1,7 +1,7 @@
 /** What a ticket of project 9 consists of. The tickets themselves are in its suite, and sealed in a kit. */
 
 import type { Happening } from "../../../projects/09-simulation/given/hunt.ts"
-import type { Law } from "./laws.ts"
+import type { Invariant } from "./invariants.ts"
 
 export const ticketNames = ["A", "B", "C"] as const
 
@@ -17,7 +17,7 @@ export interface Ticket {
   /** What must happen before the bug can do harm, in order. */
   readonly leads: readonly Lead[]
   /** The rule that the Raft breaks. */
-  readonly rule: Law
+  readonly rule: Invariant
   /** Explains the bug, and how it causes what the ticket reports. */
   readonly cause: string
 }

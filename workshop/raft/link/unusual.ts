@@ -2,7 +2,7 @@
  * Some bugs need what a new cluster of n1 to n3 never reaches in a short run: a large number, a long log, another kind
  * of name, or a membership change. So `search` and `simulate` end with runs in unusual clusters. Each differs from a
  * new one in a single way, which one sentence can tell. Only the Raft is wrapped, so anyone's tools can run it, and a
- * story still has n1 to n3 and small indexes.
+ * trace still has n1 to n3 and small indexes.
  */
 import type { Effect, Entry, Index, Log, Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
@@ -20,7 +20,7 @@ export const unusualSeed = (seed: number): number => firstSeed + (seed % (seedCo
 
 export interface Unusual {
   readonly raft: Raft
-  /** What the reader of a story must know. */
+  /** What the reader of a trace must know. */
   readonly what: string
 }
 

@@ -16,7 +16,7 @@ const advice: Readonly<Record<Fault["kind"], string>> = {
 }
 
 /**
- * In seconds. Once a program has hung, it will do so many times while its story is shrunk, so it gets little more than
+ * In seconds. Once a program has hung, it will do so many times while its trace is shrunk, so it gets little more than
  * it needs.
  */
 const limitAfterHang = 0.2

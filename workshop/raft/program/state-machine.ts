@@ -6,7 +6,7 @@ import { clip } from "../../lib/text/style.ts"
 import type { ClusterHistory } from "./cluster.ts"
 import type { ProgramNode } from "./program-node.ts"
 import type { Reply, Restore } from "./protocol.ts"
-import { appliedInOrder, neverBack, snapshotsAreCommitted } from "./rules.ts"
+import { appliedInOrder, neverBack, snapshotsAreCommitted } from "./invariants.ts"
 
 export interface StateMachine {
   /** The index of the last command that was applied, or of the last snapshot that it was restored from. */

@@ -1,4 +1,4 @@
-/** How the story of a counterexample describes a Raft behind `--program`, which has its own messages and snapshots. */
+/** How the trace of a counterexample describes a Raft behind `--program`, which has its own messages and snapshots. */
 
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import type { Transition } from "../../../projects/08-testing/contract.ts"
@@ -25,7 +25,7 @@ export const wording: Wording = {
     const report = reportOf(transition)
     if (report?.note) return report.note
 
-    // The effect of a choice shows only in later steps, so the story must not say that nothing changes.
+    // The effect of a choice shows only in later steps, so the trace must not say that nothing changes.
     return report?.call === "choose" ? "" : undefined
   },
 

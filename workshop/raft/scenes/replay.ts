@@ -2,7 +2,7 @@
 import type { Entry, Log, Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action, Raft, Violation, World } from "../../../projects/08-testing/contract.ts"
 import { pick, random } from "../../../projects/08-testing/given/random.ts"
-import type { TestingWithLaws } from "../link/with-laws.ts"
+import type { TestingWithInvariants } from "../link/with-invariants.ts"
 import { moreActions } from "../program/more-actions.ts"
 import { isPossible, isProgramNode } from "../program/program-node.ts"
 import { hasProject11, readResults, staleRead, type ReadResult } from "./reads.ts"
@@ -23,8 +23,8 @@ export interface Frame {
   readonly reads: readonly ReadResult[]
   /** The property that the action violates: one of Figure 3, or Fresh Reads. */
   readonly broken: Violation | null
-  /** The law (see project 8's `laws.ts`) that the action breaks. This often leads to a violation later. */
-  readonly brokenLaw: Violation | null
+  /** The invariant (see project 8's `invariants.ts`) that the action breaks. This often leads to a violation later. */
+  readonly brokenInvariant: Violation | null
 }
 
 /** The cluster after an action. */
@@ -65,7 +65,7 @@ export const emptyFrame: Frame = {
   because: [],
   reads: [],
   broken: null,
-  brokenLaw: null,
+  brokenInvariant: null,
 }
 
 type Restart = (before: RaftNode) => RaftNode
@@ -78,7 +78,7 @@ const chances = { project11Request: 0.15, repeatedCommand: 0.5 }
 
 /** Replays scenes on a Raft. It keeps the last replay, so that a common prefix is not recomputed. */
 export class SceneReplayer {
-  readonly #tools: TestingWithLaws
+  readonly #tools: TestingWithInvariants
   readonly #raft: Raft
   #because: readonly string[] = []
   #servers = 0
@@ -86,7 +86,7 @@ export class SceneReplayer {
   #frames: Frame[] = []
   #actions: readonly SceneAction[] = []
 
-  constructor(tools: TestingWithLaws, raft: Raft & { readonly restart?: Restart }) {
+  constructor(tools: TestingWithInvariants, raft: Raft & { readonly restart?: Restart }) {
     this.#tools = tools
     this.#raft = {
       initialNode: (id, voters) => raft.initialNode(id, voters),
@@ -149,7 +149,7 @@ export class SceneReplayer {
       const removed = action.type === "deliver" || action.type === "drop" ? world.inFlight.indexOf(action.message) : -1
       if (!transition) return { ...emptyFrame, removed }
 
-      const { inspect, properties, laws } = this.#tools
+      const { inspect, properties, invariants } = this.#tools
       const stillInFlight = removed === -1 ? world.inFlight.length : world.inFlight.length - 1
       const sent = acted.world.inFlight.slice(stillInFlight)
       return {
@@ -160,7 +160,7 @@ export class SceneReplayer {
         because: this.#because,
         reads: readResults(transition),
         broken: inspect(properties, transition) ?? staleRead(transition, (read) => this.#committedBefore(read, at)),
-        brokenLaw: inspect(laws, transition),
+        brokenInvariant: inspect(invariants, transition),
       }
     } catch (error) {
       const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
@@ -226,16 +226,16 @@ export function applyFrames(
 }
 
 /**
- * Returns the index of the first state that violates a property or, failing that, the first that breaks a law;
+ * Returns the index of the first state that violates a property or, failing that, the first that breaks an invariant;
  * otherwise -1.
  */
 export function firstViolation(states: readonly ClusterState[]): number {
   const index = states.findIndex(({ frame }) => frame?.broken)
-  return index === -1 ? states.findIndex(({ frame }) => frame?.brokenLaw) : index
+  return index === -1 ? states.findIndex(({ frame }) => frame?.brokenInvariant) : index
 }
 
 export const violationOf = (state: ClusterState | undefined): Violation | null =>
-  state?.frame?.broken ?? state?.frame?.brokenLaw ?? null
+  state?.frame?.broken ?? state?.frame?.brokenInvariant ?? null
 
 /** Whether the last action is interesting: a new leader, a commit, a truncated log, or a violation. */
 export function isNotable(states: readonly ClusterState[]): boolean {

@@ -60,14 +60,14 @@ test("the first thing to fix is the first on the spec's page, and a broken rule 
   const student = studentWith(
     resultOf(
       4,
-      { id: "4a.1", rule: 18, failure: wrong("STORY a") },
-      { id: "4d.3", rule: 14, failure: wrong("STORY b") },
-      { id: "4d.5", rule: 14, failure: wrong("STORY c") },
+      { id: "4a.1", rule: 18, failure: wrong("Traces a") },
+      { id: "4d.3", rule: 14, failure: wrong("Traces b") },
+      { id: "4d.5", rule: 14, failure: wrong("Traces c") },
     ),
   )
 
   expect(formatOverview(student)).toContain("Fix first: rule 14 (Only a conflict removes entries). Check 4d.3")
-  expect(formatFeedback(student).match(/STORY ./g)).toEqual(["STORY b"])
+  expect(formatFeedback(student).match(/Traces ./g)).toEqual(["Traces b"])
   expect(formatFeedback(student)).toMatch(/same reason: 4d.5[^]*- 4a.1 \(rule 18\)/)
 })
 
@@ -81,21 +81,21 @@ test("each line that throws is told once, whatever the rule or the project", () 
   const one = { file: "projects/04-the-log/index.ts", line: 7 }
   const other = { file: "projects/04-the-log/index.ts", line: 9 }
   const calledFromProject5 = {
-    ...threw("STORY d", { file: "projects/05-log-replication/index.ts", line: 3 }),
+    ...threw("Traces d", { file: "projects/05-log-replication/index.ts", line: 3 }),
     thrownAt: one,
   }
 
   const student = studentWith(
     resultOf(
       4,
-      { id: "4a.1", rule: 1, failure: threw("STORY a", one) },
-      { id: "4a.2", rule: 1, failure: threw("STORY b", other) },
-      { id: "4d.3", rule: 14, failure: threw("STORY c", one) },
+      { id: "4a.1", rule: 1, failure: threw("Traces a", one) },
+      { id: "4a.2", rule: 1, failure: threw("Traces b", other) },
+      { id: "4d.3", rule: 14, failure: threw("Traces c", one) },
     ),
     resultOf(5, { id: "5a.1", rule: 1, failure: calledFromProject5 }),
   )
 
-  expect(formatFeedback(student).match(/STORY ./g)).toEqual(["STORY a", "STORY b"])
+  expect(formatFeedback(student).match(/Traces ./g)).toEqual(["Traces a", "Traces b"])
 })
 
 test("feedback has none of the instructor's paths", () => {

@@ -1,13 +1,13 @@
 /**
- * Checks all that the game says about a move against what the servers did. The game tells a move as a `Story`, which
- * consists of "beats": one for each step of a server, one for each reply to the client, and a last one that sums up.
+ * Checks all that the game says about a move against what the servers did. The game tells a move as a `Narration`, which
+ * consists of "segments": one for each step of a server, one for each reply to the client, and a last one that sums up.
  */
 import { playGame, type Rafts } from "../../game/game.ts"
 import type { Level } from "../../game/level.ts"
 import { formatMoves, parseMoves, type Move } from "../../game/moves.ts"
 import { play, type Step } from "../../game/play.ts"
 import { respond, type GameRaft, type Result } from "../../game/position.ts"
-import { sentencesIn, type Beat, type Story } from "../../game/story.ts"
+import { sentencesIn, type Segment, type Narration } from "../../game/narration.ts"
 import { tryOn } from "../../game/trial.ts"
 import { isSame } from "./games.ts"
 import { agrees, hasEffect, messageOf, replyIn, type Moment, type SentenceCheck } from "./moment.ts"
@@ -47,62 +47,62 @@ export class Audit {
    * @param skip  how many of its moves have been checked already
    */
   checkGame(level: Level, rafts: Rafts, moves: readonly Move[], skip = 0): void {
-    const { stories, refused, harm } = playGame(level, rafts, moves)
-    const allStories = refused ? [...stories, refused] : stories
+    const { narrations, refused, harm } = playGame(level, rafts, moves)
+    const allNarrations = refused ? [...narrations, refused] : narrations
     const hasFlaw = rafts.flawed !== rafts.real
 
-    for (const [i, story] of allStories.entries()) {
+    for (const [i, narration] of allNarrations.entries()) {
       if (i < skip) continue
 
       this.#where = `${level.id}: ${formatMoves(moves.slice(0, i + 1))}`
-      const whole = this.#checkStory(story, rafts.flawed, rafts.real)
+      const whole = this.#checkNarration(narration, rafts.flawed, rafts.real)
 
-      const saysTakenBack = sentencesIn(story).some(({ text }) => /taken back|does not count\.$/.test(text))
-      const isTakenBack = story === refused
+      const saysTakenBack = sentencesIn(narration).some(({ text }) => /taken back|does not count\.$/.test(text))
+      const isTakenBack = narration === refused
       if (saysTakenBack !== isTakenBack) this.#report("says wrongly whether the move counts")
 
-      if (hasFlaw) this.#checkReasons(level, story)
-      if (harm && story === stories.at(-1)) this.#checkSentence(harmChecks, harm.sentence, whole)
+      if (hasFlaw) this.#checkReasons(level, narration)
+      if (harm && narration === narrations.at(-1)) this.#checkSentence(harmChecks, harm.sentence, whole)
     }
   }
 
   /** Checks the replay on real Raft. */
   checkTrial(level: Level, rafts: Rafts, moves: readonly Move[]): void {
-    for (const [i, story] of tryOn(rafts.real, level, rafts, moves).stories.entries()) {
+    for (const [i, narration] of tryOn(rafts.real, level, rafts, moves).narrations.entries()) {
       this.#where = `${level.id}, on real Raft: ${formatMoves(moves.slice(0, i + 1))}`
-      this.#checkStory(story, rafts.real, rafts.real)
+      this.#checkNarration(narration, rafts.real, rafts.real)
     }
   }
 
-  #checkReasons(level: Level, story: Story): void {
-    for (const { text, kind } of sentencesIn(story)) {
+  #checkReasons(level: Level, narration: Narration): void {
+    for (const { text, kind } of sentencesIn(narration)) {
       if (kind !== "flaw" && falseReasons[level.id]?.test(text)) this.#report(`is not this Raft's reason: ${text}`)
     }
   }
 
   /** @returns the whole move as a moment */
-  #checkStory(story: Story, raft: GameRaft, real: GameRaft): Moment {
-    const [move = { kind: "deliver" }] = parseMoves(story.move)
-    const steps = story.beats.length === 1 ? [] : play(raft, story.before, move).steps
-    const beats = [...story.beats]
+  #checkNarration(narration: Narration, raft: GameRaft, real: GameRaft): Moment {
+    const [move = { kind: "deliver" }] = parseMoves(narration.move)
+    const steps = narration.segments.length === 1 ? [] : play(raft, narration.before, move).steps
+    const segments = [...narration.segments]
     let isFlawTold = false
 
     for (const [i, step] of steps.entries()) {
-      // Several timeouts in a row share one beat.
+      // Several timeouts in a row share one segment.
       if (step.input.type === "electionTimeout" && steps[i + 1]?.input.type === "electionTimeout") continue
 
-      const before = steps[i - 1]?.after ?? story.before
+      const before = steps[i - 1]?.after ?? narration.before
       const { input, after, result } = step
       const moment = { move, before, after, input, effects: result.effects, steps: steps.slice(0, i + 1) }
       const realResult = raft === real ? result : respond(real, step.before, input)
 
-      const repliesToClient = beats[1]?.flight?.to === "client"
-      const beatsOfStep = beats.splice(0, repliesToClient ? 2 : 1)
+      const repliesToClient = segments[1]?.flight?.to === "client"
+      const segmentsOfStep = segments.splice(0, repliesToClient ? 2 : 1)
 
-      for (const beat of beatsOfStep) {
-        this.#checkBeat(beat, moment, stepChecks)
+      for (const segment of segmentsOfStep) {
+        this.#checkSegment(segment, moment, stepChecks)
 
-        const flaw = beat.sentences.find(({ kind }) => kind === "flaw")
+        const flaw = segment.sentences.find(({ kind }) => kind === "flaw")
         if (!flaw) continue
 
         if (raft === real) this.#report("finds a flaw in real Raft")
@@ -115,13 +115,20 @@ export class Audit {
       }
     }
 
-    const whole = { move, before: story.before, after: story.after, input: story.after.held, effects: [], steps }
-    if (beats.length !== 1) this.#report("has other beats than steps")
-    for (const beat of beats) this.#checkBeat(beat, whole, [...stepChecks, ...moveChecks])
+    const whole = {
+      move,
+      before: narration.before,
+      after: narration.after,
+      input: narration.after.held,
+      effects: [],
+      steps,
+    }
+    if (segments.length !== 1) this.#report("has other segments than steps")
+    for (const segment of segments) this.#checkSegment(segment, whole, [...stepChecks, ...moveChecks])
     return whole
   }
 
-  #checkBeat({ flight, sentences, after }: Beat, moment: Moment, checks: readonly SentenceCheck[]): void {
+  #checkSegment({ flight, sentences, after }: Segment, moment: Moment, checks: readonly SentenceCheck[]): void {
     if (!isSame(after.nodes, moment.after.nodes)) this.#report("shows other states")
     if (flight) this.#checkSentence(labelChecks, flight.words, moment)
     const message = messageOf(moment)

@@ -11,7 +11,7 @@ import { offeredMoves } from "../../game/offers.ts"
 import { play, playAll } from "../../game/play.ts"
 import type { Position } from "../../game/position.ts"
 import { solve } from "../../game/solve.ts"
-import { sentencesIn } from "../../game/story.ts"
+import { sentencesIn } from "../../game/narration.ts"
 import { tryOn } from "../../game/trial.ts"
 import { formatScene, parseScene } from "../../raft/scenes/scene.ts"
 import { gameOf, replayInLab, isSame, levelOf, raftsFor, solutionOf } from "./games.ts"
@@ -56,15 +56,15 @@ describe.each(levels.filter(({ solution }) => solution !== null))("$id", (level)
   const moves = solutionOf(level)
 
   test("the solution consists of offered moves, shows the flaw, and wins with its last move", async () => {
-    const { stories, refused, harm } = playGame(level, await raftsFor(level), moves)
+    const { narrations, refused, harm } = playGame(level, await raftsFor(level), moves)
 
-    expect(stories).toHaveLength(moves.length)
+    expect(narrations).toHaveLength(moves.length)
     expect(refused).toBeNull()
     expect(harm).not.toBeNull()
 
-    for (const { move, before } of stories) expect(offeredMoves(before, level.tools).map(formatMove)).toContain(move)
+    for (const { move, before } of narrations) expect(offeredMoves(before, level.tools).map(formatMove)).toContain(move)
 
-    const sentences = stories.flatMap(sentencesIn).map(({ text }) => text)
+    const sentences = narrations.flatMap(sentencesIn).map(({ text }) => text)
     expect(sentences).toContainEqual(expect.stringMatching(/^The flaw shows here\./))
   })
 
@@ -137,12 +137,12 @@ test("the guided round's moves are offered, and accepted or refused as its lesso
     const { position } = await gameOf(guide, movesBefore(i))
     expect(offeredMoves(position, guide.tools).map(formatMove)).toContain(move)
 
-    const { stories, refused } = await gameOf(guide, movesBefore(i + 1))
+    const { narrations, refused } = await gameOf(guide, movesBefore(i + 1))
     if (isRefused) {
       expect(refused?.move).toBe(move)
     } else {
       expect(refused).toBeNull()
-      expect(stories.at(-1)?.move).toBe(move)
+      expect(narrations.at(-1)?.move).toBe(move)
     }
   }
 })
@@ -166,8 +166,8 @@ describe("the written form", () => {
   test("every offered move can be written and read back", async () => {
     const kinds = new Set<string>()
     for (const level of levels) {
-      const { stories } = await gameOf(level, level.solution ?? "")
-      for (const { after } of stories) {
+      const { narrations } = await gameOf(level, level.solution ?? "")
+      for (const { after } of narrations) {
         const moves = offeredMoves(after, level.tools)
         expect(parseMoves(formatMoves(moves))).toEqual(moves)
 

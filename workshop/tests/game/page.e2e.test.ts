@@ -70,7 +70,7 @@ browserTest("a newcomer can tap through the guided round and all levels to the e
       await tapMoves(page, solution)
       await waitForText(page, victory)
       expect(await page.locator("#board .harmed").count()).toBeGreaterThan(0)
-      expect(await page.evaluate(outOfSightScript("#board .row, #story p"))).toEqual([])
+      expect(await page.evaluate(outOfSightScript("#board .row, #narration p"))).toEqual([])
 
       await page.locator("#real").tap()
       await waitForText(page, "Real Raft holds.")

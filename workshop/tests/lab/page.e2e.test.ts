@@ -163,26 +163,29 @@ browserTest(
   },
 )
 
-browserTest("if a correct Raft takes another course than the story, the lab says so and drops the notes", async () => {
-  const file = "projects/05-log-replication/index.ts"
-  const variant = "tests/05-log-replication/others/on-heartbeats-only"
-  const code = readFileSync(join(root, variant, "index.ts"), "utf8")
-  clone.write(file, code.replaceAll("../../../../projects/", "../"))
+browserTest(
+  "if a correct Raft takes another course than the original run, the lab says so and drops the notes",
+  async () => {
+    const file = "projects/05-log-replication/index.ts"
+    const variant = "tests/05-log-replication/others/on-heartbeats-only"
+    const code = readFileSync(join(root, variant, "index.ts"), "utf8")
+    clone.write(file, code.replaceAll("../../../../projects/", "../"))
 
-  const address = await startLab()
-  const page = await open(`${address}#scene=lost-entry`, { reducedMotion: "reduce" })
-  await waitForText(page, "The result differs at step 9")
-  await waitForText(page, "At step 9, this Raft takes another course")
+    const address = await startLab()
+    const page = await open(`${address}#scene=lost-entry`, { reducedMotion: "reduce" })
+    await waitForText(page, "The result differs at step 9")
+    await waitForText(page, "At step 9, this Raft takes another course")
 
-  expect(await page.locator("body").innerText()).not.toContain("to both followers")
+    expect(await page.locator("body").innerText()).not.toContain("to both followers")
 
-  await pressNext(page)
-  await waitForText(page, "The scene ends here")
-  expect(await page.locator("body").innerText()).not.toContain("overwritten")
+    await pressNext(page)
+    await waitForText(page, "The scene ends here")
+    expect(await page.locator("body").innerText()).not.toContain("overwritten")
 
-  await page.getByRole("button", { name: "Try it on the scene's Raft" }).click()
-  await waitForText(page, /^n2 refused, and the leader resent/)
-})
+    await page.getByRole("button", { name: "Try it on the scene's Raft" }).click()
+    await waitForText(page, /^n2 refused, and the leader resent/)
+  },
+)
 
 browserTest("in a new scene, readers can predict each reply", async () => {
   const address = await startLab()
@@ -346,7 +349,7 @@ browserTest.for([phone, laptop])(
     const page = await open(address, { viewport, reducedMotion: "reduce" })
     await page.locator("#do-t1.next").waitFor()
 
-    const texts = await page.locator("#story, #rest").allInnerTexts()
+    const texts = await page.locator("#narration, #rest").allInnerTexts()
     const oneSentence = /^[^.]+\.$/
     expect(texts.join("").trim()).toMatch(oneSentence)
 

@@ -81,11 +81,11 @@ test("a seed determines the list of faults", () => {
 })
 
 async function soak(faults: readonly PlannedFault[], { seed, bug }: { seed: number; bug?: string }): Promise<string> {
-  const story: string[] = []
+  const trace: string[] = []
   const { violation } = await runSoak({ project: 11, seed, bug, faults, folder: makeTree("soak") }, (line) =>
-    story.push(line),
+    trace.push(line),
   )
-  return violation ? [violation.message, ...story].join("\n") : "all is well"
+  return violation ? [violation.message, ...trace].join("\n") : "all is well"
 }
 
 const longTimeout = { timeout: 1_200_000 }

@@ -28,19 +28,19 @@ export function focusFirst(...selectors: readonly string[]): void {
 const boundsOf = (selector: string): DOMRect | undefined => document.querySelector(selector)?.getBoundingClientRect()
 
 /**
- * On a small screen, the buttons (`#dock`) may cover the latest text (`#story`). Scrolls as far as needed, while the
+ * On a small screen, the buttons (`#dock`) may cover the latest text (`#narration`). Scrolls as far as needed, while the
  * board (`#table`) stays in view.
  */
-export function uncoverStory(): void {
+export function uncoverNarration(): void {
   const table = boundsOf("#table")
-  const story = boundsOf("#story")
+  const narration = boundsOf("#narration")
   const dock = boundsOf("#dock")
-  if (!table || !story || !dock) return
+  if (!table || !narration || !dock) return
 
-  const isSideBySide = story.left >= dock.right
+  const isSideBySide = narration.left >= dock.right
   if (isSideBySide) return
 
-  const coveredHeight = story.bottom - dock.top
+  const coveredHeight = narration.bottom - dock.top
   const distance = Math.min(coveredHeight, table.top)
   if (distance > 1) scrollBy(0, distance)
 }

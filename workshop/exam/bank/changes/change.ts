@@ -11,7 +11,7 @@ export interface RuleChange extends BankItem {
   readonly text: string
   readonly verdict: ChangeVerdict
   /**
-   * For an unsafe change, a story that ends in harm. The tests replay one on the planted bug of the same id. For the
+   * For an unsafe change, a trace that ends in harm. The tests replay one on the planted bug of the same id. For the
    * others, an argument that holds for every run, since a search that finds nothing proves nothing.
    */
   readonly why: string

@@ -104,7 +104,7 @@ export function formatFigures(screens: readonly Screen[]): string {
     const { length } = screens.filter(holds)
     return `${length} (${Math.round((100 * length) / screens.length)} %)`
   }
-  const stories = screens.map(({ storyLength }) => storyLength)
+  const traces = screens.map(({ traceLength }) => traceLength)
 
   return [
     `${screens.length} bugs`,
@@ -112,6 +112,6 @@ export function formatFigures(screens: readonly Screen[]): string {
     `rule right ${share(({ isRuleRight }) => isRuleRight)}`,
     `place right ${share(({ placeIs }) => placeIs === "right")}`,
     `wrong function ${share(({ placeIs }) => placeIs === "wrong")}`,
-    `story of ${median(stories)} lines (at most ${Math.max(...stories)})`,
+    `trace of ${median(traces)} lines (at most ${Math.max(...traces)})`,
   ].join(", ")
 }

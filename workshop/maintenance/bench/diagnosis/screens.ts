@@ -22,7 +22,7 @@ export interface Screen {
   readonly isRuleRight: boolean
   readonly placeIs: "right" | "wrong" | "only a file"
   /** The lines of the scenario. */
-  readonly storyLength: number
+  readonly traceLength: number
 }
 
 const maxRulesShown = 2
@@ -59,7 +59,7 @@ export function judgeScreen(outcome: SuiteOutcome, bug: Bug, work: PlantedWork):
     place,
     isRuleRight: rules.length <= maxRulesShown && rules.some((rule) => bug.breaks.includes(rule)),
     placeIs: judgePlace(place, work),
-    storyLength: check.failure?.scenario?.split("\n").length ?? 0,
+    traceLength: check.failure?.scenario?.split("\n").length ?? 0,
   }
 }
 

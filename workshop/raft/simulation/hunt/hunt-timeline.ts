@@ -22,7 +22,7 @@ export function formatHunt(run: Shown, maxRows = Infinity): string {
   const rows = rowsOf(run)
   const moment = momentOf(run)
 
-  // What follows the moment shows why the story went no further, or why the cluster did not recover.
+  // What follows the moment shows why the trace went no further, or why the cluster did not recover.
   const center = rows.findLastIndex(({ at }) => at <= moment)
   const to = Math.min(rows.length, Math.max(maxRows, center + Math.ceil(maxRows / 2)))
   const from = Math.max(0, to - maxRows)

@@ -39,8 +39,8 @@ test("search finds, shrinks and explains Figure 8, and prints a command that rep
   )
 
   const second = await runInProcess(...reproducingCommand(first.out))
-  const story = (out: string) => out.slice(out.indexOf("Leader Completeness"))
-  expect(story(second.out)).toBe(story(first.out))
+  const trace = (out: string) => out.slice(out.indexOf("Leader Completeness"))
+  expect(trace(second.out)).toBe(trace(first.out))
   expect(second.out).toMatch(/Found in 1 schedule /)
 })
 
@@ -76,8 +76,8 @@ test.each(["search --schedules 20", "search --schedules 20 --keep-going", "simul
 )
 
 test("the first step that breaks a rule is reported, even if no Figure 3 property is violated", async () => {
-  const story = /Election Safety: broken.*First broken rule, at action \d: One vote per term: .* n\d voted for/
-  await expectFailure("search --bug vote-twice", story)
+  const trace = /Election Safety: broken.*First broken rule, at action \d: One vote per term: .* n\d voted for/
+  await expectFailure("search --bug vote-twice", trace)
 
   const early = /Seed 2 breaks a rule. An accepted command .* no harm from it in 3 schedules /
   await expectFailure("search --schedules 3 --bug rep-repeated-command", early)
@@ -88,8 +88,8 @@ test("the first step that breaks a rule is reported, even if no Figure 3 propert
     "simulate --servers 1 --seconds 2 --faults none",
   ]
   for (const args of commands) {
-    const story = /breaks a rule\. An accepted command .*An accepted command is a new entry \(project 5\): broken/
-    await expectFailure(`${args} --bug rep-repeated-command`, story)
+    const trace = /breaks a rule\. An accepted command .*An accepted command is a new entry \(project 5\): broken/
+    await expectFailure(`${args} --bug rep-repeated-command`, trace)
   }
 })
 
@@ -191,11 +191,11 @@ test("an exception comes with its file and line, and a copied log is not told as
   const copying: Raft = { initialNode, step: (node, event) => structuredClone(step(node, event)) }
 
   const { explain } = await linkTesting(reference)
-  const story = explain(copying, {
+  const trace = explain(copying, {
     servers: 3,
     actions: [{ type: "timeout", server: "n1" }],
   })
-  expect(story).toContain("It starts an election in term 1; sends RequestVote to n2, n3.")
+  expect(trace).toContain("It starts an election in term 1; sends RequestVote to n2, n3.")
 })
 
 test("a simulation prints a timeline and the SHA-256 of its trace, which is the same in another process", async () => {

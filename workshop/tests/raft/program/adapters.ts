@@ -91,7 +91,7 @@ export function etcdAdapter({ skip }: TestContext, bug: string): string {
   return `PLANTED=${bug} "${buildEtcd(undefined)}"`
 }
 
-/** Opens the last scene that a command's output names, and checks that it ends with the same violation as the story. */
+/** Opens the last scene that a command's output names, and checks that it ends with the same violation as the trace. */
 export async function expectSameInLab(choice: ProgramChoice, out: string): Promise<void> {
   const labCommands = [...out.matchAll(/workshop lab (\S+) --/g)]
   const [, sceneName = ""] = labCommands.at(-1) ?? []
@@ -103,7 +103,7 @@ export async function expectSameInLab(choice: ProgramChoice, out: string): Promi
 
   const { replay } = await loadProgram(opened)
   const last = replay({ ...scene, seed: 1 }).frames.at(-1)
-  const violation = last?.broken ?? last?.brokenLaw
+  const violation = last?.broken ?? last?.brokenInvariant
 
   expect(violation?.property).toBe(scene.title)
   expect(unwrap(out)).toContain(violation?.what)

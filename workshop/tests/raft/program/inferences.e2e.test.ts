@@ -56,61 +56,61 @@ const rivals = [leads("n1", 1), leads("n2", 2)]
 const passesWithUnknownSnapshotTerm = /^No property.*\| +\(\?\)/s
 const passesWithStepLeftOut = /^No property.*as if this had not/s
 
-const cases: readonly { what: string; story: RegExp; steps: readonly Step[] }[] = [
+const cases: readonly { what: string; trace: RegExp; steps: readonly Step[] }[] = [
   {
     what: "replaces, commits and compacts an entry",
-    story: passesWithUnknownSnapshotTerm,
+    trace: passesWithUnknownSnapshotTerm,
     steps: [...rivals, compacts("n1", 2), commits("n2", 2)],
   },
   {
     what: "also moves on to a term without a leader",
-    story: passesWithStepLeftOut,
+    trace: passesWithStepLeftOut,
     steps: [...rivals, compacts("n1", 3)],
   },
   {
     what: "compacts what a hidden leader may have sent",
-    story: /^No property.*when last seen/s,
+    trace: /^No property.*when last seen/s,
     steps: [goesStale, compacts("n1", 2)],
   },
   {
     what: "commits what a hidden follower may have",
-    story: /^No property/,
+    trace: /^No property/,
     steps: [goesStale, ["n1", { role: "leader", term: 1, log: [[1, null]], commit: 1 }]],
   },
-  { what: "compacts what nobody can have sent", story: /no server has committed entry 1/, steps: [compacts("n1", 2)] },
+  { what: "compacts what nobody can have sent", trace: /no server has committed entry 1/, steps: [compacts("n1", 2)] },
   {
     what: "restores what a hidden leader may have sent",
-    story: /^No property/,
+    trace: /^No property/,
     steps: [goesStale, ["n1", { apply: [{ index: 1, commands: [] }] }]],
   },
   {
     what: "learns of a commit before it replaces its entry",
-    story: /^No property/,
+    trace: /^No property/,
     steps: [...rivals, commits("n3", 2), ["n1", { term: 2, log: [[1, null]], commit: 2 }]],
   },
   {
     what: "moves its vote to the winner, in a later call",
-    story: /^No property/,
+    trace: /^No property/,
     steps: [votes("n3"), leads("n2", 2), votes("n2")],
   },
   {
     what: "moves its vote while the winner may be hidden",
-    story: /^No property/,
+    trace: /^No property/,
     steps: [votes("n3"), goesStale, votes("n2")],
   },
   {
     what: "moves its vote to a server that has not won",
-    story: /^A vote is never forgotten/,
+    trace: /^A vote is never forgotten/,
     steps: [votes("n3"), votes("n2")],
   },
 ]
 
-for (const { what, story, steps } of cases) {
+for (const { what, trace, steps } of cases) {
   test(`a server that ${what}`, async () => {
-    const { raft, laws } = puppet(steps)
-    const { explain } = await linkTesting(reference, laws)
+    const { raft, invariants } = puppet(steps)
+    const { explain } = await linkTesting(reference, invariants)
 
-    expect(explain(raft, { servers: 3, actions: steps.map(actionOf) })).toMatch(story)
+    expect(explain(raft, { servers: 3, actions: steps.map(actionOf) })).toMatch(trace)
   })
 }
 

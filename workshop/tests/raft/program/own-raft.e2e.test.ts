@@ -37,25 +37,25 @@ const pythonBugs = [
   {
     what: "votes twice",
     options: "--seed 13",
-    story: /Seed 13 breaks a rule.*Election Safety: broken.* receives Ballot from/,
+    trace: /Seed 13 breaks a rule.*Election Safety: broken.* receives Ballot from/,
     edits: [inRaft("self.backed in (None, sender) and ", "")],
   },
   {
     what: "counts a vote twice",
     options: "--servers 5 --seed 80",
-    story: /Leader Completeness: broken.*add --no-duplicates/,
+    trace: /Leader Completeness: broken.*add --no-duplicates/,
     edits: countsTwice,
   },
   {
     what: "saves nothing",
     options: "--seed 2",
-    story: /A vote is never forgotten .*: broken.*forgets its vote.*add --no-restarts/,
+    trace: /A vote is never forgotten .*: broken.*forgets its vote.*add --no-restarts/,
     edits: [savesNothing],
   },
   {
     what: "commits an old entry, and sends many at once",
     options: "--seed 177",
-    story: /Leader Completeness: broken/,
+    trace: /Leader Completeness: broken/,
     edits: [
       inRaft("if self.epoch_before(length) == self.epoch:", "if True:"),
       inAdapter("batch=maxEntries", "batch=1000"),
@@ -64,25 +64,25 @@ const pythonBugs = [
   {
     what: "commits alone",
     options: "",
-    story: /A committed entry is on a majority .*: broken.* only on n\d/,
+    trace: /A committed entry is on a majority .*: broken.* only on n\d/,
     edits: [inRaft("[-self.majority]", "[-1]")],
   },
   {
     what: "applies a command twice",
     options: "--schedules 3",
-    story: /applied in order, each once .*: broken.* applied x=1, but the next command is x=2.* applies x=1/,
+    trace: /applied in order, each once .*: broken.* applied x=1, but the next command is x=2.* applies x=1/,
     edits: [inRaft("execute(self.history[self.decided][1])", "execute(self.history[max(0, self.decided - 1)][1])")],
   },
   {
     what: "applies a command with the wrong index",
     options: "--schedules 3",
-    story: /applied in order, each once .*: broken.* applied x=1 as entry 0, but the next command is x=1, in entry 1/,
+    trace: /applied in order, each once .*: broken.* applied x=1 as entry 0, but the next command is x=1, in entry 1/,
     edits: [appliesWithIndex("self.decided")],
   },
   {
     what: "deletes a committed entry",
     options: "--schedules 3",
-    story: /Committed entries stay in the log .*: broken/,
+    trace: /Committed entries stay in the log .*: broken/,
     edits: [
       inRaft(
         "        self.role = Follower()\n        self.world.restart_timer()\n",
@@ -93,7 +93,7 @@ const pythonBugs = [
   {
     what: "throws",
     options: "--schedules 3",
-    story: /never throws an exception: broken.* AssertionError\(\) \(at .*raft\.py:\d+\)/,
+    trace: /never throws an exception: broken.* AssertionError\(\) \(at .*raft\.py:\d+\)/,
     edits: [inRaft("        if fsynced.ok:\n", "        assert fsynced.ok\n        if True:\n")],
   },
 ]
@@ -138,12 +138,12 @@ describe("the Python adapter", () => {
     )
   })
 
-  for (const { what, options, story, edits } of pythonBugs) {
+  for (const { what, options, trace, edits } of pythonBugs) {
     test(`finds a Raft that ${what}, and the lab shows the same`, async (context) => {
       const program = pythonAdapter(context, ...edits)
       const schedules = options.includes("--schedules") ? "" : "--schedules 1"
 
-      const out = await runWithProgram(program, `search ${schedules} ${options}`, exitCodes.failure, story)
+      const out = await runWithProgram(program, `search ${schedules} ${options}`, exitCodes.failure, trace)
 
       await expectSameInLab({ program }, out)
     })
@@ -213,22 +213,22 @@ describe("the Go adapter", () => {
   })
 
   test("a hunt finds Figure 8, and tells it", async (context) => {
-    const story =
+    const trace =
       /Leader Completeness: broken at .* Shrunk from .* To see it: npx workshop lab leader-completeness --program/
     await runWithProgram(
       etcdAdapter(context, "old-term"),
       "simulate --until-failure --seed 5 --seeds 1",
       exitCodes.failure,
-      story,
+      trace,
     )
   })
 
   test.for([
-    { bug: "old-term", seed: 41, story: "Leader Completeness: broken" },
-    { bug: "any-log", seed: 2, story: "Leader Completeness: broken" },
-    { bug: "unread-vote", seed: 2, story: "A vote is never forgotten (section 5.2): broken" },
-  ])("finds the bug $bug", async ({ bug, seed, story }, context) => {
-    await runWithProgram(etcdAdapter(context, bug), `search --schedules 3 --seed ${seed}`, exitCodes.failure, story)
+    { bug: "old-term", seed: 41, trace: "Leader Completeness: broken" },
+    { bug: "any-log", seed: 2, trace: "Leader Completeness: broken" },
+    { bug: "unread-vote", seed: 2, trace: "A vote is never forgotten (section 5.2): broken" },
+  ])("finds the bug $bug", async ({ bug, seed, trace }, context) => {
+    await runWithProgram(etcdAdapter(context, bug), `search --schedules 3 --seed ${seed}`, exitCodes.failure, trace)
   })
 })
 

@@ -19,26 +19,26 @@ const bugs = [
   {
     what: "installs an older snapshot over newer state",
     seed: 13,
-    story:
+    trace:
       /never goes back .*: broken.* is asked to take a snapshot.* receives Image .* lets its commit index fall from/,
     edits: [inCompacting("if image.length > self.decided + 1:", "if True:")],
   },
   {
     what: "keeps a log that conflicts with a snapshot",
     seed: 17,
-    story: /keeps the entries after that one.* \| \(2\) 1 follower/,
+    trace: /keeps the entries after that one.* \| \(2\) 1 follower/,
     edits: [inCompacting(conflicts, "if False:")],
   },
   {
     what: "deletes a log that agrees with a snapshot",
     seed: 59,
-    story: /deletes the entries after it/,
+    trace: /deletes the entries after it/,
     edits: [inCompacting(conflicts, "if True:")],
   },
   {
     what: "does not restore its state machine after a restart",
     seed: 2,
-    story: /which only its snapshot has.* crashes and restarts/,
+    trace: /which only its snapshot has.* crashes and restarts/,
     edits: [
       inCompacting(
         'stored["image"])\n            self.restore()',
@@ -49,25 +49,25 @@ const bugs = [
   {
     what: "saves a snapshot without its contents",
     seed: 2,
-    story: /It holds no commands, but .* have x=1/,
+    trace: /It holds no commands, but .* have x=1/,
     edits: [savesNoCommands],
   },
   {
     what: "sends its current state as an older snapshot",
     seed: 2,
-    story: /It holds x=1, x=2.*, but the committed entries up to/,
+    trace: /It holds x=1, x=2.*, but the committed entries up to/,
     edits: [inCompacting("Image(self.epoch, *self.image)", "Image(self.epoch, *self.image[:2], self.commands)")],
   },
   {
     what: "gives a snapshot the current term",
     seed: 1,
-    story: /but the committed entry \d is from term 1.* n1 \| \(3\)/,
+    trace: /but the committed entry \d is from term 1.* n1 \| \(3\)/,
     edits: [inCompacting("self.epoch_before(self.decided + 1), self.commands", "self.epoch, self.commands")],
   },
   {
     what: "discards entries that are not committed",
     seed: 2,
-    story: /but no server has committed entry/,
+    trace: /but no server has committed entry/,
     edits: [
       inCompacting(
         "self.discard(self.decided + 1, self.epoch_before(self.decided + 1)",
@@ -78,17 +78,17 @@ const bugs = [
   {
     what: "votes as if a log that is all in a snapshot were empty",
     seed: 18,
-    story: /Leader Completeness: broken.* is asked to take a snapshot/,
+    trace: /Leader Completeness: broken.* is asked to take a snapshot/,
     edits: [
       inRaft("ballot.newest >= self.newest()", "(len(self.history) == self.base or ballot.newest >= self.newest())"),
     ],
   },
 ]
 
-for (const { what, seed, story, edits } of bugs) {
+for (const { what, seed, trace, edits } of bugs) {
   test(`finds a Raft that ${what}, and the lab shows the same`, async (context) => {
     const program = pythonAdapter(context, ...withSnapshots, ...edits)
-    const out = await runWithProgram(program, `search --schedules 1 --seed ${seed}`, exitCodes.failure, story)
+    const out = await runWithProgram(program, `search --schedules 1 --seed ${seed}`, exitCodes.failure, trace)
 
     await expectSameInLab({ program }, out)
   })
@@ -99,9 +99,9 @@ test("a search names each rule that it saw broken, and puts a forgotten vote bef
   const program = pythonAdapter(context, ...withSnapshots, inCompacting(conflicts, "if False:"), savesNoVote)
   const search = "search --seed 17 --schedules 4"
 
-  const story =
+  const trace =
     /breaks a rule\. Entries after a .* breaks a rule\. A vote is .* A vote is never forgotten [^:]*: broken/
-  const out = await runWithProgram(program, search, exitCodes.failure, story)
+  const out = await runWithProgram(program, search, exitCodes.failure, trace)
   await expectSameInLab({ program }, out)
 
   const list = /2 findings .* 1\. A vote is never forgotten .* 2\. Entries after a snapshot/
@@ -165,8 +165,8 @@ for (const { what, servers, edits } of busyServers) {
   })
 }
 
-test("simulate asks for snapshots too, and a hunt's story has them", async (context) => {
+test("simulate asks for snapshots too, and a hunt's trace has them", async (context) => {
   const program = pythonAdapter(context, ...withSnapshots, savesNoCommands)
-  const story = /A snapshot stands for .* Shrunk from .* is asked to take a snapshot/
-  await runWithProgram(program, "simulate --faults nemesis --servers 3 --seed 3", exitCodes.failure, story)
+  const trace = /A snapshot stands for .* Shrunk from .* is asked to take a snapshot/
+  await runWithProgram(program, "simulate --faults nemesis --servers 3 --seed 3", exitCodes.failure, trace)
 })

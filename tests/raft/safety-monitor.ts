@@ -2,13 +2,13 @@ import { fail } from "#suite"
 import type { AppendEntriesResponse, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Violation } from "../../projects/08-testing/contract.ts"
 import { figure3Meanings } from "../../workshop/raft/link/meanings.ts"
-import { brokenLaw, emptyHistory, figure3, inspect, lastDifference, remember, type Stepped } from "./reference.ts"
+import { brokenInvariant, emptyHistory, figure3, inspect, lastDifference, remember, type Stepped } from "./reference.ts"
 
 /**
- * Records what a cluster has done so far. After each server's step, it checks the single-server laws and the properties
+ * Records what a cluster has done so far. After each server's step, it checks the single-server invariants and the properties
  * in Figure 3. It uses only states and effects.
  */
-export class History {
+export class SafetyMonitor {
   readonly #nodes = new Map<ServerId, RaftNode>()
   #history = emptyHistory
 
@@ -22,13 +22,13 @@ export class History {
     this.step({ before: this.#nodes.get(node.id) ?? node, after: node, effects: [] })
   }
 
-  /** Records one step of a server. Throws if the step breaks a law, or if the cluster now breaks a property. */
+  /** Records one step of a server. Throws if the step breaks an invariant, or if the cluster now breaks a property. */
   step(step: Stepped): void {
-    checkLaws(step)
+    checkInvariants(step)
     this.record(step)
   }
 
-  /** Like `step`, for a step that is known to keep the laws. */
+  /** Like `step`, for a step that is known to keep the invariants. */
   record(step: Stepped): void {
     const { before, after } = step
     this.#nodes.set(after.id, after)
@@ -58,8 +58,8 @@ export class History {
 }
 
 /** Checks one step of a server, independently of the other servers. */
-export function checkLaws(step: Stepped): void {
-  requireNone(brokenLaw(step))
+export function checkInvariants(step: Stepped): void {
+  requireNone(brokenInvariant(step))
 }
 
 function requireNone(violation: Violation | null): void {

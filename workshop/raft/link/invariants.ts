@@ -1,15 +1,15 @@
 import type { Always, Transition, Property } from "../../../projects/08-testing/contract.ts"
 
 /** A property of one step of one server. */
-export interface Law extends Always {
+export interface Invariant extends Always {
   broken(step: Pick<Transition, "before" | "after" | "effects">): string | null
 }
 
 /** What a search checks besides project 8's properties. */
-export interface Laws {
+export interface Invariants {
   /** The most dangerous comes first. */
-  readonly laws: readonly Law[]
-  /** How many steps are checked against the laws, which is slow. */
+  readonly invariants: readonly Invariant[]
+  /** How many steps are checked against the invariants, which is slow. */
   readonly watchedSteps: number
   readonly moreProperties?: readonly Property[]
 }

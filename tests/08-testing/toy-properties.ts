@@ -6,7 +6,7 @@ import type { Always, Transition, Property, Sometimes } from "../../projects/08-
 export const sometimesNames = ["a leader is elected", "an entry is committed", "entries are committed in two terms"]
 
 /** Properties of the protocols in `protocols.ts`. Those protocols keep their counters in `commitIndex`. */
-export const laws = {
+export const toyProperties = {
   never: (n: number) => noServer(`never-${n}`, ({ commitIndex }) => commitIndex === n),
   votesBelow: (n: number) => noServer(`votes-below-${n}`, ({ votesGranted }) => votesGranted.length >= n),
   noNotedLeader: noServer("no-noted-leader", ({ commitIndex, role, votesGranted }) => {

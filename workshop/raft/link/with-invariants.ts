@@ -1,8 +1,8 @@
 /**
- * Makes project 8's tools check laws too: rules about a single step, such as "terms never go down".
+ * Makes project 8's tools check invariants too: rules about a single step, such as "terms never go down".
  *
- * Harm, such as two leaders or a lost entry, makes a more convincing counterexample than a broken law. So the tools
- * look for a violation of the safety properties first, and report a broken law only if they find none.
+ * Harm, such as two leaders or a lost entry, makes a more convincing counterexample than a broken invariant. So the tools
+ * look for a violation of the safety properties first, and report a broken invariant only if they find none.
  *
  * This file also runs in the browser.
  */
@@ -16,46 +16,54 @@ import type {
   World,
 } from "../../../projects/08-testing/contract.ts"
 import type { ExtendedRaft } from "../../../projects/08-testing/given/extensions.ts"
-import type { Law, Laws } from "./laws.ts"
+import type { Invariant, Invariants } from "./invariants.ts"
 
-type Step = Parameters<Law["broken"]>[0]
+type Step = Parameters<Invariant["broken"]>[0]
 
 /** Our solution to project 8, which exports a little more than the contract asks for. */
 export interface ReferenceTesting extends Testing {
-  readonly laws: readonly Law[]
-  brokenLaw(step: Step, among: readonly Law[]): Violation | null
+  readonly invariants: readonly Invariant[]
+  brokenInvariant(step: Step, among: readonly Invariant[]): Violation | null
   /** Chooses a random action. */
   suggest(world: World, next: () => number): Action
 }
 
-export interface TestingWithLaws extends Testing, Pick<ReferenceTesting, "suggest"> {
-  readonly laws: readonly Property[]
+export interface TestingWithInvariants extends Testing, Pick<ReferenceTesting, "suggest"> {
+  readonly invariants: readonly Property[]
   /**
-   * Calls `search` for the safety properties. If it finds nothing, but a step has broken a law, calls it again for
-   * `laws`.
+   * Calls `search` for the safety properties. If it finds nothing, but a step has broken an invariant, calls it again for
+   * `invariants`.
    * @param search  checks the wanted properties (by default, project 8's). `found` is `null` if they all hold
-   * @param onBrokenLaw  called at once for each law, at the first step that breaks it
+   * @param onBrokenInvariant  called at once for each invariant, at the first step that breaks it
    */
-  searchSafetyThenLaws<Result extends { readonly found: unknown }>(
+  searchSafetyThenInvariants<Result extends { readonly found: unknown }>(
     raft: Raft,
     search: (raft: Raft, wanted: { readonly properties?: readonly Property[] }) => Result,
-    onBrokenLaw?: (violation: Violation) => void,
+    onBrokenInvariant?: (violation: Violation) => void,
   ): Result
 }
 
-/** Checking the laws is slow, and broken ones tend to show up early. */
+/** Checking the invariants is slow, and broken ones tend to show up early. */
 const defaultWatchedSteps = 50_000
 
 /**
- * Wraps `tools`, which may be a learner's, so that they also look for broken laws, unless a caller names the
+ * Wraps `tools`, which may be a learner's, so that they also look for broken invariants, unless a caller names the
  * properties.
- * @param chosen  by default, the laws of our solution
+ * @param chosen  by default, the invariants of our solution
  */
-export function withLaws(ours: ReferenceTesting, tools: Testing = ours, chosen?: Laws): TestingWithLaws {
-  const { laws = ours.laws, watchedSteps = defaultWatchedSteps, moreProperties } = chosen ?? {}
+export function withInvariants(
+  ours: ReferenceTesting,
+  tools: Testing = ours,
+  chosen?: Invariants,
+): TestingWithInvariants {
+  const { invariants = ours.invariants, watchedSteps = defaultWatchedSteps, moreProperties } = chosen ?? {}
   const safety = moreProperties ? [...tools.properties, ...moreProperties] : tools.properties
 
-  const searchSafetyThenLaws: TestingWithLaws["searchSafetyThenLaws"] = (raft, search, onBrokenLaw) => {
+  const searchSafetyThenInvariants: TestingWithInvariants["searchSafetyThenInvariants"] = (
+    raft,
+    search,
+    onBrokenInvariant,
+  ) => {
     const broken = new Set<string>()
     let steps = 0
 
@@ -63,47 +71,47 @@ export function withLaws(ours: ReferenceTesting, tools: Testing = ours, chosen?:
       if (steps >= watchedSteps) return
       steps++
 
-      for (const law of laws) {
-        const violation = broken.has(law.name) ? null : ours.brokenLaw(step, [law])
+      for (const invariant of invariants) {
+        const violation = broken.has(invariant.name) ? null : ours.brokenInvariant(step, [invariant])
         if (violation === null) continue
 
-        broken.add(law.name)
-        onBrokenLaw?.(violation)
+        broken.add(invariant.name)
+        onBrokenInvariant?.(violation)
       }
     })
 
     const result = search(watched, moreProperties ? { properties: safety } : {})
     if (result.found !== null || broken.size === 0) return result
-    return search(raft, { properties: laws })
+    return search(raft, { properties: invariants })
   }
 
-  /** The safety properties if the schedule violates one, and otherwise the laws. */
+  /** The safety properties if the schedule violates one, and otherwise the invariants. */
   const propertiesFor = (raft: Raft, schedule: Schedule): readonly Property[] =>
-    tools.replay(raft, schedule, safety).violation ? safety : laws
+    tools.replay(raft, schedule, safety).violation ? safety : invariants
 
   return {
     ...ours,
     ...tools,
     properties: safety,
-    laws,
-    searchSafetyThenLaws,
+    invariants,
+    searchSafetyThenInvariants,
 
     search: (options) => {
       if (options.properties) return tools.search(options)
-      return searchSafetyThenLaws(options.raft, (raft, wanted) => tools.search({ ...options, raft, ...wanted }))
+      return searchSafetyThenInvariants(options.raft, (raft, wanted) => tools.search({ ...options, raft, ...wanted }))
     },
 
     exhaust: (options) => {
       if (options.properties) return tools.exhaust(options)
-      return searchSafetyThenLaws(options.raft, (raft, wanted) => tools.exhaust({ ...options, raft, ...wanted }))
+      return searchSafetyThenInvariants(options.raft, (raft, wanted) => tools.exhaust({ ...options, raft, ...wanted }))
     },
 
     replay: (raft, schedule, properties = propertiesFor(raft, schedule)) => tools.replay(raft, schedule, properties),
     shrink: (raft, schedule, properties = propertiesFor(raft, schedule)) => tools.shrink(raft, schedule, properties),
 
     explain: (raft, schedule, properties = propertiesFor(raft, schedule)) => {
-      const story = tools.explain(raft, schedule, properties)
-      return story + describeFirstBrokenLaw(tools, safety, laws, raft, schedule)
+      const trace = tools.explain(raft, schedule, properties)
+      return trace + describeFirstBrokenInvariant(tools, safety, invariants, raft, schedule)
     },
   }
 }
@@ -127,20 +135,20 @@ function observeSteps(raft: ExtendedRaft, observe: (step: Step) => void): Extend
   return { ...raft, step, restart: observedRestart }
 }
 
-/** The first step that breaks a law often comes long before there are two leaders or an entry is lost. */
-function describeFirstBrokenLaw(
+/** The first step that breaks an invariant often comes long before there are two leaders or an entry is lost. */
+function describeFirstBrokenInvariant(
   { replay }: Testing,
   safety: readonly Property[],
-  laws: readonly Law[],
+  invariants: readonly Invariant[],
   raft: Raft,
   schedule: Schedule,
 ): string {
-  const { violation, schedule: taken } = replay(raft, schedule, laws)
+  const { violation, schedule: taken } = replay(raft, schedule, invariants)
   if (!violation) return ""
 
   const { property, what } = violation
-  const isLaw = laws.some(({ name }) => name === property)
-  if (!isLaw) return "" // a step threw an error
+  const isInvariant = invariants.some(({ name }) => name === property)
+  if (!isInvariant) return "" // a step threw an error
 
   const isSafe = !replay(raft, schedule, safety).violation
   if (isSafe) {

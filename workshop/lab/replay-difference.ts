@@ -1,5 +1,5 @@
 /**
- * A scene's notes tell the story of one Raft. This file compares two replays, to find out how far the notes are also
+ * A scene's notes describe the run of one Raft. This file compares two replays, to find out how far the notes are also
  * true of another Raft.
  */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
@@ -23,11 +23,15 @@ export interface ReplayDifference {
  * Compares two replays up to the first action that differs. Every step must have the same visible result. A step with a
  * note must also agree in everything that the note may describe.
  */
-export function firstDifference(story: Replay, replay: Replay, notes: readonly Note[] = []): ReplayDifference | null {
-  const shared = countSharedActions(story.actions, replay.actions)
+export function firstDifference(
+  original: Replay,
+  replay: Replay,
+  notes: readonly Note[] = [],
+): ReplayDifference | null {
+  const shared = countSharedActions(original.actions, replay.actions)
   for (const [at, now] of replay.states.slice(0, shared + 1).entries()) {
-    const before = story.states[at - 1]
-    const old = story.states[at]
+    const before = original.states[at - 1]
+    const old = original.states[at]
     if (!before || !old) continue
     if (visibleResult(old) !== visibleResult(now)) return { at, detail: null, before, old, now }
 
@@ -38,14 +42,14 @@ export function firstDifference(story: Replay, replay: Replay, notes: readonly N
     if (detail !== null) return { at, detail, before, old, now }
 
     const asksAboutNext = note.ask === true && at < shared
-    if (asksAboutNext && stepMessageKey(story.states[at + 1]) !== stepMessageKey(replay.states[at + 1])) {
+    if (asksAboutNext && stepMessageKey(original.states[at + 1]) !== stepMessageKey(replay.states[at + 1])) {
       return { at, detail: "the next message", before, old, now }
     }
   }
   return null
 }
 
-/** The notes that are true of a replay that first differs from the story at `difference`. */
+/** The notes that are true of a replay that first differs from the original run at `difference`. */
 export const notesBefore = (notes: readonly Note[], difference: ReplayDifference | null): readonly Note[] =>
   notes.filter(({ at }) => at < (difference?.at ?? Infinity))
 
@@ -123,7 +127,7 @@ function messageKey(message: AnyMessage): string {
   return JSON.stringify([type, from, to, term, entries, isYes(message), matchIndex])
 }
 
-/** The last note for a replay that differs from the story; `null` if it violates a property, which is shown instead. */
+/** The last note for a replay that differs from the original run; `null` if it violates a property, which is shown instead. */
 export function describeEnding(states: readonly ClusterState[]): string | null {
   if (firstViolation(states) !== -1) return null
 

@@ -14,25 +14,25 @@ export interface Stepped {
 }
 
 /** A property of a single step of one server. `broken` describes the violation, or returns null if there is none. */
-export interface Law extends Always {
+export interface Invariant extends Always {
   broken(step: Stepped): string | null
 }
 
 /**
  * Rules that no step may break, on any server, for any event, and with any set of project 11 chapters. All the tools
- * check these laws, as do the suites for projects 5 to 7 and 11. The Figure 3 properties cover the whole cluster, and a
- * lot may have to go wrong before one is violated. A law, by contrast, is broken as soon as the faulty step occurs.
+ * check these invariants, as do the suites for projects 5 to 7 and 11. The Figure 3 properties cover the whole cluster, and a
+ * lot may have to go wrong before one is violated. An invariant, by contrast, is broken as soon as the faulty step occurs.
  * The most dangerous to break come first.
  */
-export const laws: readonly Law[] = [
+export const invariants: readonly Invariant[] = [
   // Section 5.1.
-  law("Terms never go down", ({ before, after }) => {
+  invariant("Terms never go down", ({ before, after }) => {
     if (after.currentTerm >= before.currentTerm) return null
     return `${after.id} went from term ${String(before.currentTerm)} to term ${String(after.currentTerm)}`
   }),
 
   // Section 5.2.
-  law("One vote per term", ({ before, after }) => {
+  invariant("One vote per term", ({ before, after }) => {
     if (after.currentTerm !== before.currentTerm || before.votedFor === null) return null
     if (after.votedFor === before.votedFor) return null
 
@@ -41,14 +41,14 @@ export const laws: readonly Law[] = [
   }),
 
   // Figure 3.
-  law("A leader only appends", ({ before, after }) => {
+  invariant("A leader only appends", ({ before, after }) => {
     if (before.role !== "leader" || after.role !== "leader" || before.currentTerm !== after.currentTerm) return null
     if (lastDifference(before.log, after.log, lastIndex(before.log)) === null) return null
     return `leader ${after.id} had ${formatLog(before.log)} and now has ${formatLog(after.log)}`
   }),
 
   // Section 5.3.
-  law("Committed entries stay in the log", ({ before, after }) => {
+  invariant("Committed entries stay in the log", ({ before, after }) => {
     const hasChanged = lastDifference(before.log, after.log, before.commitIndex) !== null
     if (hasChanged || after.commitIndex > lastIndex(after.log)) {
       const committed = ({ commitIndex, log }: RaftNode) => `up to ${String(commitIndex)} of ${formatLog(log)}`
@@ -60,7 +60,7 @@ export const laws: readonly Law[] = [
   }),
 
   // Figure 2.
-  law("Committed entries are applied in order, each once", ({ before, after, effects }) => {
+  invariant("Committed entries are applied in order, each once", ({ before, after, effects }) => {
     let last = before.lastApplied
     for (const effect of effects) {
       if (effect.type === "restore") last = effect.snapshot.lastIncludedIndex
@@ -85,7 +85,7 @@ export const laws: readonly Law[] = [
     )
   }),
 
-  law("An accepted command is a new entry (project 5)", ({ before, after, effects }) => {
+  invariant("An accepted command is a new entry (project 5)", ({ before, after, effects }) => {
     let last = lastIndex(before.log)
     for (const effect of effects) {
       if (effect.type !== "accepted") continue
@@ -101,7 +101,7 @@ export const laws: readonly Law[] = [
   }),
 
   // Figure 2.
-  law("A message agrees with its sender's state", ({ before, after, effects }) => {
+  invariant("A message agrees with its sender's state", ({ before, after, effects }) => {
     for (const effect of effects) {
       if (effect.type !== "send") continue
       const wrong = findInconsistency(before, after, effect.message)
@@ -110,21 +110,21 @@ export const laws: readonly Law[] = [
     return null
   }),
 
-  law("A snapshot is needed only for compacted entries (project 5)", ({ after, effects }) => {
+  invariant("A snapshot is needed only for compacted entries (project 5)", ({ after, effects }) => {
     if (after.log.base.index > 0 || !effects.some(({ type }) => type === "needSnapshot")) return null
     return `${after.id} asks for a snapshot, but still has its whole log: ${formatLog(after.log)}`
   }),
 ]
 
-function law(name: string, broken: Law["broken"]): Law {
+function invariant(name: string, broken: Invariant["broken"]): Invariant {
   return { kind: "always", of: "step", name, broken }
 }
 
-/** Returns the first law that a step breaks, with a description of the violation. */
-export function brokenLaw(step: Stepped, among = laws): Violation | null {
-  for (const law of among) {
-    const what = law.broken(step)
-    if (what !== null) return { property: law.name, what }
+/** Returns the first invariant that a step breaks, with a description of the violation. */
+export function brokenInvariant(step: Stepped, among = invariants): Violation | null {
+  for (const invariant of among) {
+    const what = invariant.broken(step)
+    if (what !== null) return { property: invariant.name, what }
   }
   return null
 }

@@ -1,5 +1,5 @@
 /**
- * Tests the "story" that `search` prints for a failure: hangs and exits, an adapter's choices and notes, warnings, and
+ * Tests the "trace" that `search` prints for a failure: hangs and exits, an adapter's choices and notes, warnings, and
  * more than one finding.
  */
 import { spawn } from "node:child_process"
@@ -18,7 +18,7 @@ const onVote = (line: string): Edit =>
 
 const inReply = (fields: string): Edit => inAdapter("            **done,\n", `            **done, ${fields},\n`)
 
-describe("a Raft gets its story if it", () => {
+describe("a Raft gets its trace if it", () => {
   test.for<readonly [string, RegExp, Edit]>([
     [
       "exits",
@@ -38,9 +38,9 @@ describe("a Raft gets its story if it", () => {
       /broken after 2 actions.* crashes and restarts\. It throws an exception/,
       inRaft("        self.decided = -1", "        assert not stored\n        self.decided = -1"),
     ],
-  ])("%s", async ([, story, edit], context) => {
+  ])("%s", async ([, trace, edit], context) => {
     const program = pythonAdapter(context, edit)
-    const out = await runWithProgram(program, "search --schedules 20", exitCodes.failure, story)
+    const out = await runWithProgram(program, "search --schedules 20", exitCodes.failure, trace)
 
     await expectSameInLab({ program }, out)
   })
@@ -51,9 +51,9 @@ describe("a Raft gets its story if it", () => {
       { start: 60, reply: 0.5 },
     )
     onTestFinished(() => program?.close())
-    const { raft, laws } = program ?? expect.fail()
+    const { raft, invariants } = program ?? expect.fail()
 
-    const testing = await linkTesting(reference, laws)
+    const testing = await linkTesting(reference, invariants)
     const { schedule } = testing.search({ raft, servers: 3, seed: 1, schedules: 1 }).found ?? expect.fail()
 
     expect(testing.explain(raft, schedule)).toMatch(/never hangs: broken.* receives Vote .* gives no reply/s)
@@ -76,7 +76,7 @@ test("a missing flush gets a hint, long before the adapter's time is up", async 
   expect(firstOutput).toMatch(/^No reply from the adapter yet.*flush/)
 })
 
-test("a story has the choices that it needs, and their notes", async (context) => {
+test("a trace has the choices that it needs, and their notes", async (context) => {
   const program = pythonAdapter(
     context,
     inReply('"choices": ["a cat walks by", "the guard falls asleep (50%)"], "note": vars(self).pop("note", None)'),
@@ -192,7 +192,7 @@ describe("--keep-going", () => {
   })
 })
 
-test("a story and its scene keep their commands if the bug depends on them", async (context) => {
+test("a trace and its scene keep their commands if the bug depends on them", async (context) => {
   const program = pythonAdapter(
     context,
     inRaft("    def submit(self, command):\n", '    def submit(self, command):\n        assert command != "=5"\n'),

@@ -9,12 +9,12 @@ import { loadRaft } from "../../raft/scenes/load-raft.ts"
 import { applyFrames, firstViolation, SceneReplayer, type ClusterState, type Replay } from "../../raft/scenes/replay.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
-import { describeEnding, firstDifference, notesBefore } from "../../lab/story.ts"
+import { describeEnding, firstDifference, notesBefore } from "../../lab/replay-difference.ts"
 
 const testing = await linkTesting(reference)
 
 /** The scenes that a learner's projects 4 to 7 can play, each with its replay on the Raft that its notes describe. */
-const stories: { readonly name: string; readonly scene: Scene; readonly story: Replay }[] = []
+const annotatedScenes: { readonly name: string; readonly scene: Scene; readonly annotated: Replay }[] = []
 
 for (const [name, scene] of Object.entries(courseScenes())) {
   const needsProject11 =
@@ -23,7 +23,7 @@ for (const [name, scene] of Object.entries(courseScenes())) {
 
   const { servers, actions } = scene
   const { initial, frames } = (await loadRaft(scene.raft)).replay({ servers, actions, seed: 0 })
-  stories.push({ name, scene, story: { actions, states: applyFrames(initial, frames, actions) } })
+  annotatedScenes.push({ name, scene, annotated: { actions, states: applyFrames(initial, frames, actions) } })
 }
 
 function play(raft: Raft, { servers, actions }: Scene): Replay {
@@ -86,12 +86,12 @@ const variants = raftMutants().flatMap(({ stage, variants }) => variants.map((va
 
 test.each(variants)("$stage.n $variant.id: no scene tells what did not happen", async ({ stage, variant }) => {
   const raft = await linkMutant(stage, variant)
-  for (const { name, scene, story } of stories) {
+  for (const { name, scene, annotated } of annotatedScenes) {
     const replay = play(raft, scene)
     const { states } = replay
     expect(firstViolation(states), name).toBe(-1)
 
-    const difference = firstDifference(story, replay, scene.notes)
+    const difference = firstDifference(annotated, replay, scene.notes)
     for (const { at, text } of notesBefore(scene.notes, difference)) {
       const skipped = states.slice(0, at + 1).filter(({ frame }) => frame?.possible === false)
       expect(skipped, `${name}, ${text}`).toEqual([])
@@ -102,11 +102,11 @@ test.each(variants)("$stage.n $variant.id: no scene tells what did not happen", 
 
 test("our Raft keeps every note of the scenes that were written for it, and each phrase that is tested occurs", async () => {
   const raft = await linkRaft(reference)
-  for (const { name, scene, story } of stories.filter(({ scene }) => scene.raft === "solutions")) {
-    expect(firstDifference(story, play(raft, scene), scene.notes), name).toBe(null)
+  for (const { name, scene, annotated } of annotatedScenes.filter(({ scene }) => scene.raft === "solutions")) {
+    expect(firstDifference(annotated, play(raft, scene), scene.notes), name).toBe(null)
   }
 
-  const texts = stories.flatMap(({ scene }) => scene.notes.map(({ text }) => text)).join("\n")
+  const texts = annotatedScenes.flatMap(({ scene }) => scene.notes.map(({ text }) => text)).join("\n")
   for (const { phrase } of claims) expect(texts).toMatch(phrase)
 })
 

@@ -2,7 +2,7 @@
 
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Always, Transition, Violation } from "../../../projects/08-testing/contract.ts"
-import type { Law, Laws } from "../link/laws.ts"
+import type { Invariant, Invariants } from "../link/invariants.ts"
 import { isProgramNode, type ProgramNode } from "./program-node.ts"
 import type { ServerFailure } from "./protocol.ts"
 
@@ -12,39 +12,44 @@ export const appliedInOrder = "Committed commands are applied in order, each onc
 export const snapshotsAreCommitted = "A snapshot stands for the committed entries (section 7)"
 export const neverBack = "A state machine never goes back (section 7)"
 
-export const failureRules: Readonly<Record<ServerFailure["kind"], string>> = {
+export const failureInvariants: Readonly<Record<ServerFailure["kind"], string>> = {
   exception: "A server never throws an exception",
   hang: "A server never hangs",
   exit: "A server never exits",
 }
 
-const law = (name: string, broken: Law["broken"]): Law => ({ kind: "always", of: "step", name, broken })
+const invariant = (name: string, broken: Invariant["broken"]): Invariant => ({
+  kind: "always",
+  of: "step",
+  name,
+  broken,
+})
 
 /**
  * A rule that needs more than two states. `program-raft.ts` checks it, and this only reads the report that it leaves.
  */
-const reportedLaw = (name: string): Law =>
-  law(name, ({ before, after }) => {
+const reportedInvariant = (name: string): Invariant =>
+  invariant(name, ({ before, after }) => {
     const broken = after !== before && isProgramNode(after) ? after.report.broken : null
     return broken?.property === name ? broken.what : null
   })
 
 const majority: Always = { kind: "always", of: "state", name: majorityFirst, broken: earlyCommit }
 
-/** A search stops at a broken property. After a broken law, it goes on to see whether a property breaks too. */
-export const rules: Laws = {
+/** A search stops at a broken property. After a broken invariant, it goes on to see whether a property breaks too. */
+export const programInvariants: Invariants = {
   // A forgotten vote can elect two leaders. Figure 13 is last because breaking it rarely does harm (ADR 45).
-  laws: [
-    reportedLaw(votesStay),
-    law("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),
-    law("Entries after a snapshot stay unless they conflict with it (Figure 13)", ({ before, after }) =>
+  invariants: [
+    reportedInvariant(votesStay),
+    invariant("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),
+    invariant("Entries after a snapshot stay unless they conflict with it (Figure 13)", ({ before, after }) =>
       wrongEntriesAfterSnapshot(before, after),
     ),
   ],
   watchedSteps: Infinity,
   moreProperties: [
     majority,
-    ...[...Object.values(failureRules), appliedInOrder, snapshotsAreCommitted, neverBack].map(reportedLaw),
+    ...[...Object.values(failureInvariants), appliedInOrder, snapshotsAreCommitted, neverBack].map(reportedInvariant),
   ],
 }
 

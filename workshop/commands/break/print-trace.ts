@@ -1,5 +1,5 @@
 /**
- * Shrinks a failing schedule and prints it as a story, action by action, for `search`, `exhaust`, `simulate` and
+ * Shrinks a failing schedule and prints it as a trace, action by action, for `search`, `exhaust`, `simulate` and
  * `hunt`.
  */
 
@@ -16,13 +16,13 @@ import { printWarning } from "./effort.ts"
 type Subject = Pick<Chosen, "program" | "unusual"> & { readonly raft: Raft }
 
 /**
- * Prints the story and the command that opens it in the lab.
+ * Prints the trace and the command that opens it in the lab.
  * @param schedule   one that always breaks a property
- * @param earlierCount  how many stories about that property this command has told already. Their scenes are not
+ * @param earlierCount  how many traces about that property this command has told already. Their scenes are not
  *   replaced
- * @returns the violation as the story has it
+ * @returns the violation as the trace has it
  */
-export function printStory(
+export function printTrace(
   testing: Testing,
   { raft, program, unusual }: Subject,
   schedule: Schedule,
@@ -35,12 +35,12 @@ export function printStory(
   const took = ((performance.now() - started) / 1000).toFixed(2)
   print(`Shrunk from ${count(schedule.actions.length, "action")} to ${smallest.actions.length} in ${took} s.\n`)
 
-  const story = testing.explain(raft, smallest)
+  const trace = testing.explain(raft, smallest)
   const { violation } = testing.replay(raft, smallest)
   const property = violation?.property ?? ""
   if (unusual !== undefined) printWarning(`${unusual} The lab cannot show this cluster.`)
-  print(wrapForTerminal(story))
-  print(`${dim(wrap(describeStory(property, story), 0))}\n`)
+  print(wrapForTerminal(trace))
+  print(`${dim(wrap(describeTrace(property, trace), 0))}\n`)
 
   program?.adviceFor(property, smallest.actions).forEach(printWarning)
   if (unusual === undefined) saveSchedule(testing, raft, smallest, choice, earlierCount).forEach(print)
@@ -68,32 +68,32 @@ function shrinkWithProgress(testing: Testing, raft: Raft, schedule: Schedule): S
 const maxHappenings = 10_000
 
 /**
- * Turns a hunt into a schedule, which has no clock, and prints its story.
+ * Turns a hunt into a schedule, which has no clock, and prints its trace.
  * @returns false if the schedule breaks no property, as with most failures to make progress
  */
-export function printHuntStory(testing: Testing, subject: Subject, { happenings }: Hunted, choice: Choice): boolean {
+export function printHuntTrace(testing: Testing, subject: Subject, { happenings }: Hunted, choice: Choice): boolean {
   const schedule = scheduleOf(testing, subject.raft, happenings.slice(0, maxHappenings))
   if (!isDeterministic(testing, subject.raft, schedule)) return false
 
   print("")
-  printStory(testing, subject, schedule, choice)
+  printTrace(testing, subject, schedule, choice)
   return true
 }
 
 const committedEntry = /\[\d+\]/
 const compactedEntryInTable = /\|.*\((-?\d+|\?)\)/
 
-/** Explains a story's notation, for a reader who has not written project 8. */
-function describeStory(property: string, story: string): string {
+/** Explains a trace's notation, for a reader who has not written project 8. */
+function describeTrace(property: string, trace: string): string {
   const meaning = figure3Meanings.get(property)
   return [
     meaning !== undefined && `${property} is one of Raft's five safety properties: ${meaning.toLowerCase()}.`,
     "An action is one event of the counterexample; those that were not needed have been left out.",
     "The tables show each log by the terms of its entries.",
-    committedEntry.test(story) && "Brackets mean that the server has committed the entry.",
-    compactedEntryInTable.test(story) &&
+    committedEntry.test(trace) && "Brackets mean that the server has committed the entry.",
+    compactedEntryInTable.test(trace) &&
       "Parentheses mean that a snapshot has replaced the entry; it keeps only the last term.",
-    story.includes("(?)") && "A question mark means that the workshop cannot see which term the server has there.",
+    trace.includes("(?)") && "A question mark means that the workshop cannot see which term the server has there.",
   ]
     .filter((sentence) => sentence !== false)
     .join(" ")
