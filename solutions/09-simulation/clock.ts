@@ -71,16 +71,16 @@ class Heap {
   /** Adds the item at the end, then moves it up past any items that are due later. */
   push(item: Due): void {
     const items = this.#items
-    let place = items.length
-    while (place > 0) {
-      const parentPlace = (place - 1) >> 1
-      const parent = items[parentPlace]
+    let index = items.length
+    while (index > 0) {
+      const parentIndex = (index - 1) >> 1
+      const parent = items[parentIndex]
       if (!parent || isBefore(parent, item)) break
 
-      items[place] = parent
-      place = parentPlace
+      items[index] = parent
+      index = parentIndex
     }
-    items[place] = item
+    items[index] = item
   }
 
   /** Replaces the first item with the last, then moves that item down past any items that are due earlier. */
@@ -89,18 +89,18 @@ class Heap {
     const item = items.pop()
     if (!item || items.length === 0) return
 
-    let place = 0
+    let index = 0
     for (;;) {
-      const left = 2 * place + 1
-      const childPlace = this.#earlierOf(left, left + 1)
-      const child = items[childPlace]
+      const left = 2 * index + 1
+      const childIndex = this.#earlierOf(left, left + 1)
+      const child = items[childIndex]
       if (!child) break
       if (isBefore(item, child)) break
 
-      items[place] = child
-      place = childPlace
+      items[index] = child
+      index = childIndex
     }
-    items[place] = item
+    items[index] = item
   }
 
   /** Of two neighbouring places, returns the one whose item is due first. If the second is empty, returns the first. */

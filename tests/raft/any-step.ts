@@ -38,7 +38,7 @@ function checkStep(project: Stepper, before: RaftNode, event: RaftEvent): RaftNo
     return state
   } catch (failure) {
     return rethrow(failure, formatStep(before, event) + formatActed(acted) + formatStateAtThrow(failure), {
-      trail: lastCall(),
+      callTrace: lastCall(),
     })
   }
 }

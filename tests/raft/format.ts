@@ -1,7 +1,7 @@
 /** Formats servers, logs and events for failure messages. */
 import type { Log, Message, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import { show, showOnOneLine } from "#suite"
-import { stepSoFar } from "../../workshop/suite/trail.ts"
+import { stepSoFar } from "../../workshop/suite/call-trace.ts"
 import { server } from "./build.ts"
 import * as shapes from "./shapes.ts"
 import { termsOf } from "./reference.ts"

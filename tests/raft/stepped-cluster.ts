@@ -53,7 +53,7 @@ export class Cluster extends Network<RaftNode, Message> {
     } catch (failure) {
       // The earlier steps were right, so a wrong one can be understood without them.
       const trace = isStepAtFault && !inFull() ? formatStep(before, event) : this.trace()
-      return rethrow(failure, trace + formatActed(acted) + formatStateAtThrow(failure), { trail: lastCall() })
+      return rethrow(failure, trace + formatActed(acted) + formatStateAtThrow(failure), { callTrace: lastCall() })
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * The order in which a learner who follows the spec can make checks pass. `verify/steps.ts` proves it. A "step" here is
+ * The order in which a learner who follows the spec can make checks pass. `verify/lesson-steps.ts` proves it. A "step" here is
  * a section of the spec that has rules, and a "group" is the checks whose ids begin alike, such as `4c`.
  */
 import { groupOf } from "./core.ts"
@@ -20,14 +20,14 @@ const isLong = ({ timeFactor }: OrderedCheck): boolean => timeFactor > 1
  * The step after which a check can pass: the step of the last rule that it cites, but not before its group's first
  * step. A long check may reach any of its group's code, so it waits for the group's last step.
  */
-export function stepOf({ rules }: Rules, check: OrderedCheck): number {
+export function lessonStepOf({ rules }: Rules, check: OrderedCheck): number {
   const cited = rules.filter(({ number }) => check.rules.includes(number))
   const steps = stepsOfGroup({ rules }, groupOf(check))
   const earliest = isLong(check) ? steps.at(-1) : steps[0]
   return Math.max(earliest ?? 0, ...cited.map(({ step }) => step))
 }
 
-export const firstStepOf = (spec: Rules, group: string): number => stepsOfGroup(spec, group)[0] ?? 0
+export const firstLessonStepOf = (spec: Rules, group: string): number => stepsOfGroup(spec, group)[0] ?? 0
 
 /** A group that has no rules of its own, such as one of corner cases, follows the groups with earlier letters. */
 function stepsOfGroup({ rules }: Rules, group: string): readonly number[] {
@@ -47,7 +47,7 @@ function stepsOfGroup({ rules }: Rules, group: string): readonly number[] {
  */
 export function inPageOrder<C extends OrderedCheck>(spec: Rules, checks: readonly C[]): readonly C[] {
   const placed = checks.map((check) => {
-    const step = stepOf(spec, check)
+    const step = lessonStepOf(spec, check)
     const hasWaited = !spec.rules.some((rule) => rule.step === step && rule.group === groupOf(check))
     return { check, step, hasWaited: Number(hasWaited), isLong: Number(isLong(check)) }
   })
@@ -66,9 +66,9 @@ export function waitsFor<C extends OrderedCheck>(
   check: OrderedCheck,
   others: readonly C[],
 ): C | undefined {
-  const step = stepOf(spec, check)
-  if (step === firstStepOf(spec, groupOf(check))) return undefined
-  return inPageOrder(spec, others).find((other) => stepOf(spec, other) < step)
+  const step = lessonStepOf(spec, check)
+  if (step === firstLessonStepOf(spec, groupOf(check))) return undefined
+  return inPageOrder(spec, others).find((other) => lessonStepOf(spec, other) < step)
 }
 
 /**

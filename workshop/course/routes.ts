@@ -7,7 +7,7 @@ import { root } from "../lib/root.ts"
 
 /**
  * The orders in which a learner can take the projects. "Raft first" has elections second, so that the learner's own
- * code elects a leader early. Our code stands in for what comes later: see `run/stand-ins.ts`.
+ * code elects a leader early. Our code stands in for what comes later: see `run/project-fallbacks.ts`.
  */
 const orders = {
   whole: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11],

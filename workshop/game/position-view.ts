@@ -15,14 +15,14 @@ export interface PositionOptions {
   /** The message that is travelling just now. */
   readonly flight?: Flight | null | undefined
   /** Whether to keep room for messages. Default: yes. */
-  readonly hasLanes?: boolean
+  readonly hasGutters?: boolean
   /** In a level about votes, servers show whom they have voted for, and there is no client. */
   readonly showsVotes: boolean
 }
 
 export function positionView(
   position: Position,
-  { selection, marks = [], flight = null, hasLanes = true, showsVotes }: PositionOptions,
+  { selection, marks = [], flight = null, hasGutters = true, showsVotes }: PositionOptions,
 ): Markup {
   const rows = position.nodes.map((node) => ({
     ...rowOf(node, position.nodes, marks),
@@ -32,7 +32,7 @@ export function positionView(
   return boardView(rows, {
     selection,
     above: showsVotes ? html`` : clientView(position, marks),
-    messages: hasLanes ? messagesOnBoard(position, flight) : undefined,
+    messages: hasGutters ? messagesOnBoard(position, flight) : undefined,
   })
 }
 

@@ -57,9 +57,9 @@ export async function loadCrossing(name: string): Promise<CrossingGraph> {
   }
 
   try {
-    return await loadForPage(name, "crossing", stage, "ours", async ({ fillIn, ...source }, what) => {
+    return await loadForPage(name, "crossing", stage, "ours", async ({ fallbackScope, ...source }, what) => {
       // Fill in only optional functions, since each crossing's state has its own format.
-      const crossing = await linkCrossing(fillIn ? { ...source, fillIn: stage.n } : source)
+      const crossing = await linkCrossing(fallbackScope ? { ...source, fallbackScope: stage.n } : source)
       return graphOf(crossing, what)
     })
   } catch (error) {

@@ -15,8 +15,8 @@ import { folder, type Stage } from "../course/stages.ts"
 import type { Build, Builds, CheckInfo, Failure, MixedBuild } from "../suite/protocol.ts"
 import { bundleProject, toLoadFailure, type BundleOptions } from "./bundle.ts"
 import type { CodeSource } from "./code-source.ts"
-import { mayFillIn, type FilledIn } from "./compile/fill-in.ts"
-import { partsOf, type Part } from "./compile/parts.ts"
+import { mayFallBack, type Fallback } from "./compile/fallbacks.ts"
+import { optionalPartsOf, type OptionalPart } from "./compile/optional-parts.ts"
 import { StudentFiles } from "./compile/student-files.ts"
 import { formatNumbered } from "../lib/text/list.ts"
 import { exerciseCheckedBy, exerciseIn, moduleNameOf, type Exercise } from "../course/exercises.ts"
@@ -35,7 +35,7 @@ export async function bundleForChecks(
   outputFolder: string,
   options: BundleOptions,
 ): Promise<Builds> {
-  const { filledIn, ...usualBuild } = await bundleProject(stage, source, outputFolder, options)
+  const { fallbacks, ...usualBuild } = await bundleProject(stage, source, outputFolder, options)
   const byCheck: Record<string, MixedBuild | Failure> = {}
 
   const exercise = exerciseIn(stage)
@@ -45,12 +45,12 @@ export async function bundleForChecks(
     for (const { id } of exerciseChecks) byCheck[id] = build
   }
 
-  const fillsInOptionalParts = source.fillIn === stage.n
-  if (!fillsInOptionalParts) return { ...usualBuild, byCheck }
+  const usesFallbacksForOptionalParts = source.fallbackScope === stage.n
+  if (!usesFallbacksForOptionalParts) return { ...usualBuild, byCheck }
 
   const finished = await finishedParts(stage, source)
-  const unfinished = filledIn.filter(({ project }) => project === stage.n)
-  const parts = await partsOf(stage)
+  const unfinished = fallbacks.filter(({ project }) => project === stage.n)
+  const parts = await optionalPartsOf(stage)
   const bundle = createPartsBundler(stage, source, outputFolder, options)
 
   for (const { id, rules } of await checks) {
@@ -64,8 +64,8 @@ export async function bundleForChecks(
     if (untouched.length > 0) {
       byCheck[id] = notWritten(stage, untouched, rules)
     } else if (unfinishedTested.length > 0 || filesFromOurs.length > 0) {
-      const neverFillIn = [...new Set(unfinishedTested.map(({ file }) => file))]
-      const build = await bundle(neverFillIn, filesFromOurs)
+      const noFallbackIn = [...new Set(unfinishedTested.map(({ file }) => file))]
+      const build = await bundle(noFallbackIn, filesFromOurs)
 
       // Chapters are independent by their spec. But a student's core may rely on details of their own optional parts.
       // So if the mix with ours does not compile, the check keeps the usual build, and otherwise it may fall back to
@@ -86,7 +86,7 @@ async function bundleExercise(
   options: BundleOptions,
 ): Promise<Build | Failure> {
   const { stage, group, isRequired } = exercise
-  const parts = source.fillIn === stage.n ? await finishedParts(stage, source) : []
+  const parts = source.fallbackScope === stage.n ? await finishedParts(stage, source) : []
 
   const bundle = createPartsBundler(stage, source, join(outputFolder, group), {
     ...options,
@@ -103,13 +103,17 @@ async function bundleExercise(
 function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: string, options: BundleOptions) {
   const builds = new Map<string, Build | Failure>()
 
-  return async (neverFillIn: readonly string[], filesFromOurs: readonly string[]): Promise<Build | Failure> => {
-    const key = JSON.stringify([neverFillIn, filesFromOurs])
+  return async (noFallbackIn: readonly string[], filesFromOurs: readonly string[]): Promise<Build | Failure> => {
+    const key = JSON.stringify([noFallbackIn, filesFromOurs])
     const cached = builds.get(key)
     if (cached) return cached
 
     const ourPaths = filesFromOurs.map((file) => `${folder("projects", stage)}/${file}`)
-    const mixed: CodeSource = { ...source, neverFillIn, alwaysFillIn: [...(source.alwaysFillIn ?? []), ...ourPaths] }
+    const mixed: CodeSource = {
+      ...source,
+      noFallbackIn,
+      forcedFallbacks: [...(source.forcedFallbacks ?? []), ...ourPaths],
+    }
     const bundling = bundleProject(stage, mixed, join(outputFolder, String(builds.size)), options)
     const build = await bundling.then(({ module, server }) => ({ module, server }), toLoadFailure)
 
@@ -123,7 +127,7 @@ async function finishedParts(stage: Stage, source: CodeSource): Promise<readonly
   if (isInAnotherLanguage(stage, source.tree)) return []
   const attempts = await new StudentFiles(source.tree, source.edits).attempts(stage)
   const replaceable = attempts.filter(
-    (attempt) => attempt.isOptional && attempt.state === "finished" && mayFillIn(source, stage, attempt),
+    (attempt) => attempt.isOptional && attempt.state === "finished" && mayFallBack(source, stage, attempt),
   )
   return replaceable.map(({ file }) => file)
 }
@@ -131,8 +135,8 @@ async function finishedParts(stage: Stage, source: CodeSource): Promise<readonly
 /** The files whose parts must have no effect on a check: other chapters, or for a check of the core, all of them. */
 function partsKeptOut(
   stage: Stage,
-  parts: readonly Part[],
-  tested: readonly Part[],
+  parts: readonly OptionalPart[],
+  tested: readonly OptionalPart[],
   rules: readonly number[],
 ): readonly string[] {
   const spec = readSpec(stage)
@@ -141,7 +145,7 @@ function partsKeptOut(
 }
 
 /** What a skeleton would throw. Saying so at once saves a bundle for each part that the student has not touched. */
-function notWritten({ n }: Stage, untouched: readonly FilledIn[], checked: readonly number[]): Failure {
+function notWritten({ n }: Stage, untouched: readonly Fallback[], checked: readonly number[]): Failure {
   const stubs = untouched.flatMap(({ stubs }) => stubs)
   const stubForCheck = stubs.find(({ rules }) => rules.some((rule) => checked.includes(rule)))
   const { what = "", rules = [] } = stubForCheck ?? stubs[0] ?? {}

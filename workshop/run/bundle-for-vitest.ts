@@ -8,7 +8,7 @@ import { makeTree } from "../lib/trees.ts"
 import type { Builds, CheckInfo } from "../suite/protocol.ts"
 import { bundleForChecks } from "./bundle-for-checks.ts"
 import { codeSourceFor, findSubject, reference } from "./code-source.ts"
-import { withStandIns } from "./stand-ins.ts"
+import { withProjectFallbacks } from "./project-fallbacks.ts"
 import { exerciseCheckedBy } from "../course/exercises.ts"
 
 /** Our solution is the same for most checks, so a worker bundles it once, and Node optimizes it once. */
@@ -24,6 +24,6 @@ export function bundleOurs(stage: Stage, checks: readonly CheckInfo[]): Promise<
 /** Which of the learner's optional parts run depends on the checks, so each test file gets its own bundles. */
 export async function bundleMine(stage: Stage, checks: readonly CheckInfo[]): Promise<Builds> {
   const written = codeSourceFor(findSubject("mine", stage), stage, "mine")
-  const source = await withStandIns(written, stage)
+  const source = await withProjectFallbacks(written, stage)
   return await bundleForChecks(stage, source, checks, makeTree("vitest"), { maps: true })
 }

@@ -1,6 +1,6 @@
 /** The results of a suite, and which failure the learner should look at next. */
 import { groupOf, pointsOf, splitCore, type CoreAndFurther } from "../course/core.ts"
-import { inPageOrder, stepOf, waitsFor, type OrderedCheck } from "../course/page-order.ts"
+import { inPageOrder, lessonStepOf, waitsFor, type OrderedCheck } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import { type CheckInfo, type Failure, isUndecided } from "../suite/protocol.ts"
@@ -89,7 +89,7 @@ export function nextToFix(outcome: SuiteOutcome): CheckOutcome | undefined {
  */
 function mostTelling(outcome: SuiteOutcome, checks: readonly CheckOutcome[]): CheckOutcome | undefined {
   const decided = checks.filter(({ failure }) => failure && !isUndecided(failure))
-  const placed = decided.map((check) => placeOnPage(outcome, check))
+  const placed = decided.map((check) => withLessonStep(outcome, check))
 
   const firstStep = Math.min(...placed.map(({ step }) => step))
   const inFirstStep = placed.filter(({ step }) => step === firstStep)
@@ -101,19 +101,19 @@ function mostTelling(outcome: SuiteOutcome, checks: readonly CheckOutcome[]): Ch
 }
 
 /** A failed check and the step that its failure is about. `rules` has the cited and the broken ones. */
-interface PlacedFailure extends OrderedCheck {
+interface FailureInLessonStep extends OrderedCheck {
   readonly check: CheckOutcome
   readonly step: number
 }
 
-function placeOnPage(outcome: SuiteOutcome, check: CheckOutcome): PlacedFailure {
+function withLessonStep(outcome: SuiteOutcome, check: CheckOutcome): FailureInLessonStep {
   const spec = readSpec(outcome.stage)
   const { id, timeFactor, failure } = check
   const ordered = { id, timeFactor, rules: [...check.rules, ...brokenRules(outcome, check)] }
 
   // A check that has seen for itself which rules are broken is about their step, however late it comes.
   const seen = spec.rules.filter(({ number }) => failure?.rules?.includes(number))
-  const step = seen.length > 0 ? Math.max(...seen.map((rule) => rule.step)) : stepOf(spec, ordered)
+  const step = seen.length > 0 ? Math.max(...seen.map((rule) => rule.step)) : lessonStepOf(spec, ordered)
 
   return { ...ordered, check, step }
 }
@@ -126,7 +126,7 @@ function clearestOf(outcome: SuiteOutcome, failed: readonly CheckOutcome[]): Che
   const hasValue = ({ failure }: CheckOutcome): boolean => failure?.kind !== "late" && failure?.kind !== "stuck"
   const isShort = ({ failure }: CheckOutcome): boolean =>
     (failure?.scenario ?? "").split("\n").length <= easyToRead.lines
-  const hasOneEvent = ({ failure }: CheckOutcome): boolean => (failure?.trail?.events.length ?? 0) <= 1
+  const hasOneEvent = ({ failure }: CheckOutcome): boolean => (failure?.callTrace?.events.length ?? 0) <= 1
 
   const hasFewRules = (check: CheckOutcome): boolean => {
     // A long run can fail for many reasons, whichever rules its check cites.

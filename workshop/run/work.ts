@@ -3,7 +3,7 @@ import { groupOf, isFurther } from "../course/core.ts"
 import { readSpec } from "../course/spec.ts"
 import { folder, type Stage } from "../course/stages.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
-import { partsOf } from "./compile/parts.ts"
+import { optionalPartsOf } from "./compile/optional-parts.ts"
 import { exerciseCheckedBy, exerciseIn } from "../course/exercises.ts"
 
 export interface Work {
@@ -23,7 +23,7 @@ interface CheckedWork extends Work {
 /** Returns the pieces of work that have any checks. */
 export async function workIn(stage: Stage, all: readonly CheckInfo[]): Promise<readonly CheckedWork[]> {
   const spec = readSpec(stage)
-  const parts = await partsOf(stage)
+  const parts = await optionalPartsOf(stage)
   const exercise = exerciseIn(stage)
   const core = all.filter((check) => !isFurther(spec, check) && !exerciseCheckedBy(check))
 

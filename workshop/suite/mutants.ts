@@ -84,13 +84,13 @@ export function parseMutants(text: string, where: string, swap?: Swap): readonly
   for (const [i, line] of text.split("\n").entries()) {
     if (line === "") continue
 
-    const place = `${where}:${i + 1}`
+    const location = `${where}:${i + 1}`
     const [, id, rules = "", file = "index.ts", what] = heading.exec(line) ?? []
     if (id !== undefined && what !== undefined) {
       const breaks = rules === "" ? [] : rules.split(",").map(Number)
-      mutants.push({ id, what, why: "", breaks, edit: [emptyEdit(file, place, id)], line: i + 1 })
+      mutants.push({ id, what, why: "", breaks, edit: [emptyEdit(file, location, id)], line: i + 1 })
     } else {
-      addBodyLine(mutants.at(-1), line, place, swap)
+      addBodyLine(mutants.at(-1), line, location, swap)
     }
   }
 
@@ -104,29 +104,29 @@ export function parseMutants(text: string, where: string, swap?: Swap): readonly
   return mutants
 }
 
-const emptyEdit = (file: string, place: string, id: string) => ({
+const emptyEdit = (file: string, location: string, id: string) => ({
   file,
   find: "",
   replace: "",
-  origin: `${place}: ${id}`,
+  origin: `${location}: ${id}`,
 })
 
 /** Adds a line below a heading to that heading's mutant. */
-function addBodyLine(mutant: Draft | undefined, line: string, place: string, swap: Swap | undefined): void {
+function addBodyLine(mutant: Draft | undefined, line: string, location: string, swap: Swap | undefined): void {
   const edit = mutant?.edit.at(-1)
-  if (!mutant || !edit) throw new UsageError(`${place}: expected "name [rules] what it does"`)
+  if (!mutant || !edit) throw new UsageError(`${location}: expected "name [rules] what it does"`)
 
   if (line.startsWith("# ")) {
     addComment(mutant, line.slice("# ".length))
   } else if (line.startsWith("@@ ")) {
-    mutant.edit.push(emptyEdit(line.slice("@@ ".length), place, mutant.id))
+    mutant.edit.push(emptyEdit(line.slice("@@ ".length), location, mutant.id))
   } else if (swap && line.startsWith("<< ")) {
     Object.assign(edit, swap(edit.file, line.slice("<< ".length)))
   } else if (/^[-+ ]/.test(line)) {
     if (!line.startsWith("+")) edit.find += `${line.slice(1)}\n`
     if (!line.startsWith("-")) edit.replace += `${line.slice(1)}\n`
   } else {
-    throw new UsageError(`${place}: expected a line that begins with -, + or a space`)
+    throw new UsageError(`${location}: expected a line that begins with -, + or a space`)
   }
 }
 

@@ -43,7 +43,7 @@ export function changesInDiff(tree: string, diff: string): readonly DiffChange[]
   const swap: Swap = (_, beside) => ({ find: wholeFile, replace: posix.join(posix.dirname(diff), beside) })
   const parsed = parseMutants(readFileSync(resolve(tree, diff), "utf8"), diff, swap)
 
-  const isCumulative = diff === "tests/steps.diff"
+  const isCumulative = diff === "tests/lesson-steps.diff"
   const inOrder = isCumulative ? parsed.toReversed() : parsed // steps are taken away from the last to the first
 
   // The path is `tests/04-…/`, or an instructor's `bugs/04-….diff`. Otherwise each id begins with a project's number.

@@ -14,8 +14,8 @@ import { root } from "../lib/root.ts"
 import { makeTree } from "../lib/trees.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
 import type { CodeSource } from "../run/code-source.ts"
-import { promisedBy, rulesOf, skeletonText, type Promised } from "../run/compile/promises.ts"
-import { withStandIns } from "../run/stand-ins.ts"
+import { exportsDeclaredBy, rulesOf, skeletonText, type DeclaredExport } from "../run/compile/declared-exports.ts"
+import { withProjectFallbacks } from "../run/project-fallbacks.ts"
 
 export interface Core {
   readonly stage: Stage
@@ -65,13 +65,16 @@ export async function coreAmongBrokenWork(core: Core & { readonly route: Route }
   const later = route.slice(route.indexOf(core.stage) + 1)
   const numbers = rulesOfCore(core).map(({ number }) => number)
 
-  const tree = await makeStudentTree((stage, promised) => {
-    if (stage === core.stage && rulesOf(promised).some((rule) => numbers.includes(rule))) return "ours"
-    return promised.isOptional || later.includes(stage) ? "broken" : "skeleton"
+  const tree = await makeStudentTree((stage, declaredExport) => {
+    if (stage === core.stage && rulesOf(declaredExport).some((rule) => numbers.includes(rule))) return "ours"
+    return declaredExport.isOptional || later.includes(stage) ? "broken" : "skeleton"
   })
 
   // None of the other work has passed its checks, so our code should stand in for all of it.
-  return await withStandIns({ tree, reference: [], fillIn: core.stage.n }, core.stage, { route, passing: () => [] })
+  return await withProjectFallbacks({ tree, reference: [], fallbackScope: core.stage.n }, core.stage, {
+    route,
+    passing: () => [],
+  })
 }
 
 /** Where a student's export comes from. A broken one has no stub left, so it looks finished. */
@@ -87,13 +90,15 @@ const broken = new Proxy(function () {}, { get: fail, apply: fail, construct: fa
 /**
  * Creates a tree in which each file re-exports what `choose` says from a copy of ours and from a copy of the skeleton.
  */
-export async function makeStudentTree(choose: (stage: Stage, promised: Promised) => Version): Promise<string> {
+export async function makeStudentTree(
+  choose: (stage: Stage, declaredExport: DeclaredExport) => Version,
+): Promise<string> {
   const tree = makeTree("student")
   writeFiles(tree, Object.entries(readSkeletons()))
 
   for (const stage of stages) {
-    const stubs = (await promisedBy(stage)).filter(({ stubs }) => stubs.length > 0)
-    const versions = stubs.map((promised) => ({ ...promised, version: choose(stage, promised) }))
+    const stubs = (await exportsDeclaredBy(stage)).filter(({ stubs }) => stubs.length > 0)
+    const versions = stubs.map((declaredExport) => ({ ...declaredExport, version: choose(stage, declaredExport) }))
     if (versions.every(({ version }) => version === "skeleton")) continue
 
     const place = join(tree, folder("projects", stage))
@@ -106,7 +111,9 @@ export async function makeStudentTree(choose: (stage: Stage, promised: Promised)
 
     for (const file of new Set(stubs.map(({ file }) => file))) {
       const namesFrom = (wanted: Version): readonly string[] =>
-        versions.filter((promised) => promised.file === file && promised.version === wanted).map(({ name }) => name)
+        versions
+          .filter((declaredExport) => declaredExport.file === file && declaredExport.version === wanted)
+          .map(({ name }) => name)
       writeFiles(place, mixedFile(stage, file, namesFrom))
     }
   }
@@ -114,7 +121,7 @@ export async function makeStudentTree(choose: (stage: Stage, promised: Promised)
   return tree
 }
 
-/** `tests/steps.diff` may call `notImplemented` in our solution, whose copy therefore begins with this line. */
+/** `tests/lesson-steps.diff` may call `notImplemented` in our solution, whose copy therefore begins with this line. */
 export const stubImport = 'import { notImplemented } from "../not-implemented.ts"\n'
 
 /** A file that takes each export from its chosen version, and the two copies that it imports, by name. */

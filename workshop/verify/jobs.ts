@@ -16,7 +16,7 @@ import { readCaughtBy } from "./caught-by.ts"
 import { coreAmongBrokenWork, coresOf, type Core } from "./cores.ts"
 import { earlierVariants } from "./earlier.ts"
 import { firstStepsOf, type FirstStep } from "./first-steps.ts"
-import { codeBefore, stepsOf, type SpecStepStart } from "./steps.ts"
+import { codeBefore, lessonStepsOf, type LessonStepStart } from "./lesson-steps.ts"
 import { exerciseIn } from "../course/exercises.ts"
 
 export interface BugJob {
@@ -30,7 +30,7 @@ export interface BugJob {
 export type Job = { readonly stage: Stage } & (
   | { readonly kind: "reference" | "skeleton" }
   | ({ readonly kind: "core"; readonly route: Route } & Core)
-  | ({ readonly kind: "step" } & SpecStepStart)
+  | ({ readonly kind: "step" } & LessonStepStart)
   | ({ readonly kind: "first step" } & FirstStep)
   | BugJob
   | { readonly kind: "variants"; readonly variants: readonly Variant[]; readonly isEarlier?: true }
@@ -62,7 +62,7 @@ export function jobsOf(stage: Stage, apart = false): readonly Job[] {
   for (const core of cores) {
     for (const route of routes) jobs.push({ ...core, route, kind: "core" })
   }
-  for (const step of cores.flatMap(stepsOf)) jobs.push({ ...step, kind: "step" })
+  for (const step of cores.flatMap(lessonStepsOf)) jobs.push({ ...step, kind: "step" })
 
   jobs.push({ stage, kind: "skeleton" })
   for (const step of firstStepsOf(stage)) jobs.push({ ...step, stage, kind: "first step" })
@@ -75,7 +75,7 @@ export function jobsOf(stage: Stage, apart = false): readonly Job[] {
 
 /** @param skeletons  a tree from `makeSkeletonTree` */
 export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource> {
-  const student = { tree: skeletons, reference: [], fillIn: job.stage.n }
+  const student = { tree: skeletons, reference: [], fallbackScope: job.stage.n }
   switch (job.kind) {
     case "reference":
       return reference
@@ -84,7 +84,7 @@ export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource>
     case "first step": {
       // An exercise is begun when the rest of its project is written.
       const isOfExercise = job.group !== undefined && job.group === exerciseIn(job.stage)?.group
-      return { ...student, fillIn: isOfExercise ? "all" : job.stage.n, edits: job.edits ?? {} }
+      return { ...student, fallbackScope: isOfExercise ? "all" : job.stage.n, edits: job.edits ?? {} }
     }
     case "core":
       return await coreAmongBrokenWork(job)

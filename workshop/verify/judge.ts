@@ -9,7 +9,7 @@ import type { CaughtBy } from "./caught-by.ts"
 import { firstStepProblems } from "./first-steps.ts"
 import { jobName, type Job } from "./jobs.ts"
 import { safetyProblem } from "./safety.ts"
-import { stepProblems } from "./steps.ts"
+import { lessonStepProblems } from "./lesson-steps.ts"
 import { groupOf } from "../course/core.ts"
 
 export interface Tally {
@@ -29,7 +29,7 @@ export interface StageVerdict {
   readonly cores: Tally
   /** The runs that show that a spec's "First step" section has the effect that it promises: see `first-steps.ts`. */
   readonly firstSteps: Tally
-  /** The runs that show that no check needs code from a later section of the spec: see `steps.ts`. */
+  /** The runs that show that no check needs code from a later section of the spec: see `lesson-steps.ts`. */
   readonly steps: Tally
   /** One line for each problem. Empty if the suite passes verification. */
   readonly problems: readonly string[]
@@ -78,7 +78,7 @@ class Findings {
         this.firstSteps.push(firstStepProblems(job, checks))
         break
       case "step":
-        this.steps.push(stepProblems(job, checks))
+        this.steps.push(lessonStepProblems(job, checks))
     }
   }
 }

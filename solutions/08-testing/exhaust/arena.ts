@@ -35,11 +35,11 @@ export class Arena {
     const hash = hashOf(row)
 
     // Linear probing. A slot starts at an even position, and `mask` wraps around, as the length is a power of two.
-    let place = (hash << 1) & mask
-    for (let known = at(table, place + 1); known !== 0; known = at(table, place + 1)) {
+    let position = (hash << 1) & mask
+    for (let known = at(table, position + 1); known !== 0; known = at(table, position + 1)) {
       // Different rows may have the same hash, so compare the rows as well.
-      if (table[place] === hash && this.#equals(known - 1, row)) return "known"
-      place = (place + 2) & mask
+      if (table[position] === hash && this.#equals(known - 1, row)) return "known"
+      position = (position + 2) & mask
     }
     if (this.#size >= most) return "full"
 
@@ -49,8 +49,8 @@ export class Arena {
     this.#parents[this.#size] = parent
     this.#size++
 
-    table[place] = hash
-    table[place + 1] = this.#size
+    table[position] = hash
+    table[position + 1] = this.#size
     if (this.#size * tableNumbersPerRow > table.length) this.#growTable()
     return "new"
   }
@@ -83,10 +83,10 @@ export class Arena {
 
     for (let from = 0; from < old.length; from += 2) {
       if (old[from + 1] === 0) continue
-      let place = (at(old, from) << 1) & mask
-      while (table[place + 1] !== 0) place = (place + 2) & mask
-      table[place] = at(old, from)
-      table[place + 1] = at(old, from + 1)
+      let position = (at(old, from) << 1) & mask
+      while (table[position + 1] !== 0) position = (position + 2) & mask
+      table[position] = at(old, from)
+      table[position + 1] = at(old, from + 1)
     }
     this.#table = table
   }

@@ -46,25 +46,25 @@ export class SingleActions implements Moves {
     }
 
     // A row ends with the messages in flight. It stores each id plus one, so that 0 can mark an empty place.
-    for (let place = this.#space.inFlight; place < row.length && at(row, place) !== 0; place++) {
-      if (this.#expandMessage(row, place, visitor)) return true
+    for (let position = this.#space.inFlight; position < row.length && at(row, position) !== 0; position++) {
+      if (this.#expandMessage(row, position, visitor)) return true
     }
     return false
   }
 
   /** Tries each outcome for a message: it is lost, it is delivered, or it is delivered and a copy stays in flight. */
-  #expandMessage(row: Int32Array, place: number, visitor: Visitor): boolean {
-    const message = at(row, place) - 1
+  #expandMessage(row: Int32Array, position: number, visitor: Visitor): boolean {
+    const message = at(row, position) - 1
     const server = this.#space.receivers[message] ?? none
 
     copy(row, this.#next)
-    remove(this.#next, place)
+    remove(this.#next, position)
     if (this.#visit("drop", server, message, none, visitor)) return true
     if (server === none) return false
 
     const serverStep = this.#space.delivery(at(row, server), message)
     if (!this.#space.matters(serverStep)) return false // equivalent to losing the message
-    if (this.#take(row, server, serverStep, place, visitor)) return true
+    if (this.#take(row, server, serverStep, position, visitor)) return true
     return this.#take(row, server, serverStep, none, visitor, message)
   }
 
@@ -73,20 +73,20 @@ export class SingleActions implements Moves {
    * @param place  the position in the row of a message that is delivered, and leaves the network
    * @param kept   the id of a message that is delivered, and stays in flight
    */
-  #take(row: Int32Array, server: number, serverStep: number, place: number, visitor: Visitor, kept = none): boolean {
+  #take(row: Int32Array, server: number, serverStep: number, position: number, visitor: Visitor, kept = none): boolean {
     const space = this.#space
     const { action, sent } = space.serverStep(serverStep)
     const next = this.#next
 
     copy(row, next)
     if (!space.take(next, server, serverStep)) return false
-    if (place !== none) remove(next, place)
+    if (position !== none) remove(next, position)
     for (const message of sent) {
       const fits = add(next, space.inFlight, message + 1)
       if (!fits) return false
     }
 
-    const message = place === none ? kept : at(row, place) - 1
+    const message = position === none ? kept : at(row, position) - 1
     return this.#visit(kept === none ? action : "duplicate", server, message, serverStep, visitor)
   }
 
@@ -114,8 +114,8 @@ export class SingleActions implements Moves {
   }
 }
 
-function remove(row: Int32Array, place: number): void {
-  for (let i = place; i < row.length - 1; i++) row[i] = at(row, i + 1)
+function remove(row: Int32Array, position: number): void {
+  for (let i = position; i < row.length - 1; i++) row[i] = at(row, i + 1)
   row[row.length - 1] = 0
 }
 

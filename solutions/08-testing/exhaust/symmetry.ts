@@ -92,12 +92,12 @@ class Renaming {
 
 /** Inserts a number into the sorted range of a row from `start` to `end`, extending the range by one. */
 export function insert(row: Int32Array, start: number, end: number, number: number): void {
-  let place = end
-  while (place > start && at(row, place - 1) > number) {
-    row[place] = at(row, place - 1)
-    place--
+  let position = end
+  while (position > start && at(row, position - 1) > number) {
+    row[position] = at(row, position - 1)
+    position--
   }
-  row[place] = number
+  row[position] = number
 }
 
 function isSmaller(a: Int32Array, b: Int32Array): boolean {

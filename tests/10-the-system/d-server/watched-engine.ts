@@ -9,7 +9,7 @@ import type {
 } from "../../../projects/10-the-system/contract.ts"
 import { ok, plain, project } from "../project.ts"
 
-/** A stand-in for the replica. It only counts the calls of `handleAll`. */
+/** A fallback for the replica. It only counts the calls of `handleAll`. */
 interface Counter {
   readonly node: { readonly calls: number }
 }
@@ -22,7 +22,7 @@ interface Put {
 export type CounterOutput = Output<WaitingClient, Counter["node"], string>
 
 /**
- * The engine under test, with stand-ins for everything around it. The stand-in replica saves each batch, sends a
+ * The engine under test, with fallbacks for everything around it. The fallback replica saves each batch, sends a
  * message for each of Raft's inputs, and replies OK to each request, unless its name begins with `slow`. What the
  * engine must never do is noted as it happens, and reported by `verify`: throwing in a callback would only look like a
  * broken disk.

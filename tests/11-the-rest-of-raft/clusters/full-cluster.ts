@@ -83,7 +83,7 @@ export class FullCluster extends Network<FullNode, FullMessage> {
       return effects
     } catch (failure) {
       const trace = this.trace() + formatActed(this.#acted.get(id)) + formatStateAtThrow(failure)
-      return rethrow(failure, trace, { trail: lastCall() })
+      return rethrow(failure, trace, { callTrace: lastCall() })
     }
   }
 

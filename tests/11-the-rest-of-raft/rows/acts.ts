@@ -1,5 +1,5 @@
 /** Plays the events of a row, and defines the actions that a row can name. `rows.ts` explains the notation. */
-import { fail, forgetTrail, same } from "#suite"
+import { fail, resetCallTrace, same } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type {
   FullEffect,
@@ -35,7 +35,7 @@ const eventPattern = /^(?:(?<times>\d+)x )?(?:(?<target>n\d|all) )?(?<event>.+)$
 export function playCell(row: RowState, cell: string): void {
   row.before = row.cluster.nodes
   row.effects = []
-  if (cell !== "") forgetTrail()
+  if (cell !== "") resetCallTrace()
 
   const { rounds = "1", text = cell } = repeatedCell.exec(cell)?.groups ?? {}
   const events = text.split(" then ").filter((event) => event !== "")

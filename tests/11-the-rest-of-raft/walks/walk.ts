@@ -272,7 +272,7 @@ export function runWalks({ chapters: modelled, meanwhile = [], lease = null, cou
           if (walk.node.role === "leader" && !mayStartElection(walk.node)) walk.handle({ type: "heartbeatTimeout" })
         }
       } catch (failure) {
-        rethrow(failure, walk.trace(), { trail: lastCall() })
+        rethrow(failure, walk.trace(), { callTrace: lastCall() })
       }
     },
     () => `one server with the chapters ${show(chapters)}${leaseText}`,

@@ -9,7 +9,7 @@ import type * as z from "zod"
 import { check, CheckFailure, fail, inFull, lastCall, perProject, settings } from "#suite"
 import { safetyChecks, type SafetyId } from "../../../workshop/course/safety.ts"
 import { hasCode } from "../../../workshop/lib/files.ts"
-import type { Trail } from "../../../workshop/suite/protocol.ts"
+import type { CallTrace } from "../../../workshop/suite/protocol.ts"
 import { isInOneCall, runWithin } from "../../../workshop/suite/time-limit.ts"
 import { Choices, shrink, type Recording } from "./choices.ts"
 
@@ -83,8 +83,8 @@ export function checkSafety<T extends Observation>(
       const finding = survey().simplest(id)
       const danger = finding?.dangers.get(id)
       if (finding && danger !== undefined) {
-        const { trace, trail } = finding
-        return fail("broken", danger, { scenario: formatTrace(trace), got: danger, rules, trail })
+        const { trace, callTrace } = finding
+        return fail("broken", danger, { scenario: formatTrace(trace), got: danger, rules, callTrace })
       }
 
       if (exercised.has(id)) return
@@ -112,7 +112,7 @@ interface Finding<T> {
   readonly steps: readonly T[]
   readonly dangers: ReadonlyMap<SafetyId, string>
   /** The code that ran in the last step. */
-  readonly trail: Trail
+  readonly callTrace: CallTrace
 }
 
 const isWellFormed = ({ steps }: Finding<Observation>): boolean =>
@@ -231,7 +231,7 @@ class Survey<T extends Observation> {
           if (what !== null) dangers.set(id, what)
           if (!this.exercised.has(id) && work.isDone(seen)) this.exercised.add(id)
         }
-        if (dangers.size > 0) return { run, choices: choose, trace, steps, dangers, trail: lastCall() }
+        if (dangers.size > 0) return { run, choices: choose, trace, steps, dangers, callTrace: lastCall() }
       }
     } catch (error) {
       if (!(error instanceof CheckFailure)) return undefined // a result of the wrong shape, which other checks report

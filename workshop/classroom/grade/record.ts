@@ -152,14 +152,14 @@ export function toCheckRecords(stage: Stage, checks: readonly CheckOutcome[]): C
 export const notPublic = "not public"
 
 /** The line that threw, or else the summary without its numbers. `undefined` for a wrong result. */
-function errorOf({ kind, place, thrownAt, summary }: Failure): string | undefined {
+function errorOf({ kind, location, thrownAt, summary }: Failure): string | undefined {
   if (summary === notPublic) return notPublic
   if (kind === "broken") return undefined
   if (kind === "hung") return kind
 
   return (
     studentLine(thrownAt && formatLocation(thrownAt)) ??
-    studentLine(place && formatLocation(place)) ??
+    studentLine(location && formatLocation(location)) ??
     printable(summary).replace(/\d+/g, "")
   )
 }

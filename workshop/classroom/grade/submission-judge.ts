@@ -175,7 +175,7 @@ export class SubmissionJudge {
 
       // A project in TypeScript needs trust only if it really imports an earlier one in another language.
       const isRefused =
-        language !== undefined && checks[0]?.failure?.place?.file.startsWith(`projects/${language}/`) === true
+        language !== undefined && checks[0]?.failure?.location?.file.startsWith(`projects/${language}/`) === true
       if (isRefused && !trust) throw new NeedsTrust(language)
       return { checks, language: trust ? language : undefined }
     } finally {

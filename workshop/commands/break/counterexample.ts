@@ -8,7 +8,7 @@ import { reference } from "../../run/code-source.ts"
 import type { SessionOptions } from "../../run/test-session.ts"
 import { nextToFix, type SuiteOutcome } from "../../run/outcome.ts"
 import { canBuildOn, isStarted } from "../../run/progress.ts"
-import { laterProjects } from "../../run/stand-ins.ts"
+import { laterProjects } from "../../run/project-fallbacks.ts"
 import { runWithin } from "../../suite/time-limit.ts"
 import { exerciseCheckedBy } from "../../course/exercises.ts"
 

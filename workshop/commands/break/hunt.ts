@@ -28,7 +28,7 @@ import {
 import { chooseRaft, type Choice, type Chosen } from "../../raft/choose/choose.ts"
 import { linkHunting, linkNemeses, linkTesting } from "../../raft/link/link.ts"
 import { withAdvice } from "../../raft/choose/with-raft.ts"
-import { withPlaces } from "../../raft/link/wrap-raft.ts"
+import { withLocations } from "../../raft/link/wrap-raft.ts"
 import { formatProgramChoice } from "../../raft/program/index.ts"
 import { isAboutProgress } from "../../raft/simulation/runs.ts"
 import { reference, type CodeSource } from "../../run/code-source.ts"
@@ -51,7 +51,7 @@ const stage = simulationStage
 const learnersCode: CodeSource = {
   tree: root,
   reference: stages.filter((project) => project.n < stage.n && hasReference(project)).map(({ n }) => n),
-  fillIn: stage.n,
+  fallbackScope: stage.n,
 }
 
 /** `workshop hunt`. True if the ticket is won; or, with another Raft than the ticket's, if that Raft holds. */
@@ -101,7 +101,7 @@ async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
 }
 
 function withErrorsAsFouls<Arg, Result>(call: (arg: Arg) => Result): (arg: Arg) => Result {
-  const placed = withPlaces(call)
+  const placed = withLocations(call)
 
   return (arg) => {
     try {

@@ -1,6 +1,6 @@
 import type { Check, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { chooseTools } from "../../raft/choose/choose.ts"
-import { filledInFor, linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
+import { fallbacksFor, linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
 import { findBug } from "../../raft/link/changed-rafts.ts"
 import { reference } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
@@ -23,7 +23,7 @@ export async function tryChecks(stageText: string | undefined, id: string, on: W
   const { stage, bug } = findBug(id)
   const { source } = chooseTools(testingStage, "mine", on === "ours" ? on : undefined)
   const testing = await linkTesting(source)
-  if (filledInFor(testing).some(({ name }) => name === "checks")) {
+  if (fallbacksFor(testing).some(({ name }) => name === "checks")) {
     throw new UsageError("`checks` in project 8 is not written yet")
   }
 

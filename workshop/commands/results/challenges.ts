@@ -1,4 +1,4 @@
-/** The levels of the game that end a project or a chapter, as the board and a finished suite show them. */
+/** The levels of the game that end a project or a chapter, as the overview and a finished suite show them. */
 import { groupOf } from "../../course/core.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import type { Stage } from "../../course/stages.ts"
@@ -12,7 +12,7 @@ const challengesOf = ({ n }: Stage): readonly Level[] => levels.filter(({ challe
 
 const isWon = ({ id }: Level): boolean => wonLevels().includes(id)
 
-/** For a project's row on the board. Empty if none is won. */
+/** For a project's row on the overview. Empty if none is won. */
 export function formatChallengesWon(stage: Stage): string {
   const won = challengesOf(stage).filter(isWon).length
   if (won === 0) return ""

@@ -1,4 +1,4 @@
-/** What the board and a finished suite say about project 7's optional exercise, a server of one's own. */
+/** What the overview and a finished suite say about project 7's optional exercise, a server of one's own. */
 import { ownServer, pagePathOf } from "../../course/exercises.ts"
 import { isInAnotherLanguage } from "../../course/project-files.ts"
 import { stagesOnRoute } from "../../course/routes.ts"

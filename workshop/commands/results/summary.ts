@@ -23,8 +23,8 @@ import { type TypeProblem, explains } from "../../run/type-check.ts"
 import { formatShare, formatSummary } from "./report.ts"
 import { failureBlocks } from "./failure.ts"
 import type { Printed, RunRecord } from "./run-record.ts"
-import { stateInModules } from "../../run/places/module-state.ts"
-import { projectsInUse } from "../../run/stand-ins.ts"
+import { stateInModules } from "../../run/diagnosis/module-state.ts"
+import { projectsInUse } from "../../run/project-fallbacks.ts"
 import { isUndecided } from "../../suite/protocol.ts"
 import { formatLocation } from "../../lib/location.ts"
 
@@ -125,7 +125,7 @@ function sharedStateBlocks(record: RunRecord): readonly Block[] {
   const shownFirst = ids.toSorted((a, b) => Number(b === shown) - Number(a === shown))
   const variables =
     subject === "mine" ? [stage, ...projectsInUse(stage)].flatMap((project) => stateInModules(project)) : []
-  const names = variables.slice(0, 2).map(({ name, place }) => `\`${name}\` at ${formatLocation(place)}`)
+  const names = variables.slice(0, 2).map(({ name, location }) => `\`${name}\` at ${formatLocation(location)}`)
   const ending = names.length > 0 ? `: see ${names.join(" and ")}` : "."
 
   const text =

@@ -1,4 +1,4 @@
-/** Tells a learner whose code a project's checks use besides the project itself. `run/stand-ins.ts` decides that. */
+/** Tells a learner whose code a project's checks use besides the project itself. `run/project-fallbacks.ts` decides that. */
 import { isExerciseFile } from "../../course/exercises.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { hasReference, kit } from "../../course/sealed/kit-info.ts"
@@ -6,17 +6,17 @@ import { readSpec } from "../../course/spec.ts"
 import { type Stage, formatProjects } from "../../course/stages.ts"
 import { cyan, dim, formatList, wrap, yellow } from "../../lib/text/style.ts"
 import type { CodeSource } from "../../run/code-source.ts"
-import { partsOf } from "../../run/compile/parts.ts"
+import { optionalPartsOf } from "../../run/compile/optional-parts.ts"
 import { canBuildOn, isStarted, wasDone } from "../../run/progress.ts"
-import { laterProjects, projectsInUse } from "../../run/stand-ins.ts"
-import { describeBegun, toReplace } from "../../run/compile/fill-in.ts"
+import { laterProjects, projectsInUse } from "../../run/project-fallbacks.ts"
+import { describeBegun, toReplace } from "../../run/compile/fallbacks.ts"
 import { StudentFiles, type Attempt } from "../../run/compile/student-files.ts"
 import { languageOf } from "../../course/project-files.ts"
 
 /** Returns wrapped lines: first the warnings, then the notes that need no action. */
 export async function describeWhoseCode(source: CodeSource, stage: Stage): Promise<readonly string[]> {
   const files = new StudentFiles(source.tree)
-  const replaced = await begunButReplaced({ ...source, fillIn: stage.n }, stage, files)
+  const replaced = await begunButReplaced({ ...source, fallbackScope: stage.n }, stage, files)
   const stubbed = replaced.filter(({ state }) => state === "unfinished")
 
   const warnings = [
@@ -121,7 +121,7 @@ async function describeParts(stage: Stage, files: StudentFiles): Promise<readonl
 
   const { hasChapters } = readSpec(stage)
   const begun = (await files.attempts(stage)).filter(({ isOptional, isBegun }) => isOptional && isBegun)
-  const parts = (await partsOf(stage)).filter((part) => begun.some(({ file }) => file === part.file))
+  const parts = (await optionalPartsOf(stage)).filter((part) => begun.some(({ file }) => file === part.file))
   const begunGroups = new Set(parts.map(({ group }) => group))
   if (begunGroups.size < (hasChapters ? 2 : 1)) return []
 

@@ -15,7 +15,7 @@ import { DataOrigin, withoutOperatorAdvice } from "../../raft/cluster/learner-da
 import { LocalCluster, type Ports, type ServerState } from "../../raft/cluster/local-cluster.ts"
 import { findCode } from "../../raft/link/find-code.ts"
 import { bundleServer } from "../../run/bundle.ts"
-import { describeUnwritten, formatReplacedWork } from "../../run/compile/fill-in.ts"
+import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbacks.ts"
 import { makeTree } from "../../lib/trees.ts"
 import type { CodeSource } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
@@ -46,7 +46,7 @@ export async function cluster(options: ClusterOptions): Promise<void> {
     const ports = await choosePorts(options)
     const folder = join(scratch, `cluster-${project}-${options.port}`) // so that no two clusters share it
     const bundle = makeTree("program")
-    const { server, filledIn } = await bundleServer(stage, source, bundle)
+    const { server, fallbacks } = await bundleServer(stage, source, bundle)
 
     const origin = new DataOrigin(folder)
     const code = `${ports.length} servers of ${hashCode(server, bundle, stage, source)}`
@@ -62,8 +62,8 @@ export async function cluster(options: ClusterOptions): Promise<void> {
     // If its output is closed early, as by `head`, this process exits without cleaning up.
     process.once("exit", () => local.ids.forEach((id) => local.kill(id)))
 
-    for (const warning of formatReplacedWork(filledIn)) print(warning)
-    print(bold(`Cluster · ${ports.length} servers from project ${project} · ${subject}${describeUnwritten(filledIn)}`))
+    for (const warning of formatReplacedWork(fallbacks)) print(warning)
+    print(bold(`Cluster · ${ports.length} servers from project ${project} · ${subject}${describeUnwritten(fallbacks)}`))
     print(dim(`connect with: npx workshop cli -p ${options.port}\n${help}`))
     if (hasForeignData) print("starting without data: the last cluster had other code or servers, or did not start")
 

@@ -3,7 +3,7 @@ import { kit } from "../../course/sealed/kit-info.ts"
 import { parseStage, trafficLightStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bundleServer } from "../../run/bundle.ts"
-import { describeUnwritten, formatReplacedWork } from "../../run/compile/fill-in.ts"
+import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbacks.ts"
 import { makeTree } from "../../lib/trees.ts"
 import type { Whose } from "../../course/whose.ts"
 import { bold } from "../../lib/text/style.ts"
@@ -57,9 +57,9 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   }
 
   if (options.cluster) {
-    const { filledIn = "", ...system } = await bundleSystem(options)
+    const { fallbacks = "", ...system } = await bundleSystem(options)
     const address = await serveCluster(after, options, { ...system, count })
-    return { address, title: `The live cluster${filledIn}` }
+    return { address, title: `The live cluster${fallbacks}` }
   }
 
   // Reports a wrong folder before the page opens.
@@ -99,7 +99,7 @@ async function bundleSystem({
   subject = "mine",
   on,
   project,
-}: LabOptions): Promise<System & { readonly filledIn?: string }> {
+}: LabOptions): Promise<System & { readonly fallbacks?: string }> {
   const folder = makeTree("program")
   const servers = `project ${project} servers`
 
@@ -111,10 +111,10 @@ async function bundleSystem({
 
   const stage = parseStage(project)
   return await loadForPage(subject, servers, stage, on, async (source, what) => {
-    const { server, filledIn } = await bundleServer(stage, source, folder)
-    for (const warning of formatReplacedWork(filledIn)) print(warning)
+    const { server, fallbacks } = await bundleServer(stage, source, folder)
+    for (const warning of formatReplacedWork(fallbacks)) print(warning)
 
-    const ours = filledIn.length === 0 ? "" : ", and our code where yours is not written yet"
-    return { server, what: what + ours, filledIn: describeUnwritten(filledIn) }
+    const ours = fallbacks.length === 0 ? "" : ", and our code where yours is not written yet"
+    return { server, what: what + ours, fallbacks: describeUnwritten(fallbacks) }
   })
 }

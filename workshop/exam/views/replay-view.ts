@@ -35,7 +35,7 @@ export function replayView(question: BreakQuestion, number: number, { remarks }:
       />
       <label class="button" for="${id}">Move ${i + 1}${failure && " ✘"}</label>
       <div class="beside">
-        ${positionView(position, { marks, hasLanes: start.held !== null, showsVotes: flaw.goal === "two leaders" })}
+        ${positionView(position, { marks, hasGutters: start.held !== null, showsVotes: flaw.goal === "two leaders" })}
         <div>
           <code>${remarks[i]?.move}</code>
           <p>${remarks[i]?.text}</p>

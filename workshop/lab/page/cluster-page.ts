@@ -33,7 +33,7 @@ show(
 function draw(cluster: ClusterData): void {
   latest = cluster
 
-  makeRoomFor(cluster.servers.length, { lanes: 0 })
+  makeRoomFor(cluster.servers.length, { gutters: 0 })
   show("head", titleView("The live cluster", cluster.what))
   show("board", serversView(cluster))
   show("narration", summaryView(cluster))

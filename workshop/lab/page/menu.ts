@@ -36,7 +36,7 @@ function link(hash: string, label: string, isCurrent: boolean): Markup {
 export function menuView(session: LabSession): Markup {
   const { scene, replay, running } = session
   const firstClause = replay.what.replace(/[:;] .*/, "")
-  const whose = replay.filledIn ? `${firstClause}, completed by ours` : firstClause
+  const whose = replay.fallbacks ? `${firstClause}, completed by ours` : firstClause
 
   const stop = running?.isRandom && html`<button data-do="play">Stop</button>`
   const scenes = panelView("Scenes", scenesView(session))
@@ -103,7 +103,7 @@ function sizeLinks(current: number): readonly Markup[] {
 }
 
 function moreView({ data: { changed }, scene, raft, replay, isPredicting, showsFields }: LabSession): Markup {
-  return html`<p>These ${scene.servers} servers are simulated. They run ${replay.what}${replay.filledIn}.</p>
+  return html`<p>These ${scene.servers} servers are simulated. They run ${replay.what}${replay.fallbacks}.</p>
     <label>Which Raft to run ${raftSelectView(changed, raft)}</label>
     <p>Start again, with this many servers:<br />${joinWithSpaces(sizeLinks(scene.servers))}</p>
     ${button("play", "Play randomly", "until something interesting happens")}

@@ -35,13 +35,13 @@ export function applyRenames(original: string, renames: Renames, changed: string
   const differences = diffNames(original, changed)
   let text = changed
 
-  for (const [place, name] of renames) {
-    const earlier = differences.filter(({ start }) => start <= place)
-    const isRemoved = earlier.some(({ start, removed }) => place < start + removed.length)
+  for (const [index, name] of renames) {
+    const earlier = differences.filter(({ start }) => start <= index)
+    const isRemoved = earlier.some(({ start, removed }) => index < start + removed.length)
     if (isRemoved) continue
 
     const shift = earlier.reduce((sum, { removed, added }) => sum + added.length - removed.length, 0)
-    const declaration = declarationsIn(text)[place + shift]
+    const declaration = declarationsIn(text)[index + shift]
     if (declaration) text = rename(text, declaration.getStart(), name)
   }
 

@@ -8,7 +8,7 @@ import { describeRow, lastShownIndex, rowOf, type Row } from "../../web/board/ro
 import { group, translate, rect, text } from "../../web/board/shapes.ts"
 import { escape } from "../../web/markup.ts"
 import { sharedFile } from "../../web/page-files.ts"
-import { drawMessage, laneHeight, laneOf, rowGap } from "../../web/board/draw-message.ts"
+import { drawMessage, gutterHeight, gutterOf, rowGap } from "../../web/board/draw-message.ts"
 import { describeShownMessage, type ShownMessage } from "../../web/board/message.ts"
 import { drawBeliefs, messageIn, shows, withoutHiddenDetails, type Layout } from "./details.ts"
 import type { Picture, Series } from "../../book/series.ts"
@@ -42,16 +42,16 @@ function nodesIn({ nodes }: ClusterState, { servers }: Series): readonly RaftNod
 
 /** What the steps of a play have in common, so that nothing moves from one to the next. */
 interface Sheet extends Layout {
-  /** The servers that have a lane below them. */
-  readonly lanes: readonly string[]
+  /** The servers that have a gutter below them. */
+  readonly gutters: readonly string[]
   readonly captionLines: number
 }
 
 function sheetFor(scene: Replayed, series: Series, steps: readonly Picture[]): Sheet {
   const layout = layoutOf(scene, series)
-  const lanes = steps.flatMap((step) => [...messagesByLane(scene, series, step).keys()])
+  const gutters = steps.flatMap((step) => [...messagesByGutter(scene, series, step).keys()])
   const captionLines = Math.max(...steps.map(({ caption }) => wrapCaption(caption, layout.width).length))
-  return { ...layout, lanes, captionLines }
+  return { ...layout, gutters, captionLines }
 }
 
 function layoutOf(scene: Replayed, series: Series): Layout {
@@ -66,15 +66,15 @@ function layoutOf(scene: Replayed, series: Series): Layout {
 
 /**
  * The messages that matter at a step: those just sent, and the one that is delivered next, which has the first claim to
- * its lane. None leaves or reaches a server that is cut off.
+ * its gutter. None leaves or reaches a server that is cut off.
  */
-function messagesByLane(
+function messagesByGutter(
   scene: Replayed,
   series: Series,
   { at, away, quiet }: Picture,
 ): ReadonlyMap<string, ShownMessage> {
-  const byLane = new Map<string, ShownMessage>()
-  if (quiet || !shows(series, "messages")) return byLane
+  const byGutter = new Map<string, ShownMessage>()
+  if (quiet || !shows(series, "messages")) return byGutter
 
   const state = stateAt(scene, at)
   const servers = nodesIn(state, series).map(({ id }) => id)
@@ -82,14 +82,14 @@ function messagesByLane(
 
   const add = (message: Message, motion?: "arrives"): void => {
     if (!isReachable(message.from) || !isReachable(message.to)) return
-    byLane.set(laneOf(message, servers), { ...messageIn(series, message), motion })
+    byGutter.set(gutterOf(message, servers), { ...messageIn(series, message), motion })
   }
 
   for (const message of state.frame?.sent ?? []) add(message)
 
   const next = scene.states[at + 1]?.action
   if (next && "message" in next) add(next.message, next.type === "drop" ? undefined : "arrives")
-  return byLane
+  return byGutter
 }
 
 /** The rows of the board, without what the series hides. */
@@ -143,13 +143,13 @@ function drawCluster(scene: Replayed, sheet: Sheet, picture: Picture, top: numbe
 
     middles.set(row.id, y + rowHeight / 2)
     parts.push(translate(0, y + rowHeight / 2, drawRow(row, sheet)))
-    y += rowHeight + (sheet.lanes.includes(row.id) ? laneHeight : rowGap)
+    y += rowHeight + (sheet.gutters.includes(row.id) ? gutterHeight : rowGap)
   }
 
   const middleOf = (id: string): number => middles.get(id) ?? 0
-  for (const [below, message] of messagesByLane(scene, sheet, picture)) {
-    const lane = middleOf(below) + (rowHeight + laneHeight) / 2
-    parts.push(drawMessage(message, sheet, { from: middleOf(message.from), to: middleOf(message.to), lane }))
+  for (const [below, message] of messagesByGutter(scene, sheet, picture)) {
+    const gutter = middleOf(below) + (rowHeight + gutterHeight) / 2
+    parts.push(drawMessage(message, sheet, { from: middleOf(message.from), to: middleOf(message.to), gutter }))
   }
 
   return { parts, bottom: y - rowGap / 2 }
@@ -224,7 +224,7 @@ function drawOnSheet(scene: Replayed, layout: Sheet, picture: Picture, styles: s
 
   const tint = shows(layout, "terms") ? "" : ' style="--t0:var(--t1)"' // all in one colour, as in the first term
   const rows = rowsOf(scene, layout, picture).map((row) => describeRow(row))
-  const messages = [...messagesByLane(scene, layout, picture).values()].map(describeShownMessage)
+  const messages = [...messagesByGutter(scene, layout, picture).values()].map(describeShownMessage)
   const description = [...rows, ...messages]
 
   return [

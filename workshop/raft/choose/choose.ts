@@ -7,10 +7,10 @@ import { skippedProjects } from "../../course/routes.ts"
 import { planningStage, logStage, electionStage, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
-import { describeUnwritten, type FilledIn } from "../../run/compile/fill-in.ts"
-import { watchForUnwritten, withFrozenInput, withPlaces, mixRafts } from "../link/wrap-raft.ts"
+import { describeUnwritten, type Fallback } from "../../run/compile/fallbacks.ts"
+import { watchForUnwritten, withFrozenInput, withLocations, mixRafts } from "../link/wrap-raft.ts"
 import { isUnusual, unusualCluster } from "../link/unusual.ts"
-import { filledInFor, linkRaft, raftIn } from "../link/link.ts"
+import { fallbacksFor, linkRaft, raftIn } from "../link/link.ts"
 import { findChange, type RaftChange } from "../link/changed-rafts.ts"
 import { formatProgramChoice, openProgram, type Program, type ProgramChoice } from "../program/index.ts"
 import { findCode } from "../link/find-code.ts"
@@ -35,7 +35,7 @@ export interface Chosen {
   /** Describes the Raft, for the heading of a report. */
   readonly what: string
   /** Our code that stands in for the student's. */
-  readonly filledIn?: readonly FilledIn[]
+  readonly fallbacks?: readonly Fallback[]
   /** The command-line options that reproduce this selection. */
   readonly repeatOptions: string
   /** For a planted bug: what to try if no violation is found. */
@@ -139,14 +139,14 @@ async function loadMixed(subject: string, servers: number, on: Whose | undefined
 
   const labels = [...subjectByServer].map(([id, name]) => `${id}: ${name}`)
   if (subjectByServer.size < servers) labels.push(`the others: ${fallback.name}`)
-  const filledIn = all.flatMap((loaded) => loaded.filledIn)
-  const what = labels.join(", ") + describeUnwritten(filledIn)
+  const fallbacks = all.flatMap((loaded) => loaded.fallbacks)
+  const what = labels.join(", ") + describeUnwritten(fallbacks)
 
   const pairs = [...subjectByServer].map(([id, name]) => `${id}=${name}`)
   return {
     raft: { ...mixed, consensus: fallback.raft.consensus },
     what,
-    filledIn,
+    fallbacks,
     repeatOptions: ` --subject "${pairs.join()}"`,
   }
 }
@@ -185,7 +185,7 @@ function parsePair(text: string): readonly [id: string, subject: string] {
 
 interface LoadedSubject extends Pick<Chosen, "raft" | "what"> {
   readonly name: string
-  readonly filledIn: readonly FilledIn[]
+  readonly fallbacks: readonly Fallback[]
 }
 
 async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedSubject> {
@@ -197,13 +197,13 @@ async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedS
   const onOurs = on === "ours" && name !== "ours" ? ", with our earlier projects" : ""
 
   const raft = await linkRaft(findCode(name, electionStage, on))
-  const consensus = { ...raft.consensus, serve: withPlaces(raft.consensus.serve) }
-  const filledIn = filledInFor(raft)
+  const consensus = { ...raft.consensus, serve: withLocations(raft.consensus.serve) }
+  const fallbacks = fallbacksFor(raft)
   return {
     name,
     raft: { ...withFrozenInput(raft), consensus },
-    what: what + onOurs + describeUnwritten(filledIn),
-    filledIn,
+    what: what + onOurs + describeUnwritten(fallbacks),
+    fallbacks,
   }
 }
 
@@ -223,7 +223,7 @@ export function chooseTools(
 
     const source: CodeSource = { tree: root, reference: earlierStages }
     return {
-      source: on === "mine" ? source : { ...source, fillIn: "all" },
+      source: on === "mine" ? source : { ...source, fallbackScope: "all" },
       what: `your project ${stage.n}${changed}${onOurs}`,
     }
   }

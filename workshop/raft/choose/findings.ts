@@ -4,7 +4,7 @@ import type { Project as Testing, Property, Raft, Violation } from "../../../pro
 import { figure3Meanings } from "../link/meanings.ts"
 import { failureInvariants } from "../program/invariants.ts"
 import type { TestingWithInvariants } from "../link/with-invariants.ts"
-import { placeIn } from "../link/wrap-raft.ts"
+import { locationIn } from "../link/wrap-raft.ts"
 
 /** Project 8's name for an exception in `step`. */
 const stepThrows = "step throws"
@@ -32,7 +32,7 @@ export function kindOf({ property, what }: Violation): string {
   if (!isFailure(property)) return property
 
   const withoutNumbers = what.replace(/\d+/g, "")
-  return `${property}: ${placeIn(what) ?? withoutNumbers}`
+  return `${property}: ${locationIn(what) ?? withoutNumbers}`
 }
 
 export interface Focus<R extends Raft> {

@@ -4,8 +4,8 @@ import type { Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bold, dim, wrap } from "../../lib/text/style.ts"
 import { chooseRaft, chooseTools, type Choice, type Chosen } from "./choose.ts"
-import { describeUnwritten, formatReplacedWork } from "../../run/compile/fill-in.ts"
-import { filledInFor } from "../link/link.ts"
+import { describeUnwritten, formatReplacedWork } from "../../run/compile/fallbacks.ts"
+import { fallbacksFor } from "../link/link.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
 /** Options that select a Raft and the tools that examine it. */
@@ -37,10 +37,10 @@ export async function withRaft<T, Tools extends object>(
     const tools = await link(source, chosen)
 
     // What was filled in for other projects is listed on the line about the Raft.
-    const filledIn = filledInFor(tools).filter(({ project }) => project === stage.n)
-    const facts = [`Raft: ${chosen.what}`, `Tools: ${what}${describeUnwritten(filledIn)}`].map((fact) => wrap(fact, 2))
+    const fallbacks = fallbacksFor(tools).filter(({ project }) => project === stage.n)
+    const facts = [`Raft: ${chosen.what}`, `Tools: ${what}${describeUnwritten(fallbacks)}`].map((fact) => wrap(fact, 2))
     const shown = chosen.program ? facts.slice(0, 1) : facts // a program's author may know nothing of our projects
-    const warnings = formatReplacedWork([...(chosen.filledIn ?? []), ...filledIn])
+    const warnings = formatReplacedWork([...(chosen.fallbacks ?? []), ...fallbacks])
     const heading = [...warnings, bold(title), dim(shown.join("\n"))]
     process.stdout.write(`${heading.join("\n")}\n\n`)
 

@@ -36,19 +36,20 @@ export function studentFrameOf({ stack = "" }: Error): Location | undefined {
   for (const [, file = "", row = "", column = ""] of stack.matchAll(stackFrame)) {
     const moduleNumber = /linked-(\d+)\.cjs$/.exec(file)?.[1]
     const map = maps[Number(moduleNumber)]
-    const place = map === undefined ? { file, line: Number(row) } : originalPlace(map, Number(row), Number(column))
-    if (!place) continue
+    const location =
+      map === undefined ? { file, line: Number(row) } : originalLocation(map, Number(row), Number(column))
+    if (!location) continue
 
-    const inProject = studentPath.exec(place.file.replaceAll("\\", "/"))?.[0]
+    const inProject = studentPath.exec(location.file.replaceAll("\\", "/"))?.[0]
     if (inProject === undefined) continue
 
     const isUnmappedJavaScript = map === undefined && /\.[cm]?js$/.test(inProject)
-    if (!isUnmappedJavaScript) return { ...place, file: inProject }
+    if (!isUnmappedJavaScript) return { ...location, file: inProject }
   }
   return undefined
 }
 
-function originalPlace(map: string, row: number, column: number): Location | undefined {
+function originalLocation(map: string, row: number, column: number): Location | undefined {
   const payload = JSON.parse(Buffer.from(map, "base64").toString()) as SourceMapPayload
   const entry = new SourceMap(payload).findEntry(row - 1, column - 1)
   return "originalSource" in entry ? { file: entry.originalSource, line: entry.originalLine + 1 } : undefined

@@ -38,14 +38,14 @@ export function watchForUnwritten<R extends Raft & Pick<RaftUnderTest, "consensu
 }
 
 /**
- * Appends a place to an exception's text, from which `placeIn` reads it back. It cannot be a field: the exception
+ * Appends a place to an exception's text, from which `locationIn` reads it back. It cannot be a field: the exception
  * passes through a learner's project 8, whose `Violation` keeps only the text.
  */
-export const atPlace = (text: string, place: string): string => `${text} (at ${place})`.trimStart()
-export const placeIn = (text: string): string | undefined => /\(at (.+)\)$/.exec(text)?.[1]
+export const atLocation = (text: string, location: string): string => `${text} (at ${location})`.trimStart()
+export const locationIn = (text: string): string | undefined => /\(at (.+)\)$/.exec(text)?.[1]
 
 /** Adds the file and line to an exception's message, which is all that the tools show of it. */
-export function withPlaces<Args extends readonly unknown[], Result>(
+export function withLocations<Args extends readonly unknown[], Result>(
   call: (...args: Args) => Result,
 ): (...args: Args) => Result {
   return (...args) => {
@@ -54,9 +54,9 @@ export function withPlaces<Args extends readonly unknown[], Result>(
     } catch (error) {
       if (!(error instanceof Error) || isUnwritten(error)) throw error
 
-      const place = studentFrameOf(error.cause instanceof Error ? error.cause : error)
-      if (place === undefined) throw error
-      throw Object.assign(new Error(atPlace(error.message, formatLocation(place))), { name: error.name })
+      const location = studentFrameOf(error.cause instanceof Error ? error.cause : error)
+      if (location === undefined) throw error
+      throw Object.assign(new Error(atLocation(error.message, formatLocation(location))), { name: error.name })
     }
   }
 }
@@ -88,7 +88,7 @@ export function withFrozenInput<R extends Raft>(raft: R): R {
     }
   }
 
-  return { ...raft, step: withPlaces(step) }
+  return { ...raft, step: withLocations(step) }
 }
 
 function isStepped(value: unknown): value is ReturnType<Raft["step"]> {

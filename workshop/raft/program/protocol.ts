@@ -7,7 +7,7 @@ import * as z from "zod"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { clip } from "../../lib/text/style.ts"
-import { atPlace } from "../link/wrap-raft.ts"
+import { atLocation } from "../link/wrap-raft.ts"
 
 export type Disk = Readonly<Record<string, unknown>>
 
@@ -96,7 +96,7 @@ export interface ServerFailure {
 /** What the server does, as in "it hangs: …". */
 export function describeFailure({ kind, what, where }: ServerFailure): string {
   const verb = { exception: "throws an exception", hang: "hangs", exit: "brings the program down" }[kind]
-  return `${verb}: ${where ? atPlace(what, where) : what}`
+  return `${verb}: ${where ? atLocation(what, where) : what}`
 }
 
 /** The adapter does not follow the protocol. This says nothing about the Raft behind it. */

@@ -6,7 +6,7 @@ import type * as esbuild from "esbuild"
 import { createQueue } from "../../lib/concurrency.ts"
 import type { CodeSource } from "../code-source.ts"
 import { withCrashRecovery, withinLimits } from "./bundler-process.ts"
-import type { FilledIn } from "./fill-in.ts"
+import type { Fallback } from "./fallbacks.ts"
 import { Imports } from "./imports.ts"
 import { saveOutlines } from "./outline-cache.ts"
 import { readFilesPlugin, type FormatPath } from "./read-files.ts"
@@ -34,7 +34,7 @@ export interface CompileOptions extends esbuild.BuildOptions {
 }
 
 export interface Compiled extends esbuild.BuildResult<{ write: false; metafile: true }> {
-  readonly filledIn: readonly FilledIn[]
+  readonly fallbacks: readonly Fallback[]
 }
 
 /**
@@ -70,7 +70,7 @@ export function compile(source: CodeSource, options: CompileOptions): Promise<Co
     })
 
     saveOutlines() // `imports` has parsed source files to find their exports; cache that on disk for the next command
-    return { ...built, filledIn: imports.filledIn(built.metafile) }
+    return { ...built, fallbacks: imports.fallbacks(built.metafile) }
   })
 }
 

@@ -15,10 +15,10 @@ import { isShipped } from "../../course/skeletons.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { isAllOurs, type CodeSource } from "../code-source.ts"
-import { mayFillIn, toReplace, type FilledIn } from "./fill-in.ts"
+import { mayFallBack, toReplace, type Fallback } from "./fallbacks.ts"
 import { outlineOf } from "./outline-cache.ts"
 import { namesFrom } from "./outline.ts"
-import { skeletonText } from "./promises.ts"
+import { skeletonText } from "./declared-exports.ts"
 import { candidatesFor, StudentFiles, type Attempt } from "./student-files.ts"
 import { exercises, moduleNameOf, type Exercise } from "../../course/exercises.ts"
 
@@ -83,12 +83,12 @@ export class Imports {
   }
 
   /** What was filled in, leaving out exports whose files the bundle does not need. */
-  filledIn({ outputs }: Metafile): readonly FilledIn[] {
+  fallbacks({ outputs }: Metafile): readonly Fallback[] {
     const { tree } = this.#source
     const inputs = Object.values(outputs).flatMap((output) => Object.entries(output.inputs))
     const used = new Set(inputs.filter(([, input]) => input.bytesInOutput > 0).map(([path]) => resolve(tree, path)))
 
-    const all: FilledIn[] = []
+    const all: Fallback[] = []
     for (const [attempt, stage] of this.#taken) {
       const { name, file, stubs, isOptional, isBegun } = attempt
       if (stubs.length === 0 || !used.has(ourPath({ stage, file }))) continue
@@ -112,8 +112,9 @@ export class Imports {
     if (this.#source.reference.includes(stage.n)) return resolveToOurs({ stage, file: "index.ts" })
 
     const index = this.#files.pathOf(stage, "index.ts")
-    const { fillIn } = this.#source
-    if (fillIn === undefined || fillIn === stage.n) return (await this.#facadeFor(index)) ?? { path: index }
+    const { fallbackScope } = this.#source
+    if (fallbackScope === undefined || fallbackScope === stage.n)
+      return (await this.#facadeFor(index)) ?? { path: index }
 
     // A project in another language has no `replication`, for example, but a later one in TypeScript needs it.
     const missing = (await this.#replaced(stage)).filter(({ state }) => state === "missing")
@@ -143,7 +144,7 @@ export class Imports {
     const isImporterOurs = projectFileAt(importer, root, "solutions") !== undefined
     if (isImporterOurs) {
       if (!solution) return { path: join(this.#source.tree, relative(root, target)) } // a given file
-      if (this.#source.fillIn === undefined || this.#source.reference.includes(solution.stage.n)) {
+      if (this.#source.fallbackScope === undefined || this.#source.reference.includes(solution.stage.n)) {
         return resolveToOurs(solution)
       }
       return await this.#resolveFromOurs(solution, await this.#namesImported(importer, path))
@@ -167,9 +168,9 @@ export class Imports {
 
   /** The facade for a student's file, or `undefined` if nothing in it is replaced. */
   async #facadeFor(path: string): Promise<OnResolveResult | undefined> {
-    const { tree, fillIn, reference } = this.#source
+    const { tree, fallbackScope, reference } = this.#source
     const at = projectFileAt(path, tree, "projects")
-    if (!at || fillIn === undefined) return undefined
+    if (!at || fallbackScope === undefined) return undefined
 
     // If a whole project is ours, that also holds for an import of one of its files by a path.
     const isOurs = reference.includes(at.stage.n)
@@ -203,15 +204,15 @@ export class Imports {
     const { stage, file } = target
     const all = await this.#files.attempts(stage)
     const attempts = all.filter((attempt) => attempt.file === file && names.includes(attempt.name))
-    const areAllPromised = names.every((name) => attempts.some((attempt) => attempt.name === name))
-    if (attempts.length === 0 || !areAllPromised) return resolveToOurs(target)
+    const areAllDeclared = names.every((name) => attempts.some((attempt) => attempt.name === name))
+    if (attempts.length === 0 || !areAllDeclared) return resolveToOurs(target)
 
     const lines = attempts.map(async (attempt): Promise<Reexport> => {
       if (attempt.state !== "missing") {
         const { path, name } = attempt.at
         return { what: formatSpecifier(name, attempt.name), from: (await this.#facadeFor(path)) ?? { path } }
       }
-      if (attempt.stubs.length === 0 || mayFillIn(this.#source, stage, attempt)) {
+      if (attempt.stubs.length === 0 || mayFallBack(this.#source, stage, attempt)) {
         return this.#reexportOurs(stage, attempt, attempt.name)
       }
       // Our code never stands in for the code under test, even if the student has deleted it.

@@ -36,12 +36,12 @@ function resultOf(n: number, ...failed: readonly FailedCheck[]): StageResult {
 const ada = { student: "ada", id: null, email: null, place: "ada", commit: null, submitted: null, remarks: [] }
 const studentWith = (...stages: StageResult[]): StudentRecord => ({ ...ada, stages })
 const wrong = (summary: string): Failure => ({ kind: "broken", summary })
-const threw = (summary: string, place: Location): Failure => ({
+const threw = (summary: string, location: Location): Failure => ({
   kind: "threw",
   summary,
-  at: formatLocation(place),
-  place,
-  thrownAt: place,
+  at: formatLocation(location),
+  location,
+  thrownAt: location,
 })
 
 test.each([4, 7, 11])("feedback on %i projects begins with one screen that has a rule for each", (size) => {

@@ -5,7 +5,7 @@ import { splitCore, formatProgress } from "../../course/core.ts"
 import { parseHints, parseRules, readSpec } from "../../course/spec.ts"
 import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { promisedBy, rulesOf } from "../../run/compile/promises.ts"
+import { exportsDeclaredBy, rulesOf } from "../../run/compile/declared-exports.ts"
 import { ruleProblems } from "../../verify/judge.ts"
 import { makeResults, makeRule } from "../helpers/checks.ts"
 
@@ -100,7 +100,7 @@ test.each(stages.filter((stage) => !readSpec(stage).hasChapters))(
   "project $n: each optional rule is listed by a function in the skeleton",
   async (stage) => {
     const further = readSpec(stage).rules.filter(({ isFurther }) => isFurther)
-    const named = (await promisedBy(stage)).flatMap(rulesOf)
+    const named = (await exportsDeclaredBy(stage)).flatMap(rulesOf)
 
     expect(further.map(({ number }) => number).filter((rule) => !named.includes(rule))).toEqual([])
   },

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest"
 import { parseStage } from "../../course/stages.ts"
 import { layOut } from "../../run/code-source.ts"
 import { nextToFix, type CheckOutcome, type SuiteOutcome } from "../../run/outcome.ts"
-import { placeToFix } from "../../run/places/place-to-fix.ts"
+import { locationToFix } from "../../run/diagnosis/location-to-fix.ts"
 import { usualOptions, type Failure } from "../../suite/protocol.ts"
 
 const stage = parseStage("7")
@@ -71,9 +71,9 @@ const win = (node) => undefined`
 
   /** The line that is named for a failure of `rule`, in a step with this event in which these parts acted. */
   function lineFor(rule: number, event: string, ...parts: readonly string[]): string | undefined {
-    const trail = { called: ["step"], events: [event], acted: parts.map((part) => `voting.${part}`) }
-    const failed = checkOf("7h.1", [rule], { trail })
-    const { file: named, line } = placeToFix(outcomeOf([...passing, failed]), failed, tree)
+    const callTrace = { called: ["step"], events: [event], acted: parts.map((part) => `voting.${part}`) }
+    const failed = checkOf("7h.1", [rule], { callTrace })
+    const { file: named, line } = locationToFix(outcomeOf([...passing, failed]), failed, tree)
 
     expect(named).toBe(file)
     return line === undefined ? undefined : renamed.split("\n")[line - 1]

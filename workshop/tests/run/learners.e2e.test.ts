@@ -134,7 +134,7 @@ test.each([
 test("project 9's simulator passes the core with a list for a clock, and without rules 34 and 38", async () => {
   const stage = parseStage("9")
   const further = furtherRules(readSpec(stage))
-  const source = { tree: makeSkeletonTree(), reference: [], fillIn: stage.n, edits: smallestCoreOf(stage) }
+  const source = { tree: makeSkeletonTree(), reference: [], fallbackScope: stage.n, edits: smallestCoreOf(stage) }
 
   // Of the long checks, one is enough: a correct Raft under faults that overlap.
   const wanted = /^9([be]|g\.[124]$)/
@@ -163,7 +163,7 @@ test.each([
   const source = {
     tree: makeSkeletonTree(),
     reference: stages.slice(3).map(({ n }) => n),
-    fillIn: isOurSolution ? "all" : project,
+    fallbackScope: isOurSolution ? "all" : project,
     edits: Object.fromEntries(edits),
   } as const
 

@@ -12,7 +12,7 @@ const clone = new LightClone()
 const runner = new SuiteRunner()
 afterAll(() => runner.close())
 
-test("the board does not call a project done on the results of other code", async () => {
+test("the overview does not call a project done on the results of other code", async () => {
   const index = "projects/04-the-log/index.ts"
   clone.solve("04-the-log")
   const solution = clone.read(index)

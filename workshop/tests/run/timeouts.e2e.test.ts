@@ -23,7 +23,9 @@ test("after a rule that never ends, the other checks are left undecided, and the
   })
 
   expect(checks.map(({ failure }) => isUndecided(failure))).toEqual([false, true, true])
-  expect(nextToFix({ stage, subject: "mine", checks })?.failure?.trail?.acted).toEqual(["replication.sendNewEntries"])
+  expect(nextToFix({ stage, subject: "mine", checks })?.failure?.callTrace?.acted).toEqual([
+    "replication.sendNewEntries",
+  ])
 })
 
 test("an infinite loop in optional work leaves no check of the core undecided, even if it comes first", async () => {

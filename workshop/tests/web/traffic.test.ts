@@ -17,14 +17,14 @@ const messages = [
   message("n3", "n1"),
 ]
 
-test("each lane shows its first message, and the others are counted at their receivers", () => {
+test("each gutter shows its first message, and the others are counted at their receivers", () => {
   const { drawn, rows } = layOut(3, ...messages)
 
   expect(drawn).toEqual([message("n1", "n2"), message("n1", "n3")])
   expect(rows.map(({ tag }) => tag)).toEqual(["2 messages for n1", "1 more for n2", undefined])
 })
 
-test("five servers share one lane", () => {
+test("five servers share one gutter", () => {
   const { drawn, rows } = layOut(5, ...messages)
 
   expect(drawn).toEqual([message("n1", "n2")])

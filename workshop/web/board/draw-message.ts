@@ -1,6 +1,6 @@
 /**
  * Draws a message: a bubble with what it carries, and an arrow from its sender to its receiver. The bubble lies in a
- * lane, a strip below a server's row, so it covers nothing. The functions return SVG text, and lengths are in pixels.
+ * gutter, a strip below a server's row, so it covers nothing. The functions return SVG text, and lengths are in pixels.
  */
 import {
   badgeX,
@@ -18,29 +18,30 @@ import {
 import type { CarriedEntries, ShownMessage } from "./message.ts"
 import { box, boxHeight, group, lines, path, termColour, translate, type Span } from "./shapes.ts"
 
-/** From the lower edge of one row to the upper edge of the next, with and without a lane between them. */
-export const laneHeight = 64
+/** From the lower edge of one row to the upper edge of the next, with and without a gutter between them. */
+export const gutterHeight = 64
 export const rowGap = 6
 
 /** The server below whose row a message is drawn, so that it is next to its receiver, on the side of its sender. */
-export function laneOf({ from, to }: Pick<ShownMessage, "from" | "to">, servers: readonly string[]): string {
-  // The client is above all servers, and has no lane of its own.
+export function gutterOf({ from, to }: Pick<ShownMessage, "from" | "to">, servers: readonly string[]): string {
+  // The client is above all servers, and has no gutter of its own.
   const beside = servers.indexOf(to === "client" ? from : to)
   const comesFromBelow = servers.indexOf(from) > beside
   return servers[comesFromBelow ? beside : Math.max(0, beside - 1)] ?? ""
 }
 
-/** The y of the middle of the sender's row, the receiver's row, and the message's lane. */
+/** The y of the middle of the sender's row, the receiver's row, and the message's gutter. */
 export interface Route {
   readonly from: number
   readonly to: number
-  readonly lane: number
+  readonly gutter: number
 }
 
 /** 1 for down, -1 for up, and 0 for neither. */
 type Direction = number
 
-const touchesLane = (row: number, lane: number): boolean => Math.abs(row - lane) === (rowHeight + laneHeight) / 2
+const touchesGutter = (row: number, gutter: number): boolean =>
+  Math.abs(row - gutter) === (rowHeight + gutterHeight) / 2
 
 export function drawMessage(message: ShownMessage, columns: Columns, route: Route): string {
   const { from, to, label = `${from} to ${to}`, term, detail, carries, motion = "" } = message
@@ -50,26 +51,26 @@ export function drawMessage(message: ShownMessage, columns: Columns, route: Rout
     { words: detail, style: "xs b" },
   ])
 
-  const pointing = touchesLane(route.to, route.lane) ? Math.sign(route.to - route.lane) : 0
+  const pointing = touchesGutter(route.to, route.gutter) ? Math.sign(route.to - route.gutter) : 0
   const content =
     carries && fitsColumns(carries, columns)
       ? drawCarried(carries, columns, pointing)
       : drawWords(wordsOnRoute(message, route), columns, pointing)
-  const bubble = group(route.to > route.lane ? "bubble down" : "bubble up", content)
+  const bubble = group(route.to > route.gutter ? "bubble down" : "bubble up", content)
 
-  return group(`in-flight ${motion}`.trim(), translate(0, route.lane, labels, bubble), drawArrow(route, message))
+  return group(`in-flight ${motion}`.trim(), translate(0, route.gutter, labels, bubble), drawArrow(route, message))
 }
 
 /** A bubble seems to pass between the two rows around it. If it does not, a free second line says so. */
 function wordsOnRoute({ from, to, words }: ShownMessage, route: Route): readonly string[] {
   if (words.length > 1) return words
   if (to === "client") return [...words, "to the client"]
-  return touchesLane(route.from, route.lane) ? words : [...words, `from ${from}`]
+  return touchesGutter(route.from, route.gutter) ? words : [...words, `from ${from}`]
 }
 
-/** A faint line through an empty lane, which shows that the gap between two servers is the network. */
-export const drawEmptyLane = (lane: number): string =>
-  `<path d="M${badgeX} ${lane - 24}v49" class="stroke grey" stroke-dasharray="0 8" opacity="0.6"/>`
+/** A faint line through an empty gutter, which shows that the gap between two servers is the network. */
+export const drawEmptyGutter = (gutter: number): string =>
+  `<path d="M${badgeX} ${gutter - 24}v49" class="stroke grey" stroke-dasharray="0 8" opacity="0.6"/>`
 
 /** How far a bubble reaches beyond the entries in it. */
 const bubblePadding = 4
@@ -138,15 +139,15 @@ function drawWords([first = "", second = ""]: readonly string[], columns: Column
   return drawBubble(span, span.x + 22, pointing) + lines(span, shown.filter(Boolean))
 }
 
-/** The arrow goes straight through a lane between its two ends, and otherwise around the servers, on their left. */
-function drawArrow({ from, to, lane }: Route, { motion, term = 0 }: ShownMessage): string {
+/** The arrow goes straight through a gutter between its two ends, and otherwise around the servers, on their left. */
+function drawArrow({ from, to, gutter }: Route, { motion, term = 0 }: ShownMessage): string {
   const sign = Math.sign(to - from)
   const turn = 6 * sign
-  const reach = sign * (laneHeight / 2 - 4)
+  const reach = sign * (gutterHeight / 2 - 4)
 
-  const isStraight = touchesLane(from, lane) && touchesLane(to, lane)
+  const isStraight = touchesGutter(from, gutter) && touchesGutter(to, gutter)
   const line = isStraight
-    ? `M${badgeX} ${lane - reach}V${lane + reach}`
+    ? `M${badgeX} ${gutter - reach}V${gutter + reach}`
     : `M-2 ${from}h-3q-6 0 -6 ${turn}V${to - turn}q0 ${turn} 6 ${turn}h3`
   const head = isStraight ? `m-5 ${-turn}l5 ${turn}l5 ${-turn}` : "m-4 -4l4 4l-4 4"
 

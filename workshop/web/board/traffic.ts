@@ -1,17 +1,17 @@
-/** Decides where a page's board has lanes, and which messages get one. The others are only counted. */
-import { drawEmptyLane, drawMessage, laneHeight, laneOf, rowGap } from "./draw-message.ts"
+/** Decides where a page's board has gutters, and which messages get one. The others are only counted. */
+import { drawEmptyGutter, drawMessage, gutterHeight, gutterOf, rowGap } from "./draw-message.ts"
 import { isNarrow, rowHeight, type Columns } from "./draw-row.ts"
 import type { ShownMessage } from "./message.ts"
 import type { Row } from "./row.ts"
 import { text } from "./shapes.ts"
 
 /**
- * Lanes are there even while they are empty, so that no server moves under the reader's finger. A screen has room for
- * one between each two of three servers. More servers share one lane, below the last.
+ * Gutters are there even while they are empty, so that no server moves under the reader's finger. A screen has room for
+ * one between each two of three servers. More servers share one gutter, below the last.
  */
-const sharesOneLane = (servers: number): boolean => servers > 3
+const sharesOneGutter = (servers: number): boolean => servers > 3
 
-export const countLanes = (servers: number): number => (sharesOneLane(servers) ? 1 : servers - 1)
+export const countGutters = (servers: number): number => (sharesOneGutter(servers) ? 1 : servers - 1)
 
 /** The y of the client's line, which is above the first row. */
 const clientY = -21
@@ -21,7 +21,7 @@ export interface Traffic {
   readonly rows: readonly Row[]
   /** The distance between two rows, in pixels. */
   readonly gap: number
-  /** Of all rows and lanes together. */
+  /** Of all rows and gutters together. */
   readonly height: number
   readonly drawn: readonly ShownMessage[]
   /** SVG text, with the first row's upper edge at y = 0. */
@@ -32,36 +32,36 @@ export interface Traffic {
 export function layOutTraffic(rows: readonly Row[], messages: readonly ShownMessage[], columns: Columns): Traffic {
   const servers = rows.map(({ id }) => id)
   const last = servers.at(-1) ?? ""
-  const isShared = sharesOneLane(servers.length)
-  const gap = isShared ? rowGap : laneHeight
+  const isShared = sharesOneGutter(servers.length)
+  const gap = isShared ? rowGap : gutterHeight
 
   const middleOf = (id: string): number =>
     id === "client" ? clientY : rowHeight / 2 + servers.indexOf(id) * (rowHeight + gap)
-  const laneBelow = (id: string): number => middleOf(id) + (rowHeight + laneHeight) / 2
+  const gutterBelow = (id: string): number => middleOf(id) + (rowHeight + gutterHeight) / 2
 
-  const byLane = new Map<number, ShownMessage>()
+  const byGutter = new Map<number, ShownMessage>()
   for (const message of messages) {
-    const lane = laneBelow(isShared ? last : laneOf(message, servers))
-    if (!byLane.has(lane)) byLane.set(lane, message)
+    const gutter = gutterBelow(isShared ? last : gutterOf(message, servers))
+    if (!byGutter.has(gutter)) byGutter.set(gutter, message)
   }
 
-  const parts = [...byLane].map(([lane, message]) => {
-    const route = { from: middleOf(message.from), to: middleOf(message.to), lane }
+  const parts = [...byGutter].map(([gutter, message]) => {
+    const route = { from: middleOf(message.from), to: middleOf(message.to), gutter }
     const drawing = drawMessage(inWordsIfUnclear(message, columns), columns, route)
     return message.id === undefined ? drawing : `<g data-message="${message.id}">${drawing}</g>`
   })
   if (!isShared) {
-    const lanes = servers.slice(0, -1).map(laneBelow)
-    parts.push(...lanes.filter((lane) => !byLane.has(lane)).map(drawEmptyLane))
-  } else if (byLane.size === 0) {
-    parts.push(text(columns.width / 2, laneBelow(last) + 6, "mid xs grey", "Messages appear here"))
+    const gutters = servers.slice(0, -1).map(gutterBelow)
+    parts.push(...gutters.filter((gutter) => !byGutter.has(gutter)).map(drawEmptyGutter))
+  } else if (byGutter.size === 0) {
+    parts.push(text(columns.width / 2, gutterBelow(last) + 6, "mid xs grey", "Messages appear here"))
   }
 
-  const drawn = [...byLane.values()]
+  const drawn = [...byGutter.values()]
   return {
     rows: rows.map((row) => withCount(row, messages, drawn)),
     gap,
-    height: middleOf(last) + rowHeight / 2 + (isShared ? laneHeight - rowGap : 0),
+    height: middleOf(last) + rowHeight / 2 + (isShared ? gutterHeight - rowGap : 0),
     drawn,
     drawing: parts.join(""),
   }

@@ -1,5 +1,5 @@
 /** What the game and the lab put around the board. The styles are in `frame.css`. */
-import { countLanes } from "../board/traffic.ts"
+import { countGutters } from "../board/traffic.ts"
 import { html, type Markup } from "../markup.ts"
 
 /** A button, and the panel that it opens. */
@@ -13,9 +13,9 @@ export function panelView(name: string, content: Markup): Markup {
 }
 
 /** On a wide screen, a board with more servers is drawn smaller, so that its moves stay in sight. */
-export function makeRoomFor(servers: number, { lanes = countLanes(servers) } = {}): void {
+export function makeRoomFor(servers: number, { gutters = countGutters(servers) } = {}): void {
   document.body.style.setProperty("--servers", String(servers))
-  document.body.style.setProperty("--rows", String(servers + lanes))
+  document.body.style.setProperty("--rows", String(servers + gutters))
 }
 
 /** Focuses on the first of the selectors that matches anything. */

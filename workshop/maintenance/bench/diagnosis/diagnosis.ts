@@ -1,6 +1,6 @@
 /**
  * Measures whether the first failure that `test` shows leads to the mistake. Each planted bug has a known rule and a
- * known place, so it is a question with an answer: see ADR 59.
+ * known location, so it is a question with an answer: see ADR 59.
  */
 import { createHash } from "node:crypto"
 import { availableParallelism } from "node:os"
@@ -92,11 +92,11 @@ async function answerAll(questions: readonly Question[]): Promise<readonly Answe
   return questions.flatMap((question) => answers.get(question) ?? [])
 }
 
-const isRight = ({ isRuleRight, placeIs }: Screen): boolean => isRuleRight && placeIs === "right"
+const isRight = ({ isRuleRight, locationIs }: Screen): boolean => isRuleRight && locationIs === "right"
 
-function formatMiss({ bug, check, rules, isRuleRight, place, placeIs }: Answer): string {
+function formatMiss({ bug, check, rules, isRuleRight, location, locationIs }: Answer): string {
   const rule = isRuleRight ? "right" : `[${rules.join(" ")}] for [${bug.breaks.join(" ")}]`
-  return `  ${bug.id}: ${check}; rule ${rule}; place ${placeIs} (${formatLocation(place)})`
+  return `  ${bug.id}: ${check}; rule ${rule}; location ${locationIs} (${formatLocation(location)})`
 }
 
 export function formatFigures(screens: readonly Screen[]): string {
@@ -108,10 +108,10 @@ export function formatFigures(screens: readonly Screen[]): string {
 
   return [
     `${screens.length} bugs`,
-    `rule and place right ${share(isRight)}`,
+    `rule and location right ${share(isRight)}`,
     `rule right ${share(({ isRuleRight }) => isRuleRight)}`,
-    `place right ${share(({ placeIs }) => placeIs === "right")}`,
-    `wrong function ${share(({ placeIs }) => placeIs === "wrong")}`,
+    `location right ${share(({ locationIs }) => locationIs === "right")}`,
+    `wrong function ${share(({ locationIs }) => locationIs === "wrong")}`,
     `trace of ${median(traces)} lines (at most ${Math.max(...traces)})`,
   ].join(", ")
 }

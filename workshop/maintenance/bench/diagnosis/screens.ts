@@ -4,7 +4,7 @@ import { readSpec, type Rule } from "../../../course/spec.ts"
 import type { Stage } from "../../../course/stages.ts"
 import { codeSourceFor } from "../../../run/code-source.ts"
 import { brokenRules, nextToFix, type SuiteOutcome } from "../../../run/outcome.ts"
-import { placeToFix } from "../../../run/places/place-to-fix.ts"
+import { locationToFix } from "../../../run/diagnosis/location-to-fix.ts"
 import type { SuiteRunner } from "../../../run/suite-runner.ts"
 import { inRunningOrder, learnerOptions } from "../../../run/test-session.ts"
 import type { Bug } from "../../../suite/mutants.ts"
@@ -17,10 +17,10 @@ import type { Location } from "../../../lib/location.ts"
 export interface Screen {
   readonly check: string
   readonly rules: readonly number[]
-  readonly place: Location
+  readonly location: Location
   /** Whether it shows a rule that the bug breaks, and at most one other. */
   readonly isRuleRight: boolean
-  readonly placeIs: "right" | "wrong" | "only a file"
+  readonly locationIs: "right" | "wrong" | "only a file"
   /** The lines of the scenario. */
   readonly traceLength: number
 }
@@ -52,18 +52,18 @@ export function judgeScreen(outcome: SuiteOutcome, bug: Bug, work: PlantedWork):
   if (!check) return undefined
 
   const rules = brokenRules(outcome, check)
-  const place = placeToFix(outcome, check, work.subject.tree)
+  const location = locationToFix(outcome, check, work.subject.tree)
   return {
     check: check.id,
     rules,
-    place,
+    location,
     isRuleRight: rules.length <= maxRulesShown && rules.some((rule) => bug.breaks.includes(rule)),
-    placeIs: judgePlace(place, work),
+    locationIs: judgeLocation(location, work),
     traceLength: check.failure?.scenario?.split("\n").length ?? 0,
   }
 }
 
-function judgePlace({ file, line }: Location, { sources, edited }: PlantedWork): Screen["placeIs"] {
+function judgeLocation({ file, line }: Location, { sources, edited }: PlantedWork): Screen["locationIs"] {
   if (line === undefined) return "only a file"
   return leadsTo(sources, { file, line }, edited) ? "right" : "wrong"
 }

@@ -1,5 +1,5 @@
 /**
- * Follows learners who do what the progress overview (the "board") and the hints say. `verify` proves that this works
+ * Follows learners who do what the progress overview (the "overview") and the hints say. `verify` proves that this works
  * in every project; these tests check what the learners see.
  */
 import { readFileSync } from "node:fs"
@@ -58,7 +58,7 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
   await clone.expectSuccess("test 7d.9", /uses our project 6 until yours is done.* my lead/)
 })
 
-test("a chapter stays done while another one is half written or does not load, and the board follows the new one", async () => {
+test("a chapter stays done while another one is half written or does not load, and the overview follows the new one", async () => {
   const membership = "projects/11-the-rest-of-raft/membership.ts"
   solveFile("11-the-rest-of-raft/snapshots.ts")
   await clone.expectSuccess("test 11c", /(\d+) of \1 checks pass/)

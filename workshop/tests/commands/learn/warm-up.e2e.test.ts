@@ -39,7 +39,7 @@ test("state in a module gets the same verdict in every run, and is named", async
   }
 })
 
-test("a wrong lookup gets its function's line, on the board too, and the hint for its rule", async () => {
+test("a wrong lookup gets its function's line, on the overview too, and the hint for its rule", async () => {
   edit(kv, "bulk(read(state, key))", "bulk(state[key])")
   const place = placeOf(kv, "function apply")
 

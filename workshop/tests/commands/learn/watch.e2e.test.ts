@@ -104,7 +104,7 @@ test("--watch shows what has changed, the first failure and its output on one sc
   expect(lines.flat().filter(({ length }) => length > 80)).toEqual([])
 })
 
-test("the board and a first step fit on a small screen", async () => {
+test("the overview and a first step fit on a small screen", async () => {
   const { child, screens } = startInTerminal()
   await once(child, "close")
   const [screen = ""] = screens()

@@ -7,7 +7,7 @@ import { outlineOf } from "./outline-cache.ts"
 import { codeOf } from "./outline.ts"
 
 /** An export that a skeleton declares. Our solution has an export with the same name in the same file. */
-export interface Promised {
+export interface DeclaredExport {
   readonly name: string
   /** Relative to the project's folder. */
   readonly file: string
@@ -17,18 +17,18 @@ export interface Promised {
   readonly isOptional: boolean
 }
 
-export const promisedBy = memoize(async (stage: Stage): Promise<readonly Promised[]> => {
+export const exportsDeclaredBy = memoize(async (stage: Stage): Promise<readonly DeclaredExport[]> => {
   const files = skeletonFiles(stage).filter((file) => file.endsWith(".ts") && !file.startsWith("given/"))
-  const byFile = await Promise.all(files.map((file) => promisedIn(stage, file)))
+  const byFile = await Promise.all(files.map((file) => exportsDeclaredIn(stage, file)))
   return byFile.flat()
 })
 
-async function promisedIn(stage: Stage, file: string): Promise<readonly Promised[]> {
+async function exportsDeclaredIn(stage: Stage, file: string): Promise<readonly DeclaredExport[]> {
   const outline = file === "contract.ts" ? undefined : await outlineOf(skeletonText(stage, file))
   if (!outline) return []
 
   const optional = optionalRules(stage)
-  const promised: Promised[] = []
+  const declaredExport: DeclaredExport[] = []
   for (const [name, local] of outline.exports) {
     if (!outline.declarations.has(local)) continue // it is exported again from another file
 
@@ -36,14 +36,15 @@ async function promisedIn(stage: Stage, file: string): Promise<readonly Promised
       .flatMap(({ stubs }) => stubs)
       .map(({ what = name, where }) => ({ what, rules: rulesIn(where) }))
     const isOptional = stubs.length > 0 && rulesOf({ stubs }).every((rule) => optional.has(rule))
-    promised.push({ name, file, stubs, isOptional })
+    declaredExport.push({ name, file, stubs, isOptional })
   }
-  return promised
+  return declaredExport
 }
 
 export const skeletonText = (stage: Stage, file: string): string => skeletonOf(`${folder("projects", stage)}/${file}`)
 
-export const rulesOf = ({ stubs }: Pick<Promised, "stubs">): readonly number[] => stubs.flatMap(({ rules }) => rules)
+export const rulesOf = ({ stubs }: Pick<DeclaredExport, "stubs">): readonly number[] =>
+  stubs.flatMap(({ rules }) => rules)
 
 export function optionalRules(stage: Stage): ReadonlySet<number> {
   const { rules, hasChapters } = readSpec(stage)

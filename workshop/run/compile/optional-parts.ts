@@ -2,11 +2,11 @@
 import { memoize } from "../../lib/memoize.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
-import { optionalRules, promisedBy, rulesOf } from "./promises.ts"
+import { optionalRules, exportsDeclaredBy, rulesOf } from "./declared-exports.ts"
 import { isExerciseFile } from "../../course/exercises.ts"
 
 /** The optional exports of one file. */
-export interface Part {
+export interface OptionalPart {
   /** Relative to the project's folder. */
   readonly file: string
   /**
@@ -20,12 +20,12 @@ export interface Part {
   readonly isWholeFile: boolean
 }
 
-export const partsOf = memoize(async (stage: Stage): Promise<readonly Part[]> => {
-  const promised = (await promisedBy(stage)).filter(({ stubs }) => stubs.length > 0)
-  const listed = new Set(promised.flatMap(rulesOf))
+export const optionalPartsOf = memoize(async (stage: Stage): Promise<readonly OptionalPart[]> => {
+  const declaredExport = (await exportsDeclaredBy(stage)).filter(({ stubs }) => stubs.length > 0)
+  const listed = new Set(declaredExport.flatMap(rulesOf))
   const aboutAll = [...optionalRules(stage)].filter((rule) => !listed.has(rule))
 
-  const optional = promised.filter(({ isOptional, file }) => isOptional && !isExerciseFile(stage, file))
+  const optional = declaredExport.filter(({ isOptional, file }) => isOptional && !isExerciseFile(stage, file))
   const files = [...new Set(optional.map(({ file }) => file))]
 
   return files.map((file) => {
@@ -34,7 +34,7 @@ export const partsOf = memoize(async (stage: Stage): Promise<readonly Part[]> =>
       file,
       rules: [...rules, ...aboutAll],
       group: readSpec(stage).rules.find(({ number }) => rules.includes(number))?.group ?? "",
-      isWholeFile: promised.every((exported) => exported.file !== file || exported.isOptional),
+      isWholeFile: declaredExport.every((exported) => exported.file !== file || exported.isOptional),
     }
   })
 })

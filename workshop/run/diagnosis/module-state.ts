@@ -2,7 +2,7 @@
 import { skeletonOf } from "../../course/skeletons.ts"
 import type { Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { LearnerCode } from "./learner-code.ts"
+import { LearnerCode } from "./student-code.ts"
 import type { Location } from "../../lib/location.ts"
 
 /**
@@ -21,12 +21,12 @@ const statePatterns = [
 export function stateInModules(
   stage: Stage,
   tree = root,
-): readonly { readonly name: string; readonly place: Location }[] {
+): readonly { readonly name: string; readonly location: Location }[] {
   const lines = new LearnerCode(stage, tree).lines
   return statePatterns.flatMap((pattern) =>
-    lines.flatMap(({ file, text, place }) => {
+    lines.flatMap(({ file, text, location }) => {
       const name = pattern.exec(text)?.[1]
-      return name === undefined || skeletonOf(file).includes(text) ? [] : [{ name, place }]
+      return name === undefined || skeletonOf(file).includes(text) ? [] : [{ name, location }]
     }),
   )
 }

@@ -2,7 +2,7 @@
 import { workingFolderOf } from "../../course/project-files.ts"
 import { root } from "../../lib/root.ts"
 import type { CheckOutcome, SuiteOutcome } from "../outcome.ts"
-import { isGiven, LearnerCode } from "./learner-code.ts"
+import { isGiven, LearnerCode } from "./student-code.ts"
 import { stateInModules } from "./module-state.ts"
 import { findSuspects } from "./suspects.ts"
 import type { Location } from "../../lib/location.ts"
@@ -11,28 +11,28 @@ import type { Location } from "../../lib/location.ts"
  * Returns the line that threw, the stub that was reached, or the one function that a wrong result can
  * come from. Otherwise, returns a file or the project's folder.
  */
-export function placeToFix(outcome: SuiteOutcome, check: CheckOutcome, tree = root): Location {
+export function locationToFix(outcome: SuiteOutcome, check: CheckOutcome, tree = root): Location {
   const { stage } = outcome
-  const { place, kind, functionName = "", trail } = check.failure ?? {}
+  const { location, kind, functionName = "", callTrace } = check.failure ?? {}
   const folder = `${workingFolderOf(stage, tree)}/`
-  const isInProjects = place !== undefined && /^projects\/\S+$/.test(place.file)
-  if (kind === "load") return isInProjects ? place : { file: folder }
+  const isInProjects = location !== undefined && /^projects\/\S+$/.test(location.file)
+  if (kind === "load") return isInProjects ? location : { file: folder }
 
   const [state] = check.passesAlone ? stateInModules(stage, tree) : []
-  if (state) return state.place
+  if (state) return state.location
 
   const code = new LearnerCode(stage, tree)
   const stub = code.lines.find(({ text }) => text.includes(`notImplemented("${functionName}"`))
-  if (kind === "not-written" && stub) return stub.place
+  if (kind === "not-written" && stub) return stub.location
 
   // If an earlier project throws after this one has changed the state, that state is the more likely cause.
-  const hasActed = trail?.acted.some((part) => code.findPart(part) !== undefined) === true
-  const isLearners = isInProjects && !isGiven(place.file)
-  if (isLearners && (place.file.startsWith(folder) || !hasActed)) return place
+  const hasActed = callTrace?.acted.some((part) => code.findPart(part) !== undefined) === true
+  const isLearners = isInProjects && !isGiven(location.file)
+  if (isLearners && (location.file.startsWith(folder) || !hasActed)) return location
 
   const { functions, file } = findSuspects(outcome, check, code)
   const [only] = functions
-  if (only && functions.length === 1) return only.place
+  if (only && functions.length === 1) return only.location
 
   const isStudentsFile = file !== undefined && code.lines.some((line) => line.file === file)
   return { file: isStudentsFile ? file : folder }

@@ -12,11 +12,11 @@ import { bold, clip, cyan, dim, formatList, green, mark, wrap, yellow } from "..
 import { exerciseCheckedBy } from "../../course/exercises.ts"
 import { formatOwnServerOffer, formatWayPast, isOwnServerDue } from "../results/own-server.ts"
 
-/** The width of the board's left column. */
+/** The width of the overview's left column. */
 const labelWidth = 25
 
 /** `workshop` without a command: shows the saved results and the next step. It does not run a suite. */
-export function board(): string {
+export function overview(): string {
   const current = currentStage()
   const rows = stagesOnRoute().map((stage) => formatRow(stage, stage === current))
   const started = current !== undefined && isStarted(current)
@@ -111,13 +111,13 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   const isCurrent = result !== undefined && (result.fingerprint === "" ? !result.isEdited : !result.stale)
   if (!isCurrent || !result.next) return formatNextCommand(`npx workshop test ${n}`, "shows your progress")
 
-  const { id, title, doesNotLoad, place = `${workingFolderOf(stage)}/` } = result.next
+  const { id, title, doesNotLoad, location = `${workingFolderOf(stage)}/` } = result.next
   const check = bold(clip(`${id} ${title}`, 90))
   const task = doesNotLoad ? "make your files load" : `make this check pass: ${check}`
   const exercise = exerciseCheckedBy({ id })
   const isOptional = exercise?.isRequired === false
   const command = cyan(`npx workshop test ${isOptional ? exercise.group : n} --watch`)
-  const lines = [wrap(`Next: ${task}`, 6), `      in ${place}`, `      with ${command}`]
+  const lines = [wrap(`Next: ${task}`, 6), `      in ${location}`, `      with ${command}`]
 
   const nextStage = isOptional ? stageAfter(stage) : undefined
   if (nextStage) lines.push(formatWayPast(nextStage))

@@ -3,7 +3,7 @@ import { languageOf } from "../../course/project-files.ts"
 import { rulesIn } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
 import { skeletonIn } from "../language.ts"
-import { declaredIn, linesIn, type LearnerCode, type Line } from "./learner-code.ts"
+import { declaredIn, linesIn, type LearnerCode, type Line } from "./student-code.ts"
 
 export interface Task {
   readonly file: string

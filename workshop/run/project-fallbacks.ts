@@ -10,7 +10,7 @@ import { changedFiles } from "../course/skeletons.ts"
 import { folder, type Stage } from "../course/stages.ts"
 import { root } from "../lib/root.ts"
 import type { CodeSource } from "./code-source.ts"
-import { partsOf } from "./compile/parts.ts"
+import { optionalPartsOf } from "./compile/optional-parts.ts"
 import { passingWork } from "./saved-results.ts"
 import type { Work } from "./work.ts"
 
@@ -36,8 +36,8 @@ export function projectsInUse(stage: Stage): readonly Stage[] {
   return importedStages(stage).filter((project) => !later.includes(project))
 }
 
-/** Adds our stand-ins to the code for a project's checks. Those that a kit does not have are left out. */
-export async function withStandIns(
+/** Adds our fallbacks to the code for a project's checks. Those that a kit does not have are left out. */
+export async function withProjectFallbacks(
   source: CodeSource,
   stage: Stage,
   progress = currentProgress(),
@@ -51,7 +51,7 @@ export async function withStandIns(
   const unpassed = await Promise.all(
     written.map((project) => openParts(project, source.tree, progress.passing(project))),
   )
-  return { ...source, reference, alwaysFillIn: unpassed.flat() }
+  return { ...source, reference, forcedFallbacks: unpassed.flat() }
 }
 
 /** The edited files with an optional part that has not passed. */
@@ -59,7 +59,7 @@ async function openParts(stage: Stage, tree: string, passing: readonly Work[]): 
   const changed = isInAnotherLanguage(stage, tree) ? [] : changedFiles(stage, tree)
   if (changed.length === 0) return []
 
-  const parts = await partsOf(stage)
+  const parts = await optionalPartsOf(stage)
   const open = parts.filter(({ file }) => !passing.some(({ name }) => name === file))
   return open.map(({ file }) => `${folder("projects", stage)}/${file}`).filter((path) => changed.includes(path))
 }

@@ -4,22 +4,22 @@
  * the first failure that a learner sees needs nothing from further down the page.
  *
  * An export goes back to its skeleton if all its rules come later. For exports that span several steps,
- * `tests/steps.diff` has an entry for each step that removes its code. An entry may be just a heading.
+ * `tests/lesson-steps.diff` has an entry for each step that removes its code. An entry may be just a heading.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { inPageOrder, stepOf } from "../course/page-order.ts"
+import { inPageOrder, lessonStepOf } from "../course/page-order.ts"
 import { readSpec, type Rule } from "../course/spec.ts"
 import { folder } from "../course/stages.ts"
 import { root } from "../lib/root.ts"
 import { parseMutants, type Edit } from "../suite/mutants.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
 import { editsIn, type CodeSource } from "../run/code-source.ts"
-import { rulesOf } from "../run/compile/promises.ts"
+import { rulesOf } from "../run/compile/declared-exports.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import { checksOfCore, nameOfOurCopy, makeStudentTree, rulesOfCore, type Core } from "./cores.ts"
 
-const path = "tests/steps.diff"
+const path = "tests/lesson-steps.diff"
 
 /** Begins the heading of an entry in that file if the step asks for no code. */
 const noCodeMarker = "nothing to write"
@@ -27,7 +27,7 @@ const noCodeMarker = "nothing to write"
 const hasDiffLines = ({ find }: Edit): boolean => find !== ""
 
 /** The moment at which a learner begins a step. */
-export interface SpecStepStart extends Core {
+export interface LessonStepStart extends Core {
   /** The step's first rule. */
   readonly first: Rule
   /** Removes this step and the later ones from our files. `undefined` if nobody has written that down. */
@@ -35,17 +35,17 @@ export interface SpecStepStart extends Core {
 }
 
 /** A step is named after its project and its first rule. */
-const nameOf = ({ stage, first }: Omit<SpecStepStart, "edits">): string => `${stage.n}/${first.number}`
+const nameOf = ({ stage, first }: Omit<LessonStepStart, "edits">): string => `${stage.n}/${first.number}`
 
 /** The steps of a core that ask for code, except its first. */
-export function stepsOf(core: Core): readonly SpecStepStart[] {
+export function lessonStepsOf(core: Core): readonly LessonStepStart[] {
   const written = parseMutants(readFileSync(join(root, path), "utf8"), path)
   const rules = rulesOfCore(core)
   const beginsStep = (rule: Rule): boolean => rules.find(({ step }) => step === rule.step) === rule
   const firstRules = rules.filter(beginsStep).slice(1)
 
   // Go backwards, since the code before a step also lacks all later steps.
-  const steps: SpecStepStart[] = []
+  const steps: LessonStepStart[] = []
   let edits: readonly Edit[] = []
   for (const first of firstRules.toReversed()) {
     const removal = written.find(({ id }) => id === nameOf({ ...core, first }))
@@ -58,7 +58,7 @@ export function stepsOf(core: Core): readonly SpecStepStart[] {
 }
 
 /** The code of a learner who has followed the page up to this step. */
-export async function codeBefore(start: SpecStepStart): Promise<CodeSource> {
+export async function codeBefore(start: LessonStepStart): Promise<CodeSource> {
   const earlierRules = rulesOfCore(start).filter((rule) => rule.step < start.first.step)
   const tree = await makeStudentTree((stage, exported) => {
     if (stage !== start.stage) return "skeleton"
@@ -71,24 +71,24 @@ export async function codeBefore(start: SpecStepStart): Promise<CodeSource> {
   const editsByPath = editsIn(() => projectFolder, edits)
 
   // As for a learner, no whole project comes from `solutions/`, but our code may fill in for unfinished exports.
-  return { tree, reference: [], fillIn: start.stage.n, edits: editsByPath }
+  return { tree, reference: [], fallbackScope: start.stage.n, edits: editsByPath }
 }
 
-export const isOfStep = ({ stage, first }: SpecStepStart, check: CheckInfo): boolean =>
-  stepOf(readSpec(stage), check) === first.step
+export const isOfLessonStep = ({ stage, first }: LessonStepStart, check: CheckInfo): boolean =>
+  lessonStepOf(readSpec(stage), check) === first.step
 
 /** The checks of the earlier steps, and then those of this one. */
-export function checksUpTo(start: SpecStepStart, all: readonly CheckInfo[]): readonly CheckInfo[] {
+export function checksUpTo(start: LessonStepStart, all: readonly CheckInfo[]): readonly CheckInfo[] {
   const spec = readSpec(start.stage)
-  return inPageOrder(spec, checksOfCore(start, all)).filter((check) => stepOf(spec, check) <= start.first.step)
+  return inPageOrder(spec, checksOfCore(start, all)).filter((check) => lessonStepOf(spec, check) <= start.first.step)
 }
 
-export function stepProblems(start: SpecStepStart, checks: readonly CheckOutcome[]): readonly string[] {
+export function lessonStepProblems(start: LessonStepStart, checks: readonly CheckOutcome[]): readonly string[] {
   const { number, path: page } = start.first
   if (!start.edits) return [`${page}: the step that begins with rule ${number} is not in ${path}: add ${nameOf(start)}`]
 
   const failed = checks.filter(({ failure }) => failure)
-  const early = failed.filter((check) => !isOfStep(start, check))
+  const early = failed.filter((check) => !isOfLessonStep(start, check))
   const why = `${page}: shown before rule ${number}, but cannot pass yet. Cite the later rule that it needs`
   const problems = early.map(({ id, failure }) => `${why}: ${id}: ${failure?.summary ?? ""}`)
 

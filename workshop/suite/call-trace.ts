@@ -1,25 +1,25 @@
 /**
  * Records which of the learner's code a check runs. A wrong result has no stack trace, so this is the evidence for
- * where the mistake is: see `run/places/`.
+ * where the mistake is: see `run/diagnosis/`.
  */
 import { fieldOf } from "./field-of.ts"
-import type { Trail } from "./protocol.ts"
+import type { CallTrace } from "./protocol.ts"
 
 /** The guards, handlers and triggers that have acted in this check. */
 const actedInCheck = new Set<string>()
 
-/** What has run since the check began, or since `forgetTrail`. */
+/** What has run since the check began, or since `resetCallTrace`. */
 const recent = { called: new Set<string>(), events: new Set<string>(), acted: new Set<string>() }
 
 let last: { readonly name: string; readonly event: string | undefined; because: readonly string[] } | undefined
 
-export function startTrail(): void {
+export function startCallTrace(): void {
   actedInCheck.clear()
-  forgetTrail()
+  resetCallTrace()
 }
 
 /** Says that what has run so far cannot be the cause of a later failure, as at the start of each example. */
-export function forgetTrail(): void {
+export function resetCallTrace(): void {
   for (const names of Object.values(recent)) names.clear()
   last = undefined
 }
@@ -53,15 +53,15 @@ export function stepSoFar(thrown: unknown): { readonly state: unknown; readonly 
   return soFar === undefined ? undefined : { state: fieldOf(soFar, "state"), because: fieldOf(soFar, "because") }
 }
 
-export const currentTrail = (): Trail => ({
+export const currentCallTrace = (): CallTrace => ({
   called: [...recent.called],
   events: [...recent.events],
   acted: [...recent.acted],
 })
 
-/** The trail of the latest call alone, for a check that knows that this call was wrong. */
-export function lastCall(): Trail {
-  if (!last) return currentTrail()
+/** The call trace of the latest call alone, for a check that knows that this call was wrong. */
+export function lastCall(): CallTrace {
+  if (!last) return currentCallTrace()
 
   const { name, event, because } = last
   return { called: [name], events: event === undefined ? [] : [event], acted: [...new Set(because)] }

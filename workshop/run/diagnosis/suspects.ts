@@ -4,13 +4,13 @@
  * ADR 59.
  */
 import { prefer } from "../../lib/prefer.ts"
-import type { Trail } from "../../suite/protocol.ts"
+import type { CallTrace } from "../../suite/protocol.ts"
 import { brokenRules, type CheckOutcome, type SuiteOutcome } from "../outcome.ts"
 import { Evidence } from "./evidence.ts"
-import type { LearnerCode, Line } from "./learner-code.ts"
+import type { LearnerCode, Line } from "./student-code.ts"
 import type { Task } from "./tasks.ts"
 
-const noTrail: Trail = { called: [], events: [], acted: [] }
+const emptyCallTrace: CallTrace = { called: [], events: [], acted: [] }
 
 /** The functions that a failure may come from, and the file to name if they are not exactly one. */
 export interface Suspects {
@@ -19,21 +19,21 @@ export interface Suspects {
 }
 
 export function findSuspects(outcome: SuiteOutcome, check: CheckOutcome, code: LearnerCode): Suspects {
-  const { trail = noTrail, functionName = "" } = check.failure ?? {}
+  const { callTrace = emptyCallTrace, functionName = "" } = check.failure ?? {}
   const evidence = new Evidence(outcome, check, code)
 
-  const tasks = evidence.tasksFor(brokenRules(outcome, check), trail)
+  const tasks = evidence.tasksFor(brokenRules(outcome, check), callTrace)
   const file = tasks[0]?.file ?? evidence.filesOfGroup[0]
 
   const named = evidence.calledAs(functionName)
   if (named.length === 1) return { functions: named, file }
 
-  const responsible = responsibleFunctions(evidence, tasks, trail)
+  const responsible = responsibleFunctions(evidence, tasks, callTrace)
   if (!responsible) return { functions: [], file }
 
-  const rivals = rivalsOf(evidence, responsible, tasks, trail)
-  const candidates = responsible.length > 0 ? [...new Set([...responsible, ...rivals])] : evidence.ranIn(trail)
-  const functions = mostLikely(evidence, candidates, rivals, trail)
+  const rivals = rivalsOf(evidence, responsible, tasks, callTrace)
+  const candidates = responsible.length > 0 ? [...new Set([...responsible, ...rivals])] : evidence.ranIn(callTrace)
+  const functions = mostLikely(evidence, candidates, rivals, callTrace)
   return { functions, file: functions[0]?.file ?? file }
 }
 
@@ -42,12 +42,12 @@ function mostLikely(
   evidence: Evidence,
   candidates: readonly Line[],
   rivals: readonly Line[],
-  trail: Trail,
+  callTrace: CallTrace,
 ): readonly Line[] {
-  const ran = evidence.ranIn(trail)
+  const ran = evidence.ranIn(callTrace)
   const hasRun = (line: Line): boolean => ran.includes(line)
 
-  // One mistake usually causes all the failures. A guard or a trigger that does nothing leaves no trail, though.
+  // One mistake usually causes all the failures. A guard or a trigger that does nothing leaves no call trace, though.
   const mayExplainAll = (line: Line): boolean => !hasRun(line) || evidence.ranInAllFailures(line)
   let functions = prefer(candidates, mayExplainAll)
 
@@ -55,7 +55,7 @@ function mostLikely(
   if (!hasRival) functions = prefer(functions, hasRun)
 
   // A function of the contract keeps no state, so a wrong result is from the last call. That is not so for methods.
-  const lastCalled = trail.called.at(-1) ?? ""
+  const lastCalled = callTrace.called.at(-1) ?? ""
   const isMethod = lastCalled.includes(".")
   if (isMethod) return functions
 
@@ -67,16 +67,20 @@ function mostLikely(
  * The functions whose job it is to keep the broken rules. One that should have acted is a suspect even if it did not.
  * @returns `undefined` if it is not clear which function has one of these tasks
  */
-function responsibleFunctions(evidence: Evidence, tasks: readonly Task[], trail: Trail): readonly Line[] | undefined {
-  const byTask = tasks.map((task) => responsibleFor(evidence, task, trail))
+function responsibleFunctions(
+  evidence: Evidence,
+  tasks: readonly Task[],
+  callTrace: CallTrace,
+): readonly Line[] | undefined {
+  const byTask = tasks.map((task) => responsibleFor(evidence, task, callTrace))
   return byTask.every((functions) => functions !== undefined) ? byTask.flat() : undefined
 }
 
-function responsibleFor(evidence: Evidence, task: Task, trail: Trail): readonly Line[] | undefined {
-  const functions = evidence.functionsFor(task, trail)
+function responsibleFor(evidence: Evidence, task: Task, callTrace: CallTrace): readonly Line[] | undefined {
+  const functions = evidence.functionsFor(task, callTrace)
   if (functions.length === 0) return undefined
 
-  const ran = evidence.ranIn(trail)
+  const ran = evidence.ranIn(callTrace)
   if (functions.some((line) => ran.includes(line))) return functions
 
   // The learner may have split the task, and kept its name for one of the halves.
@@ -87,7 +91,7 @@ function responsibleFor(evidence: Evidence, task: Task, trail: Trail): readonly 
   }
 
   // Guards and triggers see every event. Any other function must be called, and there is no sign that it was.
-  const isBystander = task.table === undefined && trail.events.length > 0 && ran.length > 0
+  const isBystander = task.table === undefined && callTrace.events.length > 0 && ran.length > 0
   return isBystander ? [] : functions
 }
 
@@ -96,13 +100,13 @@ function rivalsOf(
   evidence: Evidence,
   responsible: readonly Line[],
   tasks: readonly Task[],
-  trail: Trail,
+  callTrace: CallTrace,
 ): readonly Line[] {
   // A part that the learner has added may have any job.
-  const ran = evidence.ranIn(trail)
+  const ran = evidence.ranIn(callTrace)
   const added = ran.filter((line) => evidence.isAdded(line))
 
-  const acted = evidence.actedIn(trail)
+  const acted = evidence.actedIn(callTrace)
   if (acted.some(({ line }) => responsible.includes(line))) return added
 
   // The responsible function has done nothing. A guard may have kept the event from it. And a rule has nothing to react

@@ -8,9 +8,9 @@ import { sourcesIn } from "../../lib/files.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { folder, parseStage, stages, type Stage } from "../../course/stages.ts"
-import { linkRaft, filledInFor } from "../../raft/link/link.ts"
+import { linkRaft, fallbacksFor } from "../../raft/link/link.ts"
 import { codeSourceFor, layOut } from "../../run/code-source.ts"
-import { describeFilledIn } from "../../run/compile/fill-in.ts"
+import { describeFallbacks } from "../../run/compile/fallbacks.ts"
 import { StudentFiles } from "../../run/compile/student-files.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
@@ -271,7 +271,7 @@ test("a tool builds on a project in another language, and says what it cannot us
   const skeletonFiles = stages.slice(0, 7).flatMap(({ n }) => Object.entries(skeleton(n)))
   const skeletons = Object.fromEntries(skeletonFiles)
   const { tree } = treeOf({ ...skeletons, ...skeletonIn("go", stageOf("5")), ...bridge })
-  const raft = await linkRaft({ tree, reference: [], fillIn: "all" })
+  const raft = await linkRaft({ tree, reference: [], fallbackScope: "all" })
 
-  expect(describeFilledIn(filledInFor(raft))).toContain("replication in project 5 is ours")
+  expect(describeFallbacks(fallbacksFor(raft))).toContain("replication in project 5 is ours")
 })

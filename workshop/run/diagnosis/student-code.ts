@@ -11,7 +11,7 @@ import type { Location } from "../../lib/location.ts"
 export interface Line {
   readonly file: string
   readonly text: string
-  readonly place: Location
+  readonly location: Location
   /** The declaration at the top of the file that the line belongs to. */
   readonly owner: string
   /** `guards`, `handlers` or `triggers`, if the line is in that table of a feature. */
@@ -59,7 +59,7 @@ export function linesIn(
       owner = topLevelDeclaration.exec(text)?.[1] ?? owner
       const isTopLevel = /^\S/.test(text)
       table = isTopLevel ? undefined : (startOfTable.exec(text)?.[1] ?? table)
-      lines.push({ file, text, place: { file, line: i + 1 }, owner, table })
+      lines.push({ file, text, location: { file, line: i + 1 }, owner, table })
     }
   }
 

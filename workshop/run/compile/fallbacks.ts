@@ -7,14 +7,14 @@ import { skippedProjects } from "../../course/routes.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { folder, logStage, testingStage, systemStage, type Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../code-source.ts"
-import type { Promised } from "./promises.ts"
+import type { DeclaredExport } from "./declared-exports.ts"
 import type { Attempt } from "./student-files.ts"
 import { formatList } from "../../lib/text/list.ts"
 import { wrap, yellow } from "../../lib/text/style.ts"
 import { isExerciseFile } from "../../course/exercises.ts"
 
 /** One of our exports that stands in for a student's. */
-export interface FilledIn extends Promised, Pick<Attempt, "isBegun"> {
+export interface Fallback extends DeclaredExport, Pick<Attempt, "isBegun"> {
   readonly project: number
   /** Whether the file that declares the student's version is still the skeleton. */
   readonly isUntouched: boolean
@@ -23,24 +23,28 @@ export interface FilledIn extends Promised, Pick<Attempt, "isBegun"> {
 }
 
 /** Whether our version may stand in for an export, if the student's is unfinished or missing. */
-export function mayFillIn({ fillIn, neverFillIn = [], tree }: CodeSource, stage: Stage, promised: Promised): boolean {
-  if (fillIn === undefined || solutionFile(stage, promised.file) === undefined) return false
-  if (isExerciseFile(stage, promised.file)) return false
-  if (fillIn === "all") return true
+export function mayFallBack(
+  { fallbackScope, noFallbackIn = [], tree }: CodeSource,
+  stage: Stage,
+  declaredExport: DeclaredExport,
+): boolean {
+  if (fallbackScope === undefined || solutionFile(stage, declaredExport.file) === undefined) return false
+  if (isExerciseFile(stage, declaredExport.file)) return false
+  if (fallbackScope === "all") return true
 
-  // From here on, `fillIn` is the number of the project under test.
+  // From here on, `fallbackScope` is the number of the project under test.
 
   // In another language, project 10 is only the server. The suite needs a client to talk to it.
-  if (stage === systemStage && promised.file === "client.ts" && isInAnotherLanguage(stage, tree)) return true
-  if (fillIn === stage.n) {
-    const isGiven = promised.stubs.length === 0
-    return isGiven || (promised.isOptional && !neverFillIn.includes(promised.file))
+  if (stage === systemStage && declaredExport.file === "client.ts" && isInAnotherLanguage(stage, tree)) return true
+  if (fallbackScope === stage.n) {
+    const isGiven = declaredExport.stubs.length === 0
+    return isGiven || (declaredExport.isOptional && !noFallbackIn.includes(declaredExport.file))
   }
 
   // With our Raft at hand, project 8's checks could find every planted bug by comparing the two.
-  const isRaftLogic = stage.n > logStage.n || promised.name === "appendEntries"
-  if (fillIn === testingStage.n && isRaftLogic) return false
-  return stage.n < fillIn
+  const isRaftLogic = stage.n > logStage.n || declaredExport.name === "appendEntries"
+  if (fallbackScope === testingStage.n && isRaftLogic) return false
+  return stage.n < fallbackScope
 }
 
 /**
@@ -48,10 +52,10 @@ export function mayFillIn({ fillIn, neverFillIn = [], tree }: CodeSource, stage:
  * error classes, since our functions rely on our versions of those.
  */
 export function toReplace(source: CodeSource, stage: Stage, attempts: readonly Attempt[]): readonly Attempt[] {
-  const isAlwaysFilledIn = ({ file, isOptional }: Attempt): boolean =>
-    isOptional && source.alwaysFillIn?.includes(`${folder("projects", stage)}/${file}`) === true
+  const isForcedFallback = ({ file, isOptional }: Attempt): boolean =>
+    isOptional && source.forcedFallbacks?.includes(`${folder("projects", stage)}/${file}`) === true
   const isReplaced = (attempt: Attempt): boolean =>
-    (attempt.state !== "finished" || isAlwaysFilledIn(attempt)) && mayFillIn(source, stage, attempt)
+    (attempt.state !== "finished" || isForcedFallback(attempt)) && mayFallBack(source, stage, attempt)
 
   return attempts.filter((attempt) => {
     if (attempt.stubs.length > 0) return isReplaced(attempt)
@@ -63,18 +67,18 @@ export function toReplace(source: CodeSource, stage: Stage, attempts: readonly A
 }
 
 /** For a page: a trailing clause that lists all that was filled in, or an empty string. */
-export function describeFilledIn(all: readonly FilledIn[]): string {
+export function describeFallbacks(all: readonly Fallback[]): string {
   const replaced = describeReplacedWork(all)
   return replaced === undefined ? describeUnwritten(all) : `${describeUnwritten(all)}. ${replaced}`
 }
 
 /** For a terminal: the warning that a command prints before anything else, if ours replaces the student's work. */
-export function formatReplacedWork(all: readonly FilledIn[]): readonly string[] {
+export function formatReplacedWork(all: readonly Fallback[]): readonly string[] {
   const replaced = describeReplacedWork(all)
   return replaced === undefined ? [] : [`${yellow("!")} ${wrap(`${replaced}.`, 2)}`]
 }
 
-function describeReplacedWork(all: readonly FilledIn[]): string | undefined {
+function describeReplacedWork(all: readonly Fallback[]): string | undefined {
   const begun = all.filter(({ isBegun, language }) => isBegun && language === undefined)
   return begun.length > 0 ? describeBegun(begun) : undefined
 }
@@ -83,12 +87,12 @@ function describeReplacedWork(all: readonly FilledIn[]): string | undefined {
  * Returns a trailing clause that lists what was filled in because the student has not written it in TypeScript, or an
  * empty string. Projects that the learner's route skips are left out.
  */
-export function describeUnwritten(all: readonly FilledIn[]): string {
+export function describeUnwritten(all: readonly Fallback[]): string {
   const skipped = skippedProjects()
-  const filledIn = all.filter(({ project, isUntouched }) => !isUntouched || !skipped.includes(project))
+  const fallbacks = all.filter(({ project, isUntouched }) => !isUntouched || !skipped.includes(project))
 
-  const foreign = filledIn.filter(({ language, isUntouched }) => language !== undefined && !isUntouched)
-  const unwritten = filledIn.filter((item) => !foreign.includes(item) && !item.isBegun)
+  const foreign = fallbacks.filter(({ language, isUntouched }) => language !== undefined && !isUntouched)
+  const unwritten = fallbacks.filter((item) => !foreign.includes(item) && !item.isBegun)
 
   let text = ""
   if (unwritten.length > 0) text += `; not written yet, so taken from our solution: ${describeByProject(unwritten)}`
@@ -99,7 +103,7 @@ export function describeUnwritten(all: readonly FilledIn[]): string {
 }
 
 /** `termAt and lastIndex in project 4, 3 functions in project 5` */
-function describeByProject(unwritten: readonly FilledIn[]): string {
+function describeByProject(unwritten: readonly Fallback[]): string {
   const projects = [...new Set(unwritten.map(({ project }) => project))].toSorted((a, b) => a - b)
   const maxNamed = projects.length === 1 ? 4 : 2
 
@@ -113,7 +117,7 @@ function describeByProject(unwritten: readonly FilledIn[]): string {
 }
 
 /** Names every begun function that ours replaces. Otherwise the student would take our results for their own. */
-export function describeBegun(begun: readonly Pick<FilledIn, "name" | "file" | "project">[]): string {
+export function describeBegun(begun: readonly Pick<Fallback, "name" | "file" | "project">[]): string {
   const names = [...new Set(begun.map(({ name, file, project }) => `\`${name}\` (project ${project}, ${file})`))]
   return `Our code runs in place of your ${formatList(names)}, because yours still calls notImplemented`
 }

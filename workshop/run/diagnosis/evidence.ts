@@ -1,9 +1,9 @@
-/** Relates the names in a run's trails, and the skeleton's tasks, to the learner's lines. */
+/** Relates the names in a run's call traces, and the skeleton's tasks, to the learner's lines. */
 import { groupOf } from "../../course/core.ts"
 import { readSpec } from "../../course/spec.ts"
-import type { Trail } from "../../suite/protocol.ts"
+import type { CallTrace } from "../../suite/protocol.ts"
 import { isWrong, type CheckOutcome, type SuiteOutcome } from "../outcome.ts"
-import type { LearnerCode, Line, Part } from "./learner-code.ts"
+import type { LearnerCode, Line, Part } from "./student-code.ts"
 import { findTask, tasksOf, type Task } from "./tasks.ts"
 
 const unique = (lines: readonly Line[]): readonly Line[] => [...new Set(lines)]
@@ -31,7 +31,7 @@ export class Evidence {
     this.#checks = hasChapters ? checks.filter((other) => groupOf(other) === groupOf(check)) : checks
     this.#tasks = new Map(tasks.filter((task) => !isOfOtherChapter(task)).map((task) => [task, findTask(code, task)]))
 
-    const acted = this.#checks.flatMap(({ acted = [], failure }) => [...acted, ...(failure?.trail?.acted ?? [])])
+    const acted = this.#checks.flatMap(({ acted = [], failure }) => [...acted, ...(failure?.callTrace?.acted ?? [])])
     for (const name of new Set(acted)) {
       const part = code.findPart(name)
       if (part && !isOfOtherChapter(part.line)) this.#parts.set(name, part)
@@ -47,22 +47,22 @@ export class Evidence {
   }
 
   /** The functions that were called, were given an event, or have acted. */
-  ranIn(trail: Trail): readonly Line[] {
-    const { called, events } = trail
+  ranIn(callTrace: CallTrace): readonly Line[] {
+    const { called, events } = callTrace
     return unique([
       ...called.flatMap((name) => this.calledAs(name)),
       ...this.#linesOfTasks(({ name = "", table }) => table === "handlers" && events.includes(name)),
-      ...this.actedIn(trail).map(({ line }) => line),
+      ...this.actedIn(callTrace).map(({ line }) => line),
     ])
   }
 
   ranInAllFailures(line: Line): boolean {
-    const trails = this.#checks.filter(isWrong).flatMap(({ failure }) => failure?.trail ?? [])
-    return trails.every((trail) => this.ranIn(trail).includes(line))
+    const trails = this.#checks.filter(isWrong).flatMap(({ failure }) => failure?.callTrace ?? [])
+    return trails.every((callTrace) => this.ranIn(callTrace).includes(line))
   }
 
   /** The tasks for any of these rules, each with just those rules. Handlers of other events are left out. */
-  tasksFor(rules: readonly number[], { events }: Trail): readonly Task[] {
+  tasksFor(rules: readonly number[], { events }: CallTrace): readonly Task[] {
     const couldRun = ({ name = "", table }: Task): boolean =>
       table !== "handlers" || events.length === 0 || events.includes(name)
 
@@ -75,7 +75,7 @@ export class Evidence {
    * The function that does a task. If the learner has renamed or split it, that is one of their own parts in its table:
    * one that has acted in the failure, or else the one that is most typical of the checks of the task's rules.
    */
-  functionsFor(task: Task, { acted }: Trail): readonly Line[] {
+  functionsFor(task: Task, { acted }: CallTrace): readonly Line[] {
     const kept = this.#linesOfTasks((other) => isSameFunction(other, task))
     if (kept.length > 0) return kept
 
@@ -97,7 +97,7 @@ export class Evidence {
   }
 
   /** The guards, handlers and triggers that have acted. */
-  actedIn({ acted }: Trail): readonly Part[] {
+  actedIn({ acted }: CallTrace): readonly Part[] {
     return acted.flatMap((name) => this.#parts.get(name) ?? [])
   }
 
