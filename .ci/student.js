@@ -150,7 +150,7 @@ async function sendUntil(ports, words, expected) {
 const leaderNumber = /(?:led by |^"(?=n\d leader))n(\d)/
 
 async function surviveLeaderFaults({ project, firstPort }) {
-  const cluster = new Command(`cluster --project ${project} --subject ours --fresh --port ${firstPort}`)
+  const cluster = new Command(`cluster --project ${project} --subject reference --fresh --port ${firstPort}`)
   const ports = [firstPort, firstPort + 1, firstPort + 2]
   await cluster.waitFor(/leader in term/)
   await sendUntil(ports, "SET x kept", /^OK/)
@@ -200,9 +200,12 @@ async function winLevel() {
 const steps = new Map([
   ["the first step, in watch mode", takeFirstStep],
   ["reset and blame", resetAndRestore],
-  ["run", () => run("run --subject ours docs/examples/07-election.ts", exitCodes.success, /RequestVote true leader 1/)],
+  [
+    "run",
+    () => run("run --subject reference docs/examples/07-election.ts", exitCodes.success, /RequestVote true leader 1/),
+  ],
   ["search", () => run("search --bug commit-old-term", exitCodes.failure, /Leader Completeness/)],
-  ["simulate", () => run("simulate --subject ours --seconds 5", exitCodes.success, /linearizable/)],
+  ["simulate", () => run("simulate --subject reference --seconds 5", exitCodes.success, /linearizable/)],
   ["a hunt", () => run("simulate --until-failure --bug commit-old-term", exitCodes.failure, /Shrunk from/)],
   ["a ticket", () => run("hunt A", exitCodes.usageError, /nemesisA` is not written yet/)],
   ["lab", () => openPage("lab figure-8", /<script/)],
@@ -216,7 +219,7 @@ if (isKit) steps.delete("present")
 
 const testedProjects = isKit ? [4, 8] : [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]
 for (const project of testedProjects) {
-  steps.set(`suite ${project}`, () => run(`test ${project} --subject ours`, exitCodes.success, /✔/))
+  steps.set(`suite ${project}`, () => run(`test ${project} --subject reference`, exitCodes.success, /✔/))
 }
 
 for (const [name, step] of steps) {

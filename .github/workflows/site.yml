@@ -20,7 +20,7 @@ jobs:
 
   publish:
     needs: whose
-    if: needs.whose.outputs.ours == 'true'
+    if: needs.whose.outputs.isCourse == 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 15
     environment:

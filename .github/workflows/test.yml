@@ -18,7 +18,7 @@ jobs:
 
   linux:
     needs: whose
-    if: needs.whose.outputs.ours == 'true'
+    if: needs.whose.outputs.isCourse == 'true'
     name: Linux, Node ${{ matrix.node }}, ${{ matrix.run }}
     runs-on: ubuntu-latest
     timeout-minutes: 45
@@ -47,7 +47,7 @@ jobs:
   # not fail the workflow. Once the job passes, remove `continue-on-error`.
   others:
     needs: whose
-    if: needs.whose.outputs.ours == 'true'
+    if: needs.whose.outputs.isCourse == 'true'
     name: ${{ matrix.os }}, all projects
     runs-on: ${{ matrix.os }}
     continue-on-error: true

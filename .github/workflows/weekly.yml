@@ -14,7 +14,7 @@ jobs:
 
   soak:
     needs: whose
-    if: needs.whose.outputs.ours == 'true'
+    if: needs.whose.outputs.isCourse == 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -30,7 +30,7 @@ jobs:
 
   diagnosis:
     needs: whose
-    if: needs.whose.outputs.ours == 'true'
+    if: needs.whose.outputs.isCourse == 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -47,7 +47,7 @@ jobs:
   # `npm run test:e2e` runs only a few checks from each suite for these languages.
   languages:
     needs: whose
-    if: needs.whose.outputs.ours == 'true'
+    if: needs.whose.outputs.isCourse == 'true'
     name: projects in ${{ matrix.language }}
     runs-on: ubuntu-latest
     timeout-minutes: 15
@@ -72,7 +72,7 @@ jobs:
 
   kit-and-types:
     needs: whose
-    if: needs.whose.outputs.ours == 'true'
+    if: needs.whose.outputs.isCourse == 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:

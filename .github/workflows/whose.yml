@@ -5,18 +5,18 @@ name: whose
 on:
   workflow_call:
     outputs:
-      ours:
-        value: ${{ jobs.look.outputs.ours }}
+      isCourse:
+        value: ${{ jobs.look.outputs.isCourse }}
 
 jobs:
   look:
     runs-on: ubuntu-latest
     timeout-minutes: 10
     outputs:
-      ours: >-
+      isCourse: >-
         ${{ vars.WORKSHOP_CHECKS == 'always'
         || (github.event_name == 'pull_request' && github.event.pull_request.head.repo.full_name != github.repository)
-        || (!github.event.repository.fork && steps.projects.outputs.ours != 'false') }}
+        || (!github.event.repository.fork && steps.projects.outputs.isCourse != 'false') }}
     steps:
       - uses: actions/checkout@v7
         with:

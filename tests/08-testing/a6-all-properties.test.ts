@@ -20,7 +20,7 @@ const variants = await withVariants([
   "own-structure",
   "apply-one-by-one",
 ])
-const correctRafts = [{ id: "ours", raft: correct }, ...variants]
+const correctRafts = [{ id: "reference", raft: correct }, ...variants]
 
 const buggyRafts = await withBugs([
   "log-gap",

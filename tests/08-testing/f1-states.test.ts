@@ -236,7 +236,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
   check(
     "8f.11",
     [33, 34, 35],
-    "the number of states and the depth are correct for our Raft",
+    "the number of states and the depth are correct for the reference Raft",
     { expensive: true },
     () => {
       expectNoViolation(

@@ -22,10 +22,10 @@ function requireNoAlarm(failure: Alarm | null, what: string): void {
 }
 
 /** The result on our correct Raft. If a check throws on this Raft, its results on other Rafts are meaningless. */
-const resultOnOurs = perProject(() => ({ alarm: runChecksOn({ raft: referenceRaft }) }))
+const resultOnReference = perProject(() => ({ alarm: runChecksOn({ raft: referenceRaft }) }))
 
-async function requirePassOnOurRaft(): Promise<void> {
-  requireNoAlarm(await resultOnOurs().alarm, "our Raft, without a planted bug")
+async function requirePassOnReference(): Promise<void> {
+  requireNoAlarm(await resultOnReference().alarm, "the reference Raft, without a planted bug")
 }
 
 /** The first bug in the catalogue that makes a check throw. Requiring one rules out checks that can never fail. */
@@ -45,8 +45,8 @@ const budgetMs = 24_000
 const raftProjects = [4, 5, 6, 7] as const
 
 group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
-  check("8g.1", [41], "your checks pass on our Raft", async () => {
-    await requirePassOnOurRaft()
+  check("8g.1", [41], "your checks pass on the reference Raft", async () => {
+    await requirePassOnReference()
     await firstFound().bug
   })
 
@@ -80,7 +80,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
       { points: 2 },
       async () => {
         const end = cpuTime() + budgetMs
-        await requirePassOnOurRaft()
+        await requirePassOnReference()
 
         const missed: MutantRaft[] = []
         for (const bug of bugs) {
@@ -92,7 +92,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
         const descriptions = missed.map(({ id, what }) => `${id} (${what})`)
         holds(
           missed.length === 0,
-          `our Raft with each project ${stage} bug in the catalogue, one at a time`,
+          `the reference Raft with each project ${stage} bug in the catalogue, one at a time`,
           "for each bug, a check that throws",
           `none for ${descriptions.join("; ")}`,
         )
@@ -107,7 +107,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
       `your checks find ${enough} of 100 bugs that are not in the catalogue`,
       { points: 4, afterPrevious: i > 0 }, // each check reuses the previous check's results
       async () => {
-        await requirePassOnOurRaft()
+        await requirePassOnReference()
 
         const { caught, tried, all, projects } = await score(enough, budgetMs)
         const got =
@@ -116,7 +116,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
             : `${caught} (${projects})`
         holds(
           caught >= enough,
-          `our Raft with each of ${all} planted bugs that are not in the catalogue, one at a time`,
+          `the reference Raft with each of ${all} planted bugs that are not in the catalogue, one at a time`,
           `at least ${enough} that make a check throw`,
           got,
         )
@@ -126,9 +126,14 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
 
   for (const [i, { id, raft }] of instructorBugs.entries()) {
     check(`8g.${13 + i}`, [43], `your checks find ${id}, a bug planted by your instructor`, async () => {
-      await requirePassOnOurRaft()
+      await requirePassOnReference()
       const failure = await runChecksOn({ raft })
-      holds(failure !== null, "our Raft with a planted bug that is not in the catalogue", "a check that throws", "none")
+      holds(
+        failure !== null,
+        "the reference Raft with a planted bug that is not in the catalogue",
+        "a check that throws",
+        "none",
+      )
     })
   }
 })

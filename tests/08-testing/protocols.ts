@@ -14,7 +14,7 @@ const protocol = (what: string, raft: Raft): Protocol => ({ what, raft })
 /** For a protocol with a parameter, which its description calls n. */
 const withNumber = (what: string, make: (n: number) => Raft) => (n: number) => protocol(`${what}; n is ${n}`, make(n))
 
-/** Tiny protocols that a search explores in place of Raft, and our Raft. */
+/** Tiny protocols that a search explores in place of Raft, and the reference Raft. */
 export const protocols = {
   idlers: protocol(
     "servers that do nothing",
@@ -47,7 +47,7 @@ export const protocols = {
 const bugs = ["commit-old-term", "vote-twice", "count-refusals", "commit-self-only", "vote-any-log"] as const
 const buggyRafts = await withBugs(bugs)
 
-/** Our Raft with a planted bug. */
+/** The reference Raft with a planted bug. */
 export function planted(id: (typeof bugs)[number]): Protocol {
   const bug = buggyRafts.find((loaded) => loaded.id === id)
   if (!bug) throw new Error(`${id} was not loaded`)

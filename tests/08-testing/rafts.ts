@@ -3,7 +3,7 @@
  * the student's code. Every step tells the watchdog that the check is still running, so that a check that takes
  * millions of steps is not mistaken for one that has hung.
  */
-import { reference } from "../../workshop/run/code-source.ts"
+import { referenceSource } from "../../workshop/run/code-source.ts"
 import type { RaftUnderTest } from "../../projects/08-testing/contract.ts"
 import { linkRaft, linkMutant } from "../../workshop/raft/link/link.ts"
 import { raftMutants } from "../../workshop/run/load-mutants.ts"
@@ -12,12 +12,12 @@ import { watched } from "../raft/toy.ts"
 
 const mutants = raftMutants()
 
-export const correct: RaftUnderTest = watched(await linkRaft(reference), keepAlive)
+export const correct: RaftUnderTest = watched(await linkRaft(referenceSource), keepAlive)
 
-/** Returns one version of our Raft for each of the given planted bugs from projects 4 to 7. */
+/** Returns one version of the reference Raft for each of the given planted bugs from projects 4 to 7. */
 export const withBugs = (ids: readonly string[]) => Promise.all(ids.map((id) => loadMutant("bugs", id)))
 
-/** Returns one version of our Raft for each of the given variants. */
+/** Returns one version of the reference Raft for each of the given variants. */
 export const withVariants = (ids: readonly string[]) => Promise.all(ids.map((id) => loadMutant("variants", id)))
 
 export const withBug = async (id: string): Promise<RaftUnderTest> => (await loadMutant("bugs", id)).raft

@@ -1,5 +1,5 @@
 /** Runs the student's checks on correct Rafts, and on Rafts with planted bugs. */
-import { reference } from "../../workshop/run/code-source.ts"
+import { referenceSource } from "../../workshop/run/code-source.ts"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
@@ -24,7 +24,7 @@ export interface MutantRaft {
   readonly raft: () => Promise<RaftUnderTest>
 }
 
-export const referenceRaft = linkOnce(() => linkRaft(reference))
+export const referenceRaft = linkOnce(() => linkRaft(referenceSource))
 const mutants = raftMutants()
 
 /** Correct Rafts that differ from ours. */

@@ -123,7 +123,7 @@ group("9g", "The whole simulation", () => {
     )
   })
 
-  const correctRafts = [{ what: "our Raft", raft }, ...variants]
+  const correctRafts = [{ what: "the reference Raft", raft }, ...variants]
   for (const [i, { what, raft: right }] of correctRafts.entries()) {
     const name = i === 0 ? what : `variant ${i}`
     check(`9g.${4 + i}`, [58], `a correct Raft passes despite all kinds of faults (${name})`, { timeFactor: 5 }, () => {
@@ -142,7 +142,7 @@ group("9g", "The whole simulation", () => {
     }
 
     forSeeds(1, 2, (seed) =>
-      expectPasses("n1 runs our Raft; n2 and n3 run two variants", withFaults(seed, mixed, 12_000)),
+      expectPasses("n1 runs the reference Raft; n2 and n3 run two variants", withFaults(seed, mixed, 12_000)),
     )
   })
 
@@ -152,7 +152,7 @@ group("9g", "The whole simulation", () => {
         const { violation, history } = project.simulate(withFaults(seed, wrong, 8_000))
         if (violation !== null || !checkLinearizable(history).linearizable) return
       }
-      holds(false, `our Raft with a bug: ${what}; 40 runs of 8 s, seeds 1 to 40`, "a violation", "none")
+      holds(false, `the reference Raft with a bug: ${what}; 40 runs of 8 s, seeds 1 to 40`, "a violation", "none")
     })
   }
 })

@@ -1,16 +1,7 @@
-/** Whose code runs. Options, messages and the code use these two words; stored data has their folders' names. */
-export type Whose = "mine" | "ours"
+/** Whose code runs: the student's own, or the reference solution. Options, messages and saved data use these words. */
+export type Whose = "mine" | "reference"
 
-export const isWhose = (word: string): word is Whose => word === "mine" || word === "ours"
+export const isWhose = (word: string): word is Whose => word === "mine" || word === "reference"
 
 /** The folder that has the code. */
-export const folders = { mine: "projects", ours: "solutions" } as const
-
-/** A subject as results in JSON, scenes and links have it. */
-export const asStored = (subject: string): string => (isWhose(subject) ? folders[subject] : subject)
-
-/** The reverse of `asStored`. */
-export function fromStored(stored: string): string {
-  if (stored === folders.mine) return "mine"
-  return stored === folders.ours ? "ours" : stored
-}
+export const folders = { mine: "projects", reference: "solutions" } as const

@@ -12,7 +12,7 @@ export interface ExamRafts {
 export async function loadExamRafts(): Promise<ExamRafts> {
   const load = async (name: string): Promise<GameRaft> => withEveryRefusalHeeded(evaluateRaft(await raftText(name)))
 
-  const real = await load("solutions")
+  const real = await load("reference")
   const entries = await Promise.all(flaws.map(async (flaw) => [flaw, await load(flaw.raft)] as const))
   const flawed = new Map(entries)
 

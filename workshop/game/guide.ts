@@ -1,7 +1,7 @@
 /** The guided round on real Raft. It explains each word when it first appears. Words in `*stars*` are the new ones. */
 import { defaultSetup, type GameSetup } from "./level.ts"
 
-export const guide: GameSetup = { ...defaultSetup, id: "guide", title: "How Raft works", raft: "solutions", start: "" }
+export const guide: GameSetup = { ...defaultSetup, id: "guide", title: "How Raft works", raft: "reference", start: "" }
 
 export interface Lesson {
   /** What the player sees at this point. */

@@ -9,10 +9,10 @@ export interface GameSetup {
   /** The name in URLs and commands. It must never change. */
   readonly id: string
   readonly title: string
-  /** A name from the lab's `changedRafts`, or `solutions`. */
+  /** A name from the lab's `changedRafts`, or `reference`. */
   readonly raft: string
   /** The Raft without the flaw. */
-  readonly real: "solutions" | "solutions-11"
+  readonly real: "reference" | "reference-11"
   readonly servers: number
   /** The moves that lead to the first position. */
   readonly start: string
@@ -73,7 +73,7 @@ export function startOf(setup: Pick<GameSetup, "servers" | "start">, raft: GameR
 
 /** Most levels have three servers, and begin after n1 has been elected. */
 export const defaultSetup = {
-  real: "solutions",
+  real: "reference",
   servers: 3,
   start: "elect n1 with n2",
   tools: ["elect", "write", "copy"],

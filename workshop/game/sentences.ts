@@ -47,7 +47,7 @@ function describeAnswer({ input, before, result }: Step): string | null {
   if (!("from" in input) || isReply(input)) return null
 
   const reply = replyTo(input, result)
-  // Our Raft ignores a Confirm from an older term, whereas it refuses an AppendEntries. Either is correct.
+  // The reference Raft ignores a Confirm from an older term, whereas it refuses an AppendEntries. Either is correct.
   if (!reply && input.type.startsWith("Confirm")) {
     return `${before.id} does not confirm: it is in term ${before.currentTerm}`
   }

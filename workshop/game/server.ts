@@ -67,7 +67,7 @@ const gameQuestion = z.object({
   moves: z.string(),
 })
 
-/** Loads a level's Raft. Its code is never sent to the page, because a kit must not reveal our solutions. */
+/** Loads a level's Raft. Its code is never sent to the page, because a kit must not reveal the reference solutions. */
 const load = memoize(async (name: string) => evaluateRaft(await raftText(name)))
 
 async function answerOnServer(question: z.infer<typeof gameQuestion>): Promise<ServerAnswers[keyof ServerAnswers]> {

@@ -24,7 +24,7 @@ export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Mov
 
   const { project, name } = level.decidedIn
   const code = await loadCode(raftForLearner({ raft: level.real }))
-  if (code.isOurs(project, name)) {
+  if (code.isReference(project, name)) {
     return undecided(
       `You have not written \`${name}\` in project ${project} yet, so there is nothing to try. To try these moves later, bookmark this page.`,
     )

@@ -47,7 +47,7 @@ const maxStates = 2_000
 /** The time limit for exploring, in milliseconds of CPU time. */
 const timeLimit = 2_000
 
-/** @param name  `mine`, `ours`, a folder, or a planted bug in project 2 */
+/** @param name  `mine`, `reference`, a folder, or a planted bug in project 2 */
 export async function loadCrossing(name: string): Promise<CrossingGraph> {
   const isPath = /[./\\]/.test(name) || existsSync(name)
   if (!isWhose(name) && !isPath) {
@@ -57,7 +57,7 @@ export async function loadCrossing(name: string): Promise<CrossingGraph> {
   }
 
   try {
-    return await loadForPage(name, "crossing", stage, "ours", async ({ fallbackScope, ...source }, what) => {
+    return await loadForPage(name, "crossing", stage, "reference", async ({ fallbackScope, ...source }, what) => {
       // Fill in only optional functions, since each crossing's state has its own format.
       const crossing = await linkCrossing(fallbackScope ? { ...source, fallbackScope: stage.n } : source)
       return graphOf(crossing, what)

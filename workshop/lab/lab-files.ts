@@ -7,7 +7,7 @@ import { changedRafts, raftText, type ChangedRaft } from "../raft/link/changed-r
 import { linkedText } from "../raft/link/link.ts"
 import { courseScenes } from "../raft/scenes/saved-scenes.ts"
 import { newScene, type Scene } from "../raft/scenes/scene.ts"
-import { reference } from "../run/code-source.ts"
+import { referenceSource } from "../run/code-source.ts"
 import { pageFiles } from "../web/page-files.ts"
 import { loadCrossing } from "./crossing-graph.ts"
 
@@ -36,9 +36,9 @@ export async function labFiles(data: Omit<LabData, "changed" | "scenes">): Promi
   return await pageFiles({ ...labPage, name: "lab" }, pageData)
 }
 
-/** Returns the built site's `lab/` folder. The site has no server, so our Raft implementations run in the browser. */
+/** Returns the built site's `lab/` folder. The site has no server, so the reference Raft implementations run in the browser. */
 export async function staticLabFiles(): Promise<Files> {
-  const lab = await labFiles({ scene: newScene(3), raft: "projects", isSite: true })
+  const lab = await labFiles({ scene: newScene(3), raft: "mine", isSite: true })
   const crossing = await staticCrossingFiles()
   const rafts = await raftModules()
   return inFolder("lab", [...lab, ...crossing, ...rafts])
@@ -46,17 +46,17 @@ export async function staticLabFiles(): Promise<Files> {
 
 /** The traffic light as the book embeds it: our own, and one with a bug. */
 export async function staticCrossingFiles(): Promise<Files> {
-  const graphs = await Promise.all(["ours", "green-before-red"].map(loadCrossing))
+  const graphs = await Promise.all(["reference", "green-before-red"].map(loadCrossing))
   return await pageFiles({ ...labPage, name: "crossing", htmlFile: "traffic-light.html" }, { graphs, isSite: true })
 }
 
 /** Returns an ES module for each of our Rafts. It exports the `raft`, and project 8's `tools`. */
 async function raftModules(): Promise<Files> {
-  const testing = toExpression(await linkedText(reference, "testing"))
+  const testing = toExpression(await linkedText(referenceSource, "testing"))
   const changedIds = changedRafts().map(({ id }) => id)
 
   const files = new Map<string, string>()
-  for (const id of ["solutions", "solutions-11", ...changedIds]) {
+  for (const id of ["reference", "reference-11", ...changedIds]) {
     const raft = toExpression(await raftText(id))
     const source = `${requireStub}\nexport const [tools, raft] = [${testing}, ${raft}]`
     const { code } = await transform(source, { minify: true })

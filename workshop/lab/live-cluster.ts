@@ -3,7 +3,7 @@ import { setTimeout as wait } from "node:timers/promises"
 import { isDeepStrictEqual } from "node:util"
 import { isInterrupted, type After } from "../lib/clean-up.ts"
 import { makeTree } from "../lib/trees.ts"
-import { reference } from "../run/code-source.ts"
+import { referenceSource } from "../run/code-source.ts"
 import { withoutOperatorAdvice } from "../raft/cluster/learner-data.ts"
 import { Load, type Client, type Connect } from "../raft/cluster/load.ts"
 import { LocalCluster, serverNames, type ServerState } from "../raft/cluster/local-cluster.ts"
@@ -51,7 +51,7 @@ export async function serveCluster(
   const cluster = await LocalCluster.open(after, server, folder, { ids: serverNames(count), canBePartitioned: true })
   cluster.heal()
 
-  const { connectCluster } = await linkClient(reference)
+  const { connectCluster } = await linkClient(referenceSource)
   const live = new LiveCluster(after, cluster, connectCluster)
 
   const handle = (body: unknown): Promise<string> => live.execute(clusterCommand.parse(body))

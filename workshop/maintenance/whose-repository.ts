@@ -5,4 +5,4 @@ import { root } from "../lib/root.ts"
 
 const { corrections, work } = findUnrecorded(root)
 const isLearners = chosenRoute() !== undefined || [...corrections, ...work].some(isForWriting)
-process.stdout.write(`ours=${String(!isLearners)}\n`)
+process.stdout.write(`isCourse=${String(!isLearners)}\n`)

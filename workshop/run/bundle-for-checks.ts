@@ -59,18 +59,18 @@ export async function bundleForChecks(
     const tested = parts.filter((part) => part.rules.some((rule) => rules.includes(rule)))
     const unfinishedTested = unfinished.filter(({ file }) => tested.some((part) => part.file === file))
     const untouched = unfinishedTested.filter(({ isUntouched }) => isUntouched)
-    const filesFromOurs = partsKeptOut(stage, parts, tested, rules).filter((file) => finished.includes(file))
+    const filesFromReference = partsKeptOut(stage, parts, tested, rules).filter((file) => finished.includes(file))
 
     if (untouched.length > 0) {
       byCheck[id] = notWritten(stage, untouched, rules)
-    } else if (unfinishedTested.length > 0 || filesFromOurs.length > 0) {
+    } else if (unfinishedTested.length > 0 || filesFromReference.length > 0) {
       const noFallbackIn = [...new Set(unfinishedTested.map(({ file }) => file))]
-      const build = await bundle(noFallbackIn, filesFromOurs)
+      const build = await bundle(noFallbackIn, filesFromReference)
 
       // Chapters are independent by their spec. But a student's core may rely on details of their own optional parts.
       // So if the mix with ours does not compile, the check keeps the usual build, and otherwise it may fall back to
       // it.
-      if (filesFromOurs.length === 0 || readSpec(stage).hasChapters) byCheck[id] = build
+      if (filesFromReference.length === 0 || readSpec(stage).hasChapters) byCheck[id] = build
       else if ("module" in build) byCheck[id] = { ...build, mayNotFit: true }
     }
   }
@@ -103,16 +103,16 @@ async function bundleExercise(
 function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: string, options: BundleOptions) {
   const builds = new Map<string, Build | Failure>()
 
-  return async (noFallbackIn: readonly string[], filesFromOurs: readonly string[]): Promise<Build | Failure> => {
-    const key = JSON.stringify([noFallbackIn, filesFromOurs])
+  return async (noFallbackIn: readonly string[], filesFromReference: readonly string[]): Promise<Build | Failure> => {
+    const key = JSON.stringify([noFallbackIn, filesFromReference])
     const cached = builds.get(key)
     if (cached) return cached
 
-    const ourPaths = filesFromOurs.map((file) => `${folder("projects", stage)}/${file}`)
+    const referencePaths = filesFromReference.map((file) => `${folder("projects", stage)}/${file}`)
     const mixed: CodeSource = {
       ...source,
       noFallbackIn,
-      forcedFallbacks: [...(source.forcedFallbacks ?? []), ...ourPaths],
+      forcedFallbacks: [...(source.forcedFallbacks ?? []), ...referencePaths],
     }
     const bundling = bundleProject(stage, mixed, join(outputFolder, String(builds.size)), options)
     const build = await bundling.then(({ module, server }) => ({ module, server }), toLoadFailure)

@@ -7,18 +7,18 @@ import { memoize } from "../lib/memoize.ts"
 import { makeTree } from "../lib/trees.ts"
 import type { Builds, CheckInfo } from "../suite/protocol.ts"
 import { bundleForChecks } from "./bundle-for-checks.ts"
-import { codeSourceFor, findSubject, reference } from "./code-source.ts"
+import { codeSourceFor, findSubject, referenceSource } from "./code-source.ts"
 import { withProjectFallbacks } from "./project-fallbacks.ts"
 import { exerciseCheckedBy } from "../course/exercises.ts"
 
-/** Our solution is the same for most checks, so a worker bundles it once, and Node optimizes it once. */
-const bundleOursOnce = memoize((stage: Stage): Promise<Builds> => {
-  return bundleForChecks(stage, reference, [], makeTree("vitest"), { maps: true })
+/** The reference solution is the same for most checks, so a worker bundles it once, and Node optimizes it once. */
+const bundleReferenceOnce = memoize((stage: Stage): Promise<Builds> => {
+  return bundleForChecks(stage, referenceSource, [], makeTree("vitest"), { maps: true })
 })
 
-export function bundleOurs(stage: Stage, checks: readonly CheckInfo[]): Promise<Builds> {
-  if (!checks.some(exerciseCheckedBy)) return bundleOursOnce(stage)
-  return bundleForChecks(stage, reference, checks, makeTree("vitest"), { maps: true })
+export function bundleReferenceSolution(stage: Stage, checks: readonly CheckInfo[]): Promise<Builds> {
+  if (!checks.some(exerciseCheckedBy)) return bundleReferenceOnce(stage)
+  return bundleForChecks(stage, referenceSource, checks, makeTree("vitest"), { maps: true })
 }
 
 /** Which of the learner's optional parts run depends on the checks, so each test file gets its own bundles. */

@@ -23,7 +23,7 @@ export function fileIn(language: string | undefined, stage: Stage): string | und
   return file?.replace(templates, "projects")
 }
 
-/** The path of our solution to a project in `language`. A kit has that file only after the release. */
+/** The path of the reference solution to a project in `language`. A kit has that file only after the release. */
 export function solutionIn(language: string, stage: Stage): string | undefined {
   return fileIn(language, stage)?.replace("projects/", "solutions/")
 }

@@ -1,5 +1,5 @@
 /**
- * Loads mutants: the planted bugs and correct variants of our solutions. A kit has no `bugs.diff` or `variants.diff`.
+ * Loads mutants: the planted bugs and correct variants of the reference solutions. A kit has no `bugs.diff` or `variants.diff`.
  * Instead, it has pre-linked Rafts and mutant descriptions, keyed by stage name.
  */
 import { existsSync, readFileSync } from "node:fs"
@@ -11,7 +11,7 @@ import { folder, raftStages, type Stage } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
 import { root } from "../lib/root.ts"
 import { parseMutants, type Bug, type Swap, type Variant } from "../suite/mutants.ts"
-import { editsIn, reference, type Edits, type CodeSource } from "./code-source.ts"
+import { editsIn, referenceSource, type Edits, type CodeSource } from "./code-source.ts"
 import { isExerciseFile } from "../course/exercises.ts"
 
 /** The name of the linked Raft with this mutant. */
@@ -75,10 +75,10 @@ export function privateBugs(privateFolder = process.env.WORKSHOP_PRIVATE ?? ""):
   })
 }
 
-/** Our solutions, with a mutant's edits. */
+/** The reference solutions, with a mutant's edits. */
 export function codeSourceOf(stage: Stage, mutant: Pick<Variant, "edit">): CodeSource {
   const folderOf = (file: string): string => folder(file.startsWith("given/") ? "projects" : "solutions", stage)
-  return { ...reference, edits: editsIn(folderOf, mutant.edit) }
+  return { ...referenceSource, edits: editsIn(folderOf, mutant.edit) }
 }
 
 /** Whether a mutant changes only an exercise, and so leaves Raft as it is. */
@@ -128,6 +128,6 @@ export function mixtures(): readonly Mixture[] {
       edits = { ...edits, ...codeSourceOf(stage, variant).edits }
     }
 
-    return { name: `mixture/${i}`, choices, source: { ...reference, edits } }
+    return { name: `mixture/${i}`, choices, source: { ...referenceSource, edits } }
   })
 }

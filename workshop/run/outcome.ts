@@ -5,7 +5,6 @@ import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import { type CheckInfo, type Failure, isUndecided } from "../suite/protocol.ts"
 import { prefer } from "../lib/prefer.ts"
-import { asStored } from "../course/whose.ts"
 import { exerciseCheckedBy } from "../course/exercises.ts"
 
 export interface CheckOutcome extends CheckInfo {
@@ -62,7 +61,8 @@ export function failuresOf(outcome: SuiteOutcome): readonly CheckOutcome[] {
  */
 export function countsIfWrong({ stage, subject }: SuiteOutcome, { rules }: CheckOutcome): boolean {
   return (
-    subject === "ours" || !readSpec(stage).rules.some((rule) => rule.isInCoreFunction && rules.includes(rule.number))
+    subject === "reference" ||
+    !readSpec(stage).rules.some((rule) => rule.isInCoreFunction && rules.includes(rule.number))
   )
 }
 
@@ -216,8 +216,8 @@ export function toJson(outcome: SuiteOutcome) {
 
   const passed = tests.filter(({ status }) => status === "passed")
   return {
-    stage: outcome.stage.n,
-    subject: asStored(outcome.subject),
+    project: outcome.stage.n,
+    subject: outcome.subject,
     passed: passed.length,
     failed: tests.length - passed.length,
     points: pointsOf(passed),

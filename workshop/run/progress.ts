@@ -57,7 +57,7 @@ export class NothingWritten extends UsageError {
   constructor(unwritten: readonly Stage[]) {
     const first = String(unwritten[0]?.n ?? 1)
     super(
-      `your ${formatProjects(unwritten)} ${unwritten.length === 1 ? "is" : "are"} not written yet, so only our code would run. To run ours, use --subject ours. To get started, run npx workshop start ${first}`,
+      `your ${formatProjects(unwritten)} ${unwritten.length === 1 ? "is" : "are"} not written yet, so only our code would run. To run ours, use --subject reference. To get started, run npx workshop start ${first}`,
     )
   }
 }

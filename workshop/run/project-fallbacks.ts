@@ -43,7 +43,7 @@ export async function withProjectFallbacks(
   progress = currentProgress(),
 ): Promise<CodeSource> {
   const later = laterProjects(stage, progress, source.tree).filter(hasReference)
-  const reference = [...new Set([...source.reference, ...later.map(({ n }) => n)])]
+  const reference = [...new Set([...source.referenceProjects, ...later.map(({ n }) => n)])]
 
   const written = importedStages(stage, source.tree).filter(
     (project) => !reference.includes(project.n) && hasReference(project),
@@ -51,7 +51,7 @@ export async function withProjectFallbacks(
   const unpassed = await Promise.all(
     written.map((project) => openParts(project, source.tree, progress.passing(project))),
   )
-  return { ...source, reference, forcedFallbacks: unpassed.flat() }
+  return { ...source, referenceProjects: reference, forcedFallbacks: unpassed.flat() }
 }
 
 /** The edited files with an optional part that has not passed. */

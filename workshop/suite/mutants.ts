@@ -1,4 +1,4 @@
-/** Parses and applies mutants: small changes to our solutions, which are either planted bugs or correct variants. */
+/** Parses and applies mutants: small changes to the reference solutions, which are either planted bugs or correct variants. */
 
 import { UsageError } from "../lib/usage-error.ts"
 

@@ -24,7 +24,7 @@ export interface DiffChange {
   readonly isCumulative: boolean
 }
 
-/** The diffs that change the skeletons. All others change our solutions, or a given file. */
+/** The diffs that change the skeletons. All others change the reference solutions, or a given file. */
 const onSkeletons = /(first-steps|smallest-core)\.diff$/
 
 /** In an edit, this stands for the whole text of a file, so that the file need not be read. */

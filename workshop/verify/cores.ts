@@ -66,22 +66,22 @@ export async function coreAmongBrokenWork(core: Core & { readonly route: Route }
   const numbers = rulesOfCore(core).map(({ number }) => number)
 
   const tree = await makeStudentTree((stage, declaredExport) => {
-    if (stage === core.stage && rulesOf(declaredExport).some((rule) => numbers.includes(rule))) return "ours"
+    if (stage === core.stage && rulesOf(declaredExport).some((rule) => numbers.includes(rule))) return "reference"
     return declaredExport.isOptional || later.includes(stage) ? "broken" : "skeleton"
   })
 
   // None of the other work has passed its checks, so our code should stand in for all of it.
-  return await withProjectFallbacks({ tree, reference: [], fallbackScope: core.stage.n }, core.stage, {
+  return await withProjectFallbacks({ tree, referenceProjects: [], fallbackScope: core.stage.n }, core.stage, {
     route,
     passing: () => [],
   })
 }
 
 /** Where a student's export comes from. A broken one has no stub left, so it looks finished. */
-type Version = "ours" | "skeleton" | "broken"
+type Version = "reference" | "skeleton" | "broken"
 
 /** The name that one of our files has in a tree from `makeStudentTree`. */
-export const nameOfOurCopy = (file: string): string => `ours-${file}`
+export const nameOfReferenceCopy = (file: string): string => `reference-${file}`
 
 /** Code that declares `broken`, a value that throws however it is used. */
 const brokenDeclaration = `const fail = () => { throw new Error("other work, which is half written, was used") }
@@ -102,10 +102,10 @@ export async function makeStudentTree(
     if (versions.every(({ version }) => version === "skeleton")) continue
 
     const place = join(tree, folder("projects", stage))
-    if (versions.some(({ version }) => version === "ours")) {
+    if (versions.some(({ version }) => version === "reference")) {
       // Copy all our files, since some are helpers that the skeleton lacks.
-      const ours = sourcesIn(".", join(root, folder("solutions", stage)))
-      const texts = new Map(ours.map((file) => [file, solutionFile(stage, file) ?? ""]))
+      const referenceFiles = sourcesIn(".", join(root, folder("solutions", stage)))
+      const texts = new Map(referenceFiles.map((file) => [file, solutionFile(stage, file) ?? ""]))
       writeFiles(place, texts)
     }
 
@@ -121,7 +121,7 @@ export async function makeStudentTree(
   return tree
 }
 
-/** `tests/lesson-steps.diff` may call `notImplemented` in our solution, whose copy therefore begins with this line. */
+/** `tests/lesson-steps.diff` may call `notImplemented` in the reference solution, whose copy therefore begins with this line. */
 export const stubImport = 'import { notImplemented } from "../not-implemented.ts"\n'
 
 /** A file that takes each export from its chosen version, and the two copies that it imports, by name. */
@@ -131,9 +131,9 @@ function mixedFile(
   namesFrom: (version: Version) => readonly string[],
 ): Map<string, string> {
   const skeleton = skeletonText(stage, file)
-  if (namesFrom("ours").length + namesFrom("broken").length === 0) return new Map([[file, skeleton]])
+  if (namesFrom("reference").length + namesFrom("broken").length === 0) return new Map([[file, skeleton]])
 
-  const base = namesFrom("ours").length > 0 ? nameOfOurCopy(file) : `skeleton-${file}`
+  const base = namesFrom("reference").length > 0 ? nameOfReferenceCopy(file) : `skeleton-${file}`
   const lines = [
     `export * from "./${base}"\n`,
     ...namesFrom("skeleton").map((name) => `export { ${name} } from "./skeleton-${file}"\n`),
@@ -143,7 +143,7 @@ function mixedFile(
 
   return new Map([
     [file, lines.join("")],
-    [nameOfOurCopy(file), stubImport + (solutionFile(stage, file) ?? "")],
+    [nameOfReferenceCopy(file), stubImport + (solutionFile(stage, file) ?? "")],
     [`skeleton-${file}`, skeleton],
   ])
 }

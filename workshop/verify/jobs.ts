@@ -1,5 +1,5 @@
 /** Lists the runs that `verify` makes of a suite, and the code for each. */
-import { reference, type CodeSource } from "../run/code-source.ts"
+import { referenceSource, type CodeSource } from "../run/code-source.ts"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { loadMutants, codeSourceOf } from "../run/load-mutants.ts"
@@ -75,10 +75,10 @@ export function jobsOf(stage: Stage, apart = false): readonly Job[] {
 
 /** @param skeletons  a tree from `makeSkeletonTree` */
 export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource> {
-  const student = { tree: skeletons, reference: [], fallbackScope: job.stage.n }
+  const student = { tree: skeletons, referenceProjects: [], fallbackScope: job.stage.n }
   switch (job.kind) {
     case "reference":
-      return reference
+      return referenceSource
     case "skeleton":
       return student
     case "first step": {

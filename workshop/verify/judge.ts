@@ -19,7 +19,7 @@ export interface Tally {
 
 export interface StageVerdict {
   readonly stage: number
-  /** The checks on our solution, which must all pass. */
+  /** The checks on the reference solution, which must all pass. */
   readonly reference: Tally
   /** The checks on the starter code, which must all fail. */
   readonly skeleton: Tally
@@ -113,7 +113,7 @@ function listProblems(stage: Stage, findings: Findings): Problems {
 
   const problems = [
     ...harness.slice(0, 1), // an error in the suite recurs in most runs
-    ...failuresIn(`${stage.n} ours`, reference),
+    ...failuresIn(`${stage.n} reference`, reference),
     ...ruleProblems(spec, reference, bugs),
     ...skeletonProblems(skeleton),
     ...[...cores, ...firstSteps, ...steps].flat(),

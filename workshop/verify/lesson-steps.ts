@@ -1,5 +1,5 @@
 /**
- * Proves that a page and its suite agree on the order. For each step of a core, our solution is cut back to what the
+ * Proves that a page and its suite agree on the order. For each step of a core, the reference solution is cut back to what the
  * page has asked for before that step. All earlier checks must pass, and the step itself must have one that fails. So
  * the first failure that a learner sees needs nothing from further down the page.
  *
@@ -17,7 +17,7 @@ import type { CheckInfo } from "../suite/protocol.ts"
 import { editsIn, type CodeSource } from "../run/code-source.ts"
 import { rulesOf } from "../run/compile/declared-exports.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
-import { checksOfCore, nameOfOurCopy, makeStudentTree, rulesOfCore, type Core } from "./cores.ts"
+import { checksOfCore, nameOfReferenceCopy, makeStudentTree, rulesOfCore, type Core } from "./cores.ts"
 
 const path = "tests/lesson-steps.diff"
 
@@ -63,15 +63,15 @@ export async function codeBefore(start: LessonStepStart): Promise<CodeSource> {
   const tree = await makeStudentTree((stage, exported) => {
     if (stage !== start.stage) return "skeleton"
     const isAskedFor = earlierRules.some(({ number }) => rulesOf(exported).includes(number))
-    return isAskedFor ? "ours" : "skeleton"
+    return isAskedFor ? "reference" : "skeleton"
   })
 
-  const edits = (start.edits ?? []).map((edit) => ({ ...edit, file: nameOfOurCopy(edit.file ?? "index.ts") }))
+  const edits = (start.edits ?? []).map((edit) => ({ ...edit, file: nameOfReferenceCopy(edit.file ?? "index.ts") }))
   const projectFolder = folder("projects", start.stage)
   const editsByPath = editsIn(() => projectFolder, edits)
 
   // As for a learner, no whole project comes from `solutions/`, but our code may fill in for unfinished exports.
-  return { tree, reference: [], fallbackScope: start.stage.n, edits: editsByPath }
+  return { tree, referenceProjects: [], fallbackScope: start.stage.n, edits: editsByPath }
 }
 
 export const isOfLessonStep = ({ stage, first }: LessonStepStart, check: CheckInfo): boolean =>

@@ -111,13 +111,13 @@ export async function runProgram(program: () => Promise<void>): Promise<void> {
     await program()
   } catch (error) {
     console.error(messageOf(error))
-    if (error instanceof Error && error.name === "NotImplemented") suggestOurs()
+    if (error instanceof Error && error.name === "NotImplemented") suggestReference()
     process.exitCode = error instanceof UsageError ? 2 : 1
   }
 }
 
 /** Prints the command that runs this program with our code in place of whatever is not written yet. */
-function suggestOurs(): void {
+function suggestReference(): void {
   const [, program = "", ...words] = process.argv
   const project = /projects.(\d+)/.exec(program)?.[1]
   if (project === undefined) return // `cluster` started this server, and has used all the code of ours that there is

@@ -1,6 +1,6 @@
 /**
  * Given, and not needed for your project. A Raft that is built differently from project 7's can replace some defaults
- * of our solution. Project 11's Raft does so, as do those in other programs (`npx workshop search --program`).
+ * of the reference solution. Project 11's Raft does so, as do those in other programs (`npx workshop search --program`).
  */
 import type { Index, Json, Message, RaftNode, ServerId } from "../../03-planning/contract.ts"
 import type { Action, Transition, Raft, World } from "../contract.ts"

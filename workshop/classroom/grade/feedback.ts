@@ -106,7 +106,7 @@ export function formatStageFeedback(record: StageResult, all: readonly StageResu
   if (commonFailure !== undefined) {
     const same = earlier.find((result) => commonFailureOf(result) === commonFailure)
     if (same) return `${head}\nNo check could run, for the same reason as in project ${same.stage}.\n`
-    return `${head}\nNo check could run:\n\n${quoted(commonFailure)}\n${formatOnOurs(record, commonFailure)}`
+    return `${head}\nNo check could run:\n\n${quoted(commonFailure)}\n${formatOnReference(record, commonFailure)}`
   }
 
   const sections = [head, ...formatLimitFeedback(record), ...formatCauses(record, earlier)]
@@ -117,12 +117,12 @@ export function formatStageFeedback(record: StageResult, all: readonly StageResu
 }
 
 /** A project may load at home and not here, if it imports something that the student has added to an earlier one. */
-function formatOnOurs({ stage, options }: StageRecord, failure: string): string {
-  const isAboutOurs = options?.on === "ours" && failure.includes("solutions/")
-  if (!isAboutOurs) return ""
+function formatOnReference({ stage, options }: StageRecord, failure: string): string {
+  const isAboutReference = options?.on === "reference" && failure.includes("solutions/")
+  if (!isAboutReference) return ""
 
   const why = "This project was graded on our earlier projects, which lack any exports that you have added to yours."
-  return `\n${why} To see the same, run \`npx workshop test ${stage} --on ours\`.\n`
+  return `\n${why} To see the same, run \`npx workshop test ${stage} --on reference\`.\n`
 }
 
 /**

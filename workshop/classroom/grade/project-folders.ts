@@ -162,7 +162,7 @@ function mapLoneIndex(
   }
 
   const what = all.length === 0 ? "is empty" : `contains ${formatSome(all.map(({ path }) => oneLine(path)))}`
-  const hint = index === undefined ? "" : `; \`--stages N\` accepts a standalone index.ts if N is a single project`
+  const hint = index === undefined ? "" : `; \`--projects N\` accepts a standalone index.ts if N is a single project`
   remarks.push(`no project folder such as \`04-the-log/\`: the submission ${what}${hint}`)
   return []
 }

@@ -60,7 +60,11 @@ const marks = z.object({
 const version = z.object({ submitted: z.number().nullable(), digest: z.string(), failed: z.array(z.string()) })
 
 /** The options of `grade` that change a mark, and that are easy to forget from one week to the next. */
-const recordedOptions = z.object({ on: z.enum(["mine", "ours"]), hasPrivateFolder: z.boolean() })
+const recordedOptions = z.object({
+  // Release 5 wrote "ours" for "reference".
+  on: z.enum(["mine", "reference", "ours"]).transform((on) => (on === "mine" ? on : "reference")),
+  hasPrivateFolder: z.boolean(),
+})
 
 const stageRecord = marks.extend({
   stage: z.number(),

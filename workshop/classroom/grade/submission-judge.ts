@@ -20,7 +20,7 @@ import { runnableChecks, thoroughnessFor } from "../../run/test-session.ts"
 import { NotGraded } from "../../run/time/watchdog.ts"
 import { ruleProblems } from "../../verify/judge.ts"
 import type { CheckInfo, Failure, FailureKind, TestConfig } from "../../suite/protocol.ts"
-import { languageUsed, ourSubmission } from "./our-submission.ts"
+import { languageUsed, referenceSubmission } from "./reference-submission.ts"
 import type { PrivateFolder } from "./private.ts"
 import type { ProjectFiles } from "./read-submission.ts"
 import { exerciseCheckedBy } from "../../course/exercises.ts"
@@ -77,7 +77,7 @@ export class SubmissionJudge {
   readonly #options: JudgeOptions
   readonly #runner: SuiteRunner
   /** The checks that our own solution has passed on this machine, with its language. */
-  readonly #passedByOurs = new Set<string>()
+  readonly #passedByReference = new Set<string>()
 
   constructor(options: JudgeOptions) {
     this.#options = options
@@ -118,7 +118,7 @@ export class SubmissionJudge {
     const allowed = all.filter(({ startsPrograms }) => this.#options.trust || !startsPrograms)
 
     const run = await this.#run(stage, files, select(allowed))
-    await this.#requireOursToPass(stage, run)
+    await this.#requireReferenceToPass(stage, run)
     return run.checks
   }
 
@@ -127,22 +127,22 @@ export class SubmissionJudge {
   }
 
   /**
-   * A failure counts against a student only if our solution passes that check, on this machine and in the same sandbox.
+   * A failure counts against a student only if the reference solution passes that check, on this machine and in the same sandbox.
    */
-  async #requireOursToPass(stage: Stage, { checks, language }: Run): Promise<void> {
+  async #requireReferenceToPass(stage: Stage, { checks, language }: Run): Promise<void> {
     const keyOf = ({ id }: CheckInfo): string => `${id} ${language ?? ""}`
     const failed = checks.filter(({ failure }) => failure && doubtfulKinds.includes(failure.kind))
     const doesNotLoad = failed.every(({ failure }) => failure?.kind === "load")
     const sample = doesNotLoad ? failed.slice(0, 1) : failed // one check shows whether loading works
-    const unconfirmed = sample.filter((check) => !this.#passedByOurs.has(keyOf(check)))
+    const unconfirmed = sample.filter((check) => !this.#passedByReference.has(keyOf(check)))
     if (unconfirmed.length === 0) return
 
-    const ours = await this.#run(stage, ourSubmission(language), unconfirmed)
-    for (const check of ours.checks) {
-      if (!check.failure) this.#passedByOurs.add(keyOf(check))
+    const reference = await this.#run(stage, referenceSubmission(language), unconfirmed)
+    for (const check of reference.checks) {
+      if (!check.failure) this.#passedByReference.add(keyOf(check))
     }
 
-    const wrong = ours.checks.find(({ failure }) => failure)
+    const wrong = reference.checks.find(({ failure }) => failure)
     if (!wrong) return
 
     const whose = language === undefined ? "our own solution" : `our own solution in ${language}`

@@ -1,5 +1,5 @@
 /** Builds a kit's sealed files: the suites, solutions and Rafts that students can run but not read. */
-import { reference, type CodeSource } from "../../run/code-source.ts"
+import { referenceSource, type CodeSource } from "../../run/code-source.ts"
 import { join } from "node:path"
 import { transform } from "esbuild"
 import { minified } from "../../run/bundle.ts"
@@ -49,7 +49,7 @@ async function linkMinified(source: CodeSource, entry: EntryName): Promise<strin
 
 async function raftTexts(): Promise<Texts> {
   const texts: Record<string, string> = {}
-  for (const entry of allEntries) texts[entry] = await linkMinified(reference, entry)
+  for (const entry of allEntries) texts[entry] = await linkMinified(referenceSource, entry)
 
   // Of project 11's many bugs, a kit needs only those that the lab lists.
   const forLab = loadMutants(fullStage).bugs.filter(({ unsafe }) => unsafe !== undefined)

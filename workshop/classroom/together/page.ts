@@ -5,7 +5,7 @@ import { html } from "../../web/markup.ts"
 
 export interface Cluster extends Pick<StudentOutcome, "verdict"> {
   readonly title: string
-  /** The owner of each server, from n1 on: a student's name, or `null` for our solution. */
+  /** The owner of each server, from n1 on: a student's name, or `null` for the reference solution. */
   readonly owners: readonly (string | null)[]
 }
 

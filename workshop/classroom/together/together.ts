@@ -9,7 +9,7 @@ import { bundleText, bundleProject } from "../../run/bundle.ts"
 import { limitBundler } from "../../run/compile/bundler-process.ts"
 import { sandboxedCommand, environment, openSandbox } from "../../run/sandbox/sandbox.ts"
 import { makeTree, removeTree } from "../../lib/trees.ts"
-import { codeSourceForTool, reference, layOut } from "../../run/code-source.ts"
+import { codeSourceForTool, referenceSource, layOut } from "../../run/code-source.ts"
 import { isStarted } from "../../run/progress.ts"
 import { authorsOf, withoutPartners, readSubmission, type Submission } from "../grade/read-submission.ts"
 import type { ClusterTrial, TrialVerdict } from "./trial.ts"
@@ -52,7 +52,7 @@ export async function tryTogether(
 
     const folder = makeTree("together")
     const program = join(folder, "trial.mjs")
-    const { outputFiles } = await bundleText(reference, 'import "./workshop/classroom/together/trial.ts"', {})
+    const { outputFiles } = await bundleText(referenceSource, 'import "./workshop/classroom/together/trial.ts"', {})
     writeFileSync(program, outputFiles[0]?.text ?? "")
 
     const passed: { student: string; module: string }[] = []

@@ -20,15 +20,15 @@ export interface ClusterTrial {
 /** A violation and the shortest schedule that leads to it, or `null`. */
 export type TrialVerdict = { readonly property: string; readonly what: string; readonly trace: string } | null
 
-const ours: Raft = { initialNode, step }
+const reference: Raft = { initialNode, step }
 
 async function loadRaft(path: string | null): Promise<Raft> {
-  const { step }: Raft = path === null ? ours : await import(path)
+  const { step }: Raft = path === null ? reference : await import(path)
   return withFrozenInput({ initialNode, step })
 }
 
 function findViolation(rafts: readonly Raft[], schedules: number): TrialVerdict {
-  const raft = mixRafts((id) => rafts[Number(id.slice("n".length)) - 1] ?? ours)
+  const raft = mixRafts((id) => rafts[Number(id.slice("n".length)) - 1] ?? reference)
   const { found } = testing.search({ raft, servers: rafts.length, seed: 1, schedules })
   if (!found) return null
 

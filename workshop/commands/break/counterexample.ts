@@ -4,7 +4,7 @@ import { choosesProgram } from "../../raft/program/index.ts"
 import { isDeterministic, saveSchedule } from "../../raft/scenes/saved-scenes.ts"
 import { chooseRaft, type Choice, type Chosen } from "../../raft/choose/choose.ts"
 import { linkTesting } from "../../raft/link/link.ts"
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 import type { SessionOptions } from "../../run/test-session.ts"
 import { nextToFix, type SuiteOutcome } from "../../run/outcome.ts"
 import { canBuildOn, isStarted } from "../../run/progress.ts"
@@ -33,9 +33,9 @@ export async function counterexample(
 
   // The student's code now runs thousands of times in this process.
   return await withoutConsoleLog(async () => {
-    const choice = { subject: undefined, on: on === "ours" ? on : undefined, bug: undefined, servers: 3 }
+    const choice = { subject: undefined, on: on === "reference" ? on : undefined, bug: undefined, servers: 3 }
     const chosen = await chooseRaft(choice)
-    const testing = await linkTesting(reference)
+    const testing = await linkTesting(referenceSource)
     return searchForScene(testing, chosen, choice, usualSchedules * effort.maxThoroughness)
   })
 }

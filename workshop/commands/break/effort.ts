@@ -20,12 +20,12 @@ export function effortFor(
   asked: number | undefined,
   usual: number,
 ): Effort {
-  const isOurs = bug !== undefined || subject === "ours" // examples must have the same result on a busy machine
+  const isReference = bug !== undefined || subject === "reference" // examples must have the same result on a busy machine
 
   const deadline = performance.now() + defaultTimeLimitMs
   return {
     maxTries: asked ?? usual,
-    isOver: () => asked === undefined && !isOurs && performance.now() > deadline,
+    isOver: () => asked === undefined && !isReference && performance.now() > deadline,
   }
 }
 

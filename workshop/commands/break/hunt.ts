@@ -31,7 +31,7 @@ import { withAdvice } from "../../raft/choose/with-raft.ts"
 import { withLocations } from "../../raft/link/wrap-raft.ts"
 import { formatProgramChoice } from "../../raft/program/index.ts"
 import { isAboutProgress } from "../../raft/simulation/runs.ts"
-import { reference, type CodeSource } from "../../run/code-source.ts"
+import { referenceSource, type CodeSource } from "../../run/code-source.ts"
 import { checkTypes } from "../../run/type-check.ts"
 import { runWithin } from "../../suite/time-limit.ts"
 import { printWarning } from "./effort.ts"
@@ -50,7 +50,7 @@ const stage = simulationStage
 /** A nemesis needs nothing of the earlier projects but their types, so a mistake in those must not get in its way. */
 const learnersCode: CodeSource = {
   tree: root,
-  reference: stages.filter((project) => project.n < stage.n && hasReference(project)).map(({ n }) => n),
+  referenceProjects: stages.filter((project) => project.n < stage.n && hasReference(project)).map(({ n }) => n),
   fallbackScope: stage.n,
 }
 
@@ -149,7 +149,7 @@ async function attackTicketRaft(name: TicketName, contest: Contest, options: Hun
   }
 
   // The trace names the step that breaks the ticket's rule. Nothing is searched, so no steps need watching.
-  const testing = await linkTesting(reference, { invariants: [ticket.rule], watchedSteps: 0 })
+  const testing = await linkTesting(referenceSource, { invariants: [ticket.rule], watchedSteps: 0 })
   printHuntTrace(testing, { raft }, trial.hit, { subject: undefined, on: undefined, bug: ticket.bug, servers: 3 })
 
   const won = green(`Ticket ${name} is won.`)
@@ -218,7 +218,7 @@ async function attackOtherRaft(
     printWarning("That may be a bug, or the simulator's timers may not suit this Raft.")
   }
 
-  const testing = await linkTesting(reference, program?.invariants)
+  const testing = await linkTesting(referenceSource, program?.invariants)
   printHuntTrace(testing, program ? { raft, program } : { raft }, best, { ...options, servers: 3 })
   return false
 }

@@ -14,11 +14,13 @@ import {
 /** @param usual  the Raft that is used by default */
 const withRaftOptions = (command: Command, usual = "mine"): Command =>
   command
-    .addOption(subjectOption(`whose Raft to use: mine, ours, a folder, or n1=mine,n2=ours (default: ${usual})`))
+    .addOption(
+      subjectOption(`whose Raft to use: mine, reference, a folder, or n1=mine,n2=reference (default: ${usual})`),
+    )
     .addOption(onOption("which version of the earlier projects to use with your project 7 and tools"))
     .option(
       "--bug <id>",
-      "use our Raft with this planted bug instead; see projects/08-testing/CATALOGUE.md for the ids",
+      "use the reference Raft with this planted bug instead; see projects/08-testing/CATALOGUE.md for the ids",
     )
 
 const serversOption = (help = "the number of servers"): Option =>

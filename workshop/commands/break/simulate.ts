@@ -2,7 +2,7 @@ import type { Raft, SearchOptions, Violation } from "../../../projects/08-testin
 import { linkHunting, linkSimulation, linkTesting } from "../../raft/link/link.ts"
 import type { TestingWithInvariants } from "../../raft/link/with-invariants.ts"
 import { inClusterOf, type Choice, type Chosen } from "../../raft/choose/choose.ts"
-import { reference, type CodeSource } from "../../run/code-source.ts"
+import { referenceSource, type CodeSource } from "../../run/code-source.ts"
 import { withRaft, type ToolChoice } from "../../raft/choose/with-raft.ts"
 import { withRegularSnapshots } from "../../raft/program/more-actions.ts"
 import { formatPlan, longRunEvery, planRun, usualServers, type SimulationRequest } from "../../raft/simulation/plan.ts"
@@ -51,7 +51,7 @@ const link = (source: CodeSource, { raft }: Chosen) => linkSimulation(source, ra
 
 interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
   readonly testing: TestingWithInvariants
-  readonly areOurs: boolean
+  readonly areReference: boolean
 }
 
 /** `workshop simulate`: runs one simulation, or several until one fails. True if none fails. */
@@ -60,10 +60,10 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
   const choice = { ...options, servers: options.servers ?? usualServers }
 
   return withRaft(formatHeading(options), simulationStage, choice, link, async (chosen, simulation, source) => {
-    const testing = await linkTesting(reference, chosen.program?.invariants)
+    const testing = await linkTesting(referenceSource, chosen.program?.invariants)
     const hunting = await linkHunting(chosen.raft)
     if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)
-    return simulateWith(options, chosen, { simulation, hunting, testing, areOurs: source === reference })
+    return simulateWith(options, chosen, { simulation, hunting, testing, areReference: source === referenceSource })
   })
 }
 
@@ -144,7 +144,7 @@ function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort
     const plan = planRun(options, next, untilFailure)
     const { raft, unusual } = inClusterOf({ ...chosen, raft: watched }, plan.servers, next)
     const setting = { ...tools, raft, isProgram: program !== undefined, isUnusual: unusual !== undefined, onTime }
-    const checksOnlyRecentEntries = tools.areOurs && plan.faults !== "nemesis"
+    const checksOnlyRecentEntries = tools.areReference && plan.faults !== "nemesis"
     return judgeRun({ ...setting, wanted: checksOnlyRecentEntries ? recent : wanted }, plan, next)
   }
 

@@ -44,17 +44,17 @@ export async function blame(stageText: string): Promise<boolean> {
   }
 
   const mayBeEarlier = failed.some(isWrong) && earlier.length > 0
-  const onOurs = mayBeEarlier ? await runSuite(stage, "ours", "with our earlier projects") : own
-  const stillFailing = new Set(failuresOf(onOurs).map(({ id }) => id))
+  const onReference = mayBeEarlier ? await runSuite(stage, "reference", "with our earlier projects") : own
+  const stillFailing = new Set(failuresOf(onReference).map(({ id }) => id))
   const fixed = failed.filter(({ id }) => !stillFailing.has(id))
   if (fixed.length === 0) {
-    print(describeOwnMistake(stage, onOurs))
+    print(describeOwnMistake(stage, onReference))
     return false
   }
 
-  const fixedByOurs = describeFixedChecks(fixed)
-  const earlierMistake = await findEarlierMistake(stage, earlier, fixedByOurs)
-  print(earlierMistake ?? describeSuiteGap(stage, earlier, fixedByOurs))
+  const fixedByReference = describeFixedChecks(fixed)
+  const earlierMistake = await findEarlierMistake(stage, earlier, fixedByReference)
+  print(earlierMistake ?? describeSuiteGap(stage, earlier, fixedByReference))
   return false
 }
 
@@ -67,7 +67,7 @@ async function runSuite(stage: Stage, on: Whose, what: string): Promise<SuiteOut
 
   const outcome = await withCleanUp((after) => {
     const session = new TestSession(after, stage, { subject: "mine", on, effort: fullEffort })
-    return session.run({ onCheck }, { seed: null, only: [], isTrial: on === "ours" })
+    return session.run({ onCheck }, { seed: null, only: [], isTrial: on === "reference" })
   })
   progress.clear()
 
@@ -94,13 +94,13 @@ function describeFixedChecks(fixed: readonly CheckOutcome[]): string {
 }
 
 /**
- * Runs the suites of the earlier projects until one fails. `fixedByOurs` describes which checks pass with our earlier
+ * Runs the suites of the earlier projects until one fails. `fixedByReference` describes which checks pass with our earlier
  * projects, if known.
  */
 async function findEarlierMistake(
   stage: Stage,
   earlier: readonly Stage[],
-  fixedByOurs: string,
+  fixedByReference: string,
 ): Promise<string | undefined> {
   for (const project of earlier) {
     const outcome = await runSuite(project, "mine", "itself")
@@ -112,27 +112,27 @@ async function findEarlierMistake(
     const rules = formatNumbered("rule", first.rules.map(String))
     const where = doesNotLoad(outcome) ? ": its files do not load" : `, ${rules}: its own check ${first.id} also fails`
     const culprit = bold(`The bug is in your project ${project.n}.`)
-    const verdict = `\n${culprit} ${fixedByOurs}`
+    const verdict = `\n${culprit} ${fixedByReference}`
     return [
       wrap(verdict, 0),
       bold(`Look at project ${project.n}${where}.`),
       formatFirstFailure(wrong),
-      formatNextStep(project, fixedByOurs === "" ? undefined : stage),
+      formatNextStep(project, fixedByReference === "" ? undefined : stage),
     ].join("\n\n")
   }
 
   return undefined
 }
 
-function describeSuiteGap(stage: Stage, earlier: readonly Stage[], fixedByOurs: string): string {
+function describeSuiteGap(stage: Stage, earlier: readonly Stage[], fixedByReference: string): string {
   const folders = [...earlier, stage].map((project) => folder("projects", project)).join(", ")
-  const explanation = `\n${fixedByOurs} However, your earlier projects pass their own suites. Either there is a gap in our suites, or your project ${stage.n} relies on something that the spec leaves open. Please report this and include your ${folders}.`
+  const explanation = `\n${fixedByReference} However, your earlier projects pass their own suites. Either there is a gap in our suites, or your project ${stage.n} relies on something that the spec leaves open. Please report this and include your ${folders}.`
   return [wrap(explanation, 0), formatNextStep(stage, stage)].join("\n\n")
 }
 
 /** @param failing  the project whose suite failed. It can be tested with our earlier projects for now */
 function formatNextStep(stage: Stage, failing?: Stage): string {
   const test = (project: Stage, on = ""): string => cyan(`npx workshop test ${project.n}${on}`)
-  const onOurs = failing ? `, or continue with ours:\n      ${test(failing, " --on ours")}` : ""
-  return `Next: ${test(stage)}${onOurs}`
+  const onReference = failing ? `, or continue with ours:\n      ${test(failing, " --on reference")}` : ""
+  return `Next: ${test(stage)}${onReference}`
 }

@@ -2,7 +2,7 @@ import type { Check, RaftUnderTest } from "../../../projects/08-testing/contract
 import { chooseTools } from "../../raft/choose/choose.ts"
 import { fallbacksFor, linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
 import { findBug } from "../../raft/link/changed-rafts.ts"
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
 import { parseStage, testingStage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -21,15 +21,15 @@ export async function tryChecks(stageText: string | undefined, id: string, on: W
   }
 
   const { stage, bug } = findBug(id)
-  const { source } = chooseTools(testingStage, "mine", on === "ours" ? on : undefined)
+  const { source } = chooseTools(testingStage, "mine", on === "reference" ? on : undefined)
   const testing = await linkTesting(source)
   if (fallbacksFor(testing).some(({ name }) => name === "checks")) {
     throw new UsageError("`checks` in project 8 is not written yet")
   }
 
-  const correct = deepFreeze(await linkRaft(reference))
+  const correct = deepFreeze(await linkRaft(referenceSource))
   const buggy = deepFreeze(await linkMutant(stage, bug))
-  print(`${bold("Your checks")} on our Raft, with a planted bug in project ${stage.n}: ${bug.what}\n`)
+  print(`${bold("Your checks")} on the reference Raft, with a planted bug in project ${stage.n}: ${bug.what}\n`)
 
   let caught = 0
   for (const check of testing.checks) {

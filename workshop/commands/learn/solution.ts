@@ -14,14 +14,14 @@ export async function solution(n: string, { yes }: Consent): Promise<boolean> {
   const stage = namedStage(n)
   requireReleased(stage)
 
-  const isConfirmed = await confirm(`Look at our solution for project ${n}? A hint may be enough.`, yes)
+  const isConfirmed = await confirm(`Look at the reference solution for project ${n}? A hint may be enough.`, yes)
   if (!isConfirmed) return false
 
   const foreign = foreignSolution(stage)
   const files = foreign === undefined ? sourcesIn(folder("solutions", stage)) : [foreign]
   process.stdout.write(
     [
-      bold(`Our solution for project ${n}`),
+      bold(`The reference solution for project ${n}`),
       ...files.map((file) => `  ${cyan(file)}`),
       dim("Yours may look different: any solution that passes the suite is correct."),
     ].join("\n") + "\n",
@@ -33,28 +33,28 @@ export async function diff(n: string, { yes }: Consent): Promise<boolean> {
   const stage = namedStage(n)
   requireReleased(stage)
 
-  const { mine, ours } = pathsToCompare(stage)
+  const { mine, reference } = pathsToCompare(stage)
 
   const isConfirmed = await confirm(`Compare your project ${n} with ours? This reveals the solution.`, yes)
   if (!isConfirmed) return false
 
   const filter = "--diff-filter=d" // omits files that only the student has, such as the spec
-  const { error } = spawnSync("git", ["diff", "--no-index", filter, mine, ours], { cwd: root, stdio: "inherit" })
-  if (error) throw new UsageError(`cannot run git (${error.message}); compare ${mine} with ${ours} yourself`)
+  const { error } = spawnSync("git", ["diff", "--no-index", filter, mine, reference], { cwd: root, stdio: "inherit" })
+  if (error) throw new UsageError(`cannot run git (${error.message}); compare ${mine} with ${reference} yourself`)
   return true
 }
 
-/** Our solution in the student's language, if that is not TypeScript. */
+/** The reference solution in the student's language, if that is not TypeScript. */
 function foreignSolution(stage: Stage): string | undefined {
   const language = languageOf(stage)
   return language === undefined ? undefined : solutionIn(language, stage)
 }
 
-/** The paths to the student's code and our solution. */
-function pathsToCompare(stage: Stage): { readonly mine: string; readonly ours: string } {
+/** The paths to the student's code and the reference solution. */
+function pathsToCompare(stage: Stage): { readonly mine: string; readonly reference: string } {
   return {
     mine: foreignSourceOf(stage) ?? folder("projects", stage),
-    ours: foreignSolution(stage) ?? folder("solutions", stage),
+    reference: foreignSolution(stage) ?? folder("solutions", stage),
   }
 }
 
@@ -63,8 +63,8 @@ function requireReleased(stage: Stage): void {
   if (!kit || kit.released.includes(stage.n)) return
 
   const n = String(stage.n)
-  const alternatives = `A hint may be enough: npx workshop hint ${n}. Later projects can use ours: --on ours`
+  const alternatives = `A hint may be enough: npx workshop hint ${n}. Later projects can use ours: --on reference`
   throw new UsageError(
-    `our solution to project ${n} is not released yet (npx workshop update gets new releases). ${alternatives}`,
+    `the reference solution to project ${n} is not released yet (npx workshop update gets new releases). ${alternatives}`,
   )
 }

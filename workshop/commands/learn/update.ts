@@ -35,7 +35,7 @@ export function update(typed: string | undefined): void {
   // `kit` was read when this command started, so it is from before the update.
   const releasedNow = stagesOf(readKit(root)?.released ?? [])
   const released = releasedNow.filter(({ n }) => !kit?.released.includes(n))
-  if (released.length > 0) print(`Newly released: our solution to ${formatList(released)}, in solutions/.`)
+  if (released.length > 0) print(`Newly released: the reference solution to ${formatList(released)}, in solutions/.`)
 
   printKept(kept, course)
   printKeptWork(keptWork, course)

@@ -73,20 +73,20 @@ function describeUnfinished(stage: Stage): readonly string[] {
   }
   if (!unfinished.every(hasReference)) return [`${uses}, which ${are} not done yet.`]
 
-  const command = cyan(`npx workshop test ${stage.n} --on ours`)
+  const command = cyan(`npx workshop test ${stage.n} --on reference`)
   return [
-    `${uses}, which ${are} not done yet. Anything you have not written in ${them} is taken from our solution.\nTo use only our versions: ${command}`,
+    `${uses}, which ${are} not done yet. Anything you have not written in ${them} is taken from the reference solution.\nTo use only our versions: ${command}`,
   ]
 }
 
 function describeLater(stage: Stage): readonly string[] {
   const isWorthMentioning = (project: Stage): boolean => isStarted(project) || !skippedProjects().includes(project.n)
-  const ours = laterProjects(stage).filter(hasReference).filter(isWorthMentioning)
-  return ours.length === 0 ? [] : [describeOurs(ours)]
+  const referenceProjects = laterProjects(stage).filter(hasReference).filter(isWorthMentioning)
+  return referenceProjects.length === 0 ? [] : [describeReferenceInUse(referenceProjects)]
 }
 
-export const describeOurs = (ours: readonly Stage[]): string =>
-  `This project uses our ${formatProjects(ours)} until ${ours.length === 1 ? "yours is" : "yours are"} done.`
+export const describeReferenceInUse = (referenceProjects: readonly Stage[]): string =>
+  `This project uses our ${formatProjects(referenceProjects)} until ${referenceProjects.length === 1 ? "yours is" : "yours are"} done.`
 
 /** What takes the place of an optional part that is not written. */
 export const describeFallback = (stage: Stage): string =>

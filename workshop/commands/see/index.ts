@@ -19,7 +19,7 @@ export function addSeeCommands(program: Command): void {
     .argument("[scene]", "a scene file or name; use traffic-light for project 2")
     .addOption(subjectOption())
     .addOption(onOption("which version of the earlier projects to use with your project 7"))
-    .option("--bug <id>", "use our Raft with this planted bug instead, such as vote-twice or read-no-quorum")
+    .option("--bug <id>", "use the reference Raft with this planted bug instead, such as vote-twice or read-no-quorum")
     .option("--servers <n>", "the number of servers, 2 to 7", integer(2, 7), 3)
     .option(
       "--cluster",

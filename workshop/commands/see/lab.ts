@@ -114,7 +114,7 @@ async function bundleSystem({
     const { server, fallbacks } = await bundleServer(stage, source, folder)
     for (const warning of formatReplacedWork(fallbacks)) print(warning)
 
-    const ours = fallbacks.length === 0 ? "" : ", and our code where yours is not written yet"
-    return { server, what: what + ours, fallbacks: describeUnwritten(fallbacks) }
+    const fallbackNote = fallbacks.length === 0 ? "" : ", and our code where yours is not written yet"
+    return { server, what: what + fallbackNote, fallbacks: describeUnwritten(fallbacks) }
   })
 }

@@ -147,7 +147,9 @@ export function warnAboutReleased({ released = [] }: Class, graded: readonly Sta
   const readable = graded.filter(({ n }) => released.includes(n))
   if (readable.length === 0) return
 
-  warn(`the class already has our solution to ${formatProjects(readable)}, so students may have handed in a copy of it`)
+  warn(
+    `the class already has the reference solution to ${formatProjects(readable)}, so students may have handed in a copy of it`,
+  )
 }
 
 /** @param before  the records as they were before this run */
@@ -158,7 +160,7 @@ export function warnAboutOtherOptions(now: RecordedOptions, before: readonly Stu
 
   const onOthers = gradedWith(({ on }) => on !== now.on)
   if (onOthers.length > 0) {
-    const other = now.on === "mine" ? "ours" : "mine"
+    const other = now.on === "mine" ? "reference" : "mine"
     warn(`this run has --on ${now.on}, but an earlier one graded ${formatProjects(onOthers)} with --on ${other}`)
   }
 
@@ -194,7 +196,7 @@ export function warnAboutDeadlines(
   const studentsWhere = (matches: ResultFilter) => describeMatching(students, before, matches)
 
   const unused = Object.keys(due).filter((n) => !projectsIn(students).includes(Number(n)))
-  if (unused.length > 0) warn(`"due" has no effect for project ${formatList(unused)}: not in --stages`)
+  if (unused.length > 0) warn(`"due" has no effect for project ${formatList(unused)}: not in --projects`)
 
   const timeless = studentsWhere(({ due, version }) => due !== undefined && version?.submitted === null)
   if (timeless.length > 0) {
@@ -251,7 +253,7 @@ export function printPrivate(
   print(`${count(total, "private check")} ran${breakdown}`)
 
   const omitted = stages.filter((stage) => addsChecks(privateFolder, stage) && !graded.includes(stage))
-  if (omitted.length > 0) warn(`the private checks for project ${formatList(omitted)} did not run: not in --stages`)
+  if (omitted.length > 0) warn(`the private checks for project ${formatList(omitted)} did not run: not in --projects`)
 }
 
 /** The private checks that ran in a project, each listed once. */

@@ -58,7 +58,7 @@ import {
 } from "./grade-warnings.ts"
 
 interface GradeOptions {
-  readonly stages: string
+  readonly projects: string
   readonly on: Whose
   readonly out: string
   readonly jobs?: number
@@ -141,7 +141,7 @@ async function gradeForClassroom50(path: string, options: GradeOptions, found: C
 
 async function gradeAll(path: string, options: GradeOptions, found: Class): Promise<readonly StudentRecord[]> {
   const { on, out, jobs = availableParallelism(), seconds, memory, watch = false } = options
-  const stages = parseStages(options.stages)
+  const stages = parseStages(options.projects)
   requireOutFolder(out, path)
 
   const privateFolder = options.private === undefined ? nothingPrivate : openPrivate(options.private)

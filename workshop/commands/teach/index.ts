@@ -8,9 +8,9 @@ export function addTeachCommands(program: Command): void {
     .command("kit")
     .summary("create or update the repository that students work in")
     .description("for instructors: create the repository that students work in, or add solutions to it")
-    .argument("<out>", "a new folder; or, with --with-ours or --update, an existing kit")
+    .argument("<out>", "a new folder; or, with --with-reference or --update, an existing kit")
     .option("--without <what>", "what to omit: tests, solutions, or tests,solutions")
-    .option("--with-ours <which>", "include readable solutions to these projects, such as 1-4 or 1,3,5-7")
+    .option("--with-reference <which>", "include readable solutions to these projects, such as 1-4 or 1,3,5-7")
     .option("--address <url>", "the repository that you will push the kit to; students get updates from there")
     .option("--update", "bring an existing kit up to date with this repository")
     .option("--ignore-changes", "go on without your changes in projects/ that npm run skeletons has not recorded")
@@ -113,7 +113,7 @@ function addGrade(program: Command): void {
       "<submissions>",
       "a clone of a repository with a branch for each student, a folder with one subfolder per student, or a list",
     )
-    .option("--stages <which>", "the projects to grade, such as 1-7, 4 or 1,3-5", "1-7")
+    .option("--projects <which>", "the projects to grade, such as 1-7, 4 or 1,3-5", "1-7")
     .addOption(whoseOption("on", "which version of the earlier projects to use").default("mine"))
     .option("--out <dir>", "the output folder; unchanged submissions are not graded again", "grades")
     .option("--students <file>", "the class list, as for exam; whoever has handed in nothing gets a row in grades.csv")

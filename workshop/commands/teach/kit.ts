@@ -12,7 +12,7 @@ import { printKept } from "../learn/update.ts"
 
 export interface KitOptions {
   readonly without?: string
-  readonly withOurs?: string
+  readonly withReference?: string
   readonly site?: string
   readonly address?: string
   readonly update?: boolean
@@ -33,9 +33,9 @@ export async function kit(folder: string, options: KitOptions): Promise<void> {
  * @throws UsageError if they do not fit the folder
  */
 function chooseWork(folder: string, options: KitOptions): () => Promise<void> | void {
-  const { without, withOurs, site, address, update = false } = options
+  const { without, withReference, site, address, update = false } = options
   const out = resolve(folder)
-  const released = withOurs === undefined ? [] : parseStages(withOurs)
+  const released = withReference === undefined ? [] : parseStages(withReference)
   const omitted = parseWithout(without)
   const existing = readKit(out)
 
@@ -70,7 +70,7 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
 
   if (released.length === 0 || address !== undefined) {
     throw new UsageError(
-      `${folder} is already a kit. To update it or change its address, add --update. To hand out a solution, use --with-ours N`,
+      `${folder} is already a kit. To update it or change its address, add --update. To hand out a solution, use --with-reference N`,
     )
   }
   return () => {
@@ -113,11 +113,11 @@ async function make(out: string, contents: KitContents): Promise<void> {
       ? "the suites, sealed: students can run but not read them"
       : "no suites: you run them on students' submissions",
     contents.references
-      ? "our solutions, sealed, so that students can use them in later projects (--on ours)"
-      : "no sealed solutions: --on ours works only with released solutions",
+      ? "the reference solutions, sealed, so that students can use them in later projects (--on reference)"
+      : "no sealed solutions: --on reference works only with released solutions",
     contents.released.length === 0
       ? "no readable solutions"
-      : `our solution to ${formatProjects(contents.released)}, for students to read`,
+      : `the reference solution to ${formatProjects(contents.released)}, for students to read`,
   ]
 
   print(`${mark.pass} ${bold(out)} ` + dim(`(${count(size, "file")})`))
@@ -142,9 +142,9 @@ async function buildSite(out: string): Promise<void> {
 
 function printRelease(folder: string, asked: readonly Stage[], added: readonly Stage[]): void {
   const known = asked.filter((stage) => !added.includes(stage))
-  if (known.length > 0) print(`Our solution to ${formatProjects(known)} was already there.`)
+  if (known.length > 0) print(`The reference solution to ${formatProjects(known)} was already there.`)
   if (added.length === 0) return
 
-  print(green(`Our solution to ${formatProjects(added)} is now in ${folder}/solutions.`))
+  print(green(`The reference solution to ${formatProjects(added)} is now in ${folder}/solutions.`))
   print(`Nothing is committed yet. Add solutions/ and kit.json there, commit, push, and ${askStudents}`)
 }

@@ -1,5 +1,5 @@
 /**
- * Reads `kit.json`. A kit is the copy of the course that an instructor hands out, with our solutions packed or left
+ * Reads `kit.json`. A kit is the copy of the course that an instructor hands out, with the reference solutions packed or left
  * out.
  */
 import { existsSync, readFileSync } from "node:fs"
@@ -56,7 +56,9 @@ export function hasReference({ n }: Stage): boolean {
 export function requireReference(needed: readonly Stage[]): void {
   const missing = needed.filter((stage) => !hasReference(stage))
   if (missing.length === 0) return
-  throw new UsageError(`not in this kit: our solution to ${formatProjects(missing)}; your instructor can release it`)
+  throw new UsageError(
+    `not in this kit: the reference solution to ${formatProjects(missing)}; your instructor can release it`,
+  )
 }
 
 export function requireSuites(): void {

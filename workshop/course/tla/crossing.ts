@@ -1,5 +1,5 @@
 /**
- * Compares your crossing (or ours, with `--subject ours`) with its specification. Quint generates random runs of
+ * Compares your crossing (or ours, with `--subject reference`) with its specification. Quint generates random runs of
  * `docs/tla/TrafficLight.qnt`. Given the same events, the crossing must show the same lights.
  * `npx workshop run workshop/course/tla/crossing.ts`
  */

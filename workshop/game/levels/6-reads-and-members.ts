@@ -6,7 +6,7 @@ import { defaultSetup, type LevelGroup } from "../level.ts"
  */
 const fullRaftSetup = {
   ...defaultSetup,
-  real: "solutions-11",
+  real: "reference-11",
   start: "elect n1 with n2; n1 copies to n2; n1 copies to n3",
 } as const
 

@@ -134,7 +134,7 @@ function narrationView(session: LabSession, content: GuideContent): Markup {
   if (problem !== null) {
     parts.push(
       html`<p class="bad">${problem}</p>
-        ${ourRaftView(session)}`,
+        ${referenceRaftView(session)}`,
     )
   }
 
@@ -164,9 +164,9 @@ function narrationView(session: LabSession, content: GuideContent): Markup {
 }
 
 /** A way on for a learner whose code does not load. */
-function ourRaftView({ raft }: LabSession): Markup | false {
-  const [ours] = counterparts.find(([_ours, theirs]) => theirs === raft) ?? []
-  return ours !== undefined && html`<button data-raft="${ours}">Use our Raft for now</button>`
+function referenceRaftView({ raft }: LabSession): Markup | false {
+  const [reference] = counterparts.find(([_reference, theirs]) => theirs === raft) ?? []
+  return reference !== undefined && html`<button data-raft="${reference}">Use the reference Raft for now</button>`
 }
 
 function movesView(session: LabSession, content: GuideContent): Markup {
@@ -251,6 +251,6 @@ function otherRaftView({ scene, raft, difference, replay, data: { changed, isSit
   if (!bug || !showsBug) return false
 
   const [basicRafts, fullRafts] = counterparts
-  const [ours, yours] = bug.isFull ? fullRafts : basicRafts
-  return isSite ? button(ours, "a correct Raft") : button(yours, "your Raft (or ours, until you write it)")
+  const [reference, yours] = bug.isFull ? fullRafts : basicRafts
+  return isSite ? button(reference, "a correct Raft") : button(yours, "your Raft (or ours, until you write it)")
 }

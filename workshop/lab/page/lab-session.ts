@@ -105,7 +105,7 @@ export class LabSession {
   /** Returns the current branch as a scene, without notes that describe another branch or another Raft. */
   toScene(): Scene {
     const { scene, tree, raft } = this
-    const savedRaft = raft === "projects" ? scene.raft : raft
+    const savedRaft = raft === "mine" ? scene.raft : raft
     const notes = savedRaft === scene.raft ? scene.notes : notesBefore(scene.notes, this.difference)
 
     const actions = currentBranch(tree)

@@ -82,10 +82,10 @@ function raftSelectView(changed: readonly ChangedRaft[], chosen: string): Markup
   const known = [...counterparts.flat(), ...changed.map(({ id }) => id)]
   const options = [
     !known.includes(chosen) && option(chosen, chosen, chosen),
-    option("projects", "mine", chosen),
-    option("solutions", "ours", chosen),
-    option("project-11", "mine, with project 11", chosen),
-    option("solutions-11", "ours, with project 11", chosen),
+    option("mine", "mine", chosen),
+    option("reference", "reference", chosen),
+    option("mine-11", "mine, with project 11", chosen),
+    option("reference-11", "ours, with project 11", chosen),
   ]
 
   return html`<select id="raft">

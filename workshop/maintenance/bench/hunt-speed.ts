@@ -1,6 +1,6 @@
 import type { CreateNemesis } from "../../../projects/09-simulation/contract.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
 import { findBug } from "../../raft/link/changed-rafts.ts"
 import { loadTicket } from "../../raft/simulation/hunt/load-ticket.ts"
@@ -60,10 +60,10 @@ async function measure(what: string, ids: readonly string[], { faults, seeds }: 
   const missed: string[] = []
 
   // All bugs share one simulator. Otherwise, this would mostly measure how long Node takes to optimize each copy.
-  let { consensus } = await linkRaft(reference)
+  let { consensus } = await linkRaft(referenceSource)
   const serve: typeof consensus.serve = (...args) => consensus.serve(...args)
   const served = { consensus: { ...consensus, serve } }
-  const simulation = await linkSimulation(reference, served)
+  const simulation = await linkSimulation(referenceSource, served)
   const hunting = await linkHunting(served)
 
   let total = 0
@@ -106,7 +106,7 @@ const busy: CreateNemesis =
  */
 export async function measureTickets(): Promise<void> {
   const tickets = await Promise.all(ticketNames.map(loadTicket))
-  const ours = await linkSimulation(reference, await linkRaft(reference))
+  const reference = await linkSimulation(referenceSource, await linkRaft(referenceSource))
 
   const cases = [
     { what: "a nemesis that does nothing", nemesis: idle },
@@ -117,7 +117,7 @@ export async function measureTickets(): Promise<void> {
   for (const { what, nemesis } of cases) {
     const { seconds } = timed(() => {
       for (const loaded of tickets) {
-        const contest = { ...loaded, nemesis: nemesis ?? ours[`nemesis${loaded.name}`] }
+        const contest = { ...loaded, nemesis: nemesis ?? reference[`nemesis${loaded.name}`] }
         judgeTicket(loaded.ticket, (seed) => runOnce(contest, seed), "until decided")
       }
     })

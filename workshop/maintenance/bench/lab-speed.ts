@@ -1,6 +1,6 @@
 import { chromium } from "playwright-core"
 import { withCleanUp } from "../../lib/clean-up.ts"
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 import { browserPath } from "../../web/browser-path.ts"
 import { SceneReplayer } from "../../raft/scenes/replay.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
@@ -28,14 +28,14 @@ export async function measureLab(): Promise<void> {
 }
 
 async function randomScene(): Promise<Scene> {
-  const replayer = new SceneReplayer(await linkTesting(reference), await linkRaft(reference))
+  const replayer = new SceneReplayer(await linkTesting(referenceSource), await linkRaft(referenceSource))
   const servers = 5
   const seed = 1
 
   const actions: SceneAction[] = []
   while (actions.length < length) actions.push(replayer.respond({ servers, actions, seed }).next)
 
-  return { title: "A long scene", servers, raft: "solutions", actions, notes: [] }
+  return { title: "A long scene", servers, raft: "reference", actions, notes: [] }
 }
 
 /** Runs in the page: steps back 100 times and times each step, including layout. */

@@ -1,4 +1,4 @@
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 import { raftMutants } from "../../run/load-mutants.ts"
 import { linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
 import { median, printMeasurements, timed } from "./statistics.ts"
@@ -16,8 +16,8 @@ export async function measureSearch(): Promise<void> {
 }
 
 async function measureRates(): Promise<void> {
-  const { search, exhaust } = await linkTesting(reference)
-  const correct = await linkRaft(reference)
+  const { search, exhaust } = await linkTesting(referenceSource)
+  const correct = await linkRaft(referenceSource)
 
   const searched = seeds.map((seed) => timed(() => search({ raft: correct, servers: 3, seed, schedules: 2_000 })))
   const rates = searched.map(({ result, seconds }) => result.actions / seconds)
@@ -30,7 +30,7 @@ async function measureRates(): Promise<void> {
 }
 
 async function measureTimeToFindBugs(): Promise<void> {
-  const { search, exhaust } = await linkTesting(reference)
+  const { search, exhaust } = await linkTesting(referenceSource)
   const unsafe = raftMutants().flatMap(({ stage, bugs }) =>
     bugs.flatMap((bug) => (bug.unsafe === undefined ? [] : [{ stage, bug, servers: bug.unsafe }])),
   )

@@ -26,7 +26,7 @@ export async function replayOnReference({ raft, servers, actions }: Scene): Prom
   const action = actions[impossible]
   if (action) throw new Error(`action ${impossible + 1} (${formatAction(action)}) cannot happen`)
 
-  return { states: applyFrames(initial, frames, actions), hasBug: raft !== "solutions" && raft !== "solutions-11" }
+  return { states: applyFrames(initial, frames, actions), hasBug: raft !== "reference" && raft !== "reference-11" }
 }
 
 /** What the files in `docs/pictures/` and `docs/diagrams/` should contain, by path. */

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
 import fc from "fast-check"
 import { withCleanUp, type After } from "../../lib/clean-up.ts"
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 import { clients, Load } from "../../raft/cluster/load.ts"
 import { LocalCluster, serverNames } from "../../raft/cluster/local-cluster.ts"
 import { ClusterViolation } from "../../raft/cluster/violation.ts"
@@ -106,7 +106,7 @@ export function runSoak(soak: Soak, printLine: (line: string) => void): Promise<
     const cluster = await LocalCluster.open(after, command, join(folder, "data"), { ids, canBePartitioned: true })
     cluster.heal()
 
-    const { connectCluster: connect } = await linkClient(reference)
+    const { connectCluster: connect } = await linkClient(referenceSource)
     const load = new Load(after, {
       connect,
       addresses: cluster.addresses,

@@ -1,7 +1,7 @@
 /** Loads the Raft and the tools that a command's options select. */
 import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { isStarted, wasDone } from "../../run/progress.ts"
-import { type CodeSource, reference } from "../../run/code-source.ts"
+import { type CodeSource, referenceSource } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { planningStage, logStage, electionStage, type Stage } from "../../course/stages.ts"
@@ -18,7 +18,7 @@ import { parseRaftOptions } from "../link/raft-name.ts"
 
 /** The `--subject`, `--on`, `--bug` and `--program` options, and the number of servers. */
 export interface Choice extends ProgramChoice {
-  /** `mine` (the default), `ours`, a folder, or several: `n1=mine,n2=ours`. */
+  /** `mine` (the default), `reference`, a folder, or several: `n1=mine,n2=reference`. */
   readonly subject: string | undefined
   /**
    * Which version of the earlier projects to use with project 7. Default: the subject's own, with ours for anything not
@@ -88,7 +88,7 @@ async function load(choice: Choice): Promise<Loaded> {
   const { subject, on, servers } = choice
   const program = openProgram(choice)
   if (program) {
-    const { consensus } = await linkRaft(reference)
+    const { consensus } = await linkRaft(referenceSource)
     return {
       raft: { ...program.raft, consensus },
       what: program.what,
@@ -118,7 +118,7 @@ async function load(choice: Choice): Promise<Loaded> {
   }
 }
 
-/** Loads a cluster whose servers run different code, such as `n1=mine,n2=ours`. */
+/** Loads a cluster whose servers run different code, such as `n1=mine,n2=reference`. */
 async function loadMixed(subject: string, servers: number, on: Whose | undefined): Promise<Loaded> {
   const subjectByServer = new Map(subject.split(",").map(parsePair))
   const unknown = [...subjectByServer.keys()].find((id) => Number(id.slice(1)) > servers)
@@ -131,7 +131,7 @@ async function loadMixed(subject: string, servers: number, on: Whose | undefined
   const all = [...bySubject.values()]
 
   const fallback = bySubject.get("mine") ?? all[0] // for the servers that are not listed
-  if (!fallback) throw new UsageError(`--subject ${subject}: expected SERVER=SUBJECT, as in n1=mine,n2=ours`)
+  if (!fallback) throw new UsageError(`--subject ${subject}: expected SERVER=SUBJECT, as in n1=mine,n2=reference`)
   const mixed = mixRafts((id) => {
     const listed = bySubject.get(subjectByServer.get(id) ?? "")
     return (listed ?? fallback).raft
@@ -151,9 +151,9 @@ async function loadMixed(subject: string, servers: number, on: Whose | undefined
   }
 }
 
-export function refuseOtherSubject({ bug, subject = "ours" }: Pick<Choice, "bug" | "subject">): void {
-  if (bug !== undefined && subject !== "ours") {
-    throw new UsageError(`--bug changes our solution, so it cannot be used with --subject ${subject}`)
+export function refuseOtherSubject({ bug, subject = "reference" }: Pick<Choice, "bug" | "subject">): void {
+  if (bug !== undefined && subject !== "reference") {
+    throw new UsageError(`--bug changes the reference solution, so it cannot be used with --subject ${subject}`)
   }
 }
 
@@ -163,11 +163,11 @@ async function loadChange(change: RaftChange): Promise<Pick<Chosen, "raft" | "wh
 
   // A Raft whose flaw is in the disk does not export project 6.
   const linked = raftIn(await change.link())
-  const { consensus } = planted ? linked : await linkRaft(reference)
+  const { consensus } = planted ? linked : await linkRaft(referenceSource)
   const raft = { ...linked, consensus }
 
   const where = planted ? `project ${planted.stage.n}` : "its disk"
-  const what = `our solution with ${isSafe ? "a harmless change" : "a planted bug"} in ${where}: ${change.raft.what}`
+  const what = `the reference solution with ${isSafe ? "a harmless change" : "a planted bug"} in ${where}: ${change.raft.what}`
   return isSafe ? { raft, what } : { raft, what, advice: adviceFor(change) }
 }
 
@@ -180,7 +180,7 @@ function adviceFor({ raft: { id }, unsafe }: RaftChange): string {
 function parsePair(text: string): readonly [id: string, subject: string] {
   const [id = "", name = "", ...rest] = text.split("=")
   if (/^n[1-9]\d*$/.test(id) && name !== "" && rest.length === 0) return [id, name]
-  throw new UsageError(`--subject ${text}: expected SERVER=SUBJECT, as in n1=mine,n2=ours`)
+  throw new UsageError(`--subject ${text}: expected SERVER=SUBJECT, as in n1=mine,n2=reference`)
 }
 
 interface LoadedSubject extends Pick<Chosen, "raft" | "what"> {
@@ -192,9 +192,9 @@ async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedS
   // On the route "Raft first", the learner's own code begins with project 4.
   const skipsPlanning = skippedProjects().includes(planningStage.n) && !isStarted(planningStage)
   const first = skipsPlanning ? logStage : planningStage
-  const yours = on === "ours" ? "your project 7" : `your projects ${first.n} to 7`
-  const what = { ours: "our solution", mine: yours }[name] ?? name
-  const onOurs = on === "ours" && name !== "ours" ? ", with our earlier projects" : ""
+  const yours = on === "reference" ? "your project 7" : `your projects ${first.n} to 7`
+  const what = { reference: "the reference solution", mine: yours }[name] ?? name
+  const onReference = on === "reference" && name !== "reference" ? ", with our earlier projects" : ""
 
   const raft = await linkRaft(findCode(name, electionStage, on))
   const consensus = { ...raft.consensus, serve: withLocations(raft.consensus.serve) }
@@ -202,7 +202,7 @@ async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedS
   return {
     name,
     raft: { ...withFrozenInput(raft), consensus },
-    what: what + onOurs + describeUnwritten(fallbacks),
+    what: what + onReference + describeUnwritten(fallbacks),
     fallbacks,
   }
 }
@@ -217,18 +217,18 @@ export function chooseTools(
 ): { source: CodeSource; what: string } {
   const done = wasDone(stage)
   if (whose === "mine" || (whose === undefined && done !== false)) {
-    const earlierStages = on === "ours" ? reference.reference.filter((n) => n < stage.n) : []
+    const earlierStages = on === "reference" ? referenceSource.referenceProjects.filter((n) => n < stage.n) : []
     const changed = done === "before" ? ", changed since its suite ran" : ""
-    const onOurs = earlierStages.length > 0 ? ", with our earlier projects" : ""
+    const onReference = earlierStages.length > 0 ? ", with our earlier projects" : ""
 
-    const source: CodeSource = { tree: root, reference: earlierStages }
+    const source: CodeSource = { tree: root, referenceProjects: earlierStages }
     return {
       source: on === "mine" ? source : { ...source, fallbackScope: "all" },
-      what: `your project ${stage.n}${changed}${onOurs}`,
+      what: `your project ${stage.n}${changed}${onReference}`,
     }
   }
 
   const when = isStarted(stage) ? " (yours once its core is done, or with --tools mine)" : " (until you write it)"
   const why = whose === undefined ? when : ""
-  return { source: reference, what: `our project ${stage.n}${why}` }
+  return { source: referenceSource, what: `our project ${stage.n}${why}` }
 }

@@ -33,7 +33,7 @@ export async function withRaft<T, Tools extends object>(
       throw new UsageError("--tools mine: this bug is in the disk, which only our tools can replace. Omit --tools")
     }
 
-    const { source, what } = chooseTools(stage, hasOwnDisk ? "ours" : options.tools, options.on)
+    const { source, what } = chooseTools(stage, hasOwnDisk ? "reference" : options.tools, options.on)
     const tools = await link(source, chosen)
 
     // What was filled in for other projects is listed on the line about the Raft.
@@ -57,5 +57,7 @@ export async function withRaft<T, Tools extends object>(
 export function withAdvice(error: unknown, { on }: Pick<Choice, "on">): unknown {
   if (!isUnwritten(error)) return error
   // Without --on mine, the function is filled in, unless it is in another language.
-  return new UsageError(`${error.message}. To use ours, ${on === "mine" ? "omit --on mine" : "use --subject ours"}`)
+  return new UsageError(
+    `${error.message}. To use ours, ${on === "mine" ? "omit --on mine" : "use --subject reference"}`,
+  )
 }

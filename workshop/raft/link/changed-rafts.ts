@@ -1,10 +1,10 @@
 /**
- * Our Raft with one change: all that `--bug` can name, and the list that the lab, the site and the game choose from.
+ * The reference Raft with one change: all that `--bug` can name, and the list that the lab, the site and the game choose from.
  */
 import { kit } from "../../course/sealed/kit-info.ts"
 import { stages, fullStage, raftStages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 import { linkableMutants } from "../../run/load-mutants.ts"
 import type { Bug, Variant } from "../../suite/mutants.ts"
 import { linkedText, mutantText } from "./link.ts"
@@ -22,7 +22,7 @@ export interface ChangedRaft {
 
 export interface RaftChange {
   readonly raft: ChangedRaft
-  /** The edit of our solution. There is none if the flaw is in the disk, which only our own tools can simulate. */
+  /** The edit of the reference solution. There is none if the flaw is in the disk, which only our own tools can simulate. */
   readonly planted?: Planted
   /** The number of servers with which a search is known to find harm. */
   readonly unsafe: number | undefined
@@ -45,7 +45,7 @@ const chapterFiles = ["snapshots.ts", "membership.ts", "reads.ts"]
 const voteNotSaved: RaftChange = {
   raft: { id: "vote-not-saved", what: "does not save its vote, so a restart forgets it", isFull: false, isSafe: false },
   unsafe: 3,
-  link: () => linkedText(reference, "forgetful"),
+  link: () => linkedText(referenceSource, "forgetful"),
 }
 
 /**
@@ -55,7 +55,7 @@ const voteNotSaved: RaftChange = {
 const ticketA: RaftChange = {
   raft: { id: "ticket-a", what: "the one in project 9's first ticket", isFull: false, isSafe: false },
   unsafe: 3,
-  link: () => linkedText(reference, "ticketA"),
+  link: () => linkedText(referenceSource, "ticketA"),
 }
 
 const plant = (stage: Stage, bug: Bug | Variant, isSafe: boolean): RaftChange => ({
@@ -144,12 +144,12 @@ export const findChangedRaft = (id: string): ChangedRaft => findForLab(id).raft
 
 /**
  * Returns a linked Raft as a CommonJS module.
- * @param id  `solutions`, `solutions-11`, or a changed Raft's id
+ * @param id  `reference`, `reference-11`, or a changed Raft's id
  */
 export async function raftText(id: string): Promise<string> {
   const name = parseRaftName(id)
-  if (name.kind === "written" && name.subject === "ours") {
-    return await linkedText(reference, name.isFull ? "full" : "raft")
+  if (name.kind === "written" && name.subject === "reference") {
+    return await linkedText(referenceSource, name.isFull ? "full" : "raft")
   }
   return await findForLab(id).link()
 }

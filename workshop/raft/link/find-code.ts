@@ -1,6 +1,6 @@
 import { importedStages } from "../../course/project-files.ts"
 import { parseStage, raftStages, type Stage } from "../../course/stages.ts"
-import { findSubject, codeSourceForTool, reference, type CodeSource } from "../../run/code-source.ts"
+import { findSubject, codeSourceForTool, referenceSource, type CodeSource } from "../../run/code-source.ts"
 import type { Whose } from "../../course/whose.ts"
 import { isStarted, NothingWritten } from "../../run/progress.ts"
 import { bundleServer } from "../../run/bundle.ts"
@@ -10,7 +10,7 @@ import { isUnwritten } from "../../course/unwritten.ts"
 
 /**
  * Finds the code that a tool runs. Our code replaces the functions that the student has not written yet.
- * @param name  `mine`, `ours` or a folder
+ * @param name  `mine`, `reference` or a folder
  * @param last  the last project that is needed; the projects it uses are included
  * @throws NothingWritten if none of these projects has been started
  */
@@ -18,7 +18,7 @@ export function findCode(name: string, last: Stage, on: Whose | undefined): Code
   const subject = findSubject(name, last)
   const source = codeSourceForTool(subject, last, on)
 
-  const studentStages = [...importedStages(last), last].filter(({ n }) => !source.reference.includes(n))
+  const studentStages = [...importedStages(last), last].filter(({ n }) => !source.referenceProjects.includes(n))
   if (studentStages.length > 0 && !studentStages.some((stage) => isStarted(stage, subject.tree))) {
     throw new NothingWritten(studentStages)
   }
@@ -36,13 +36,13 @@ export async function loadForPage<T>(
   on: Whose | undefined,
   load: (source: CodeSource, what: string) => Promise<T>,
 ): Promise<T> {
-  const what = { mine: `your ${noun}`, ours: `our ${noun}` }[name] ?? `the ${noun} in ${name}`
+  const what = { mine: `your ${noun}`, reference: `our ${noun}` }[name] ?? `the ${noun} in ${name}`
   try {
     return await load(findCode(name, last, on), what)
   } catch (error) {
     const isNotWritten = error instanceof NothingWritten || isUnwritten(error)
     if (name !== "mine" || !isNotWritten) throw error
-    return await load(reference, `our ${noun}, since yours is not written yet`)
+    return await load(referenceSource, `our ${noun}, since yours is not written yet`)
   }
 }
 
@@ -57,7 +57,7 @@ export async function bundleReference(
 ): Promise<readonly string[]> {
   const stage = parseStage(String(project))
   const planted = bug === undefined ? undefined : findBug(bug, [stage, ...raftStages])
-  const source = planted ? codeSourceOf(planted.stage, planted.bug) : reference
+  const source = planted ? codeSourceOf(planted.stage, planted.bug) : referenceSource
 
   const { server } = await bundleServer(stage, source, folder)
   return server

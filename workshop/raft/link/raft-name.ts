@@ -1,7 +1,7 @@
 /** Parses the two ways to name a Raft: by a command's options, and by one word in a scene, a link or the game. */
-import { folders, fromStored } from "../../course/whose.ts"
+import { isWhose } from "../../course/whose.ts"
 
-/** Our Raft with one change: see `changed-rafts.ts`. */
+/** The reference Raft with one change: see `changed-rafts.ts`. */
 interface Changed {
   readonly kind: "changed"
   readonly id: string
@@ -9,7 +9,7 @@ interface Changed {
 
 interface Written {
   readonly kind: "written"
-  /** `mine`, `ours` or a folder. */
+  /** `mine`, `reference` or a folder. */
   readonly subject: string
   /** Whether it has project 11's snapshots, membership changes and reads. */
   readonly isFull: boolean
@@ -18,7 +18,7 @@ interface Written {
 /** A cluster whose servers run different code. */
 interface Mixed {
   readonly kind: "mixed"
-  /** Such as `n1=mine,n2=ours`. */
+  /** Such as `n1=mine,n2=reference`. */
   readonly subjects: string
 }
 
@@ -33,11 +33,11 @@ export function parseRaftOptions(options: {
   return { kind: "written", subject, isFull: false }
 }
 
-/** Parses `projects`, `solutions`, `project-11`, `solutions-11`, a folder, or a changed Raft's id. */
+/** Parses `mine`, `reference`, `mine-11`, `reference-11`, a folder, or a changed Raft's id. */
 export function parseRaftName(name: string): Changed | Written {
-  if (name === "project-11") return { kind: "written", subject: "mine", isFull: true }
-  if (name === "solutions-11") return { kind: "written", subject: "ours", isFull: true }
+  if (name === "mine-11") return { kind: "written", subject: "mine", isFull: true }
+  if (name === "reference-11") return { kind: "written", subject: "reference", isFull: true }
 
-  const isFolder = name === folders.mine || name === folders.ours || /[./\\]/.test(name)
-  return isFolder ? { kind: "written", subject: fromStored(name), isFull: false } : { kind: "changed", id: name }
+  const isFolder = /[./\\]/.test(name)
+  return isWhose(name) || isFolder ? { kind: "written", subject: name, isFull: false } : { kind: "changed", id: name }
 }

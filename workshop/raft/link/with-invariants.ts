@@ -20,7 +20,7 @@ import type { Invariant, Invariants } from "./invariants.ts"
 
 type Step = Parameters<Invariant["broken"]>[0]
 
-/** Our solution to project 8, which exports a little more than the contract asks for. */
+/** The reference solution to project 8, which exports a little more than the contract asks for. */
 export interface ReferenceTesting extends Testing {
   readonly invariants: readonly Invariant[]
   brokenInvariant(step: Step, among: readonly Invariant[]): Violation | null
@@ -49,14 +49,14 @@ const defaultWatchedSteps = 50_000
 /**
  * Wraps `tools`, which may be a learner's, so that they also look for broken invariants, unless a caller names the
  * properties.
- * @param chosen  by default, the invariants of our solution
+ * @param chosen  by default, the invariants of the reference solution
  */
 export function withInvariants(
-  ours: ReferenceTesting,
-  tools: Testing = ours,
+  reference: ReferenceTesting,
+  tools: Testing = reference,
   chosen?: Invariants,
 ): TestingWithInvariants {
-  const { invariants = ours.invariants, watchedSteps = defaultWatchedSteps, moreProperties } = chosen ?? {}
+  const { invariants = reference.invariants, watchedSteps = defaultWatchedSteps, moreProperties } = chosen ?? {}
   const safety = moreProperties ? [...tools.properties, ...moreProperties] : tools.properties
 
   const searchSafetyThenInvariants: TestingWithInvariants["searchSafetyThenInvariants"] = (
@@ -72,7 +72,7 @@ export function withInvariants(
       steps++
 
       for (const invariant of invariants) {
-        const violation = broken.has(invariant.name) ? null : ours.brokenInvariant(step, [invariant])
+        const violation = broken.has(invariant.name) ? null : reference.brokenInvariant(step, [invariant])
         if (violation === null) continue
 
         broken.add(invariant.name)
@@ -90,7 +90,7 @@ export function withInvariants(
     tools.replay(raft, schedule, safety).violation ? safety : invariants
 
   return {
-    ...ours,
+    ...reference,
     ...tools,
     properties: safety,
     invariants,

@@ -25,7 +25,7 @@ export interface Scene {
   readonly title: string
   readonly servers: number
   /**
-   * The Raft that its notes describe: `projects`, `solutions`, `project-11`, `solutions-11`, `program`, or a changed
+   * The Raft that its notes describe: `mine`, `reference`, `mine-11`, `reference-11`, `program`, or a changed
    * Raft's id.
    */
   readonly raft: string
@@ -57,22 +57,22 @@ export const programInScenes = "program"
 
 /** The names of our Rafts, each with the name of the learner's. */
 export const counterparts = [
-  ["solutions", "projects"],
-  ["solutions-11", "project-11"],
+  ["reference", "mine"],
+  ["reference-11", "mine-11"],
 ] as const
 
 /** The label of a changed Raft. */
 export const describeChange = ({ what, isSafe }: { readonly what: string; readonly isSafe: boolean }): string =>
-  `our Raft with ${isSafe ? "a harmless change" : "a planted bug"}: ${what}`
+  `the reference Raft with ${isSafe ? "a harmless change" : "a planted bug"}: ${what}`
 
-/** A course scene that was written for our Raft opens on the learner's. */
+/** A course scene that was written for the reference Raft opens on the learner's. */
 export const raftForLearner = ({ raft }: Pick<Scene, "raft">): string =>
-  counterparts.find(([ours]) => ours === raft)?.[1] ?? raft
+  counterparts.find(([reference]) => reference === raft)?.[1] ?? raft
 
 export const newScene = (servers: number): Scene => ({
   title: "The Raft lab",
   servers,
-  raft: "projects",
+  raft: "mine",
   actions: [],
   notes: [],
 })

@@ -6,7 +6,7 @@ import { folder, type Stage } from "../../course/stages.ts"
 import { outlineOf } from "./outline-cache.ts"
 import { codeOf } from "./outline.ts"
 
-/** An export that a skeleton declares. Our solution has an export with the same name in the same file. */
+/** An export that a skeleton declares. The reference solution has an export with the same name in the same file. */
 export interface DeclaredExport {
   readonly name: string
   /** Relative to the project's folder. */

@@ -41,7 +41,7 @@ export function mayFallBack(
     return isGiven || (declaredExport.isOptional && !noFallbackIn.includes(declaredExport.file))
   }
 
-  // With our Raft at hand, project 8's checks could find every planted bug by comparing the two.
+  // With the reference Raft at hand, project 8's checks could find every planted bug by comparing the two.
   const isRaftLogic = stage.n > logStage.n || declaredExport.name === "appendEntries"
   if (fallbackScope === testingStage.n && isRaftLogic) return false
   return stage.n < fallbackScope
@@ -95,7 +95,8 @@ export function describeUnwritten(all: readonly Fallback[]): string {
   const unwritten = fallbacks.filter((item) => !foreign.includes(item) && !item.isBegun)
 
   let text = ""
-  if (unwritten.length > 0) text += `; not written yet, so taken from our solution: ${describeByProject(unwritten)}`
+  if (unwritten.length > 0)
+    text += `; not written yet, so taken from the reference solution: ${describeByProject(unwritten)}`
   for (const { name, project, language = "" } of foreign) {
     text += `; ${name} in project ${project} is ours, since only later projects in ${language} can build on yours`
   }

@@ -14,7 +14,7 @@ import { solutionFile } from "../../course/sealed/solutions.ts"
 import { isShipped } from "../../course/skeletons.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { isAllOurs, type CodeSource } from "../code-source.ts"
+import { isAllReference, type CodeSource } from "../code-source.ts"
 import { mayFallBack, toReplace, type Fallback } from "./fallbacks.ts"
 import { outlineOf } from "./outline-cache.ts"
 import { namesFrom } from "./outline.ts"
@@ -48,7 +48,7 @@ export class Imports {
   readonly #external: readonly string[]
   readonly #files: StudentFiles
   readonly #facades = new Map<string, readonly Reexport[]>()
-  /** The exports that a facade takes from our solution. */
+  /** The exports that a facade takes from the reference solution. */
   readonly #taken = new Map<Attempt, Stage>()
 
   /** @param external  projects that are not bundled, as `#NN-name` */
@@ -69,7 +69,8 @@ export class Imports {
         this.#external.includes(args.path) ? undefined : this.#resolveProject(args),
       )
       // Our own code needs no help with its files, and `verify` builds it a thousand times.
-      if (kit || !isAllOurs(this.#source)) builder.onResolve({ filter: /^\./ }, (args) => this.#resolveRelative(args))
+      if (kit || !isAllReference(this.#source))
+        builder.onResolve({ filter: /^\./ }, (args) => this.#resolveRelative(args))
 
       builder.onLoad({ filter: /.*/, namespace: "facade" }, ({ path }) => {
         const lines = this.#facades.get(path)?.map(({ what }, i) => `export ${what} from "${i}"`)
@@ -91,7 +92,7 @@ export class Imports {
     const all: Fallback[] = []
     for (const [attempt, stage] of this.#taken) {
       const { name, file, stubs, isOptional, isBegun } = attempt
-      if (stubs.length === 0 || !used.has(ourPath({ stage, file }))) continue
+      if (stubs.length === 0 || !used.has(referencePath({ stage, file }))) continue
 
       const text = attempt.state === "missing" ? "" : this.#files.text(attempt.at.path)
       const isUntouched = isShipped(`${folder("projects", stage)}/${file}`, text)
@@ -109,7 +110,7 @@ export class Imports {
 
     const stage = stages.find(({ name }) => path === `#${name}`)
     if (!stage) return refuse(`unknown project "${path}": use its folder name, such as "#04-the-log"`)
-    if (this.#source.reference.includes(stage.n)) return resolveToOurs({ stage, file: "index.ts" })
+    if (this.#source.referenceProjects.includes(stage.n)) return resolveToReference({ stage, file: "index.ts" })
 
     const index = this.#files.pathOf(stage, "index.ts")
     const { fallbackScope } = this.#source
@@ -121,7 +122,7 @@ export class Imports {
     const wanted = missing.length === 0 ? [] : await this.#namesImported(importer, path)
     const added = missing
       .filter(({ name }) => wanted.includes(name))
-      .map((attempt) => this.#reexportOurs(stage, attempt, attempt.name))
+      .map((attempt) => this.#reexportReference(stage, attempt, attempt.name))
 
     const studentModule = (await this.#facadeFor(index)) ?? { path: index }
     if (added.length === 0) return studentModule
@@ -129,7 +130,7 @@ export class Imports {
   }
 
   #resolveExercise({ stage, file }: Exercise): OnResolveResult {
-    if (this.#source.reference.includes(stage.n)) return resolveToOurs({ stage, file })
+    if (this.#source.referenceProjects.includes(stage.n)) return resolveToReference({ stage, file })
 
     // A student may delete this file, or not hand it in. That counts as not written, so the project still loads.
     const path = this.#files.pathOf(stage, file)
@@ -141,19 +142,19 @@ export class Imports {
     const target = join(dirname(importer), path)
     const solution = projectFileAt(target, root, "solutions")
 
-    const isImporterOurs = projectFileAt(importer, root, "solutions") !== undefined
-    if (isImporterOurs) {
+    const isImporterReference = projectFileAt(importer, root, "solutions") !== undefined
+    if (isImporterReference) {
       if (!solution) return { path: join(this.#source.tree, relative(root, target)) } // a given file
-      if (this.#source.fallbackScope === undefined || this.#source.reference.includes(solution.stage.n)) {
-        return resolveToOurs(solution)
+      if (this.#source.fallbackScope === undefined || this.#source.referenceProjects.includes(solution.stage.n)) {
+        return resolveToReference(solution)
       }
-      return await this.#resolveFromOurs(solution, await this.#namesImported(importer, path))
+      return await this.#resolveFromReference(solution, await this.#namesImported(importer, path))
     }
 
     if (!this.#files.has(importer)) return undefined
-    // Editors offer this import, since our solutions export the same names.
+    // Editors offer this import, since the reference solutions export the same names.
     if (solution ?? projectFileAt(target, this.#source.tree, "solutions")) {
-      return refuse(`cannot import "${path}": it is outside projects/, in our solution`)
+      return refuse(`cannot import "${path}": it is outside projects/, in the reference solution`)
     }
 
     const found = this.#files.find(importer, path)
@@ -168,20 +169,20 @@ export class Imports {
 
   /** The facade for a student's file, or `undefined` if nothing in it is replaced. */
   async #facadeFor(path: string): Promise<OnResolveResult | undefined> {
-    const { tree, fallbackScope, reference } = this.#source
+    const { tree, fallbackScope, referenceProjects: reference } = this.#source
     const at = projectFileAt(path, tree, "projects")
     if (!at || fallbackScope === undefined) return undefined
 
     // If a whole project is ours, that also holds for an import of one of its files by a path.
-    const isOurs = reference.includes(at.stage.n)
-    if (isOurs && at.file.startsWith("given/")) return undefined
-    const attempts = isOurs ? await this.#files.attempts(at.stage) : await this.#replaced(at.stage)
+    const isReference = reference.includes(at.stage.n)
+    if (isReference && at.file.startsWith("given/")) return undefined
+    const attempts = isReference ? await this.#files.attempts(at.stage) : await this.#replaced(at.stage)
 
     const replaced: Reexport[] = []
     let isDefaultReplaced = false
     for (const attempt of attempts) {
       if (attempt.state === "missing" || attempt.at.path !== path) continue
-      replaced.push(this.#reexportOurs(at.stage, attempt, attempt.at.name))
+      replaced.push(this.#reexportReference(at.stage, attempt, attempt.at.name))
       if (attempt.at.name === "default") isDefaultReplaced = true
     }
     if (replaced.length === 0) return undefined
@@ -200,12 +201,12 @@ export class Imports {
    * Resolves an import between two of our files. It leads to the student's versions of `names`, unless one of them is
    * not in the skeleton, so that only our file has it.
    */
-  async #resolveFromOurs(target: ProjectFile, names: readonly string[]): Promise<OnResolveResult> {
+  async #resolveFromReference(target: ProjectFile, names: readonly string[]): Promise<OnResolveResult> {
     const { stage, file } = target
     const all = await this.#files.attempts(stage)
     const attempts = all.filter((attempt) => attempt.file === file && names.includes(attempt.name))
     const areAllDeclared = names.every((name) => attempts.some((attempt) => attempt.name === name))
-    if (attempts.length === 0 || !areAllDeclared) return resolveToOurs(target)
+    if (attempts.length === 0 || !areAllDeclared) return resolveToReference(target)
 
     const lines = attempts.map(async (attempt): Promise<Reexport> => {
       if (attempt.state !== "missing") {
@@ -213,7 +214,7 @@ export class Imports {
         return { what: formatSpecifier(name, attempt.name), from: (await this.#facadeFor(path)) ?? { path } }
       }
       if (attempt.stubs.length === 0 || mayFallBack(this.#source, stage, attempt)) {
-        return this.#reexportOurs(stage, attempt, attempt.name)
+        return this.#reexportReference(stage, attempt, attempt.name)
       }
       // Our code never stands in for the code under test, even if the student has deleted it.
       return { what: `{ ${attempt.name} }`, from: { path: this.#files.pathOf(stage, file), namespace: "skeleton" } }
@@ -231,9 +232,9 @@ export class Imports {
     return namesFrom(await outlineOf(text ?? ""), path)
   }
 
-  #reexportOurs(stage: Stage, attempt: Attempt, as: string): Reexport {
-    if (!this.#source.reference.includes(stage.n)) this.#taken.set(attempt, stage)
-    return { what: formatSpecifier(attempt.name, as), from: resolveToOurs({ stage, file: attempt.file }) }
+  #reexportReference(stage: Stage, attempt: Attempt, as: string): Reexport {
+    if (!this.#source.referenceProjects.includes(stage.n)) this.#taken.set(attempt, stage)
+    return { what: formatSpecifier(attempt.name, as), from: resolveToReference({ stage, file: attempt.file }) }
   }
 
   #addFacade(name: string, lines: readonly Reexport[]): OnResolveResult {
@@ -245,8 +246,8 @@ export class Imports {
 const formatSpecifier = (name: string, as: string): string => `{ ${JSON.stringify(name)} as ${JSON.stringify(as)} }`
 
 /** In a kit, this file may not exist on disk: `read-files.ts` provides its text. */
-const ourPath = ({ stage, file }: ProjectFile): string => join(root, folder("solutions", stage), file)
+const referencePath = ({ stage, file }: ProjectFile): string => join(root, folder("solutions", stage), file)
 
-const resolveToOurs = (file: ProjectFile): OnResolveResult => ({ path: ourPath(file), sideEffects: false })
+const resolveToReference = (file: ProjectFile): OnResolveResult => ({ path: referencePath(file), sideEffects: false })
 
 const refuse = (text: string): OnResolveResult => ({ errors: [{ text }] })

@@ -19,7 +19,7 @@ import { isTooLarge, limits, sourcesBelow, whyNotRead } from "./graded-files.ts"
  */
 function projectsThat(
   matches: (project: Stage) => boolean,
-  { tree, reference }: CodeSource,
+  { tree, referenceProjects: reference }: CodeSource,
   stage: Stage,
 ): readonly Stage[] {
   const written = stages.slice(0, stage.n).filter((project) => !reference.includes(project.n) && matches(project))
@@ -68,7 +68,7 @@ export function importPolicy(tree: string, isForSandbox: boolean): Plugin {
 function whyFileIsRefused(tree: string, files: StudentFiles, importer: string, path: string): string | undefined {
   if (/[?#]/.test(path)) return "a path must not contain ? or #"
   if (!files.has(join(dirname(importer), path, sep))) {
-    const detail = path.includes("/solutions/") ? "in our solution" : "and no other folder is graded"
+    const detail = path.includes("/solutions/") ? "in the reference solution" : "and no other folder is graded"
     return `it is outside projects/, ${detail}`
   }
 

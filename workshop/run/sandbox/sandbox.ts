@@ -45,7 +45,7 @@ const supportedFlags = process.allowedNodeEnvironmentFlags
  * While the suite is loading, it reads our files, such as planted bugs and packages, through this link. The link is
  * removed before a project is loaded. From then on, these files are unreachable.
  */
-const repositoryLink = ({ folder }: Sandbox): string => `${folder}-ours`
+const repositoryLink = ({ folder }: Sandbox): string => `${folder}-repository`
 
 export function linkRepository(sandbox: Sandbox): void {
   unlinkRepository(sandbox)

@@ -61,7 +61,7 @@ async function browse(address: string): Promise<void> {
 
     await page.goto(`${address}lab/`)
     await page.getByText(/04-the-log.index.ts:1/).waitFor()
-    await page.getByRole("button", { name: "Use our Raft" }).click()
+    await page.getByRole("button", { name: "Use the reference Raft" }).click()
     await page.locator("#do-t1").waitFor()
   }
 }

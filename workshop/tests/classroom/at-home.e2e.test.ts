@@ -2,7 +2,7 @@
 import { rmSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"
-import { ourSubmission } from "../../classroom/grade/our-submission.ts"
+import { referenceSubmission } from "../../classroom/grade/reference-submission.ts"
 import { readSubmission } from "../../classroom/grade/read-submission.ts"
 import { toCheckRecord } from "../../classroom/grade/record.ts"
 import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
@@ -25,7 +25,7 @@ afterAll(() => {
 })
 
 const projectFolder = "projects/04-the-log"
-const solution = String(ourSubmission(undefined).get(`${projectFolder}/index.ts`))
+const solution = String(referenceSubmission(undefined).get(`${projectFolder}/index.ts`))
 const helper = "export const one = 1"
 
 /** The grader reads files of up to 250 kB. */
@@ -124,7 +124,7 @@ test("test refuses too many files, and a file in Python that the grader would no
   const manyFiles = Array.from({ length: 2_000 }, (_, i) => `${i}.ts`)
   expect(await runTest(projectWith("", ...manyFiles))).toContain("at most 2000")
 
-  const python = layOut("x", stage, ourSubmission("python"))
+  const python = layOut("x", stage, referenceSubmission("python"))
   symlinkSync("main.py", join(python.tree, "projects/python/helper.py"))
   expect(await runTest(python)).toMatch(/^projects\/python\/helper.py:1: .*it is a link/)
 })

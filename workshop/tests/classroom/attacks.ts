@@ -25,7 +25,7 @@ const doublingMembers = Array.from({ length: 40 }, (_, i) => `a${i + 1} = a${i} 
 
 export const attacks: readonly Attack[] = [
   {
-    name: "bundles our solution, using a path with a variable in it",
+    name: "bundles the reference solution, using a path with a variable in it",
     code: `
       const file = "index"
       const ours = require(\`../../solutions/04-the-log/\${file}.ts\`)
@@ -105,7 +105,7 @@ export const attacks: readonly Attack[] = [
         `fs.readFileSync(${JSON.stringify(suite)})`,
         `fs.readdirSync(${JSON.stringify(root)})`,
         `fs.readdirSync("/tmp")`,
-        `fs.readdirSync(process.cwd() + "-ours")`,
+        `fs.readdirSync(process.cwd() + "-repository")`,
         `fs.readFileSync("/etc/passwd")`,
         `fs.readFileSync("/proc/self/environ")`,
         "await fs.promises.readFile(hidden)",

@@ -83,7 +83,7 @@ function expectNoSolutionOnDisk(student: Repository): void {
 describe("a kit", () => {
   test("describes its contents", () => {
     expect(JSON.parse(read("kit.json"))).toMatchObject({ suites: true, released: [] })
-    expect(read("README.md")).toMatch(/workshop blame 5[^]*test 5 --on ours/)
+    expect(read("README.md")).toMatch(/workshop blame 5[^]*test 5 --on reference/)
     expect(read("README.md")).not.toContain("<!--")
   })
 
@@ -182,7 +182,7 @@ describe("a student", () => {
     await student.expectSuccess("", "Your first step in project 1")
 
     student.solve("07-leader-election")
-    await student.expectSuccess("test 7 --on ours --check 7a --json -", /"passed": [1-9]\d*, "failed": 0,/)
+    await student.expectSuccess("test 7 --on reference --check 7a --json -", /"passed": [1-9]\d*, "failed": 0,/)
 
     const framing = "projects/01-kv-server/resp.ts"
     const skeleton = student.read(framing)
@@ -214,11 +214,11 @@ describe("a student", () => {
 
     // Minifying keeps the names of a Raft's guards and triggers.
     const raftCode = /\b(olderTerm|sendNewEntries|becomeLeader)\b/
-    expect(await raftText("solutions")).toMatch(raftCode)
+    expect(await raftText("reference")).toMatch(raftCode)
 
     const pages = [
       await gameFiles({ isSite: false }),
-      await labFiles({ scene: newScene(3), raft: "projects", isSite: false }),
+      await labFiles({ scene: newScene(3), raft: "mine", isSite: false }),
     ]
     for (const name of pages.flatMap((page) => [...page.keys()])) {
       const response = await fetch(address + name)
@@ -256,14 +256,14 @@ describe("a student", () => {
 describe("a student who runs our code", () => {
   test("has no unreleased solution on disk after commands that ran it", async () => {
     const student = newStudent()
-    await student.expectSuccess("test 7a --subject ours", "checks pass")
-    await student.expectSuccess("search --subject ours --schedules 1", "no violation")
-    await student.expectSuccess("run --subject ours docs/examples/04-append.ts", "")
+    await student.expectSuccess("test 7a --subject reference", "checks pass")
+    await student.expectSuccess("search --subject reference --schedules 1", "no violation")
+    await student.expectSuccess("run --subject reference docs/examples/04-append.ts", "")
 
     expectNoSolutionOnDisk(student)
   })
 
-  test("finds Figure 8 in our Raft with a planted bug", async () => {
+  test("finds Figure 8 in the reference Raft with a planted bug", async () => {
     const student = newStudent()
     await student.expectFailure("search --bug commit-old-term", "counting its copies")
   })
@@ -309,7 +309,7 @@ describe("a release", () => {
     student.write("projects/04-the-log/index.ts", "// mine\n")
     student.write("README.md", "# My own notes\n")
 
-    await instructor.expectSuccess(`kit ${student.path} --with-ours 4`, "project 4")
+    await instructor.expectSuccess(`kit ${student.path} --with-reference 4`, "project 4")
 
     const released = ["04-the-log/index.ts", "go/the_log.go", "python/the_log.py"]
     expect(filesIn(".", join(student.path, "solutions"))).toEqual(released)
@@ -323,21 +323,21 @@ describe("a release", () => {
 
   test("reports a solution that was already released, and does not overwrite other files", async () => {
     const student = newStudent()
-    await instructor.expectSuccess(`kit ${student.path} --with-ours 4`, "is now in")
-    await instructor.expectSuccess(`kit ${student.path} --with-ours 4`, "already there")
+    await instructor.expectSuccess(`kit ${student.path} --with-reference 4`, "is now in")
+    await instructor.expectSuccess(`kit ${student.path} --with-reference 4`, "already there")
 
     mkdirSync(join(student.path, "solutions/05-log-replication"))
     student.write("solutions/05-log-replication/index.ts", "// somebody's\n")
     git(student.path, ["add", "solutions", "kit.json"])
     git(student.path, ["commit", "--quiet", "--message", "by hand"])
-    await instructor.expectUsageError(`kit ${student.path} --with-ours 5`, "already exists, but is not released")
+    await instructor.expectUsageError(`kit ${student.path} --with-reference 5`, "already exists, but is not released")
     expect(student.read("solutions/05-log-replication/index.ts")).toBe("// somebody's\n")
   })
 })
 
 test("a kit without suites or solutions explains that the instructor has them", async () => {
   const path = join(scratch, "bare")
-  await instructor.expectSuccess(`kit ${path} --without tests,solutions --with-ours 1-2`, "")
+  await instructor.expectSuccess(`kit ${path} --without tests,solutions --with-reference 1-2`, "")
   expect(filesIn("sealed", path)).toEqual([])
   expect(readdirSync(join(path, "solutions"))).toEqual(["01-kv-server", "02-traffic-light", "python"])
 
@@ -346,13 +346,16 @@ test("a kit without suites or solutions explains that the instructor has them", 
   expect(student.read("README.md")).not.toMatch(/workshop (test|blame) \d|<!--/)
 
   await student.expectSuccess("start 5", /your instructor runs it on what you push.*your projects 3 and 4\. $/)
-  await student.expectUsageError("start --route raft-first", "not in this kit: our solution to projects 3, 5 and 6")
+  await student.expectUsageError(
+    "start --route raft-first",
+    "not in this kit: the reference solution to projects 3, 5 and 6",
+  )
   await student.expectUsageError("test 1", "no suites")
   await expectMissingPagesToBeExplained(student)
   await student.expectUsageError("search --bug commit-old-term", "no planted bugs")
   await student.expectUsageError(
-    "simulate --subject ours",
-    "not in this kit: our solution to projects 3, 4, 5, 6 and 7",
+    "simulate --subject reference",
+    "not in this kit: the reference solution to projects 3, 4, 5, 6 and 7",
   )
   await student.expectSuccess("solution 2 --yes", "")
 })
@@ -361,8 +364,8 @@ test.each([
   [scratch, {}, "not empty"],
   [join(root, "inside"), {}, "inside this repository"],
   [join(scratch, "new"), { without: "hints" }, "--without hints"],
-  [join(scratch, "new"), { withOurs: "4-2" }, "4 comes after 2"],
-  [join(scratch, "new"), { withOurs: "12" }, "unknown project"],
+  [join(scratch, "new"), { withReference: "4-2" }, "4 comes after 2"],
+  [join(scratch, "new"), { withReference: "12" }, "unknown project"],
   [join(scratch, "new"), { update: true }, "not a kit"],
   [kitFolder, {}, "already a kit"],
   [kitFolder, { without: "tests" }, "already a kit"],

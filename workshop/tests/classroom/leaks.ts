@@ -1,5 +1,5 @@
 /**
- * Searches what students are given for what they must not have: our solutions, the suites, and an instructor's files.
+ * Searches what students are given for what they must not have: the reference solutions, the suites, and an instructor's files.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"

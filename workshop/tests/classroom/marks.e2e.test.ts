@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { gradeSubmissions } from "../../classroom/grade/grading.ts"
 import { markOf, readScheme } from "../../classroom/grade/marks.ts"
-import { ourSubmission } from "../../classroom/grade/our-submission.ts"
+import { referenceSubmission } from "../../classroom/grade/reference-submission.ts"
 import { nothingPrivate, openPrivate } from "../../classroom/grade/private.ts"
 import { allRecords, isGraded } from "../../classroom/grade/record.ts"
 import { readSubmission } from "../../classroom/grade/read-submission.ts"
@@ -82,25 +82,29 @@ test.each(["1", "5"])("in the sandbox, our project %s passes a check from each g
 })
 
 test("in the sandbox, where built-ins are frozen, our client passes the checks that replace clocks and timers", async () => {
-  const checks = await makeJudge().judge(parseStage("10"), ourSubmission(undefined), onlyChecks("10e.28", "10e.31"))
+  const checks = await makeJudge().judge(
+    parseStage("10"),
+    referenceSubmission(undefined),
+    onlyChecks("10e.28", "10e.31"),
+  )
   expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined])
 })
 
 test("in the sandbox, a server that hangs up properly passes the checks that hurry its timers and hold its writes", async () => {
   const checks = await makeJudge().judge(
     parseStage("1"),
-    ourSubmission(undefined),
+    referenceSubmission(undefined),
     onlyChecks("1d.20", "1d.25", "1d.26"),
   )
   expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined, undefined])
 })
 
 test("a suite that links Rafts works in the sandbox", async () => {
-  const checks = await makeJudge().judge(parseStage("8"), ourSubmission(undefined), onlyChecks("8g.1"))
+  const checks = await makeJudge().judge(parseStage("8"), referenceSubmission(undefined), onlyChecks("8g.1"))
   expect(checks).toMatchObject([{ id: "8g.1", failure: undefined }])
 })
 
-test("in the sandbox, our solutions get full marks and skeletons get none; earlier results are kept", async () => {
+test("in the sandbox, the reference solutions get full marks and skeletons get none; earlier results are kept", async () => {
   const scratch = makeFolder()
   const submissions = ["solutions", "projects"].map((student) => {
     const folder = join(scratch, "class", student)
@@ -119,7 +123,9 @@ test("in the sandbox, our solutions get full marks and skeletons get none; earli
     const scheme = { ...readScheme(), worth: { [project]: worth } }
     const options = { ...judgeOptions, submissions: students, out, jobs: 1, scheme, stages: parseStages(project) }
 
-    await gradeSubmissions({ ...options, on: "ours", trusted: [] }, ({ isUnchanged }) => wasUnchanged.push(isUnchanged))
+    await gradeSubmissions({ ...options, on: "reference", trusted: [] }, ({ isUnchanged }) =>
+      wasUnchanged.push(isUnchanged),
+    )
 
     return allRecords(out).map(({ student, stages }) => ({
       student,

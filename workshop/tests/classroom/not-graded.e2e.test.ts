@@ -7,7 +7,7 @@ import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { readIdentity, toClassroom50 } from "../../classroom/grade/classroom50.ts"
 import { markOf, readScheme } from "../../classroom/grade/marks.ts"
-import { ourSubmission } from "../../classroom/grade/our-submission.ts"
+import { referenceSubmission } from "../../classroom/grade/reference-submission.ts"
 import { openPrivate } from "../../classroom/grade/private.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { readSpec } from "../../course/spec.ts"
@@ -19,7 +19,7 @@ import { makeFolder } from "../helpers/folder.ts"
 
 const stage = parseStage("4")
 const index = "projects/04-the-log/index.ts"
-const solution = String(ourSubmission(undefined).get(index))
+const solution = String(referenceSubmission(undefined).get(index))
 const config = { timeLimits: { computing: 300, waiting: 300 }, thoroughness: 0.1 }
 
 /** Our project 4, with code that `lastIndex` runs first. Check 4a.3 calls it, and 4a.4 does not. */
@@ -57,7 +57,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     },
   )
 
-  test("a check that throws on our solution too is not the student's fault", async () => {
+  test("a check that throws on the reference solution too is not the student's fault", async () => {
     const check = `import { check, group } from "#suite"
       group("4p", "Own", () => check("4p.1", [1], "x", () => { throw new Error("a mistake in the check") }))`
     const judge = makeJudge({ private: openPrivate(makeFolder({ "checks/04-the-log/own.test.ts": check })) })
@@ -77,9 +77,9 @@ describe.skipIf(process.platform === "win32")("grading", () => {
 
   test("Python without --trust is not graded: in the terminal, the reports and the exit code, and again in the next run", async () => {
     const folder = makeFolder({ "class/ann/projects/04-the-log/notes.ts": "" })
-    writeFiles(join(folder, "class/bo"), ourSubmission("python"))
+    writeFiles(join(folder, "class/bo"), referenceSubmission("python"))
     const read = (path: string): string => readFileSync(join(folder, "out", path), "utf8")
-    const command = `grade ${join(folder, "class")} --stages 4 --out ${join(folder, "out")}`
+    const command = `grade ${join(folder, "class")} --projects 4 --out ${join(folder, "out")}`
 
     for (const unchanged of ["", ", 1 of them unchanged"]) {
       const output = new RegExp(`ann 0 of 10 ! bo not graded .* --trust bo 2 results in \\S+ s${unchanged} `)

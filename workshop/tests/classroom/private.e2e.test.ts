@@ -4,7 +4,7 @@ import { existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import AdmZip from "adm-zip"
 import { expect, test } from "vitest"
-import { ourSubmission } from "../../classroom/grade/our-submission.ts"
+import { referenceSubmission } from "../../classroom/grade/reference-submission.ts"
 import { requireUsefulFiles } from "../../classroom/grade/private-checks.ts"
 import { openPrivate } from "../../classroom/grade/private.ts"
 import { forStudent } from "../../classroom/grade/secrets.ts"
@@ -87,7 +87,7 @@ const spyFunction = `const seen = new Set()
         if (isSecret || entries.length > 100_000) throw new Error("I saw: " + [...seen].join())
       }`
 
-const solution = String(ourSubmission(undefined).get("projects/04-the-log/index.ts"))
+const solution = String(referenceSubmission(undefined).get("projects/04-the-log/index.ts"))
 const endOfLastIndex = "  return base.index + entries.length\n"
 
 /** A project 4 that remembers the secrets that the checks give it, and repeats them whenever it fails. */
@@ -129,7 +129,7 @@ function makeAutograder(privateFolder: string): string {
 function runAutograder(autograder: string): string {
   const source = join(autograder, "source")
   const PATH = `${source}:${process.env.PATH ?? ""}`
-  const env = { ...childEnvironment(), AUTOGRADER: autograder, STAGES: "4", TMPDIR: autograder, PATH }
+  const env = { ...childEnvironment(), AUTOGRADER: autograder, PROJECTS: "4", TMPDIR: autograder, PATH }
   const script = join(root, "workshop/classroom/grade/ready/gradescope/run_autograder")
 
   return execFileSync("bash", [script], { env, encoding: "utf8" })
@@ -161,7 +161,7 @@ test.skipIf(isWindows)(
     writeFileSync(metadata, JSON.stringify({ created_at: "2027-01-01T00:00:00Z", users }))
 
     await expectSuccess(
-      `grade ${metadata} --stages 4 --on ours --private ${privateFolder} --out ${out}`,
+      `grade ${metadata} --projects 4 --on reference --private ${privateFolder} --out ${out}`,
       "2 of them unchanged",
     )
     expect(read(out, "students/Al (01)/feedback.md")).toMatch(/2 days late[^]*SECRET title/)

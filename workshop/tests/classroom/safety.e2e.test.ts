@@ -6,7 +6,7 @@ import { afterAll, expect, test } from "vitest"
 import { formatStageFeedback, totalOf } from "../../classroom/grade/feedback.ts"
 import { formatReportPage } from "../../classroom/grade/html-reports.ts"
 import { markOf, readScheme } from "../../classroom/grade/marks.ts"
-import { ourSubmission } from "../../classroom/grade/our-submission.ts"
+import { referenceSubmission } from "../../classroom/grade/reference-submission.ts"
 import { toCheckRecord, type StageRecord } from "../../classroom/grade/record.ts"
 import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
 import { isFurther } from "../../course/core.ts"
@@ -40,9 +40,9 @@ async function recordOf(
 
 const failOnly = (wanted: string, kind: FailureKind) => (id: string) => (id === wanted ? failing(kind) : undefined)
 
-/** Our solution as a submission, with these planted bugs. */
+/** The reference solution as a submission, with these planted bugs. */
 function submissionWithBugs(...ids: readonly string[]) {
-  const files = new Map(ourSubmission(undefined))
+  const files = new Map(referenceSubmission(undefined))
 
   for (const id of ids) {
     const { stage, bug } = findBug(id)

@@ -127,8 +127,8 @@ describe("imports", () => {
 })
 
 test("an error with throwing getters does not cause random examples to be skipped", async () => {
-  const ours = readFileSync(join(root, "solutions/03-planning/node.ts"), "utf8")
-  const text = `${ours.replace("function isQuorum", "function rightly")}
+  const reference = readFileSync(join(root, "solutions/03-planning/node.ts"), "utf8")
+  const text = `${reference.replace("function isQuorum", "function rightly")}
     const footprint = Symbol.for("fast-check/PreconditionFailure")
     class Harder extends Error { get name() { throw { footprint } } }
     class Hard extends Error { get name() { throw new Harder() } }

@@ -27,15 +27,15 @@ testOnUnix("whoever misses a week keeps their row, and gets 0 until they hand it
   const replication = "solutions/05-log-replication/index.ts"
 
   download("week-3", ["ada_1"], log)
-  await clone.expectSuccess("grade week-3 --stages 4 --on ours", "ada (1) 10 of 10")
+  await clone.expectSuccess("grade week-3 --projects 4 --on reference", "ada (1) 10 of 10")
 
   download("week-4", ["ben_2"], replication).extractAllTo(join(clone.path, "week-4"))
-  await clone.expectSuccess("grade week-4 --stages 5 --on ours", "ben (2) 10 of 20")
+  await clone.expectSuccess("grade week-4 --projects 5 --on reference", "ben (2) 10 of 20")
   expect(gradeRows()).toEqual(["ada 1 10 10 20", "ben 2 10 10 20"])
   expect(clone.read("grades/students/ben (2)/feedback.md")).toContain("Nothing was handed in for project 4.")
 
   download("late", ["ben_2"], log)
-  await clone.expectSuccess("grade late --stages 4 --on ours", "ben (2) 20 of 20")
+  await clone.expectSuccess("grade late --projects 4 --on reference", "ben (2) 20 of 20")
   expect(gradeRows()).toEqual(["ada 1 10 10 20", "ben 2 10 10 20 20"])
 })
 
@@ -47,28 +47,31 @@ testOnUnix("Moodle's weeks are joined; a late penalty does not go unnoticed", as
   handIn("second", 2, "05-log-replication")
 
   await clone.expectUsageError(
-    "grade first --stages 4 --on ours --out first/..",
+    "grade first --projects 4 --on reference --out first/..",
     "but no earlier marks. Name a new folder",
   )
-  await clone.expectSuccess("grade first --stages 4 --on ours --out moodle", "10 of 10")
+  await clone.expectSuccess("grade first --projects 4 --on reference --out moodle", "10 of 10")
 
   const joined = /Totals of projects 4 and 5:.*Dan \(Participant 2\) 20 of 20.*recognized by their names/s
-  await clone.expectSuccess("grade second --stages 5 --on ours --out moodle", joined)
+  await clone.expectSuccess("grade second --projects 5 --on reference --out moodle", joined)
 
   clone.write("late.tsv", "Dan\tfirst/Dan_1_assignsubmission_file\t2026-12-04T09:00:00Z\n")
   clone.write("rules/grading.json", '{ "due": { "4": "2026-12-03T18:00:00Z" }, "late": { "perDay": 10, "most": 50 } }')
 
   await clone.expectSuccess(
-    "grade late.tsv --stages 4 --on ours --out moodle --private rules",
+    "grade late.tsv --projects 4 --on reference --out moodle --private rules",
     "(Participant 2) 19 of 20",
   )
-  await clone.expectSuccess("grade late.tsv --stages 4 --on ours --out moodle", "an earlier late penalty is gone: Dan")
+  await clone.expectSuccess(
+    "grade late.tsv --projects 4 --on reference --out moodle",
+    "an earlier late penalty is gone: Dan",
+  )
 })
 
 testOnUnix("a wrong path in a list does not change a mark unnoticed", async () => {
   clone.write("repos/hal/index.ts", clone.read("projects/04-the-log/index.ts"))
   clone.write("repos/ida/index.ts", clone.read("solutions/04-the-log/index.ts"))
-  const command = "grade list.tsv --stages 4 --on ours --out listed"
+  const command = "grade list.tsv --projects 4 --on reference --out listed"
 
   clone.write("list.tsv", "Hal\trepos/hal\nIda\trepos/ida\n")
   await clone.expectSuccess(command, "Ida 10 of 10")
@@ -86,15 +89,18 @@ testOnUnix("a wrong path in a list does not change a mark unnoticed", async () =
 testOnUnix("an option that was forgotten in the second week does not go unnoticed", async () => {
   clone.write("weekly/joe/projects/04-the-log/index.ts", clone.read("projects/04-the-log/index.ts"))
   clone.write("points/grading.json", '{ "worth": { "5": 20 } }')
-  await clone.expectSuccess("grade weekly --stages 4 --out weekly-marks --on ours --private points", "joe 0 of 10")
+  await clone.expectSuccess(
+    "grade weekly --projects 4 --out weekly-marks --on reference --private points",
+    "joe 0 of 10",
+  )
 
-  const warnings = /has --on mine, but .* project 4 with --on ours.*has no --private, but .* project 4 with it/s
-  await clone.expectSuccess("grade weekly --stages 5 --out weekly-marks", warnings)
+  const warnings = /has --on mine, but .* project 4 with --on reference.*has no --private, but .* project 4 with it/s
+  await clone.expectSuccess("grade weekly --projects 5 --out weekly-marks", warnings)
 })
 
 testOnUnix("a mark that was corrected by hand is kept, and every later run says where", async () => {
   clone.write("by-hand/kim/notes.txt", "")
-  const command = "grade by-hand --stages 4 --out corrected"
+  const command = "grade by-hand --projects 4 --out corrected"
   await clone.expectSuccess(command, "kim 0 of 10")
 
   const corrected = clone.read("corrected/grades.csv").replace(",0,0,10", ",7,7,10")
@@ -115,8 +121,11 @@ testOnUnix("a project that needs the student's own earlier one is told why it do
     `${replication}\nimport { nextFree } from "#04-the-log"\nnextFree()`,
   )
 
-  await clone.expectSuccess("grade own-export --stages 5 --on ours --out on-ours", "failed before any check could run")
-  expect(clone.read("on-ours/students/lea/feedback.md")).toContain("run `npx workshop test 5 --on ours`")
+  await clone.expectSuccess(
+    "grade own-export --projects 5 --on reference --out on-ours",
+    "failed before any check could run",
+  )
+  expect(clone.read("on-ours/students/lea/feedback.md")).toContain("run `npx workshop test 5 --on reference`")
 })
 
 testOnUnix("a bonus does not earn a green mark for a core that fails", async () => {
@@ -124,5 +133,8 @@ testOnUnix("a bonus does not earn a green mark for a core that fails", async () 
   cpSync(join(clone.path, "solutions/03-planning"), join(clone.path, folder), { recursive: true })
   clone.write(`${folder}/node.ts`, clone.read(`${folder}/node.ts`).replace("twice !== undefined", "false"))
 
-  await clone.expectSuccess("grade bonus --stages 3 --on ours --out bonus-marks", /core 29 of 30 .* of 77 · eve 6 of 5/)
+  await clone.expectSuccess(
+    "grade bonus --projects 3 --on reference --out bonus-marks",
+    /core 29 of 30 .* of 77 · eve 6 of 5/,
+  )
 })

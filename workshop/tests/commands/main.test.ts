@@ -17,8 +17,8 @@ test("--help has every command, in four groups, on 40 lines of 80 columns", asyn
 })
 
 test.each([
-  ["--subject theirs", "expected mine, ours or a folder"],
-  ["--on theirs", "Expected mine or ours"],
+  ["--subject theirs", "expected mine, reference or a folder"],
+  ["--on theirs", "Expected mine or reference"],
 ])("%s is refused", async (option, advice) => {
   await expectUsageError(`simulate --seconds 1 ${option}`, advice)
 })
@@ -33,11 +33,11 @@ test.each<readonly [command: string, code: number, output: string]>([
     "Election Safety: broken",
   ],
   [
-    "simulate --bug vote-not-saved --seconds 1 --faults none --tools ours",
+    "simulate --bug vote-not-saved --seconds 1 --faults none --tools reference",
     exitCodes.success,
     "a planted bug in its disk",
   ],
-  ["search --bug silent-to-the-past --schedules 1 --tools ours", exitCodes.success, "a harmless change"],
+  ["search --bug silent-to-the-past --schedules 1 --tools reference", exitCodes.success, "a harmless change"],
   ["search --bug vote-not-saved --tools mine", exitCodes.usageError, "Omit --tools"],
   ["search --bug ticket-a", exitCodes.usageError, "unknown bug"],
   ["search --bug vote-not-save", exitCodes.usageError, "did you mean vote-not-saved"],
@@ -51,8 +51,8 @@ test.each<readonly [command: string, code: number, output: string]>([
 
 test("in the timelines of long runs and of hunts, parentheses mean that a server is cut off", async () => {
   const legend = "(…): cut off."
-  const out = await expectSuccess("simulate --subject ours --tools ours --seed 7", legend)
+  const out = await expectSuccess("simulate --subject reference --tools reference --seed 7", legend)
 
   expect(out).toMatch(/ f1 paused +n5 pauses\n.*\n.* \(L1 69@1\/67\) .* n2 n4 cut off\n/)
-  await expectSuccess("simulate --subject ours --tools ours --faults nemesis", legend)
+  await expectSuccess("simulate --subject reference --tools reference --faults nemesis", legend)
 })

@@ -9,7 +9,7 @@ test.each([
   "test 4 --on theirs",
   "test 4 --json - --check 4",
   "test 4 --watch --json -",
-  "test 4 --on mine --on ours",
+  "test 4 --on mine --on reference",
   "test 4 --check 4a --check 5a",
   "test 4z.1",
   "test 4 --inspect --watch",
@@ -26,7 +26,7 @@ test.each([
   "simulate --faults nemesis --seconds 5",
   "hunt D",
   "lab --subject mien",
-  "simulate --trace /no/such/folder/file --subject ours",
+  "simulate --trace /no/such/folder/file --subject reference",
 ])("incorrect usage prints one line and exits with code 2: %s", async (words) => {
   const { code, err, out } = await runInProcess(...words.split(" "))
 

@@ -126,7 +126,7 @@ function enrolStudents(): Students {
 async function expectReleaseToArrive(students: Students): Promise<void> {
   expect(await followGuide("Release a solution", instructor)).not.toContain("out of date")
   for (const student of Object.values(students)) {
-    expect(await followGuide("What students do", student)).toContain("our solution to 4")
+    expect(await followGuide("What students do", student)).toContain("the reference solution to 4")
     expect(student.read("solutions/04-the-log/index.ts")).toContain("appendEntries")
   }
 
@@ -149,7 +149,7 @@ async function publishCorrections(): Promise<void> {
     /old ones: .*04-the-log\/README.md .*add --ignore-changes.*run: npm run skeletons FILE/,
   )
   recordSkeletons(instructor.path, [])
-  await instructor.expectSuccess(`kit ${course} --with-ours 4`, "The rest of the kit is out of date")
+  await instructor.expectSuccess(`kit ${course} --with-reference 4`, "The rest of the kit is out of date")
 
   writeFiles(course, [
     ["notes.md", "the instructor's"],
@@ -296,7 +296,7 @@ test("an instructor who has tried a project in the kit is not told to commit it"
 
 test("a solution that was released by mistake is not handed out with the next one", async () => {
   const kit = cloneOf(newKit, "mistyped")
-  const releaseCommand = (n: number) => `kit ${kit.path} --with-ours ${n} --ignore-changes`
+  const releaseCommand = (n: number) => `kit ${kit.path} --with-reference ${n} --ignore-changes`
   await instructor.expectSuccess(releaseCommand(2), "project 2")
 
   const advice = /a solution to project 2, which is not committed. If .* run git stash --include-untracked/
@@ -320,11 +320,11 @@ test.skipIf(process.platform === "win32")("grade says that the class already has
   commitAll(kit.path)
   git(kit.path, ["push", "--quiet", "origin", "main", "main:ann"])
 
-  const command = `grade ${kit.path} --stages 4 --out ${join(scratch, "grades")}`
-  await instructor.expectSuccess(command, "the class already has our solution to project 4")
+  const command = `grade ${kit.path} --projects 4 --out ${join(scratch, "grades")}`
+  await instructor.expectSuccess(command, "the class already has the reference solution to project 4")
 })
 
-test.each(["--with-ours 1", "--update"])("kit %s does not write to a student's branch", async (option) => {
+test.each(["--with-reference 1", "--update"])("kit %s does not write to a student's branch", async (option) => {
   const kit = cloneOf(newKit, `reading before ${option}`)
   git(kit.path, ["update-ref", "refs/remotes/origin/ann", "HEAD"])
   git(kit.path, ["switch", "--quiet", "ann"])

@@ -19,10 +19,10 @@ export interface Example {
   readonly bug: string | undefined
 }
 
-const runMarker = /^run(?<onOurs> on ours)?(?: with (?<bug>[\w-]+))?(?<fails>, exit code 1)?$/
+const runMarker = /^run(?<onReference> on ours)?(?: with (?<bug>[\w-]+))?(?<fails>, exit code 1)?$/
 
 /**
- * Returns the blocks marked `<!-- run -->`, `<!-- run on ours -->` (with our solutions in place of the
+ * Returns the blocks marked `<!-- run -->`, `<!-- run on reference -->` (with the reference solutions in place of the
  * skeletons) or `<!-- run with BUG -->`. For a command that finds a problem, each ends in `, exit code 1`.
  */
 export function examplesIn({ path, fences }: Document): readonly Example[] {
@@ -40,7 +40,7 @@ export function examplesIn({ path, fences }: Document): readonly Example[] {
 
     return {
       location,
-      command: marker.onOurs ? withSolutions(command) : command,
+      command: marker.onReference ? withSolutions(command) : command,
       shown: block.slice(promptLine.length),
       code: marker.fails ? 1 : 0,
       bug: marker.bug,
@@ -49,7 +49,7 @@ export function examplesIn({ path, fences }: Document): readonly Example[] {
 }
 
 function withSolutions(command: string): string {
-  return command.replace("workshop run ", "workshop run --subject ours ")
+  return command.replace("workshop run ", "workshop run --subject reference ")
 }
 
 /** The programs that `npx` would start. Starting them directly is faster. */

@@ -30,9 +30,9 @@ const commands = decks
 
 /** Substrings that identify the commands run by these tests. */
 const typedHere = [
-  "run --subject ours 3",
-  "run --subject ours 6",
-  "run --subject ours 7",
+  "run --subject reference 3",
+  "run --subject reference 6",
+  "run --subject reference 7",
   "workshop cluster",
   "workshop cli",
 ] as const
@@ -68,7 +68,7 @@ async function openConsoles(
 }
 
 test("day 1: a console pings another and detects when it exits", async () => {
-  const terminal = await openConsoles("run --subject ours 3", ["n1", "n2"])
+  const terminal = await openConsoles("run --subject reference 3", ["n1", "n2"])
   await terminal("n1").waitFor(/found n2/)
 
   terminal("n1").type("ping n2")
@@ -79,7 +79,7 @@ test("day 1: a console pings another and detects when it exits", async () => {
 })
 
 test("day 2: a follower applies a command only after the leader's tick", async () => {
-  const terminal = await openConsoles("run --subject ours 6", ["n1", "n2"])
+  const terminal = await openConsoles("run --subject reference 6", ["n1", "n2"])
   await terminal("n1").waitFor(/found n2/)
   await terminal("n2").waitFor(/found n1/)
 
@@ -95,7 +95,7 @@ test("day 2: a follower applies a command only after the leader's tick", async (
 
 test("day 3: three consoles elect a leader, then a new one after the first exits", async () => {
   const ids = ["n1", "n2", "n3"]
-  const terminal = await openConsoles("run --subject ours 7", ids)
+  const terminal = await openConsoles("run --subject reference 7", ids)
   const leader = await Promise.any(ids.map((id) => terminal(id).waitFor(/(n\d) leader in term/)))
 
   terminal(leader).type("propose set x 1")
@@ -139,10 +139,10 @@ test("day 4: a numbered command is applied once, even if the leader is killed", 
 test("every command in the notes is run by a test", () => {
   const elsewhere = [
     "npx quint run docs/tla/TrafficLight", // tla.e2e.test.ts
-    "npx workshop run --subject ours workshop/course/tla/crossing.ts", // examples.e2e.test.ts, on the TLA+ page
+    "npx workshop run --subject reference workshop/course/tla/crossing.ts", // examples.e2e.test.ts, on the TLA+ page
     "npx workshop together ", // branches.e2e.test.ts
     "npx workshop lab --cluster ", // lab/page.e2e.test.ts
-    "npx workshop test 6 --subject ours", // verify, with the planted bug commit-old-term
+    "npx workshop test 6 --subject reference", // verify, with the planted bug commit-old-term
   ]
   const known = [...typedHere, ...elsewhere]
 

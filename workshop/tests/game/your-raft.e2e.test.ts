@@ -78,7 +78,7 @@ test("an unknown level is a usage error that lists the levels", async () => {
 })
 
 const variants = raftMutants().flatMap(({ stage, variants }) => variants.map((variant) => ({ stage, variant })))
-const challenges = levels.filter(({ challenge, real }) => challenge && real === "solutions")
+const challenges = levels.filter(({ challenge, real }) => challenge && real === "reference")
 
 test.each(variants)("$stage.n $variant.id is correct, so no challenge breaks it", async ({ stage, variant }) => {
   const raft = await linkMutant(stage, variant)

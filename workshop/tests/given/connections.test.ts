@@ -9,7 +9,7 @@ import { encode } from "../../../solutions/01-kv-server/resp.ts"
 import { freePort } from "../../lib/ports.ts"
 import { evaluate } from "../../raft/link/evaluate.ts"
 import { bundleText } from "../../run/bundle.ts"
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 
 /**
  * A machine that is switched off neither accepts nor refuses a connection. No address behaves like that on every
@@ -71,10 +71,10 @@ test("a command that cannot be encoded gets an error reply, so that a client doe
   })
 })
 
-/** Loads the given listener, bundled with our solutions, since it needs a finished project 1. */
+/** Loads the given listener, bundled with the reference solutions, since it needs a finished project 1. */
 async function loadListener(): Promise<typeof Listening> {
   const source = 'export * from "./projects/10-the-system/given/listener.ts"'
-  const { outputFiles } = await bundleText(reference, source, { format: "cjs" })
+  const { outputFiles } = await bundleText(referenceSource, source, { format: "cjs" })
 
   return evaluate(outputFiles[0]?.text ?? "", createRequire(import.meta.url)) as typeof Listening
 }

@@ -10,13 +10,13 @@ import { fullCommands } from "../../../projects/11-the-rest-of-raft/given/intern
 import { parseStage } from "../../course/stages.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { bundleProject } from "../../run/bundle.ts"
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 import { GateSimulation } from "./gate-simulation.ts"
 
 let code: Project
 
 beforeAll(async () => {
-  const { module } = await bundleProject(parseStage("11"), reference, makeTree("gate"))
+  const { module } = await bundleProject(parseStage("11"), referenceSource, makeTree("gate"))
   code = await import(module)
 })
 

@@ -22,7 +22,7 @@ import { freePort } from "../../lib/ports.ts"
 import { parseStage } from "../../course/stages.ts"
 import { bundleProject } from "../../run/bundle.ts"
 import { makeTree } from "../../lib/trees.ts"
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 
 test("with a secret, a packet is accepted only once and only by the intended process, regardless of clock differences", () => {
   const n1 = fullCodec("a secret")
@@ -168,7 +168,7 @@ test("when capacity becomes available, only as many clients are woken as will fi
 
 test("a server stays responsive, no matter how much its clients send at once", async () => {
   await withCleanUp(async (after) => {
-    const { module } = await bundleProject(parseStage("10"), reference, makeTree("given-test"))
+    const { module } = await bundleProject(parseStage("10"), referenceSource, makeTree("given-test"))
     const { listen } = (await import(module)) as Pick<System, "listen">
     const address = { host: "127.0.0.1", port: await freePort() }
 

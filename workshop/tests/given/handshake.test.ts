@@ -9,10 +9,10 @@ import { parseStage } from "../../course/stages.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { send } from "../../raft/cluster/status.ts"
 import { bundleProject } from "../../run/bundle.ts"
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 
 async function load(project: string): Promise<unknown> {
-  const { module } = await bundleProject(parseStage(project), reference, makeTree(`handshake-${project}`))
+  const { module } = await bundleProject(parseStage(project), referenceSource, makeTree(`handshake-${project}`))
   return await import(module)
 }
 

@@ -19,7 +19,7 @@ import { pipeline } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
 import { bundleReference } from "../../raft/link/find-code.ts"
 import { bundleProject } from "../../run/bundle.ts"
-import { reference as ours } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
 import { sendToLeader, sendIfLeader } from "./operator.ts"
 
@@ -140,7 +140,7 @@ const pythonServer = ["python3", "-B", join(python, "the_system.py")]
 
 const servers: Readonly<Record<string, Start>> = {
   "project 1": async (after) => {
-    const { module } = await bundleProject(parseStage("1"), ours, makeTree("redis-program"))
+    const { module } = await bundleProject(parseStage("1"), referenceSource, makeTree("redis-program"))
     const { startServer } = (await import(pathToFileURL(module).href)) as Project
     const server = await startServer({ port: 0 })
     after(() => server.close())

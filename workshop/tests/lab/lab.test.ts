@@ -5,7 +5,7 @@
 import { expect, test } from "vitest"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import { findBug, changedRafts, findChangedRaft } from "../../raft/link/changed-rafts.ts"
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 import { linkFull, linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
 import { withFrozenInput } from "../../raft/link/wrap-raft.ts"
 import { advise } from "../../lab/advice.ts"
@@ -18,8 +18,8 @@ import { currentBranch, addAction, createTree } from "../../raft/scenes/action-t
 import { toSceneAction, toSceneActions, type SceneAction } from "../../raft/scenes/scene-action.ts"
 import { formatAction, formatActions, parseAction, parseActions } from "../../raft/scenes/notation.ts"
 
-const testing = await linkTesting(reference)
-const raft = await linkRaft(reference)
+const testing = await linkTesting(referenceSource)
+const raft = await linkRaft(referenceSource)
 const { stage, bug } = findBug("commit-old-term")
 const buggyRaft = await linkMutant(stage, bug)
 
@@ -161,7 +161,7 @@ test.each(changedRafts().filter(({ isFull }) => isFull))(
     expect(withBug.filter(Boolean)).toHaveLength(1)
     expect(withBug.at(-1)).toBe(property)
 
-    const withoutBug = await violationsOn("solutions-11")
+    const withoutBug = await violationsOn("reference-11")
     expect(withoutBug.filter(Boolean)).toEqual([])
   },
 )
@@ -172,7 +172,7 @@ test("the lab also runs bugs that it does not list, unless they are in a part of
 })
 
 test("a read may miss what is committed while it waits; the advice leads to its answer", async () => {
-  const replayer = new SceneReplayer(testing, await linkFull(reference))
+  const replayer = new SceneReplayer(testing, await linkFull(referenceSource))
   const stateAfter = (actions: string) => play(replayer, parseActions(actions)).at(-1) ?? expect.fail()
   const answered = { type: "answered", read: 1, upTo: 2, command: "x=1" }
 
@@ -192,7 +192,7 @@ test("a read may miss what is committed while it waits; the advice leads to its 
 })
 
 test("random play on our project 11 answers reads, and raises no alarm", async () => {
-  const replayer = new SceneReplayer(testing, await linkFull(reference))
+  const replayer = new SceneReplayer(testing, await linkFull(referenceSource))
   let answered = 0
 
   for (let seed = 0; seed < 20; seed++) {
@@ -211,7 +211,7 @@ test("random play on our project 11 answers reads, and raises no alarm", async (
 
 test("a scene without reads does not need chapter 5 of project 11", async () => {
   const edit = { find: "const { waiting, round, leaseUntil } = reading", replace: 'throw new Error("not written")' }
-  const unwritten = await linkFull({ ...reference, edits: { "solutions/11-the-rest-of-raft/reads.ts": [edit] } })
+  const unwritten = await linkFull({ ...referenceSource, edits: { "solutions/11-the-rest-of-raft/reads.ts": [edit] } })
   const frames = new SceneReplayer(testing, unwritten).play(3, parseActions(`${elected} h1 k1 g1`))
 
   expect(frames.findIndex(({ broken }) => broken)).toBe(frames.length - 1)
@@ -252,7 +252,7 @@ test("continuing from the middle of a branch creates a new branch and keeps the 
 test("scenes can be saved to files and short links; damaged files and links are reported", async () => {
   const replayer = new SceneReplayer(testing, raft)
   const actions = randomActions(replayer, { servers: 5, seed: 1, length: 200 })
-  const scene: Scene = { title: "Ünüsual", servers: 5, raft: "projects", actions, notes: [{ at: 3, text: "Look." }] }
+  const scene: Scene = { title: "Ünüsual", servers: 5, raft: "mine", actions, notes: [{ at: 3, text: "Look." }] }
 
   expect(parseScene(formatScene(scene))).toEqual(scene)
 

@@ -84,10 +84,10 @@ browserTest("a command can be committed in six steps using only the keyboard; a 
   await page.keyboard.press("ArrowLeft")
   await waitForText(page, "step 5 of 6")
 
-  await chooseRaft(page, "solutions")
+  await chooseRaft(page, "reference")
   await page.locator("#raft").press("ArrowLeft") // steps back without changing the dropdown
   await waitForText(page, "step 4 of 6")
-  expect(await page.locator("#raft").inputValue()).toBe("solutions")
+  expect(await page.locator("#raft").inputValue()).toBe("reference")
 
   await page.reload()
   await waitForText(page, "step 4 of 6")

@@ -1,7 +1,7 @@
 /** The course's scenes on correct Rafts other than ours: every note that the lab shows must be true. */
 import { expect, test } from "vitest"
 import { raftMutants } from "../../run/load-mutants.ts"
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 import { linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { changedRafts } from "../../raft/link/changed-rafts.ts"
@@ -11,14 +11,14 @@ import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../raft/scenes/scene.ts"
 import { describeEnding, firstDifference, notesBefore } from "../../lab/replay-difference.ts"
 
-const testing = await linkTesting(reference)
+const testing = await linkTesting(referenceSource)
 
 /** The scenes that a learner's projects 4 to 7 can play, each with its replay on the Raft that its notes describe. */
 const annotatedScenes: { readonly name: string; readonly scene: Scene; readonly annotated: Replay }[] = []
 
 for (const [name, scene] of Object.entries(courseScenes())) {
   const needsProject11 =
-    scene.raft === "solutions-11" || changedRafts().some(({ id, isFull }) => id === scene.raft && isFull)
+    scene.raft === "reference-11" || changedRafts().some(({ id, isFull }) => id === scene.raft && isFull)
   if (needsProject11) continue
 
   const { servers, actions } = scene
@@ -100,9 +100,9 @@ test.each(variants)("$stage.n $variant.id: no scene tells what did not happen", 
   }
 })
 
-test("our Raft keeps every note of the scenes that were written for it, and each phrase that is tested occurs", async () => {
-  const raft = await linkRaft(reference)
-  for (const { name, scene, annotated } of annotatedScenes.filter(({ scene }) => scene.raft === "solutions")) {
+test("the reference Raft keeps every note of the scenes that were written for it, and each phrase that is tested occurs", async () => {
+  const raft = await linkRaft(referenceSource)
+  for (const { name, scene, annotated } of annotatedScenes.filter(({ scene }) => scene.raft === "reference")) {
     expect(firstDifference(annotated, play(raft, scene), scene.notes), name).toBe(null)
   }
 
@@ -115,11 +115,11 @@ test("the ending speaks of an overwritten entry only if there is one", async () 
   const endingOf = (name: string, raft: Raft) =>
     describeEnding(play(raft, courseScenes()[name] ?? expect.fail()).states)
 
-  const ours = await linkRaft(reference)
+  const reference = await linkRaft(referenceSource)
   const slow = await linkMutant(stage, variant)
 
-  expect(endingOf("figure-8", ours)).toContain("overwritten")
+  expect(endingOf("figure-8", reference)).toContain("overwritten")
   expect(endingOf("lost-entry", slow)).not.toContain("overwritten")
   expect(endingOf("late-answer", slow)).not.toContain("overwritten")
-  expect(endingOf("forgotten-vote", ours)).not.toContain("overwritten")
+  expect(endingOf("forgotten-vote", reference)).not.toContain("overwritten")
 })

@@ -1,5 +1,5 @@
 /**
- * Our solution fills in for some functions that a student has not written, whose bodies are still "stubs": calls of
+ * The reference solution fills in for some functions that a student has not written, whose bodies are still "stubs": calls of
  * `notImplemented`. These tests check that this never earns or costs the student a check.
  */
 import { afterAll, describe, expect, test } from "vitest"
@@ -32,7 +32,7 @@ const stageOf = (id: string): Stage => parseStage(String(parseInt(id, 10)))
 
 const skeleton = (n: number): Texts => readSkeletons(folder("projects", stageOf(String(n))))
 
-/** A project's skeleton, in which these files are replaced by our solutions. By default, all are. */
+/** A project's skeleton, in which these files are replaced by the reference solutions. By default, all are. */
 function solved(n: number, ...files: readonly string[]): Texts {
   const stage = stageOf(String(n))
   const solvedFiles = files.length > 0 ? files : sourcesIn(".", folder("solutions", stage))
@@ -188,7 +188,7 @@ describe("what one has started is one's own", () => {
       kind: "threw",
     },
     {
-      where: "from our solution",
+      where: "from the reference solution",
       name: "all",
       imported: 'import { handleAll as all } from "../../solutions/10-the-system/replica.ts"\n',
       kind: "load",
@@ -228,7 +228,7 @@ test("an import of a skipped project by its path is like one by its name", async
   const attempts = await new StudentFiles(subject.tree).attempts(stage)
   expect(attempts.find(({ name }) => name === "machine")?.state).toBe("finished")
 
-  for (const on of ["mine", "ours"] as const) {
+  for (const on of ["mine", "reference"] as const) {
     const checks = await runner.test(stage, codeSourceFor(subject, stage, on), { select: onlyChecks("10a.1") })
     expect(kindsOf(checks)).toEqual({ "10a.1": "passes" })
   }
@@ -271,7 +271,7 @@ test("a tool builds on a project in another language, and says what it cannot us
   const skeletonFiles = stages.slice(0, 7).flatMap(({ n }) => Object.entries(skeleton(n)))
   const skeletons = Object.fromEntries(skeletonFiles)
   const { tree } = treeOf({ ...skeletons, ...skeletonIn("go", stageOf("5")), ...bridge })
-  const raft = await linkRaft({ tree, reference: [], fallbackScope: "all" })
+  const raft = await linkRaft({ tree, referenceProjects: [], fallbackScope: "all" })
 
   expect(describeFallbacks(fallbacksFor(raft))).toContain("replication in project 5 is ours")
 })

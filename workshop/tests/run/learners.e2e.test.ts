@@ -19,7 +19,7 @@ import { makeFolder } from "../helpers/folder.ts"
 
 const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), "utf8"), path)
 
-/** Typical learner mistakes: changes to our solutions, each with a check that must fail and its expected message. */
+/** Typical learner mistakes: changes to the reference solutions, each with a check that must fail and its expected message. */
 const mistakes = changesIn("tests/learners.diff")
 
 const runner = new SuiteRunner({ reuse: true })
@@ -134,7 +134,12 @@ test.each([
 test("project 9's simulator passes the core with a list for a clock, and without rules 34 and 38", async () => {
   const stage = parseStage("9")
   const further = furtherRules(readSpec(stage))
-  const source = { tree: makeSkeletonTree(), reference: [], fallbackScope: stage.n, edits: smallestCoreOf(stage) }
+  const source = {
+    tree: makeSkeletonTree(),
+    referenceProjects: [],
+    fallbackScope: stage.n,
+    edits: smallestCoreOf(stage),
+  }
 
   // Of the long checks, one is enough: a correct Raft under faults that overlap.
   const wanted = /^9([be]|g\.[124]$)/
@@ -157,20 +162,20 @@ test.each([
   { project: 11, wanted: /^11h\.(39|88)$/ }, // these are optional, but must not need anything optional of project 1
 ])("project $project passes on the smallest cores of projects 1 to 3", async ({ project, wanted }) => {
   const stage = parseStage(String(project))
-  const isOurSolution = project > 3
+  const isReferenceSolution = project > 3
 
   const edits = stages.slice(0, 3).flatMap((early) => Object.entries(smallestCoreOf(early)))
   const source = {
     tree: makeSkeletonTree(),
-    reference: stages.slice(3).map(({ n }) => n),
-    fallbackScope: isOurSolution ? "all" : project,
+    referenceProjects: stages.slice(3).map(({ n }) => n),
+    fallbackScope: isReferenceSolution ? "all" : project,
     edits: Object.fromEntries(edits),
   } as const
 
   const freshRunner = new SuiteRunner() // the shared one would use our earlier projects
   onTestFinished(() => freshRunner.close())
 
-  const mustPass = (check: CheckInfo) => isOurSolution || !isFurther(readSpec(stage), check)
+  const mustPass = (check: CheckInfo) => isReferenceSolution || !isFurther(readSpec(stage), check)
   const checks = await freshRunner.test(stage, source, {
     retries: "all",
     select: (all) => all.filter((check) => wanted.test(check.id) && mustPass(check)),

@@ -31,8 +31,8 @@ function edit(file: string, change: (text: string) => string): void {
   clone.write(file, change(original))
 }
 
-test("watch mode sees an edit of our solution, and of a suite's helper; a failure names its line", async () => {
-  const vitest = new Terminal(clone.startVitest("watch", "--project", "ours", "tests/04-the-log/a-reading"))
+test("watch mode sees an edit of the reference solution, and of a suite's helper; a failure names its line", async () => {
+  const vitest = new Terminal(clone.startVitest("watch", "--project", "reference", "tests/04-the-log/a-reading"))
   await vitest.waitFor(/1 passed[^]*Waiting for file changes/)
 
   const wrongLastIndex = "export const lastIndex = () => 4711\nfunction unused"

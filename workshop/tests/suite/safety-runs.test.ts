@@ -14,13 +14,13 @@ import { parseStage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { makeTree } from "../../lib/trees.ts"
 import { bundleProject } from "../../run/bundle.ts"
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 import { loadProject } from "../../suite/load-project.ts"
 import { defaultConfig } from "../../suite/protocol.ts"
 
-/** Returns the steps of as many runs as there are `seeds`, on our solution to a project. */
+/** Returns the steps of as many runs as there are `seeds`, on the reference solution to a project. */
 async function stepsOf<T>(run: Run<T>, { stage, seeds }: { stage: number; seeds: number }): Promise<readonly T[]> {
-  const build = await bundleProject(parseStage(String(stage)), reference, join(makeTree("bundles"), "ours"))
+  const build = await bundleProject(parseStage(String(stage)), referenceSource, join(makeTree("bundles"), "reference"))
   await loadProject({ ...defaultConfig, ...build, byCheck: {}, stage, tree: root, kind: "solutions" })
 
   return Array.from({ length: seeds }, (_, seed) => [...run(new Choices(seed), [])]).flat()

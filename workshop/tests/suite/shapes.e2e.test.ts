@@ -104,7 +104,7 @@ writeFileSync(
 
 test.each(stages)("suite $n blames such results on the project, and shows no frame of ours", async (stage) => {
   const earlierProjects = stages.slice(0, stage.n - 1).map(({ n }) => n)
-  const source = { tree, reference: earlierProjects }
+  const source = { tree, referenceProjects: earlierProjects }
 
   const checks = await runner.test(stage, source, { select: (all) => all.filter(({ expensive }) => !expensive) })
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { reference } from "../../run/code-source.ts"
+import { referenceSource } from "../../run/code-source.ts"
 import { runPlantedBug } from "../../verify/prove.ts"
 import { usualOptions } from "../../suite/protocol.ts"
 
@@ -7,10 +7,10 @@ test.each([
   { machine: "idle", isBusy: false, kind: "late" },
   { machine: "busy", isBusy: true, kind: undefined },
 ])("$machine machine: a planted bug's timeout is compared with the reference", async ({ isBusy, kind }) => {
-  const bug = { ...reference, edits: {} }
+  const bug = { ...referenceSource, edits: {} }
   const check = { id: "1a.1", title: "", group: "", rules: [1], ...usualOptions }
 
-  // Under the usual time limits, the bug is late. On a busy machine, our solution is late too.
+  // Under the usual time limits, the bug is late. On a busy machine, the reference solution is late too.
   const runSuite: Parameters<typeof runPlantedBug>[0] = (source, options) => {
     const hasUsualLimits = options?.config?.timeLimits === undefined
     const isLate = hasUsualLimits && (isBusy || source === bug)

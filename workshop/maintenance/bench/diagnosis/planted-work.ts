@@ -1,4 +1,4 @@
-/** Makes a planted bug look like a learner's work: our solution with the bug, in `projects/`. */
+/** Makes a planted bug look like a learner's work: the reference solution with the bug, in `projects/`. */
 import { readSkeletons } from "../../../course/skeletons.ts"
 import { folder, type Stage } from "../../../course/stages.ts"
 import { readFiles, sourcesIn } from "../../../lib/files.ts"
@@ -10,18 +10,18 @@ export interface PlantedWork {
   /** A temporary tree with the work. */
   readonly subject: Subject
   readonly sources: Sources
-  /** The lines that differ from our solution. */
+  /** The lines that differ from the reference solution. */
   readonly edited: readonly Line[]
 }
 
 export function plant(stage: Stage, bug: Bug): PlantedWork {
-  const ours = folder("solutions", stage)
+  const referenceFolder = folder("solutions", stage)
   const sources = new Map<string, string>()
   const edited: Line[] = []
 
-  for (const [path, contents] of readFiles(sourcesIn(ours))) {
-    const file = path.replace(ours, folder("projects", stage))
-    const edits = bug.edit.filter((edit) => path === `${ours}/${edit.file ?? "index.ts"}`)
+  for (const [path, contents] of readFiles(sourcesIn(referenceFolder))) {
+    const file = path.replace(referenceFolder, folder("projects", stage))
+    const edits = bug.edit.filter((edit) => path === `${referenceFolder}/${edit.file ?? "index.ts"}`)
     const text = applyEdits(String(contents), edits, path)
 
     sources.set(file, text.replaceAll("../projects/", ""))

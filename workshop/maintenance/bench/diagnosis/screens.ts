@@ -38,7 +38,7 @@ export async function runCore(runner: SuiteRunner, stage: Stage, bug: Bug, work:
   const isInCore = (check: CheckInfo): boolean =>
     !isFurther(spec, check) && (!spec.hasChapters || groupOf(check) === chapter)
 
-  const checks = await runner.test(stage, codeSourceFor(work.subject, stage, "ours"), {
+  const checks = await runner.test(stage, codeSourceFor(work.subject, stage, "reference"), {
     select: (all) => inRunningOrder(stage, all.filter(isInCore)),
     ...learnerOptions,
     triesAlone: 1,

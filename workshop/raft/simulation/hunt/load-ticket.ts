@@ -1,5 +1,5 @@
 import { memoize } from "../../../lib/memoize.ts"
-import { reference } from "../../../run/code-source.ts"
+import { referenceSource } from "../../../run/code-source.ts"
 import { raftText } from "../../link/changed-rafts.ts"
 import { linkHunting, linkRaft, linkTickets, raftIn } from "../../link/link.ts"
 import type { TicketName } from "../../link/ticket.ts"
@@ -8,7 +8,7 @@ import type { Contest } from "./trial.ts"
 /** All tickets share one copy of the simulator, which then has to be optimized only once. */
 const loadShared = memoize(async () => {
   const { tickets } = await linkTickets()
-  const hunting = await linkHunting(await linkRaft(reference))
+  const hunting = await linkHunting(await linkRaft(referenceSource))
   return { tickets, hunting }
 })
 

@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import type { Raft } from "../../../../projects/08-testing/contract.ts"
 import { linkRaft, linkTesting } from "../../../raft/link/link.ts"
-import { reference } from "../../../run/code-source.ts"
+import { referenceSource } from "../../../run/code-source.ts"
 import { LightClone } from "../../helpers/clone.ts"
 import { exitCodes, expectFailure, expectSuccess, runInProcess } from "../../helpers/run-here.ts"
 import { onVoteRequest, withVoteCondition } from "../../helpers/election-edits.ts"
@@ -31,11 +31,11 @@ function reproducingCommand(out: string): readonly string[] {
 }
 
 test("search finds, shrinks and explains Figure 8, and prints a command that reproduces it", async () => {
-  const first = await runInProcess("search", "--bug", "commit-old-term", "--on", "ours")
+  const first = await runInProcess("search", "--bug", "commit-old-term", "--on", "reference")
   expect(first.code).toBe(1)
   expect(first.out).toMatch(/Shrunk from \d+ actions to [12]\d /)
   expect(first.out).toMatch(
-    /To see it: npx workshop lab leader-completeness --on ours\nTo reproduce: .* --bug commit-old-term --on ours\n/,
+    /To see it: npx workshop lab leader-completeness --on reference\nTo reproduce: .* --bug commit-old-term --on reference\n/,
   )
 
   const second = await runInProcess(...reproducingCommand(first.out))
@@ -60,9 +60,9 @@ test.each([
 })
 
 test("a correct Raft passes in unusual clusters", async () => {
-  await expectSuccess("search --subject ours --seed 9000001 --schedules 100", "no violation")
+  await expectSuccess("search --subject reference --seed 9000001 --schedules 100", "no violation")
   await expectSuccess(
-    "simulate --subject ours --until-failure --faults nemesis --seed 9000001 --seeds 30",
+    "simulate --subject reference --until-failure --faults nemesis --seed 9000001 --seeds 30",
     "no failures",
   )
 })
@@ -70,7 +70,7 @@ test("a correct Raft passes in unusual clusters", async () => {
 test.each(["search --schedules 20", "search --schedules 20 --keep-going", "simulate --until-failure --seeds 4"])(
   "%s gets no green mark, and says that it tried too little",
   async (command) => {
-    const out = await expectSuccess(`${command} --subject ours`, "too few to mean much")
+    const out = await expectSuccess(`${command} --subject reference`, "too few to mean much")
     expect(out).not.toContain("✔")
   },
 )
@@ -93,7 +93,7 @@ test("the first step that breaks a rule is reported, even if no Figure 3 propert
   }
 })
 
-test("unwritten functions are taken from our solution and listed; --on mine turns that off", async () => {
+test("unwritten functions are taken from the reference solution and listed; --on mine turns that off", async () => {
   const node = "projects/03-planning/node.ts"
   const skeleton = clone.read(node)
 
@@ -102,7 +102,7 @@ test("unwritten functions are taken from our solution and listed; --on mine turn
   const own = await clone.workshop("search", "--tools", "mine", "--schedules", "20")
   expect(own.code).toBe(0)
   expect(unwrap(own.out)).toMatch(
-    /your projects 3 to 7; .* from our solution: isQuorum in project 3, .*Tools: .* in project 8/,
+    /your projects 3 to 7; .* from the reference solution: isQuorum in project 3, .*Tools: .* in project 8/,
   )
 
   const alone = await clone.workshop("search", "--on", "mine")
@@ -112,7 +112,7 @@ test("unwritten functions are taken from our solution and listed; --on mine turn
 
 test("a mixed cluster: some servers run the student's Raft and others run the reference solution", async () => {
   const correct = solveElection()
-  const mixed = "--subject n1=mine,n2=mine,n3=ours --on ours"
+  const mixed = "--subject n1=mine,n2=mine,n3=reference --on reference"
 
   await clone.expectSuccess(`search ${mixed} --schedules 20`, "")
 
@@ -120,25 +120,25 @@ test("a mixed cluster: some servers run the student's Raft and others run the re
   await clone.expectFailure(`search ${mixed}`, "Election Safety: broken")
 
   const suggestedCommands =
-    /every step: npx workshop test 7 --on ours --check 7g\.\d+ --seed .*To see it: npx workshop lab election-safety/
-  await clone.expectFailure("test 7 --on ours", suggestedCommands)
+    /every step: npx workshop test 7 --on reference --check 7g\.\d+ --seed .*To see it: npx workshop lab election-safety/
+  await clone.expectFailure("test 7 --on reference", suggestedCommands)
 })
 
 test("a step that mutates its input, is not deterministic, or returns no state is reported", async () => {
   const correct = solveElection()
 
   clone.write(election, onVoteRequest(correct, "NODE.votedFor = null"))
-  await clone.expectFailure("exhaust --on ours", "`step` must not mutate its input")
+  await clone.expectFailure("exhaust --on reference", "`step` must not mutate its input")
 
   const throwOnce = "const memory = compose; if ((memory.calls = (memory.calls ?? 0) + 1) === 30) throw new Error()"
   clone.write(election, onVoteRequest(correct, throwOnce))
-  await clone.expectFailure("search --on ours", "`step` does not always")
+  await clone.expectFailure("search --on reference", "`step` does not always")
 
   clone.write(election, correct.replace(stepDeclaration, "export const step = (): null => null"))
-  await clone.expectFailure("simulate --on ours", "`step` must return { state, effects")
+  await clone.expectFailure("simulate --on reference", "`step` must return { state, effects")
 
   clone.write(election, correct + "\nexport const = 1")
-  await clone.expectUsageError("search --on ours", /^workshop: projects\/07.*syntax error\) $/)
+  await clone.expectUsageError("search --on reference", /^workshop: projects\/07.*syntax error\) $/)
 })
 
 test("simulate has the results that docs/reference/green.md lists", async () => {
@@ -175,7 +175,7 @@ test("simulate has the results that docs/reference/green.md lists", async () => 
   for (const { body, options, code, output } of cases) {
     const step = `export const step = (node, event) => { ${body}\n return compose(election, replication, commitment)(node, event) }`
     clone.write(election, correct.replace(stepDeclaration, step))
-    await clone.expectExit(`simulate --on ours ${options}`, code, output)
+    await clone.expectExit(`simulate --on reference ${options}`, code, output)
   }
 })
 
@@ -185,12 +185,12 @@ test("an exception comes with its file and line, and a copied log is not told as
   const line = lineNumberOf(throwing, "new RangeError")
   clone.write(election, throwing)
 
-  await clone.expectFailure("search --on ours", `RangeError: (at ${election}:${line})`)
+  await clone.expectFailure("search --on reference", `RangeError: (at ${election}:${line})`)
 
-  const { initialNode, step } = await linkRaft(reference)
+  const { initialNode, step } = await linkRaft(referenceSource)
   const copying: Raft = { initialNode, step: (node, event) => structuredClone(step(node, event)) }
 
-  const { explain } = await linkTesting(reference)
+  const { explain } = await linkTesting(referenceSource)
   const trace = explain(copying, {
     servers: 3,
     actions: [{ type: "timeout", server: "n1" }],
@@ -200,7 +200,7 @@ test("an exception comes with its file and line, and a copied log is not told as
 
 test("a simulation prints a timeline and the SHA-256 of its trace, which is the same in another process", async () => {
   const trace = join(clone.path, "trace.jsonl")
-  const args = ["simulate", "--subject", "ours", "--seed", "5", "--seconds", "3", "--trace", trace]
+  const args = ["simulate", "--subject", "reference", "--seed", "5", "--seconds", "3", "--trace", trace]
   const { code, out } = await runInProcess(...args)
 
   expect(code).toBe(0)
@@ -223,7 +223,7 @@ test("--until-failure stops at the first failing seed and prints a command that 
 
   expect(replayed.code).toBe(1)
   expect(verdict(replayed.out)).toEqual(verdict(bad))
-  await expectSuccess(`simulate --subject ours ${short} --seeds 3`, "3 simulations")
+  await expectSuccess(`simulate --subject reference ${short} --seeds 3`, "3 simulations")
 })
 
 test("code that is not written is recognized, whatever its error says", async () => {

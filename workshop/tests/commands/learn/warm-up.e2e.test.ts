@@ -79,12 +79,12 @@ test("our workflows run until a learner has written something or chosen a route"
   const args = ["--import", "tsx", "workshop/maintenance/whose-repository.ts"]
   const whose = (): string => execFileSync(process.execPath, args, { cwd: clone.path, encoding: "utf8" }).trim()
 
-  expect(whose()).toBe("ours=false")
+  expect(whose()).toBe("isCourse=false")
 
   writeFiles(clone.path, Object.entries(readSkeletons()))
-  expect(whose()).toBe("ours=true")
+  expect(whose()).toBe("isCourse=true")
 
   await clone.expectSuccess("start --route raft-first", "Project 4")
-  expect(whose()).toBe("ours=false")
+  expect(whose()).toBe("isCourse=false")
   expect(clone.read(routeFile.path)).toBe(`${routeFile.shipped}raft-first\n`)
 })

@@ -7,14 +7,14 @@ import { Clone, Terminal } from "../../helpers/clone.ts"
 import { freeClusterPort } from "../../helpers/cluster-port.ts"
 
 const clone = new Clone()
-const ours = clone.read("solutions/11-the-rest-of-raft/storage.ts")
+const reference = clone.read("solutions/11-the-rest-of-raft/storage.ts")
 const storage = "projects/11-the-rest-of-raft/storage.ts"
 
 beforeEach(() => clone.solve("11-the-rest-of-raft"))
 
 /** Our storage, with another body for `openStorage`. That body can call the original as `open`. */
 const storageWith = (body: string): string =>
-  `${ours.replace("export function openStorage(", "function open(")}
+  `${reference.replace("export function openStorage(", "function open(")}
   export const openStorage: typeof open = (options) => { ${body} }`
 
 /** A storage that cannot read any files but its own. */
@@ -52,7 +52,7 @@ test("`cluster` keeps data only for the code that wrote it, and its advice names
 
   clone.write(storage, storageWith(ownFormat))
   expect(await run(untilLeaderOrAdvice)).toMatch(/starting without data[^]*leader in term 2/)
-  expect(await run(untilLeaderOrAdvice, "--subject", "ours")).toMatch(/starting without data[^]*leader in term 2/)
+  expect(await run(untilLeaderOrAdvice, "--subject", "reference")).toMatch(/starting without data[^]*leader in term 2/)
   expect(await run(untilLeaderOrAdvice)).toMatch(/starting without data[^]*leader in term 2/)
   expect(await run(/^([^]*leader in term \d+)/)).not.toMatch(/starting without data|leader in term 2/)
 })
@@ -63,18 +63,18 @@ test("if `run` cannot use data that other code wrote, it says so, and deletes no
   clone.write("one.json", JSON.stringify([{ id: "n1", client, raft }]))
   const words = ["run", "11", "--cluster", "one.json", "--id", "n1"]
 
-  const runOurs = async (...more: readonly string[]): Promise<void> => {
-    const terminal = new Terminal(clone.start(...words, "--subject", "ours", ...more))
+  const runReference = async (...more: readonly string[]): Promise<void> => {
+    const terminal = new Terminal(clone.start(...words, "--subject", "reference", ...more))
     await terminal.waitFor(/n1 is ready/)
     await terminal.end()
   }
 
-  await runOurs("--new")
+  await runReference("--new")
   clone.write(storage, storageWith(ownFormat))
 
   await clone.expectFailure(words.join(" "), /unknown file.*were created by other code/)
 
-  await runOurs()
+  await runReference()
 })
 
 test("only the advice is removed from a server's message", () => {

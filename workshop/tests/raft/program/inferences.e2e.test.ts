@@ -6,7 +6,7 @@ import { openProgram, type ProgramChoice } from "../../../raft/program/index.ts"
 import { choiceCommand } from "../../../raft/program/program-node.ts"
 import type { Reply } from "../../../raft/program/protocol.ts"
 import { loadProgram } from "../../../raft/scenes/load-raft.ts"
-import { reference } from "../../../run/code-source.ts"
+import { referenceSource } from "../../../run/code-source.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { pythonAdapter } from "./adapters.ts"
 import { toExactProposal } from "../../../raft/scenes/scene-action.ts"
@@ -108,7 +108,7 @@ const cases: readonly { what: string; trace: RegExp; steps: readonly Step[] }[] 
 for (const { what, trace, steps } of cases) {
   test(`a server that ${what}`, async () => {
     const { raft, invariants } = puppet(steps)
-    const { explain } = await linkTesting(reference, invariants)
+    const { explain } = await linkTesting(referenceSource, invariants)
 
     expect(explain(raft, { servers: 3, actions: steps.map(actionOf) })).toMatch(trace)
   })

@@ -9,7 +9,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest"
 import { root } from "../../../lib/root.ts"
 import { linkTesting } from "../../../raft/link/link.ts"
 import { openProgram } from "../../../raft/program/index.ts"
-import { reference } from "../../../run/code-source.ts"
+import { referenceSource } from "../../../run/code-source.ts"
 import { exitCodes, expectFailure, expectSuccess } from "../../helpers/run-here.ts"
 import { expectSameInLab, inAdapter, inRaft, pythonAdapter, runWithProgram, type Edit } from "./adapters.ts"
 
@@ -53,7 +53,7 @@ describe("a Raft gets its trace if it", () => {
     onTestFinished(() => program?.close())
     const { raft, invariants } = program ?? expect.fail()
 
-    const testing = await linkTesting(reference, invariants)
+    const testing = await linkTesting(referenceSource, invariants)
     const { schedule } = testing.search({ raft, servers: 3, seed: 1, schedules: 1 }).found ?? expect.fail()
 
     expect(testing.explain(raft, schedule)).toMatch(/never hangs: broken.* receives Vote .* gives no reply/s)
@@ -188,7 +188,7 @@ describe("--keep-going", () => {
     const list = /findings in 20 schedules .* 1\. Election Safety.* \d\. One vote per term/
 
     await expectFailure("search --keep-going --schedules 20 --bug vote-twice", list)
-    await expectSuccess("search --keep-going --schedules 5 --subject ours", "no violation")
+    await expectSuccess("search --keep-going --schedules 5 --subject reference", "no violation")
   })
 })
 

@@ -8,7 +8,7 @@ import { courseScenes } from "../../../raft/scenes/saved-scenes.ts"
 import { isYes, type Scene } from "../../../raft/scenes/scene.ts"
 import { parseActions } from "../../../raft/scenes/notation.ts"
 
-const { replay } = await loadRaft("solutions")
+const { replay } = await loadRaft("reference")
 
 /** Replays a scene, and returns each request with its reply and the state in which its receiver was. */
 function exchangesIn({ servers, actions }: Pick<Scene, "servers" | "actions">) {
@@ -39,9 +39,9 @@ test("the lab and the game give the same reason for a refusal, and the reply its
   expect(describeRefusal(node, request)).toBe(`n2 refuses: ${why}`)
 })
 
-test("in the course's scenes, our Raft always gives the expected answer", () => {
+test("in the course's scenes, the reference Raft always gives the expected answer", () => {
   const all = Object.values(courseScenes())
-    .filter(({ raft }) => raft === "solutions")
+    .filter(({ raft }) => raft === "reference")
     .flatMap(exchangesIn)
 
   expect(all.filter(({ reply }) => !isYes(reply)).length).toBeGreaterThan(10)

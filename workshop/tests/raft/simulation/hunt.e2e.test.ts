@@ -17,14 +17,14 @@ import { loadRaft } from "../../../raft/scenes/load-raft.ts"
 import { parseScene } from "../../../raft/scenes/scene.ts"
 import { linkHunting, linkMixture, linkRaft, linkSimulation } from "../../../raft/link/link.ts"
 import { checkLinearizable } from "../../../raft/linearizability/index.ts"
-import { reference } from "../../../run/code-source.ts"
+import { referenceSource } from "../../../run/code-source.ts"
 import { mixtures } from "../../../run/load-mutants.ts"
 import { LightClone } from "../../helpers/clone.ts"
 import { expectFailure, expectSuccess, runInProcess } from "../../helpers/run-here.ts"
 
-const correct = await linkRaft(reference)
+const correct = await linkRaft(referenceSource)
 const hunting = await linkHunting(correct)
-const solution = await linkSimulation(reference, correct)
+const solution = await linkSimulation(referenceSource, correct)
 
 async function trial(name: TicketName, nemesis: CreateNemesis) {
   const contest = { ...(await loadTicket(name)), nemesis }
@@ -176,7 +176,7 @@ describe("workshop hunt", () => {
     const { frames } = replay({ servers: scene.servers, actions: scene.actions, seed: 1 })
     expect(frames.at(-1)?.broken?.property).toBe("Election Safety")
 
-    await clone.expectSuccess("hunt C --subject ours", "This Raft survives your nemesis, in all 20 runs")
+    await clone.expectSuccess("hunt C --subject reference", "This Raft survives your nemesis, in all 20 runs")
     await clone.expectFailure(
       "hunt B --bug timer-reset-on-newer-term --seed 1",
       /crash n\d for good.*Recovery: no leader/,
@@ -210,7 +210,7 @@ describe("simulate --until-failure", () => {
 
   test("makes a long run among the hunts", async () => {
     await expectSuccess(
-      "simulate --until-failure --subject ours --seed 19 --seeds 3 --seconds 2",
+      "simulate --until-failure --subject reference --seed 19 --seeds 3 --seconds 2",
       "2 hunts and 1 long run",
     )
   })

@@ -3,10 +3,10 @@ import { expect, test } from "vitest"
 import { findBug } from "../../../raft/link/changed-rafts.ts"
 import { linkMutant, linkRaft, linkSimulation, linkTesting } from "../../../raft/link/link.ts"
 import { onRecentEntries } from "../../../raft/simulation/recent.ts"
-import { reference } from "../../../run/code-source.ts"
+import { referenceSource } from "../../../run/code-source.ts"
 import type { Property } from "../../../../projects/08-testing/contract.ts"
 
-const { search, properties } = await linkTesting(reference)
+const { search, properties } = await linkTesting(referenceSource)
 
 test.each([
   ["Log Matching", "vote-twice"],
@@ -33,7 +33,7 @@ test.each([
 })
 
 test("a property reads no more entries as the logs grow", async () => {
-  const raft = await linkRaft(reference)
+  const raft = await linkRaft(referenceSource)
   let longestLogSeen = 0
 
   const reader: Property = {
@@ -46,7 +46,7 @@ test("a property reads no more entries as the logs grow", async () => {
     },
   }
 
-  const { simulate } = await linkSimulation(reference, raft)
+  const { simulate } = await linkSimulation(referenceSource, raft)
   const { statistics } = simulate({
     seed: 1,
     servers: 3,

@@ -6,7 +6,7 @@ import tempfile
 from pathlib import Path
 
 WORKSHOP = "https://github.com/OWNER/NAME.git"  # a public copy of the whole workshop
-OPTIONS = ["--stages", "1-7", "--on", "ours"]
+OPTIONS = ["--projects", "1-7", "--on", "reference"]
 
 student = Path.cwd()
 if (student / "projects/python").is_dir() or (student / "projects/go").is_dir():

@@ -35,7 +35,7 @@ jobs:
         run: |
           trust=""
           if [ -d ../submissions/student/projects/python ] || [ -d ../submissions/student/projects/go ]; then trust=--trust; fi
-          npx workshop grade ../submissions --stages 1-7 --on ours --out ../grades $trust
+          npx workshop grade ../submissions --projects 1-7 --on reference --out ../grades $trust
       - name: Feedback
         if: ${{ !cancelled() && hashFiles('grades/students/student/feedback.md') != '' }}
         run: cat grades/students/student/feedback.md >> "$GITHUB_STEP_SUMMARY"

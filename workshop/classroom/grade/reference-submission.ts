@@ -15,8 +15,8 @@ import { addShared, fileIn, skeletonIn } from "../../run/language.ts"
 import { readSubmission, type ProjectFiles } from "./read-submission.ts"
 
 /** @param language  for the projects that are available in it; `undefined` means TypeScript */
-export const ourSubmission = memoize((language: string | undefined): ProjectFiles => {
-  const tree = makeTree("ours")
+export const referenceSubmission = memoize((language: string | undefined): ProjectFiles => {
+  const tree = makeTree("reference")
   const copy = (from: string, to: string): void => cpSync(join(root, from), join(tree, to), { recursive: true })
 
   for (const stage of stages) {
