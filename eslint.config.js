@@ -71,7 +71,7 @@ export default defineConfig(
     },
   },
   {
-    // Learners have a style of their own, so these rules apply only to the files that we write.
+    // Students have a style of their own, so these rules apply only to the files that we write.
     files: [
       "{.ci,docs,solutions,tests,workshop}/**/*.{ts,js,cjs}",
       "projects/*/{contract.ts,given/**/*.ts}",

@@ -21,7 +21,7 @@ body:
     id: code
     attributes:
       label: Your code
-      description: The code that the check tests, or a description of what it does. Other learners can read what you write here.
+      description: The code that the check tests, or a description of what it does. Other students can read what you write here.
     validations:
       required: true
   - type: textarea

@@ -1,5 +1,5 @@
 name: How long it took
-description: Tell us how long a project or its core took you. Until we hear from learners, the hours in the specs are only estimates.
+description: Tell us how long a project or its core took you. Until we hear from students, the hours in the specs are only estimates.
 body:
   - type: dropdown
     id: project

@@ -1,4 +1,4 @@
-# A learner's copy has our workflows too, but they check the course and not the learner's work. So they are skipped in a fork, and
+# A student's copy has our workflows too, but they check the course and not the student's work. So they are skipped in a fork, and
 # wherever somebody has written in projects/. They always run for a pull request from another repository, and if the repository has
 # the variable WORKSHOP_CHECKS with the value `always`.
 name: whose

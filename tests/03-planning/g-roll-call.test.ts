@@ -37,7 +37,7 @@ const send = (sent: CallMessage): CallEffect => ({ type: "send", message: sent }
 const call: CallEvent = { type: "call" }
 const opened: CallEffect = { type: "opened" }
 
-/** The order of `present` is the learner's choice. */
+/** The order of `present` is the student's choice. */
 const meetingOf = ({ round, present, isOpen }: Meeting): Meeting => ({ round, present: present.toSorted(), isOpen })
 
 const receiverOf = (result: CallEffect): string => (result.type === "send" ? result.message.to : "")

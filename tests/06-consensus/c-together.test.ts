@@ -18,7 +18,7 @@ function figure8(): Cluster {
   const nodes = voters.map((id) =>
     server(id, { voters, currentTerm: 1, log: logOf(1), commitIndex: 1, lastApplied: 1 }),
   )
-  const termsHandledBy = "suite" // the learner's code handles terms only from project 7 on
+  const termsHandledBy = "suite" // the student's code handles terms only from project 7 on
   return new Cluster(sampledProject, nodes, termsHandledBy)
 }
 

@@ -1,5 +1,5 @@
 /**
- * SPOILERS. This file says what is wrong with the Raft of each ticket (a bug report that learners must reproduce). A
+ * SPOILERS. This file says what is wrong with the Raft of each ticket (a bug report that students must reproduce). A
  * ticket's `leads` are the stages on the way to the failure; each `find` returns where a run reached that stage.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Learners get the simulator's timers and disk from us, and may write their own later. Some checks cover both cases.
+ * Students get the simulator's timers and disk from us, and may write their own later. Some checks cover both cases.
  */
 import { check } from "#suite"
 
@@ -10,7 +10,7 @@ const parts = {
 
 /**
  * Defines the same check twice: in the core (the required part of the project), where it runs with our `timers.ts` and
- * `disk.ts`, and as optional further work, with the learner's own version of one of them.
+ * `disk.ts`, and as optional further work, with the student's own version of one of them.
  * @param further  which of the two that is, and the id of the second check
  */
 export function checkWithPart(

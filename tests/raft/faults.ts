@@ -78,7 +78,7 @@ function findBrokenInvariant(step: PlayedStep): Breach | undefined {
 
 /**
  * Project 7 decides which messages the earlier projects see, and when a server leads. So some of its mistakes show as a
- * breach of another rule than the one that the learner has overlooked.
+ * breach of another rule than the one that the student has overlooked.
  */
 function asElectionRules({ before, event, after }: PlayedStep, breach: Breach): Citation {
   const inProject7 = (rule: number): Citation => ({ project: 7, rules: [rule] })

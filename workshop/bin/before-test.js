@@ -1,4 +1,4 @@
-// `npm test` starts with this file, since learners type that command out of habit.
+// `npm test` starts with this file, since students type that command out of habit.
 import { requireSetup } from "./setup.js"
 
 requireSetup()

@@ -1,4 +1,4 @@
-/** The fields of the projects' contracts to which a learner may add nothing. `matches` compares them strictly. */
+/** The fields of the projects' contracts to which a student may add nothing. `matches` compares them strictly. */
 export const strictFields = {
   records: new Set(["nextIndex", "matchIndex", "leaders", "sessions"]),
   payloads: new Set(["command", "store"]),

@@ -40,7 +40,7 @@ export function coreFirst<C extends Pick<Checked, "rules">>(
   return checks.toSorted((a, b) => Number(isFurther(spec, a)) - Number(isFurther(spec, b)))
 }
 
-/** Whether a check needs no code of the learner's. It passes from the start, so it must not be worth a point. */
+/** Whether a check needs no code of the student's. It passes from the start, so it must not be worth a point. */
 export function isOfGivenCode(
   spec: Pick<Spec, "rules">,
   check: Pick<Checked, "rules"> & { readonly points: number },

@@ -1,5 +1,5 @@
 /**
- * The order in which a learner who follows the spec can make checks pass. `verify/lesson-steps.ts` proves it. A "step" here is
+ * The order in which a student who follows the spec can make checks pass. `verify/lesson-steps.ts` proves it. A "step" here is
  * a section of the spec that has rules, and a "group" is the checks whose ids begin alike, such as `4c`.
  */
 import { groupOf } from "./core.ts"
@@ -58,7 +58,7 @@ export function inPageOrder<C extends OrderedCheck>(spec: Rules, checks: readonl
 }
 
 /**
- * Returns a check among `others` that the learner should fix before `check`, because it belongs to an earlier step.
+ * Returns a check among `others` that the student should fix before `check`, because it belongs to an earlier step.
  * A check in the first step of its group never waits.
  */
 export function waitsFor<C extends OrderedCheck>(

@@ -6,7 +6,7 @@ import { stagesOf, raftStages, type Stage } from "./stages.ts"
 import { root } from "../lib/root.ts"
 
 /**
- * The orders in which a learner can take the projects. "Raft first" has elections second, so that the learner's own
+ * The orders in which a student can take the projects. "Raft first" has elections second, so that the student's own
  * code elects a leader early. Our code stands in for what comes later: see `run/project-fallbacks.ts`.
  */
 const orders = {
@@ -23,14 +23,14 @@ export const routes: readonly Route[] = ["whole", "raft-first"]
 
 /**
  * The file that stores the chosen route. We ship it with only a comment, so that git already tracks it and the choice
- * is committed with the learner's work.
+ * is committed with the student's work.
  */
 export const routeFile = {
   path: "projects/route.txt",
   shipped: "# npx workshop start --route NAME writes your choice below: whole or raft-first.\n",
 } as const
 
-/** The route that the learner has chosen, if any. */
+/** The route that the student has chosen, if any. */
 export function chosenRoute(): Route | undefined {
   const file = join(root, routeFile.path)
   const lines = existsSync(file) ? readFileSync(file, "utf8").split("\n") : []
@@ -43,7 +43,7 @@ export function chooseRoute(route: Route): void {
   writeAtomically(join(root, routeFile.path), `${routeFile.shipped}${route}\n`)
 }
 
-/** All projects, in the order of a route. Default: the learner's. */
+/** All projects, in the order of a route. Default: the student's. */
 export function stagesOnRoute(route = chosenRoute() ?? "whole"): readonly Stage[] {
   const isForeign = route === "raft-first" && raftStages.some((stage) => isInAnotherLanguage(stage))
   const order = isForeign ? raftFirstInAnotherLanguage : orders[route]
@@ -52,7 +52,7 @@ export function stagesOnRoute(route = chosenRoute() ?? "whole"): readonly Stage[
 
 const finalProject = 11
 
-/** The projects that the learner's route puts after the final project. No one is expected to have written them. */
+/** The projects that the student's route puts after the final project. No one is expected to have written them. */
 export function skippedProjects(): readonly number[] {
   const order: readonly number[] = orders[chosenRoute() ?? "whole"]
   return order.slice(order.indexOf(finalProject) + 1)

@@ -35,7 +35,7 @@ export interface Level extends GameSetup {
   readonly rule: TaughtRule
   /** The reasons that a player can give for "it cannot be broken". A level with these keeps its par a secret. */
   readonly claims?: readonly SafetyClaim[]
-  /** The export of a project that follows the rule. With this, a win can be replayed on the learner's own Raft. */
+  /** The export of a project that follows the rule. With this, a win can be replayed on the student's own Raft. */
   readonly decidedIn?: { readonly project: number; readonly name: string }
   /** The part of the course that ends with this level. `chapter` is for project 11. */
   readonly challenge?: { readonly project: number; readonly chapter?: number }

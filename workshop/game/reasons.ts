@@ -56,7 +56,7 @@ export function describeUnsaved(leader: RaftNode, index: Index, entry: Entry): s
     return `${start}: as far as it knows, only ${copies} of ${voters.length} ${servers} ${verb} it`
   }
 
-  // Only a change of members is left as a reason, unless the Raft is a learner's.
+  // Only a change of members is left as a reason, unless the Raft is a student's.
   if (entry.term === currentTerm) {
     return leader.oldVoters.length === 0 ? start : `${start}: it also needs a majority of the old members`
   }

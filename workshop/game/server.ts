@@ -22,7 +22,7 @@ import type { Neighbour } from "../lab/lab-server.ts"
 export interface GameData {
   /** Whether this is the built site, where Raft runs in the browser. */
   readonly isSite: boolean
-  /** Whether the learner had started no project when the server began. */
+  /** Whether the student had started no project when the server began. */
   readonly isNewcomer?: boolean
   /** How a visitor gets the course, if its address is known. */
   readonly cloneCommands?: readonly string[]

@@ -1,6 +1,6 @@
-/** Replays a win on the learner's own Raft, and says what in their code decided. */
+/** Replays a win on the student's own Raft, and says what in their code decided. */
 import { loadCode, timeLimit } from "../raft/scenes/load-raft.ts"
-import { raftForLearner } from "../raft/scenes/scene.ts"
+import { raftForStudent } from "../raft/scenes/scene.ts"
 import { runWithin } from "../suite/time-limit.ts"
 import type { Rafts } from "./game.ts"
 import type { Level } from "./level.ts"
@@ -10,20 +10,20 @@ import { tryOn, type RaftTrial } from "./trial.ts"
 import { isUnwritten } from "../course/unwritten.ts"
 
 export interface YourRaftVerdict {
-  /** `null` if the learner's code did not run to the end. */
+  /** `null` if the student's code did not run to the end. */
   readonly trial: RaftTrial | null
   readonly outcome: "holds" | "breaks" | "undecided"
   /** Names of code are in backticks. */
   readonly text: string
 }
 
-/** @throws UsageError if the learner's files do not load */
+/** @throws UsageError if the student's files do not load */
 export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Move[]): Promise<YourRaftVerdict> {
   const undecided = (text: string): YourRaftVerdict => ({ trial: null, outcome: "undecided", text })
   if (!level.decidedIn) return undecided("This level is not about the code of your `step`.")
 
   const { project, name } = level.decidedIn
-  const code = await loadCode(raftForLearner({ raft: level.real }))
+  const code = await loadCode(raftForStudent({ raft: level.real }))
   if (code.isReference(project, name)) {
     return undecided(
       `You have not written \`${name}\` in project ${project} yet, so there is nothing to try. To try these moves later, bookmark this page.`,
@@ -34,7 +34,7 @@ export async function tryOnYours(level: Level, rafts: Rafts, moves: readonly Mov
   const raft = recordUnwritten(unwritten, code.raft)
   const trial = runWithin(() => tryOn(raft, level, rafts, moves), timeLimit)?.value
 
-  // A kit without solutions has nothing to put in place of the learner's later projects.
+  // A kit without solutions has nothing to put in place of the student's later projects.
   if (unwritten[0] !== undefined) return undecided(`These moves need more of your Raft: ${unwritten[0]}`)
   if (!trial) {
     return {

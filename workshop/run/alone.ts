@@ -1,5 +1,5 @@
 /**
- * Checks share one copy of the learner's modules. If a module keeps state, one check can make another fail, and the
+ * Checks share one copy of the student's modules. If a module keeps state, one check can make another fail, and the
  * message of that one explains nothing. So the failed checks run once more, all in one process, but each on a new copy:
  * see ADR 48.
  */

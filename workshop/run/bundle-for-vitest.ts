@@ -21,7 +21,7 @@ export function bundleReferenceSolution(stage: Stage, checks: readonly CheckInfo
   return bundleForChecks(stage, referenceSource, checks, makeTree("vitest"), { maps: true })
 }
 
-/** Which of the learner's optional parts run depends on the checks, so each test file gets its own bundles. */
+/** Which of the student's optional parts run depends on the checks, so each test file gets its own bundles. */
 export async function bundleMine(stage: Stage, checks: readonly CheckInfo[]): Promise<Builds> {
   const written = codeSourceFor(findSubject("mine", stage), stage, "mine")
   const source = await withProjectFallbacks(written, stage)

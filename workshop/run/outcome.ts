@@ -1,4 +1,4 @@
-/** The results of a suite, and which failure the learner should look at next. */
+/** The results of a suite, and which failure the student should look at next. */
 import { groupOf, pointsOf, splitCore, type CoreAndFurther } from "../course/core.ts"
 import { inPageOrder, lessonStepOf, waitsFor, type OrderedCheck } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"
@@ -118,7 +118,7 @@ function withLessonStep(outcome: SuiteOutcome, check: CheckOutcome): FailureInLe
   return { ...ordered, check, step }
 }
 
-/** A learner can follow a scenario of this many lines, and read this many rules. */
+/** A student can follow a scenario of this many lines, and read this many rules. */
 const easyToRead = { lines: 12, rules: 2 }
 
 /** A timeout explains less than a wrong value, a long run less than a short one, and many rules less than one. */
@@ -165,7 +165,7 @@ export function brokenRules(
   return failure?.rules ?? rules
 }
 
-/** What a learner is told to do after a run. */
+/** What a student is told to do after a run. */
 export type NextAction =
   | { readonly kind: "fix"; readonly check: CheckOutcome }
   /** The run was of some groups, and its first failure needs a step that comes after that of `first`. */

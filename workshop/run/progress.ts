@@ -1,4 +1,4 @@
-/** Which projects the learner has started and finished, and which one a command means by default. */
+/** Which projects the student has started and finished, and which one a command means by default. */
 import { passingWork, savedResult } from "./saved-results.ts"
 import { isComplete, splitCore } from "../course/core.ts"
 import { modifiedAt } from "../lib/files.ts"
@@ -72,7 +72,7 @@ function isInProgress(stage: Stage): boolean {
   return !isDone(stage) || result?.next !== undefined || result?.isEdited === true
 }
 
-/** When the learner last saved a file of this project. An update writes only files that they have not changed. */
+/** When the student last saved a file of this project. An update writes only files that they have not changed. */
 function editedAt(stage: Stage): number {
   const foreignSource = foreignSourceOf(stage)
   const edited = foreignSource === undefined ? changedFiles(stage) : [foreignSource, ...changedFiles(stage)]

@@ -1,5 +1,5 @@
 /**
- * What is done stays done. A project that a learner has finished must not fail because they begin one that comes later
+ * What is done stays done. A project that a student has finished must not fail because they begin one that comes later
  * on their route, or an optional part of an earlier one. So our code stands in for such work until it passes its own
  * checks: see ADR 34.
  */
@@ -14,14 +14,14 @@ import { optionalPartsOf } from "./compile/optional-parts.ts"
 import { passingWork } from "./saved-results.ts"
 import type { Work } from "./work.ts"
 
-/** A learner's route, and their progress on it. */
-export interface LearnerProgress {
+/** A student's route, and their progress on it. */
+export interface StudentProgress {
   readonly route: readonly Stage[]
   /** What has passed its own checks in a project. */
   readonly passing: (stage: Stage) => readonly Work[]
 }
 
-const currentProgress = (): LearnerProgress => ({ route: stagesOnRoute(), passing: passingWork })
+const currentProgress = (): StudentProgress => ({ route: stagesOnRoute(), passing: passingWork })
 
 /** The projects that `stage` imports, that come after it on the route, and whose cores do not pass yet. */
 export function laterProjects(stage: Stage, { route, passing } = currentProgress(), tree = root): readonly Stage[] {
@@ -30,7 +30,7 @@ export function laterProjects(stage: Stage, { route, passing } = currentProgress
   return importedStages(stage, tree).filter((project) => later.includes(project) && !isDone(project))
 }
 
-/** The other projects that `stage` imports: those in which a mistake of the learner's can fail its checks. */
+/** The other projects that `stage` imports: those in which a mistake of the student's can fail its checks. */
 export function projectsInUse(stage: Stage): readonly Stage[] {
   const later = laterProjects(stage)
   return importedStages(stage).filter((project) => !later.includes(project))

@@ -1,4 +1,4 @@
-/** Divides a project into the pieces of work that a learner can finish one by one. */
+/** Divides a project into the pieces of work that a student can finish one by one. */
 import { groupOf, isFurther } from "../course/core.ts"
 import { readSpec } from "../course/spec.ts"
 import { folder, type Stage } from "../course/stages.ts"

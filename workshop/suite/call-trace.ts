@@ -1,5 +1,5 @@
 /**
- * Records which of the learner's code a check runs. A wrong result has no stack trace, so this is the evidence for
+ * Records which of the student's code a check runs. A wrong result has no stack trace, so this is the evidence for
  * where the mistake is: see `run/diagnosis/`.
  */
 import { fieldOf } from "./field-of.ts"

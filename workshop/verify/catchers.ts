@@ -1,7 +1,7 @@
 /**
  * Decides which checks must catch a planted bug.
  *
- * A spec's rules are either required (the "core") or optional ("further"). A learner whose core checks pass is told
+ * A spec's rules are either required (the "core") or optional ("further"). A student whose core checks pass is told
  * "done", so it is not enough that an optional check catches a bug in a core rule.
  */
 import { furtherRules, isFurther, groupOf } from "../course/core.ts"
@@ -40,7 +40,7 @@ export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "hasChapters">
     const cited = brokenCoreRules.filter(({ number }) => rules.includes(number))
     if (!spec.hasChapters) return cited.length > 0
 
-    // A learner may do just one chapter, which is one group of checks. So the check must be in the rule's own group.
+    // A student may do just one chapter, which is one group of checks. So the check must be in the rule's own group.
     // Only the chapter that contains the bug can fail, since a chapter's checks run no code from the others.
     return cited.some(({ group }) => group === groupOf({ id }))
   }

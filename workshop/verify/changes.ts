@@ -1,4 +1,4 @@
-/** Every change that a `.diff` file under `tests/` describes: planted bugs, variants, steps and learners' mistakes. */
+/** Every change that a `.diff` file under `tests/` describes: planted bugs, variants, steps and students' mistakes. */
 
 import { readFileSync } from "node:fs"
 import { posix, resolve } from "node:path"

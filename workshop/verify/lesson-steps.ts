@@ -1,7 +1,7 @@
 /**
  * Proves that a page and its suite agree on the order. For each step of a core, the reference solution is cut back to what the
  * page has asked for before that step. All earlier checks must pass, and the step itself must have one that fails. So
- * the first failure that a learner sees needs nothing from further down the page.
+ * the first failure that a student sees needs nothing from further down the page.
  *
  * An export goes back to its skeleton if all its rules come later. For exports that span several steps,
  * `tests/lesson-steps.diff` has an entry for each step that removes its code. An entry may be just a heading.
@@ -26,7 +26,7 @@ const noCodeMarker = "nothing to write"
 
 const hasDiffLines = ({ find }: Edit): boolean => find !== ""
 
-/** The moment at which a learner begins a step. */
+/** The moment at which a student begins a step. */
 export interface LessonStepStart extends Core {
   /** The step's first rule. */
   readonly first: Rule
@@ -57,7 +57,7 @@ export function lessonStepsOf(core: Core): readonly LessonStepStart[] {
   return steps
 }
 
-/** The code of a learner who has followed the page up to this step. */
+/** The code of a student who has followed the page up to this step. */
 export async function codeBefore(start: LessonStepStart): Promise<CodeSource> {
   const earlierRules = rulesOfCore(start).filter((rule) => rule.step < start.first.step)
   const tree = await makeStudentTree((stage, exported) => {
@@ -70,7 +70,7 @@ export async function codeBefore(start: LessonStepStart): Promise<CodeSource> {
   const projectFolder = folder("projects", start.stage)
   const editsByPath = editsIn(() => projectFolder, edits)
 
-  // As for a learner, no whole project comes from `solutions/`, but our code may fill in for unfinished exports.
+  // As for a student, no whole project comes from `solutions/`, but our code may fill in for unfinished exports.
   return { tree, referenceProjects: [], fallbackScope: start.stage.n, edits: editsByPath }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Runs the learner's own server as n1, with a socket and a clock that the check controls. Nothing here waits. A real
+ * Runs the student's own server as n1, with a socket and a clock that the check controls. Nothing here waits. A real
  * datagram would arrive too late to show whether the server had saved before it sent.
  */
 import { createHook } from "node:async_hooks"
@@ -160,7 +160,7 @@ function parseDatagram(data: unknown): Message {
   }
 }
 
-/** Runs code that calls the learner's callbacks, so that an error or an endless loop in one is reported as theirs. */
+/** Runs code that calls the student's callbacks, so that an error or an endless loop in one is reported as theirs. */
 function runCallbacks(scenario: string, body: () => unknown): void {
   try {
     withoutRealTimers(wrapAsExport("a callback", body, returns(anything)))

@@ -133,7 +133,7 @@ export class WatchedServer {
 
     const before = this.node
     if (settings().stage !== 5 && !("lead" in exported())) {
-      // `restarted` has only the contract's fields, so any more are the learner's own.
+      // `restarted` has only the contract's fields, so any more are the student's own.
       this.hasMissedLead = Object.keys(before).length > Object.keys(restarted(before)).length
       this.node = leader(id, { ...before, nextIndex: {}, matchIndex: {} })
       this.leaders.record(term, before.log)

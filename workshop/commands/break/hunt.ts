@@ -1,5 +1,5 @@
 /**
- * `workshop hunt` runs a learner's nemesis (a function that attacks a simulated cluster) against a ticket (a Raft with
+ * `workshop hunt` runs a student's nemesis (a function that attacks a simulated cluster) against a ticket (a Raft with
  * a hidden bug). The ticket is won if enough runs break that Raft.
  */
 import type { CreateNemesis } from "../../../projects/09-simulation/contract.ts"
@@ -48,7 +48,7 @@ export interface HuntOptions extends Omit<Choice, "servers"> {
 const stage = simulationStage
 
 /** A nemesis needs nothing of the earlier projects but their types, so a mistake in those must not get in its way. */
-const learnersCode: CodeSource = {
+const studentsCode: CodeSource = {
   tree: root,
   referenceProjects: stages.filter((project) => project.n < stage.n && hasReference(project)).map(({ n }) => n),
   fallbackScope: stage.n,
@@ -84,9 +84,9 @@ export async function hunt(text: string, options: HuntOptions): Promise<boolean>
   }
 }
 
-/** Loads the learner's nemesis. Whatever it throws becomes a `Foul` that says where. */
+/** Loads the student's nemesis. Whatever it throws becomes a `Foul` that says where. */
 async function loadNemesis(name: TicketName): Promise<CreateNemesis> {
-  const create = (await linkNemeses(learnersCode))[`nemesis${name}`]
+  const create = (await linkNemeses(studentsCode))[`nemesis${name}`]
   if (typeof create !== "function") {
     throw new UsageError(
       `projects/09-simulation/index.ts does not export \`nemesis${name}\`: add it to the exports, from nemesis.ts`,
@@ -171,7 +171,7 @@ function reportSingleRun(run: TicketRun, { ticket }: Contest, options: HuntOptio
 
 async function printOpenTicket(name: TicketName, trial: Trial, options: HuntOptions): Promise<void> {
   // A misspelled field or message type makes a nemesis miss its moment without a word.
-  const typeProblems = await checkTypes(stage, learnersCode)
+  const typeProblems = await checkTypes(stage, studentsCode)
   if (typeProblems.length > 0) print(`\n${formatTypeProblems(typeProblems).join("\n")}`)
 
   const stillOpen = red(`Ticket ${name} is still open:`)

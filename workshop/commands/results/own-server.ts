@@ -9,7 +9,7 @@ import { isDone, isExerciseDone, isStarted } from "../../run/progress.ts"
 const firstProjectAfterRaft = 8
 
 /**
- * Whether to offer the server before the learner begins `next`. That is right after project 7, and on "Raft first" once
+ * Whether to offer the server before the student begins `next`. That is right after project 7, and on "Raft first" once
  * more when all of Raft is their own.
  */
 export function isOwnServerDue(next: Stage): boolean {

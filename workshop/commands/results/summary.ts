@@ -28,12 +28,12 @@ import { projectsInUse } from "../../run/project-fallbacks.ts"
 import { isUndecided } from "../../suite/protocol.ts"
 import { formatLocation } from "../../lib/location.ts"
 
-/** The failure to show, if there is one that the learner can fix now. */
+/** The failure to show, if there is one that the student can fix now. */
 export function firstFailure({ next }: RunRecord): CheckOutcome | undefined {
   return next.kind === "fix" ? next.check : undefined
 }
 
-/** Whether to list all type errors, or else how the learner can ask for them. */
+/** Whether to list all type errors, or else how the student can ask for them. */
 type TypeErrors = "all" | "press f" | "add --types"
 
 /**

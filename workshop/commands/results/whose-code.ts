@@ -1,4 +1,4 @@
-/** Tells a learner whose code a project's checks use besides the project itself. `run/project-fallbacks.ts` decides that. */
+/** Tells a student whose code a project's checks use besides the project itself. `run/project-fallbacks.ts` decides that. */
 import { isExerciseFile } from "../../course/exercises.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { hasReference, kit } from "../../course/sealed/kit-info.ts"
@@ -94,7 +94,7 @@ export const describeFallback = (stage: Stage): string =>
 
 type Replaced = Attempt & { readonly project: number }
 
-/** The functions that the learner has begun in the projects that `stage` uses, but that are still replaced by ours. */
+/** The functions that the student has begun in the projects that `stage` uses, but that are still replaced by ours. */
 async function begunButReplaced(source: CodeSource, stage: Stage, files: StudentFiles): Promise<readonly Replaced[]> {
   const started = projectsInUse(stage).filter((project) => isStarted(project))
   const replaced: Replaced[] = []
@@ -115,7 +115,7 @@ function describeNotYetPassing(replaced: readonly Replaced[]): readonly string[]
   return names.length === 0 ? [] : [`This project uses our ${formatList(names)} until yours passes its checks.`]
 }
 
-/** If the learner has begun an optional part or a second chapter, says whose version of it the other checks use. */
+/** If the student has begun an optional part or a second chapter, says whose version of it the other checks use. */
 async function describeParts(stage: Stage, files: StudentFiles): Promise<readonly string[]> {
   if (languageOf(stage) !== undefined) return []
 

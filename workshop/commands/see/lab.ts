@@ -8,7 +8,7 @@ import { makeTree } from "../../lib/trees.ts"
 import type { Whose } from "../../course/whose.ts"
 import { bold } from "../../lib/text/style.ts"
 import { findBug, findChangedRaft } from "../../raft/link/changed-rafts.ts"
-import { newScene, programInScenes, raftForLearner } from "../../raft/scenes/scene.ts"
+import { newScene, programInScenes, raftForStudent } from "../../raft/scenes/scene.ts"
 import { openProgram, type ProgramChoice } from "../../raft/program/index.ts"
 import { serveCrossing, type Lab } from "../../lab/lab-server.ts"
 import { courseScenes, findScene, isKnownRaft, raftInScenes } from "../../raft/scenes/saved-scenes.ts"
@@ -91,7 +91,7 @@ function chooseSceneAndRaft(name: string | undefined, { bug, subject, on, server
   }
 
   const isCourse = name !== undefined && Object.hasOwn(courseScenes(), name)
-  return { scene, on, raft: isCourse ? raftForLearner(scene) : scene.raft }
+  return { scene, on, raft: isCourse ? raftForStudent(scene) : scene.raft }
 }
 
 async function bundleSystem({

@@ -94,7 +94,7 @@ function addExam(program: Command): void {
     .action(lazyAction(async () => (await import("./exam.ts")).mark))
 }
 
-/** It is for learners, but it needs the kit's templates, which only this repository has. */
+/** It is for students, but it needs the kit's templates, which only this repository has. */
 function addTutor(program: Command): void {
   program
     .command("tutor")

@@ -17,7 +17,7 @@ export function addTutorFiles(tree: string): boolean {
   const missing = files.filter(([path]) => !existsSync(join(tree, path)))
   const present = files.filter((file) => !missing.includes(file))
 
-  // A learner's own file is fine if it has our text too.
+  // A student's own file is fine if it has our text too.
   const different = present.filter(([path, text]) => {
     const existing = readFileSync(join(tree, path), "utf8").replaceAll("\r\n", "\n")
     return !existing.includes(text.trim())

@@ -1,6 +1,6 @@
 import { defaultSetup, type LevelGroup } from "../level.ts"
 
-/** Each level explains its new move, since a learner may come to it straight from a project. */
+/** Each level explains its new move, since a student may come to it straight from a project. */
 const holdReply =
   "Messages can be late. Here, you can let a server's request arrive, but hold back the reply to it, and deliver that later."
 const holdRequest =

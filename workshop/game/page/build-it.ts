@@ -19,7 +19,7 @@ export function whereToBeginView(project: number | undefined): Markup | false {
 }
 
 /**
- * A learner is sent to the project's page. A visitor has no clone yet, and is told how to begin.
+ * A student is sent to the project's page. A visitor has no clone yet, and is told how to begin.
  * @param project  the number of the project that the game has just spoken of
  */
 export function buildItView(project = 1): Markup {

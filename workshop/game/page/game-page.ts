@@ -15,7 +15,7 @@ import { addToProgress, loadProgress } from "./progress.ts"
 import { showView, type GameScreen } from "./screen.ts"
 
 let screen: GameScreen = menuScreen
-/** A learner who comes for one level, and takes the guided round first, is led back to that level. */
+/** A student who comes for one level, and takes the guided round first, is led back to that level. */
 let lastLevel: Level | undefined
 /** Until the player does something, the top of the screen stays in view, since it has the flaw and the goal. */
 let hasActed = false

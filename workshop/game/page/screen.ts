@@ -19,7 +19,7 @@ export interface GameScreen {
   view(): View
   /** Loads what the screen needs. */
   open?(): Promise<void>
-  /** Called when a file of the learner's projects has changed. */
+  /** Called when a file of the student's projects has changed. */
   onSave?(): Promise<void>
   close?(): void
 }

@@ -163,7 +163,7 @@ function narrationView(session: LabSession, content: GuideContent): Markup {
   return joinWithSpaces(parts)
 }
 
-/** A way on for a learner whose code does not load. */
+/** A way on for a student whose code does not load. */
 function referenceRaftView({ raft }: LabSession): Markup | false {
   const [reference] = counterparts.find(([_reference, theirs]) => theirs === raft) ?? []
   return reference !== undefined && html`<button data-raft="${reference}">Use the reference Raft for now</button>`

@@ -189,7 +189,7 @@ interface LoadedSubject extends Pick<Chosen, "raft" | "what"> {
 }
 
 async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedSubject> {
-  // On the route "Raft first", the learner's own code begins with project 4.
+  // On the route "Raft first", the student's own code begins with project 4.
   const skipsPlanning = skippedProjects().includes(planningStage.n) && !isStarted(planningStage)
   const first = skipsPlanning ? logStage : planningStage
   const yours = on === "reference" ? "your project 7" : `your projects ${first.n} to 7`

@@ -49,7 +49,7 @@ const voteNotSaved: RaftChange = {
 }
 
 /**
- * The Raft that learners attack in project 9's first ticket. Only a scene can name it: in a list or a search, it would
+ * The Raft that students attack in project 9's first ticket. Only a scene can name it: in a list or a search, it would
  * give away the bug that they have to find.
  */
 const ticketA: RaftChange = {

@@ -1,5 +1,5 @@
 /**
- * What the five safety properties of the paper's Figure 3 say, in the words of project 7's rule 23. A learner need not
+ * What the five safety properties of the paper's Figure 3 say, in the words of project 7's rule 23. A student need not
  * have read the paper.
  */
 export const figure3Meanings: ReadonlyMap<string, string> = new Map([

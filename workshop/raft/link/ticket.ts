@@ -8,7 +8,7 @@ export const ticketNames = ["A", "B", "C"] as const
 export type TicketName = (typeof ticketNames)[number]
 
 /**
- * A Raft with a hidden bug, which a learner "wins" by provoking the bug in a simulation. Until then, they may see only
+ * A Raft with a hidden bug, which a student "wins" by provoking the bug in a simulation. Until then, they may see only
  * the leads that their runs have reached, and the next one.
  */
 export interface Ticket {

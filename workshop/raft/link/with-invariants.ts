@@ -47,7 +47,7 @@ export interface TestingWithInvariants extends Testing, Pick<ReferenceTesting, "
 const defaultWatchedSteps = 50_000
 
 /**
- * Wraps `tools`, which may be a learner's, so that they also look for broken invariants, unless a caller names the
+ * Wraps `tools`, which may be a student's, so that they also look for broken invariants, unless a caller names the
  * properties.
  * @param chosen  by default, the invariants of the reference solution
  */

@@ -13,7 +13,7 @@ export function mixRafts(raftOf: (id: string) => Raft): Raft {
 }
 
 /**
- * Notes whether a Raft calls a function that is not written yet. The tools cannot tell us: they may be a learner's, and
+ * Notes whether a Raft calls a function that is not written yet. The tools cannot tell us: they may be a student's, and
  * turn every exception into a violation in their own words.
  */
 export function watchForUnwritten<R extends Raft & Pick<RaftUnderTest, "consensus">>(raft: R) {
@@ -39,7 +39,7 @@ export function watchForUnwritten<R extends Raft & Pick<RaftUnderTest, "consensu
 
 /**
  * Appends a place to an exception's text, from which `locationIn` reads it back. It cannot be a field: the exception
- * passes through a learner's project 8, whose `Violation` keeps only the text.
+ * passes through a student's project 8, whose `Violation` keeps only the text.
  */
 export const atLocation = (text: string, location: string): string => `${text} (at ${location})`.trimStart()
 export const locationIn = (text: string): string | undefined => /\(at (.+)\)$/.exec(text)?.[1]

@@ -55,7 +55,7 @@ export interface Note extends z.infer<typeof note> {
  */
 export const programInScenes = "program"
 
-/** The names of our Rafts, each with the name of the learner's. */
+/** The names of our Rafts, each with the name of the student's. */
 export const counterparts = [
   ["reference", "mine"],
   ["reference-11", "mine-11"],
@@ -65,8 +65,8 @@ export const counterparts = [
 export const describeChange = ({ what, isSafe }: { readonly what: string; readonly isSafe: boolean }): string =>
   `the reference Raft with ${isSafe ? "a harmless change" : "a planted bug"}: ${what}`
 
-/** A course scene that was written for the reference Raft opens on the learner's. */
-export const raftForLearner = ({ raft }: Pick<Scene, "raft">): string =>
+/** A course scene that was written for the reference Raft opens on the student's. */
+export const raftForStudent = ({ raft }: Pick<Scene, "raft">): string =>
   counterparts.find(([reference]) => reference === raft)?.[1] ?? raft
 
 export const newScene = (servers: number): Scene => ({

@@ -85,7 +85,7 @@ function describeReplacedWork(all: readonly Fallback[]): string | undefined {
 
 /**
  * Returns a trailing clause that lists what was filled in because the student has not written it in TypeScript, or an
- * empty string. Projects that the learner's route skips are left out.
+ * empty string. Projects that the student's route skips are left out.
  */
 export function describeUnwritten(all: readonly Fallback[]): string {
   const skipped = skippedProjects()

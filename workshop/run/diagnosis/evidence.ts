@@ -1,9 +1,9 @@
-/** Relates the names in a run's call traces, and the skeleton's tasks, to the learner's lines. */
+/** Relates the names in a run's call traces, and the skeleton's tasks, to the student's lines. */
 import { groupOf } from "../../course/core.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { CallTrace } from "../../suite/protocol.ts"
 import { isWrong, type CheckOutcome, type SuiteOutcome } from "../outcome.ts"
-import type { LearnerCode, Line, Part } from "./student-code.ts"
+import type { StudentCode, Line, Part } from "./student-code.ts"
 import { findTask, tasksOf, type Task } from "./tasks.ts"
 
 const unique = (lines: readonly Line[]): readonly Line[] => [...new Set(lines)]
@@ -18,7 +18,7 @@ export class Evidence {
   /** The guards, handlers and triggers that have acted in any check, by their names in `because`. */
   readonly #parts = new Map<string, Part>()
 
-  constructor({ stage, checks }: SuiteOutcome, check: CheckOutcome, code: LearnerCode) {
+  constructor({ stage, checks }: SuiteOutcome, check: CheckOutcome, code: StudentCode) {
     const { rules, hasChapters } = readSpec(stage)
     const rulesOfGroup = rules.filter(({ group }) => group === groupOf(check)).map(({ number }) => number)
     const tasks = tasksOf(stage, code.tree)
@@ -72,7 +72,7 @@ export class Evidence {
   }
 
   /**
-   * The function that does a task. If the learner has renamed or split it, that is one of their own parts in its table:
+   * The function that does a task. If the student has renamed or split it, that is one of their own parts in its table:
    * one that has acted in the failure, or else the one that is most typical of the checks of the task's rules.
    */
   functionsFor(task: Task, { acted }: CallTrace): readonly Line[] {
@@ -90,7 +90,7 @@ export class Evidence {
     return scored.filter(({ score }) => score === best).map(({ line }) => line)
   }
 
-  /** The parts that the learner has added to a task's table. They may have taken over some of its rules. */
+  /** The parts that the student has added to a task's table. They may have taken over some of its rules. */
   addedBeside(task: Task): readonly Line[] {
     const parts = [...this.#parts.values()].filter((part) => this.#mayReplace(part, task))
     return parts.map(({ line }) => line).filter((line) => this.isAdded(line))

@@ -1,8 +1,8 @@
-/** Says where a learner should look for a mistake. A wrong line is worse than none, so a line needs evidence. */
+/** Says where a student should look for a mistake. A wrong line is worse than none, so a line needs evidence. */
 import { workingFolderOf } from "../../course/project-files.ts"
 import { root } from "../../lib/root.ts"
 import type { CheckOutcome, SuiteOutcome } from "../outcome.ts"
-import { isGiven, LearnerCode } from "./student-code.ts"
+import { isGiven, StudentCode } from "./student-code.ts"
 import { stateInModules } from "./module-state.ts"
 import { findSuspects } from "./suspects.ts"
 import type { Location } from "../../lib/location.ts"
@@ -21,14 +21,14 @@ export function locationToFix(outcome: SuiteOutcome, check: CheckOutcome, tree =
   const [state] = check.passesAlone ? stateInModules(stage, tree) : []
   if (state) return state.location
 
-  const code = new LearnerCode(stage, tree)
+  const code = new StudentCode(stage, tree)
   const stub = code.lines.find(({ text }) => text.includes(`notImplemented("${functionName}"`))
   if (kind === "not-written" && stub) return stub.location
 
   // If an earlier project throws after this one has changed the state, that state is the more likely cause.
   const hasActed = callTrace?.acted.some((part) => code.findPart(part) !== undefined) === true
-  const isLearners = isInProjects && !isGiven(location.file)
-  if (isLearners && (location.file.startsWith(folder) || !hasActed)) return location
+  const isStudents = isInProjects && !isGiven(location.file)
+  if (isStudents && (location.file.startsWith(folder) || !hasActed)) return location
 
   const { functions, file } = findSuspects(outcome, check, code)
   const [only] = functions

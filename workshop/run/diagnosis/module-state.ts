@@ -2,7 +2,7 @@
 import { skeletonOf } from "../../course/skeletons.ts"
 import type { Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { LearnerCode } from "./student-code.ts"
+import { StudentCode } from "./student-code.ts"
 import type { Location } from "../../lib/location.ts"
 
 /**
@@ -17,12 +17,12 @@ const statePatterns = [
   /^(\w+) = (?:\[\]|\{\}|set\(|dict\()/, // Python
 ]
 
-/** The variables that the learner has added outside any function. Those that can be assigned come first. */
+/** The variables that the student has added outside any function. Those that can be assigned come first. */
 export function stateInModules(
   stage: Stage,
   tree = root,
 ): readonly { readonly name: string; readonly location: Location }[] {
-  const lines = new LearnerCode(stage, tree).lines
+  const lines = new StudentCode(stage, tree).lines
   return statePatterns.flatMap((pattern) =>
     lines.flatMap(({ file, text, location }) => {
       const name = pattern.exec(text)?.[1]

@@ -40,7 +40,7 @@ export function declaredIn({ text }: Line): string | undefined {
   return [topLevelDeclaration, ...memberDeclarations].map((pattern) => pattern.exec(text)?.[1]).find(Boolean)
 }
 
-/** The lines of those files that are the learner's to write. */
+/** The lines of those files that are the student's to write. */
 export function linesIn(
   stage: Stage,
   files: Iterable<readonly [string, string | Buffer]>,
@@ -50,8 +50,8 @@ export function linesIn(
   const lines: Line[] = []
 
   for (const [file, contents] of files) {
-    const isLearners = foreign === undefined ? !isGiven(file) : file === foreign
-    if (!isLearners) continue
+    const isStudents = foreign === undefined ? !isGiven(file) : file === foreign
+    if (!isStudents) continue
 
     let owner = ""
     let table: string | undefined
@@ -66,8 +66,8 @@ export function linesIn(
   return lines
 }
 
-/** A learner's files for one project. */
-export class LearnerCode {
+/** A student's files for one project. */
+export class StudentCode {
   readonly tree: string
   readonly lines: readonly Line[]
 
@@ -76,7 +76,7 @@ export class LearnerCode {
     this.lines = linesIn(stage, readFiles(ownFiles(stage, tree), tree), tree)
   }
 
-  /** A declaration at the top of a file. The learner may have moved it out of `file`. */
+  /** A declaration at the top of a file. The student may have moved it out of `file`. */
   findTopLevel(name: string, file: string): Line | undefined {
     const found = this.lines.filter(({ text }) => topLevelDeclaration.exec(text)?.[1] === name)
     return found.find((line) => line.file === file) ?? found[0]

@@ -7,7 +7,7 @@ import { prefer } from "../../lib/prefer.ts"
 import type { CallTrace } from "../../suite/protocol.ts"
 import { brokenRules, type CheckOutcome, type SuiteOutcome } from "../outcome.ts"
 import { Evidence } from "./evidence.ts"
-import type { LearnerCode, Line } from "./student-code.ts"
+import type { StudentCode, Line } from "./student-code.ts"
 import type { Task } from "./tasks.ts"
 
 const emptyCallTrace: CallTrace = { called: [], events: [], acted: [] }
@@ -18,7 +18,7 @@ export interface Suspects {
   readonly file: string | undefined
 }
 
-export function findSuspects(outcome: SuiteOutcome, check: CheckOutcome, code: LearnerCode): Suspects {
+export function findSuspects(outcome: SuiteOutcome, check: CheckOutcome, code: StudentCode): Suspects {
   const { callTrace = emptyCallTrace, functionName = "" } = check.failure ?? {}
   const evidence = new Evidence(outcome, check, code)
 
@@ -83,7 +83,7 @@ function responsibleFor(evidence: Evidence, task: Task, callTrace: CallTrace): r
   const ran = evidence.ranIn(callTrace)
   if (functions.some((line) => ran.includes(line))) return functions
 
-  // The learner may have split the task, and kept its name for one of the halves.
+  // The student may have split the task, and kept its name for one of the halves.
   const added = evidence.addedBeside(task)
   if (added.length > 0) {
     const acting = added.filter((line) => ran.includes(line))
@@ -102,7 +102,7 @@ function rivalsOf(
   tasks: readonly Task[],
   callTrace: CallTrace,
 ): readonly Line[] {
-  // A part that the learner has added may have any job.
+  // A part that the student has added may have any job.
   const ran = evidence.ranIn(callTrace)
   const added = ran.filter((line) => evidence.isAdded(line))
 

@@ -3,13 +3,13 @@ import { languageOf } from "../../course/project-files.ts"
 import { rulesIn } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
 import { skeletonIn } from "../language.ts"
-import { declaredIn, linesIn, type LearnerCode, type Line } from "./student-code.ts"
+import { declaredIn, linesIn, type StudentCode, type Line } from "./student-code.ts"
 
 export interface Task {
   readonly file: string
   /** The declaration at the top of the file that has the function, or is it. */
   readonly owner: string
-  /** For a handler, this is the type of its event. `undefined` if the learner is to add the function, and name it. */
+  /** For a handler, this is the type of its event. `undefined` if the student is to add the function, and name it. */
   readonly name: string | undefined
   /** The name that its stub reports. A check calls it by that name, if it calls it at all. */
   readonly label: string | undefined
@@ -47,8 +47,8 @@ function tableListing(skeleton: readonly Line[], name: string): Line["table"] {
   return listing?.table
 }
 
-/** The learner's function for a task, if it still has the skeleton's name. */
-export function findTask(code: LearnerCode, { file, owner, name }: Task): Line | undefined {
+/** The student's function for a task, if it still has the skeleton's name. */
+export function findTask(code: StudentCode, { file, owner, name }: Task): Line | undefined {
   const declaration = code.findTopLevel(owner, file)
   if (!declaration || name === undefined) return undefined
   return name === owner ? declaration : code.findMember(declaration, name)?.line

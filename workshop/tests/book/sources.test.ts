@@ -12,15 +12,15 @@ function courseWith(files: Readonly<Record<string, string>>): string {
   return folder
 }
 
-test("a learner's code, plan and notes are not among the book's sources", () => {
-  const learner = courseWith({
+test("a student's code, plan and notes are not among the book's sources", () => {
+  const student = courseWith({
     "NOTES.md": "<div>",
     "docs/learn/notes.md": "<div>",
     "projects/03-planning/PLAN.md": "<div>",
     "projects/04-the-log/notes.md": "<div>",
     "projects/04-the-log/index.ts": "const const",
   })
-  const sources = bookSources(learner)
+  const sources = bookSources(student)
 
   expect([...sources.keys()].filter((path) => /notes/i.test(path))).toEqual([])
   expect(sources.get("projects/03-planning/PLAN.md")).toBe(skeletonOf("projects/03-planning/PLAN.md"))

@@ -12,16 +12,16 @@ const clone = new SharedClone()
 const examples = documents(clone.path).flatMap(examplesIn)
 
 function cloneWithBug(id: string): SharedClone {
-  const learner = new SharedClone()
+  const student = new SharedClone()
   const { stage, bug } = findBug(id)
-  for (const { name } of parseStages("3-7")) learner.solve(name)
+  for (const { name } of parseStages("3-7")) student.solve(name)
 
   for (const edit of bug.edit) {
     const path = `projects/${stage.name}/${edit.file ?? "index.ts"}`
-    learner.write(path, applyEdits(learner.read(path), [edit], path))
+    student.write(path, applyEdits(student.read(path), [edit], path))
   }
 
-  return learner
+  return student
 }
 
 /** Each command runs once, even if several documents show it. */

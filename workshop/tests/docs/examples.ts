@@ -15,7 +15,7 @@ export interface Example {
   readonly command: string
   readonly shown: string
   readonly code: number
-  /** The learner has finished projects 3 to 7, with this planted bug. */
+  /** The student has finished projects 3 to 7, with this planted bug. */
   readonly bug: string | undefined
 }
 

@@ -1,4 +1,4 @@
-/** A win, replayed on a learner's own Raft. */
+/** A win, replayed on a student's own Raft. */
 import { expect, test } from "vitest"
 import * as z from "zod"
 import { levels } from "../../game/levels/index.ts"
@@ -28,7 +28,7 @@ async function serve() {
 
 const verdict = z.object({ outcome: z.string(), text: z.string() })
 
-test("the verdict follows the learner's code: unwritten, right, flawed, throwing, endless, and right again", async () => {
+test("the verdict follows the student's code: unwritten, right, flawed, throwing, endless, and right again", async () => {
   const post = await serve()
   const judge = async (level = "yesterdays-vote"): Promise<string> => {
     const { outcome, text } = verdict.parse(await post("yours", level))

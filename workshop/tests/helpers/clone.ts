@@ -99,7 +99,7 @@ export function childEnvironment(): NodeJS.ProcessEnv {
   return { ...Object.fromEntries(inherited), NO_COLOR: "1" }
 }
 
-/** The caches in `.workshop` that clones can reuse. They hold none of a learner's results. */
+/** The caches in `.workshop` that clones can reuse. They hold none of a student's results. */
 const caches = ["command", "linked", "suites", "zod", "outlines.bin"]
 
 const notCopied = [".git", "node_modules", "projects", "data", "private"]
@@ -129,7 +129,7 @@ function removeAllExcept(folder: string, kept: readonly string[]): void {
 }
 
 /**
- * A copy of this repository, including uncommitted changes, but with the skeletons in place of what a learner has
+ * A copy of this repository, including uncommitted changes, but with the skeletons in place of what a student has
  * written. Create it at the top of a test file. It is removed after the last test.
  *
  * What one test changes in it, the next one sees. Use a `Clone`, unless the copy is prepared once for all tests.
@@ -147,7 +147,7 @@ export class SharedClone extends Repository {
 }
 
 /**
- * A shared copy that is reset, so that each test begins as a new learner: with the skeletons, no saved results, and no
+ * A shared copy that is reset, so that each test begins as a new student: with the skeletons, no saved results, and no
  * new files at the top. A test that changes the course itself, such as a solution, must undo that.
  */
 export class Clone extends SharedClone {

@@ -6,7 +6,7 @@ import { root } from "../../lib/root.ts"
 import { sceneStorage } from "../../raft/scenes/saved-scenes.ts"
 import { makeFolder } from "./folder.ts"
 
-// Commands save counterexamples as scenes. In a test that imports this file, they must not replace the learner's.
+// Commands save counterexamples as scenes. In a test that imports this file, they must not replace the student's.
 sceneStorage.folder = makeFolder()
 
 export interface CommandResult {

@@ -42,7 +42,7 @@ async function open(address: string, options: BrowserContextOptions = {}): Promi
 }
 
 /**
- * Runs `workshop lab` until the test ends, for a learner who has written project 7.
+ * Runs `workshop lab` until the test ends, for a student who has written project 7.
  * @returns the page's URL
  */
 function startLab(...options: readonly string[]): Promise<string> {

@@ -13,7 +13,7 @@ import { describeEnding, firstDifference, notesBefore } from "../../lab/replay-d
 
 const testing = await linkTesting(referenceSource)
 
-/** The scenes that a learner's projects 4 to 7 can play, each with its replay on the Raft that its notes describe. */
+/** The scenes that a student's projects 4 to 7 can play, each with its replay on the Raft that its notes describe. */
 const annotatedScenes: { readonly name: string; readonly scene: Scene; readonly annotated: Replay }[] = []
 
 for (const [name, scene] of Object.entries(courseScenes())) {

@@ -133,7 +133,7 @@ test("a hunk that has only context lines is kept, and needs a person if those li
 
 const clone = new SharedClone()
 
-test("a stale bug is reported with its file and line, and not as the learner's fault", async () => {
+test("a stale bug is reported with its file and line, and not as the student's fault", async () => {
   clone.write(election, clone.read(election).replace(variable, "renamedInATest"))
   const named = /tests\/07-leader-election\/bugs\.diff:\d+: vote-twice does not fit solutions\/07/
 

@@ -1,4 +1,4 @@
-/** Which failure a learner is shown, and which line it points to. */
+/** Which failure a student is shown, and which line it points to. */
 import { describe, expect, test } from "vitest"
 import { parseStage } from "../../course/stages.ts"
 import { layOut } from "../../run/code-source.ts"

@@ -18,7 +18,7 @@ import { addPrivateFiles } from "../classroom/leaks.ts"
 import { browserTest, hasBrowser, laptop, launchBrowser, outOfSightScript, phone } from "../helpers/browser.ts"
 import { hangTimeoutMs, SharedClone, Terminal } from "../helpers/clone.ts"
 
-/** Its folder has a # in its name, so the tests fail if private files or a learner's work cause a build. */
+/** Its folder has a # in its name, so the tests fail if private files or a student's work cause a build. */
 const clone = new SharedClone()
 const newcomer = new SharedClone()
 const introduction = "docs/learn/introduction.html"
@@ -75,7 +75,7 @@ async function visit(path: string, options: BrowserContextOptions): Promise<Page
   return page
 }
 
-test("it opens at the project that the learner works on, and serves nothing else of the clone", async () => {
+test("it opens at the project that the student works on, and serves nothing else of the clone", async () => {
   expect(firstPage).toBe(addressOf("projects/04-the-log/"))
 
   const secrets = ["private/README.md", "private/", "submissions/ada/projects/04-the-log/index.ts", "NOTES.html"]
@@ -177,7 +177,7 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
   })
 
   browserTest(
-    "the game has the book's header and colours, uses the learner's Raft, and leads to a project",
+    "the game has the book's header and colours, uses the student's Raft, and leads to a project",
     async () => {
       const page = await visit("lab/play.html#late-post", { viewport, colorScheme: "dark" })
       const look = async () => ({

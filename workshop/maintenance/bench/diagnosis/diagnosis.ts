@@ -49,7 +49,7 @@ const hashOf = ({ id }: Bug): number => createHash("sha256").update(id).digest()
 /** Half of the bugs are never listed, so that nobody fits the screen to them. Their figures are the ones to report. */
 export const isHeldOut = (bug: Bug): boolean => hashOf(bug) % 2 === 1
 
-/** The bugs that a learner could make in a project's core, shuffled. */
+/** The bugs that a student could make in a project's core, shuffled. */
 export function questionsOf(stage: Stage): readonly Question[] {
   const isInGivenCode = ({ edit }: Bug): boolean => edit.some(({ file }) => file?.startsWith("given/"))
   return loadMutants(stage)

@@ -1,4 +1,4 @@
-/** Makes a planted bug look like a learner's work: the reference solution with the bug, in `projects/`. */
+/** Makes a planted bug look like a student's work: the reference solution with the bug, in `projects/`. */
 import { readSkeletons } from "../../../course/skeletons.ts"
 import { folder, type Stage } from "../../../course/stages.ts"
 import { readFiles, sourcesIn } from "../../../lib/files.ts"

@@ -6,7 +6,7 @@ import { codeSourceFor } from "../../../run/code-source.ts"
 import { brokenRules, nextToFix, type SuiteOutcome } from "../../../run/outcome.ts"
 import { locationToFix } from "../../../run/diagnosis/location-to-fix.ts"
 import type { SuiteRunner } from "../../../run/suite-runner.ts"
-import { inRunningOrder, learnerOptions } from "../../../run/test-session.ts"
+import { inRunningOrder, studentOptions } from "../../../run/test-session.ts"
 import type { Bug } from "../../../suite/mutants.ts"
 import type { CheckInfo } from "../../../suite/protocol.ts"
 import { leadsTo } from "./functions.ts"
@@ -40,7 +40,7 @@ export async function runCore(runner: SuiteRunner, stage: Stage, bug: Bug, work:
 
   const checks = await runner.test(stage, codeSourceFor(work.subject, stage, "reference"), {
     select: (all) => inRunningOrder(stage, all.filter(isInCore)),
-    ...learnerOptions,
+    ...studentOptions,
     triesAlone: 1,
   })
   return { stage, subject: "mine", checks }

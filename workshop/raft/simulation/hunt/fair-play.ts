@@ -1,5 +1,5 @@
 /**
- * A nemesis is a learner's function that attacks a simulated cluster. This file lets it do only what Raft must
+ * A nemesis is a student's function that attacks a simulated cluster. This file lets it do only what Raft must
  * tolerate.
  */
 

@@ -13,7 +13,7 @@ const loadShared = memoize(async () => {
 })
 
 /**
- * A ticket, its Raft, and our simulator. None of it depends on the learner's code, so a seed means the same for
+ * A ticket, its Raft, and our simulator. None of it depends on the student's code, so a seed means the same for
  * everybody.
  */
 export async function loadTicket(name: TicketName): Promise<Omit<Contest, "nemesis"> & { readonly name: TicketName }> {

@@ -1,5 +1,5 @@
 /**
- * Judges a learner's nemesis against a ticket, for project 9's suite and for `workshop hunt`. A ticket is a Raft with a
+ * Judges a student's nemesis against a ticket, for project 9's suite and for `workshop hunt`. A ticket is a Raft with a
  * hidden bug, and its leads are what must happen before the bug can do harm.
  */
 

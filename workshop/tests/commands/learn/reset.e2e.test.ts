@@ -1,4 +1,4 @@
-/** `reset` and `start --language` replace a learner's files. Whatever they replace can be brought back. */
+/** `reset` and `start --language` replace a student's files. Whatever they replace can be brought back. */
 import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"

@@ -1,6 +1,6 @@
 /**
- * Follows learners who do what the progress overview (the "overview") and the hints say. `verify` proves that this works
- * in every project; these tests check what the learners see.
+ * Follows students who do what the progress overview (the "overview") and the hints say. `verify` proves that this works
+ * in every project; these tests check what the students see.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -98,7 +98,7 @@ test("of the hints for a check, those for its last step come first", () => {
   expect(titles).toEqual(["applying", "did the message match?"])
 })
 
-test("a run of one group does not send a learner to a later step, or into optional work", async () => {
+test("a run of one group does not send a student to a later step, or into optional work", async () => {
   clone.solve("10-the-system")
   for (const file of ["journal.ts", "replica.ts"].map((name) => `projects/10-the-system/${name}`)) {
     clone.write(file, skeletonOf(file))
@@ -133,7 +133,7 @@ test("a failure that names a rule is about that rule, whichever its check cites"
   expect(rulesNamedBy("8")).toEqual([10, 13])
 })
 
-test("a learner can begin at project 8, and is told how long their search took to find Figure 8", async () => {
+test("a student can begin at project 8, and is told how long their search took to find Figure 8", async () => {
   clone.solve("08-testing")
   await clone.expectSuccess("test 8c.15", /Your search needed \d+ schedules to find Figure 8/)
 })

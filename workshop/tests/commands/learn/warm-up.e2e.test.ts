@@ -75,7 +75,7 @@ test("a function that is begun, but for which ours runs, is named; an untouched 
   expect(await clone.expectFailure("test 5a.1", "Project 5")).not.toMatch(/describe|isQuorum|in place of/)
 })
 
-test("our workflows run until a learner has written something or chosen a route", async () => {
+test("our workflows run until a student has written something or chosen a route", async () => {
   const args = ["--import", "tsx", "workshop/maintenance/whose-repository.ts"]
   const whose = (): string => execFileSync(process.execPath, args, { cwd: clone.path, encoding: "utf8" }).trim()
 

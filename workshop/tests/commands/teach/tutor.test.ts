@@ -5,7 +5,7 @@ import { addTutorFiles } from "../../../commands/teach/tutor.ts"
 import { filesIn, writeFiles } from "../../../lib/files.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 
-test("tutor writes instructions for a full clone, can run twice, and never overwrites a learner's file", () => {
+test("tutor writes instructions for a full clone, can run twice, and never overwrites a student's file", () => {
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true)
   onTestFinished(() => write.mockRestore())
 
@@ -15,15 +15,15 @@ test("tutor writes instructions for a full clone, can run twice, and never overw
   expect(addTutorFiles(tree)).toBe(false)
   expect(filesIn(".", tree)).toEqual(["CLAUDE.md"])
 
-  // The learner adds the sentence that the refusal suggests.
+  // The student adds the sentence that the refusal suggests.
   const printed = write.mock.calls.join()
   const suggestion = /Read .* here\./.exec(printed)?.[0] ?? ""
-  const learnersFile = `mine\n${suggestion}\n`
-  writeFiles(tree, [["CLAUDE.md", learnersFile]])
+  const studentsFile = `mine\n${suggestion}\n`
+  writeFiles(tree, [["CLAUDE.md", studentsFile]])
 
   expect(addTutorFiles(tree)).toBe(true)
   expect(addTutorFiles(tree)).toBe(true)
-  expect(read("CLAUDE.md")).toEqual(learnersFile)
+  expect(read("CLAUDE.md")).toEqual(studentsFile)
   expect(filesIn(".", tree)).toEqual([".github/copilot-instructions.md", "AGENTS.md", "CLAUDE.md"])
   expect(read("AGENTS.md")).toContain("`solutions/`, `tests/`")
   expect(read("AGENTS.md")).not.toMatch(/sealed|kit\.json|<!--/)

@@ -2,7 +2,7 @@
 import { beforeEach, expect, test } from "vitest"
 import { adviceFor } from "../../../../projects/11-the-rest-of-raft/given/internal/folder/advice.ts"
 import { freePort } from "../../../lib/ports.ts"
-import { withoutOperatorAdvice } from "../../../raft/cluster/learner-data.ts"
+import { withoutOperatorAdvice } from "../../../raft/cluster/student-data.ts"
 import { Clone, Terminal } from "../../helpers/clone.ts"
 import { freeClusterPort } from "../../helpers/cluster-port.ts"
 

@@ -145,7 +145,7 @@ test.each<readonly [string, (seen: Seen) => unknown]>([
   ],
   ["read only", ({ sent }) => sent.map((message) => Object.assign(message, { term: 9 }))],
 ])("an unfair nemesis is stopped: %s", (why, cheat) => {
-  const nemesis = withFairPlay(() => cheat as ReturnType<CreateNemesis>) // what a learner's types cannot prevent
+  const nemesis = withFairPlay(() => cheat as ReturnType<CreateNemesis>) // what a student's types cannot prevent
   expect(() => hunting.hunt({ seed: 1, servers: 3, raft: correct, nemesis })).toThrow(why)
 })
 

@@ -1,4 +1,4 @@
-/** Runs the suites on code such as learners write: with typical mistakes, or with nothing but a project's core. */
+/** Runs the suites on code such as students write: with typical mistakes, or with nothing but a project's core. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, expect, onTestFinished, test } from "vitest"
@@ -19,8 +19,8 @@ import { makeFolder } from "../helpers/folder.ts"
 
 const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), "utf8"), path)
 
-/** Typical learner mistakes: changes to the reference solutions, each with a check that must fail and its expected message. */
-const mistakes = changesIn("tests/learners.diff")
+/** Typical student mistakes: changes to the reference solutions, each with a check that must fail and its expected message. */
+const mistakes = changesIn("tests/student-mistakes.diff")
 
 const runner = new SuiteRunner({ reuse: true })
 afterAll(() => runner.close())

@@ -1,5 +1,5 @@
 /**
- * A learner changes the code between runs, and switches between theirs and ours. Each version may store data in its own
+ * A student changes the code between runs, and switches between theirs and ours. Each version may store data in its own
  * way, or store it wrongly. The servers cannot tell such data from a damaged disk, so the commands remember which code
  * wrote it.
  */
