@@ -1,5 +1,5 @@
 name: How long it took
-description: Tell us how long a project or its core took you. Until we hear from students, the hours in the specs are only estimates.
+description: Tell us how long a project or its required work took you. Until we hear from students, the hours in the specs are only estimates.
 body:
   - type: dropdown
     id: project
@@ -20,17 +20,17 @@ body:
     validations:
       required: true
   - type: input
-    id: core
+    id: required work
     attributes:
-      label: Hours for the core
-      description: From opening the spec to "the core is done", excluding breaks.
+      label: Hours for the required work
+      description: From opening the spec to "the required work is done", excluding breaks.
       placeholder: "2.5"
     validations:
       required: true
   - type: input
-    id: further
+    id: optional
     attributes:
-      label: Hours beyond the core (and for which parts)
+      label: Hours beyond the required work (and for which parts)
   - type: dropdown
     id: where
     attributes:

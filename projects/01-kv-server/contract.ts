@@ -28,7 +28,7 @@ export interface Server {
   close(): Promise<void>
 }
 
-// ---- You can stop reading here: the core needs none of the rest. ----
+// ---- You can stop reading here: the required work needs none of the rest. ----
 
 /** Plain JSON data. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }

@@ -24,7 +24,7 @@ const overflow = "ERR increment or decrement would overflow"
 const max = "9223372036854775807"
 const min = "-9223372036854775808"
 
-/** A command that the core defines, with the right number of arguments. */
+/** A command that the required work defines, with the right number of arguments. */
 function anyCommand(random: Random): Command {
   const key = () => random.pick(["a", "b", "ab", "10", "9"])
   const value = () => random.pick(["0", "1", "-1", "30", "", "x", "X y"])

@@ -29,7 +29,7 @@ const paceSlack = 0.15
 
 /**
  * Returns a function to call for each of the next `total` operations. It fails as soon as the clock is too far behind
- * to finish in time. The core allows a slow clock, which would otherwise use up the time limit in every run of the
+ * to finish in time. The required work allows a slow clock, which would otherwise use up the time limit in every run of the
  * suite.
  */
 function createPacer(total: number, scenario: string): () => void {

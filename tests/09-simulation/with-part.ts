@@ -9,18 +9,18 @@ const parts = {
 }
 
 /**
- * Defines the same check twice: in the core (the required part of the project), where it runs with our `timers.ts` and
- * `disk.ts`, and as optional further work, with the student's own version of one of them.
- * @param further  which of the two that is, and the id of the second check
+ * Defines the same check twice: in the required work (the required part of the project), where it runs with our `timers.ts` and
+ * `disk.ts`, and as optional optional work, with the student's own version of one of them.
+ * @param optional  which of the two that is, and the id of the second check
  */
 export function checkWithPart(
   id: string,
   rules: readonly number[],
-  further: { readonly part: keyof typeof parts; readonly id: string },
+  optional: { readonly part: keyof typeof parts; readonly id: string },
   title: string,
   body: () => void,
 ): void {
-  const { rule, name } = parts[further.part]
+  const { rule, name } = parts[optional.part]
   check(id, rules, title, body)
-  check(further.id, [...rules, rule], `with your \`${name}\`: ${title}`, body)
+  check(optional.id, [...rules, rule], `with your \`${name}\`: ${title}`, body)
 }

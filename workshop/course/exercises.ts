@@ -12,7 +12,7 @@ export interface Exercise {
   readonly file: string
   /** The page with its rules, in the same folder. */
   readonly page: string
-  /** Whether it is part of the project's core. If not, it earns no marks, and `grade` does not run it. */
+  /** Whether it is part of the project's required work. If not, it earns no marks, and `grade` does not run it. */
   readonly isRequired: boolean
 }
 

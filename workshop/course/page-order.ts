@@ -2,7 +2,7 @@
  * The order in which a student who follows the spec can make checks pass. `verify/lesson-steps.ts` proves it. A "step" here is
  * a section of the spec that has rules, and a "group" is the checks whose ids begin alike, such as `4c`.
  */
-import { groupOf } from "./core.ts"
+import { groupOf } from "./required.ts"
 import type { Hint, Spec } from "./spec.ts"
 
 export interface OrderedCheck {
@@ -32,11 +32,11 @@ export const firstLessonStepOf = (spec: Rules, group: string): number => stepsOf
 /** A group that has no rules of its own, such as one of corner cases, follows the groups with earlier letters. */
 function stepsOfGroup({ rules }: Rules, group: string): readonly number[] {
   const inGroup = rules.filter((rule) => rule.group === group)
-  const core = inGroup.filter(({ isFurther }) => !isFurther)
-  if (core.length > 0) return core.map(({ step }) => step)
+  const required = inGroup.filter(({ isOptional }) => !isOptional)
+  if (required.length > 0) return required.map(({ step }) => step)
   if (inGroup.length > 0) return inGroup.map(({ step }) => step)
 
-  const previous = rules.findLast((rule) => rule.group < group && !rule.isFurther)
+  const previous = rules.findLast((rule) => rule.group < group && !rule.isOptional)
   return previous ? [previous.step] : []
 }
 
@@ -73,7 +73,7 @@ export function waitsFor<C extends OrderedCheck>(
 
 /**
  * The hints for the rules that a check has found broken. Those for its own group's rules come first, and then those for
- * the last step, since the rules of earlier steps have passed their own checks. For the same reason, the core's rules
+ * the last step, since the rules of earlier steps have passed their own checks. For the same reason, the required rules
  * do not count beside an optional one.
  */
 export function hintsFor(
@@ -81,7 +81,7 @@ export function hintsFor(
   check: Omit<OrderedCheck, "timeFactor">,
 ): readonly Hint[] {
   const named = rules.filter(({ number }) => check.rules.includes(number))
-  const optional = named.filter(({ isFurther }) => isFurther)
+  const optional = named.filter(({ isOptional }) => isOptional)
   const cited = optional.length > 0 ? optional : named
 
   const group = groupOf(check)

@@ -8,7 +8,7 @@
  * - An exercise's checks run a bundle of its file, which no other check loads: see ADR 57.
  */
 import { join } from "node:path"
-import { isFurther } from "../course/core.ts"
+import { isOptional } from "../course/required.ts"
 import { isInAnotherLanguage } from "../course/project-files.ts"
 import { readSpec } from "../course/spec.ts"
 import { folder, type Stage } from "../course/stages.ts"
@@ -67,7 +67,7 @@ export async function bundleForChecks(
       const noFallbackIn = [...new Set(unfinishedTested.map(({ file }) => file))]
       const build = await bundle(noFallbackIn, filesFromReference)
 
-      // Chapters are independent by their spec. But a student's core may rely on details of their own optional parts.
+      // Chapters are independent by their spec. But a student's required work may rely on details of their own optional parts.
       // So if the mix with ours does not compile, the check keeps the usual build, and otherwise it may fall back to
       // it.
       if (filesFromReference.length === 0 || readSpec(stage).hasChapters) byCheck[id] = build
@@ -78,7 +78,7 @@ export async function bundleForChecks(
   return { ...usualBuild, byCheck }
 }
 
-/** Bundles an exercise on the project's core. Like the core's own checks, it gets our optional parts. */
+/** Bundles an exercise on the project's required work. Like the required work's own checks, it gets our optional parts. */
 async function bundleExercise(
   exercise: Exercise,
   source: CodeSource,
@@ -132,7 +132,7 @@ async function finishedParts(stage: Stage, source: CodeSource): Promise<readonly
   return replaceable.map(({ file }) => file)
 }
 
-/** The files whose parts must have no effect on a check: other chapters, or for a check of the core, all of them. */
+/** The files whose parts must have no effect on a check: other chapters, or for a check of the required work, all of them. */
 function partsKeptOut(
   stage: Stage,
   parts: readonly OptionalPart[],
@@ -140,7 +140,7 @@ function partsKeptOut(
   rules: readonly number[],
 ): readonly string[] {
   const spec = readSpec(stage)
-  if (!spec.hasChapters && isFurther(spec, { rules })) return []
+  if (!spec.hasChapters && isOptional(spec, { rules })) return []
   return parts.filter(({ group }) => !tested.some((part) => part.group === group)).map(({ file }) => file)
 }
 

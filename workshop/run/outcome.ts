@@ -1,5 +1,5 @@
 /** The results of a suite, and which failure the student should look at next. */
-import { groupOf, pointsOf, splitCore, type CoreAndFurther } from "../course/core.ts"
+import { groupOf, pointsOf, splitRequired, type RequiredAndOptional } from "../course/required.ts"
 import { inPageOrder, lessonStepOf, waitsFor, type OrderedCheck } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
@@ -35,23 +35,23 @@ export const doesNotLoad = ({ checks }: SuiteOutcome): boolean =>
 export function splitOutcome({
   stage,
   checks,
-}: SuiteOutcome): CoreAndFurther<CheckOutcome & { readonly passed: boolean }> {
+}: SuiteOutcome): RequiredAndOptional<CheckOutcome & { readonly passed: boolean }> {
   const results = checks.map((check) => ({ ...check, passed: !check.failure }))
-  return splitCore(readSpec(stage), results)
+  return splitRequired(readSpec(stage), results)
 }
 
-/** Whether every core check that ran has passed and no optional part is implemented incorrectly. */
+/** Whether every required check that ran has passed and no optional part is implemented incorrectly. */
 export const passes = (outcome: SuiteOutcome): boolean => failuresOf(outcome).length === 0
 
 /**
- * The failures that make a run fail. Optional parts may be unwritten, and a student's core function may break its
+ * The failures that make a run fail. Optional parts may be unwritten, and a student's required function may break its
  * optional rules.
  */
 export function failuresOf(outcome: SuiteOutcome): readonly CheckOutcome[] {
-  const { core, further } = splitOutcome(outcome)
+  const { required, optional } = splitOutcome(outcome)
   return [
-    ...core.filter(({ passed }) => !passed),
-    ...further.filter((check) => isWrong(check) && countsIfWrong(outcome, check)),
+    ...required.filter(({ passed }) => !passed),
+    ...optional.filter((check) => isWrong(check) && countsIfWrong(outcome, check)),
   ]
 }
 
@@ -62,23 +62,23 @@ export function failuresOf(outcome: SuiteOutcome): readonly CheckOutcome[] {
 export function countsIfWrong({ stage, subject }: SuiteOutcome, { rules }: CheckOutcome): boolean {
   return (
     subject === "reference" ||
-    !readSpec(stage).rules.some((rule) => rule.isInCoreFunction && rules.includes(rule.number))
+    !readSpec(stage).rules.some((rule) => rule.isInRequiredFunction && rules.includes(rule.number))
   )
 }
 
 /**
- * The failure to fix next. The core comes first. Optional parts can be written in any order, so of those, one that has
+ * The failure to fix next. The required work comes first. Optional parts can be written in any order, so of those, one that has
  * been begun comes first.
  */
 export function nextToFix(outcome: SuiteOutcome): CheckOutcome | undefined {
-  const { core, further } = splitOutcome(outcome)
+  const { required, optional } = splitOutcome(outcome)
 
   const begun = new Set(failuresOf(outcome).map(groupOf))
-  const inBegunParts = further.filter((check) => begun.has(groupOf(check)) && countsIfWrong(outcome, check))
+  const inBegunParts = optional.filter((check) => begun.has(groupOf(check)) && countsIfWrong(outcome, check))
   return (
-    mostTelling(outcome, core) ??
+    mostTelling(outcome, required) ??
     mostTelling(outcome, inBegunParts) ??
-    mostTelling(outcome, further) ??
+    mostTelling(outcome, optional) ??
     failuresOf(outcome)[0]
   )
 }
@@ -170,19 +170,19 @@ export type NextAction =
   | { readonly kind: "fix"; readonly check: CheckOutcome }
   /** The run was of some groups, and its first failure needs a step that comes after that of `first`. */
   | { readonly kind: "later"; readonly check: CheckOutcome; readonly first: CheckInfo }
-  /** The core passes, and the optional checks that fail are not due. */
+  /** The required work passes, and the optional checks that fail are not due. */
   | { readonly kind: "optional"; readonly check: CheckOutcome }
   | { readonly kind: "nothing" }
 
 /**
  * @param only  the checks and groups that were asked for; empty for all
- * @param open  the core's checks that have not passed and were not in this run
+ * @param open  the required checks that have not passed and were not in this run
  */
 export function whatIsNext(outcome: SuiteOutcome, only: readonly string[], open: readonly CheckInfo[]): NextAction {
   const check = nextToFix(outcome)
   if (!check) return { kind: "nothing" }
   if (only.includes(check.id) || doesNotLoad(outcome)) return { kind: "fix", check }
-  if (passes(outcome) && splitOutcome(outcome).core.length > 0) return { kind: "optional", check }
+  if (passes(outcome) && splitOutcome(outcome).required.length > 0) return { kind: "optional", check }
 
   const first = waitsFor(readSpec(outcome.stage), check, open)
   return first ? { kind: "later", check, first } : { kind: "fix", check }
@@ -190,15 +190,15 @@ export function whatIsNext(outcome: SuiteOutcome, only: readonly string[], open:
 
 interface CheckJson extends Pick<CheckInfo, "id" | "title" | "points"> {
   status: "failed" | "passed"
-  further?: true
+  optional?: true
   undecided?: true
   passesAlone?: true
   message?: string
 }
 
-function checkToJson({ id, title, points, failure, passesAlone }: CheckOutcome, isFurther: boolean): CheckJson {
+function checkToJson({ id, title, points, failure, passesAlone }: CheckOutcome, isOptional: boolean): CheckJson {
   const json: CheckJson = { id, title, status: failure ? "failed" : "passed", points }
-  if (isFurther) json.further = true
+  if (isOptional) json.optional = true
   if (isUndecided(failure)) json.undecided = true
   if (passesAlone) json.passesAlone = true
   if (failure) {
@@ -211,8 +211,8 @@ export type OutcomeJson = ReturnType<typeof toJson>
 
 /** The format of `--json`. In `tests`, `points` is what a check is worth, whether or not it passes. */
 export function toJson(outcome: SuiteOutcome) {
-  const further = new Set(splitOutcome(outcome).further.map(({ id }) => id))
-  const tests = outcome.checks.map((check) => checkToJson(check, further.has(check.id)))
+  const optional = new Set(splitOutcome(outcome).optional.map(({ id }) => id))
+  const tests = outcome.checks.map((check) => checkToJson(check, optional.has(check.id)))
 
   const passed = tests.filter(({ status }) => status === "passed")
   return {

@@ -1,6 +1,6 @@
 /** Which projects the student has started and finished, and which one a command means by default. */
 import { passingWork, savedResult } from "./saved-results.ts"
-import { isComplete, splitCore } from "../course/core.ts"
+import { isComplete, splitRequired } from "../course/required.ts"
 import { modifiedAt } from "../lib/files.ts"
 import { foreignSourceOf, ownFiles } from "../course/project-files.ts"
 import { skippedProjects, stagesOnRoute } from "../course/routes.ts"
@@ -11,7 +11,7 @@ import { UsageError } from "../lib/usage-error.ts"
 import { exerciseCheckedBy, exerciseIn, type Exercise } from "../course/exercises.ts"
 
 /**
- * Whether the core has passed with the project's files as they are. Work on other projects and optional parts does not
+ * Whether the required work has passed with the project's files as they are. Work on other projects and optional parts does not
  * change that.
  */
 export function isDone(stage: Stage): boolean {
@@ -22,22 +22,22 @@ export function isDone(stage: Stage): boolean {
 
 /** Like `isDone`, but ignores the project's exercise, which no other project needs. */
 export function canBuildOn(stage: Stage): boolean {
-  return passingWork(stage).some(({ kind }) => kind === "core")
+  return passingWork(stage).some(({ kind }) => kind === "required")
 }
 
 export function isExerciseDone({ stage }: Exercise): boolean {
   return passingWork(stage).some(({ kind }) => kind === "exercise")
 }
 
-/** Whether the core, apart from an exercise, passed in the last run: on the current files, or on an earlier version. */
+/** Whether the required work, apart from an exercise, passed in the last run: on the current files, or on an earlier version. */
 export function wasDone(stage: Stage): "as it is" | "before" | false {
   if (canBuildOn(stage)) return "as it is"
 
   const result = savedResult(stage)
   if (!result) return false
 
-  const { core } = splitCore(readSpec(stage), result.checks)
-  const needed = core.filter((check) => !exerciseCheckedBy(check))
+  const { required } = splitRequired(readSpec(stage), result.checks)
+  const needed = required.filter((check) => !exerciseCheckedBy(check))
   return isComplete(needed) ? "before" : false
 }
 
@@ -63,7 +63,7 @@ export class NothingWritten extends UsageError {
 }
 
 /**
- * Whether there is something to do in a project that has been started: its core, or an optional part that has been
+ * Whether there is something to do in a project that has been started: its required work, or an optional part that has been
  * begun.
  */
 function isInProgress(stage: Stage): boolean {

@@ -23,10 +23,10 @@ export interface StudentProgress {
 
 const currentProgress = (): StudentProgress => ({ route: stagesOnRoute(), passing: passingWork })
 
-/** The projects that `stage` imports, that come after it on the route, and whose cores do not pass yet. */
+/** The projects that `stage` imports, that come after it on the route, and whose required work do not pass yet. */
 export function laterProjects(stage: Stage, { route, passing } = currentProgress(), tree = root): readonly Stage[] {
   const later = route.slice(route.indexOf(stage) + 1)
-  const isDone = (project: Stage): boolean => passing(project).some(({ kind }) => kind === "core")
+  const isDone = (project: Stage): boolean => passing(project).some(({ kind }) => kind === "required")
   return importedStages(stage, tree).filter((project) => later.includes(project) && !isDone(project))
 }
 

@@ -1,5 +1,5 @@
 /** Divides a project into the pieces of work that a student can finish one by one. */
-import { groupOf, isFurther } from "../course/core.ts"
+import { groupOf, isOptional } from "../course/required.ts"
 import { readSpec } from "../course/spec.ts"
 import { folder, type Stage } from "../course/stages.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
@@ -7,9 +7,9 @@ import { optionalPartsOf } from "./compile/optional-parts.ts"
 import { exerciseCheckedBy, exerciseIn } from "../course/exercises.ts"
 
 export interface Work {
-  /** In project 11, each chapter is a core. A core is what later projects need, so here it excludes the exercise. */
-  readonly kind: "core" | "part" | "exercise"
-  /** `core`, a chapter's group such as `11c`, or the file of an optional part or an exercise. */
+  /** In project 11, each chapter counts as required work. Required work is what later projects need, so here it excludes the exercise. */
+  readonly kind: "required" | "part" | "exercise"
+  /** `required`, a chapter's group such as `11c`, or the file of an optional part or an exercise. */
   readonly name: string
   /** The files of other work, relative to the root. Changing them does not undo this work. */
   readonly ignored: readonly string[]
@@ -25,7 +25,7 @@ export async function workIn(stage: Stage, all: readonly CheckInfo[]): Promise<r
   const spec = readSpec(stage)
   const parts = await optionalPartsOf(stage)
   const exercise = exerciseIn(stage)
-  const core = all.filter((check) => !isFurther(spec, check) && !exerciseCheckedBy(check))
+  const required = all.filter((check) => !isOptional(spec, check) && !exerciseCheckedBy(check))
 
   const separateFiles = parts.filter(({ isWholeFile }) => isWholeFile).map(({ file }) => file)
   if (exercise) separateFiles.push(exercise.file)
@@ -38,15 +38,15 @@ export async function workIn(stage: Stage, all: readonly CheckInfo[]): Promise<r
   }
 
   if (spec.hasChapters) {
-    for (const chapter of new Set(core.map(groupOf))) {
-      const checks = core.filter((check) => groupOf(check) === chapter)
+    for (const chapter of new Set(required.map(groupOf))) {
+      const checks = required.filter((check) => groupOf(check) === chapter)
       const files = parts.filter(({ group }) => group === chapter).map(({ file }) => file)
-      add("core", chapter, checks, files)
+      add("required", chapter, checks, files)
     }
     return pieces
   }
 
-  add("core", "core", core, [])
+  add("required", "required", required, [])
   for (const part of parts) {
     const checks = all.filter(({ rules }) => rules.some((rule) => part.rules.includes(rule)))
     add("part", part.file, checks, [part.file])

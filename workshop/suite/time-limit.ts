@@ -26,17 +26,17 @@ interface Timeouts {
 
 const noTimeouts = (): Timeouts => ({ waits: 0, loops: 0, looping: new Set() })
 
-/** Optional work must not shorten the limits of the core's checks, so the two are counted apart. */
-const allTimeouts = perProject(() => ({ core: noTimeouts(), further: noTimeouts() }))
+/** Optional work must not shorten the limits of the required checks, so the two are counted apart. */
+const allTimeouts = perProject(() => ({ required: noTimeouts(), optional: noTimeouts() }))
 
 /**
  * What has timed out so far. One endless loop may be reached by forty checks, so later limits are shorter. A check that
  * reaches such a limit is undecided. Grading never shortens a limit.
  */
 export function timeouts(): Timeouts {
-  const { furtherRules = [] } = settings()
-  const isFurther = running.check.rules.some((rule) => furtherRules.includes(rule))
-  return isFurther ? allTimeouts().further : allTimeouts().core
+  const { optionalRules = [] } = settings()
+  const isOptional = running.check.rules.some((rule) => optionalRules.includes(rule))
+  return isOptional ? allTimeouts().optional : allTimeouts().required
 }
 
 const isTimedByParent = (): boolean => usedTime() !== undefined

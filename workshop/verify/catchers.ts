@@ -1,10 +1,10 @@
 /**
  * Decides which checks must catch a planted bug.
  *
- * A spec's rules are either required (the "core") or optional ("further"). A student whose core checks pass is told
- * "done", so it is not enough that an optional check catches a bug in a core rule.
+ * A spec's rules are either required (the "required") or optional ("optional"). A student whose required checks pass is told
+ * "done", so it is not enough that an optional check catches a bug in a required rule.
  */
-import { furtherRules, isFurther, groupOf } from "../course/core.ts"
+import { optionalRules, isOptional, groupOf } from "../course/required.ts"
 import { isSafetyId } from "../course/safety.ts"
 import type { Spec } from "../course/spec.ts"
 import type { Bug } from "../suite/mutants.ts"
@@ -13,16 +13,16 @@ import type { CheckInfo } from "../suite/protocol.ts"
 export interface PlantedBug extends Bug {
   /** Whether a failure of this check shows that the suite catches the bug. */
   readonly isCatcher: (check: Pick<CheckInfo, "id" | "rules">) => boolean
-  /** Describes those checks: `core check for rule 3 or 4`. */
+  /** Describes those checks: `required check for rule 3 or 4`. */
   readonly catcherDescription: string
 }
 
 /** Adds to a bug which checks count as catching it. Such a check always cites a rule that the bug breaks. */
 export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "hasChapters">): PlantedBug {
-  const further = furtherRules(spec)
-  const brokenCoreRules = spec.rules.filter(({ number }) => bug.breaks.includes(number) && !further.has(number))
+  const optional = optionalRules(spec)
+  const brokenRequiredRules = spec.rules.filter(({ number }) => bug.breaks.includes(number) && !optional.has(number))
 
-  if (brokenCoreRules.length === 0) {
+  if (brokenRequiredRules.length === 0) {
     const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) =>
       !isSafetyId(id) && rules.some((rule) => bug.breaks.includes(rule))
     return { ...bug, isCatcher, catcherDescription: `check for rule ${bug.breaks.join(" or ")}` }
@@ -35,9 +35,9 @@ export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "hasChapters">
   const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) => {
     const isRightKind = needsSafetyCheck ? isSafetyId(id) : !isSafetyId(id)
     if (!isRightKind) return false
-    if (isFurther(spec, { rules })) return false
+    if (isOptional(spec, { rules })) return false
 
-    const cited = brokenCoreRules.filter(({ number }) => rules.includes(number))
+    const cited = brokenRequiredRules.filter(({ number }) => rules.includes(number))
     if (!spec.hasChapters) return cited.length > 0
 
     // A student may do just one chapter, which is one group of checks. So the check must be in the rule's own group.
@@ -45,7 +45,7 @@ export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "hasChapters">
     return cited.some(({ group }) => group === groupOf({ id }))
   }
 
-  const kind = further.size > 0 || spec.hasChapters ? "core check" : "check"
-  const numbers = brokenCoreRules.map(({ number }) => number).join(" or ")
+  const kind = optional.size > 0 || spec.hasChapters ? "required check" : "check"
+  const numbers = brokenRequiredRules.map(({ number }) => number).join(" or ")
   return { ...bug, isCatcher, catcherDescription: `${kind} for rule ${numbers}` }
 }

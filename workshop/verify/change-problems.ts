@@ -9,7 +9,7 @@ import { root } from "../lib/root.ts"
 import { applyEdits, countMatches, type Edit } from "../suite/mutants.ts"
 import { describeBrokenCode } from "./broken-code.ts"
 import { pathOf, type DiffChange } from "./changes.ts"
-import { stubImport } from "./cores.ts"
+import { stubImport } from "./required-work.ts"
 
 /** Returns a line for each change that does not fit its file, or leaves a syntax error or an undefined name in it. */
 export function problemsIn(changes: readonly DiffChange[]): readonly string[] {

@@ -25,7 +25,7 @@ export interface DiffChange {
 }
 
 /** The diffs that change the skeletons. All others change the reference solutions, or a given file. */
-const onSkeletons = /(first-steps|smallest-core)\.diff$/
+const onSkeletons = /(first-steps|smallest-solution)\.diff$/
 
 /** In an edit, this stands for the whole text of a file, so that the file need not be read. */
 const wholeFile = "<whole file>"

@@ -3,7 +3,7 @@ import { folder, fullStage, replicationStage, type Stage } from "../course/stage
 import type { Edit, Variant } from "../suite/mutants.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
 import { mutantName, raftMutants, loadMutants } from "../run/load-mutants.ts"
-import { groupOf } from "../course/core.ts"
+import { groupOf } from "../course/required.ts"
 
 /** The variants of projects 4 to 7, as variants of `stage`. */
 export function earlierVariants(stage: Stage): readonly Variant[] {

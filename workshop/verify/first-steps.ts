@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { groupOf } from "../course/core.ts"
+import { groupOf } from "../course/required.ts"
 import { inPageOrder } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"
 import { folder, type Stage } from "../course/stages.ts"
@@ -13,7 +13,7 @@ import { parseMutants } from "../suite/mutants.ts"
 import type { CheckInfo } from "../suite/protocol.ts"
 import { editsIn, type Edits } from "../run/code-source.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
-import { checksOfCore } from "./cores.ts"
+import { checksOfRequiredWork } from "./required-work.ts"
 
 const path = "tests/first-steps.diff"
 
@@ -68,7 +68,7 @@ export function checksOfFirstStep(stage: Stage, step: FirstStep, all: readonly C
   const { green, group } = step
   const selected =
     group === undefined
-      ? checksOfCore({ stage, chapter: undefined }, all)
+      ? checksOfRequiredWork({ stage, chapter: undefined }, all)
       : all.filter((check) => groupOf(check) === group)
 
   const rest = inPageOrder(readSpec(stage), selected).filter(({ id }) => !green.includes(id))

@@ -13,7 +13,7 @@ import { writeFiles } from "../lib/files.ts"
 import { makeTree } from "../lib/trees.ts"
 import { withCatchers, type PlantedBug } from "./catchers.ts"
 import { readCaughtBy } from "./caught-by.ts"
-import { coreAmongBrokenWork, coresOf, type Core } from "./cores.ts"
+import { requiredAmongBrokenWork, requiredWorkOf, type RequiredWork } from "./required-work.ts"
 import { earlierVariants } from "./earlier.ts"
 import { firstStepsOf, type FirstStep } from "./first-steps.ts"
 import { codeBefore, lessonStepsOf, type LessonStepStart } from "./lesson-steps.ts"
@@ -29,7 +29,7 @@ export interface BugJob {
 /** One run of one suite. `isEarlier` marks variants of the projects that this one builds on: see `earlier.ts`. */
 export type Job = { readonly stage: Stage } & (
   | { readonly kind: "reference" | "skeleton" }
-  | ({ readonly kind: "core"; readonly route: Route } & Core)
+  | ({ readonly kind: "required"; readonly route: Route } & RequiredWork)
   | ({ readonly kind: "step" } & LessonStepStart)
   | ({ readonly kind: "first step" } & FirstStep)
   | BugJob
@@ -48,7 +48,7 @@ export function jobName(job: Job): string {
 export function jobsOf(stage: Stage, apart = false): readonly Job[] {
   const { bugs, variants } = loadMutants(stage)
   const caughtBy = readCaughtBy(stage)
-  const cores = coresOf(stage)
+  const requiredWork = requiredWorkOf(stage)
   const groupsOf = (all: readonly Variant[]) => (apart ? all.map((variant) => [variant]) : combine(stage, all))
 
   const jobs: Job[] = [{ stage, kind: "reference" }]
@@ -59,10 +59,10 @@ export function jobsOf(stage: Stage, apart = false): readonly Job[] {
     jobs.push({ stage, kind: "variants", variants: group, isEarlier: true })
   }
 
-  for (const core of cores) {
-    for (const route of routes) jobs.push({ ...core, route, kind: "core" })
+  for (const required of requiredWork) {
+    for (const route of routes) jobs.push({ ...required, route, kind: "required" })
   }
-  for (const step of cores.flatMap(lessonStepsOf)) jobs.push({ ...step, kind: "step" })
+  for (const step of requiredWork.flatMap(lessonStepsOf)) jobs.push({ ...step, kind: "step" })
 
   jobs.push({ stage, kind: "skeleton" })
   for (const step of firstStepsOf(stage)) jobs.push({ ...step, stage, kind: "first step" })
@@ -86,8 +86,8 @@ export async function sourceOf(job: Job, skeletons: string): Promise<CodeSource>
       const isOfExercise = job.group !== undefined && job.group === exerciseIn(job.stage)?.group
       return { ...student, fallbackScope: isOfExercise ? "all" : job.stage.n, edits: job.edits ?? {} }
     }
-    case "core":
-      return await coreAmongBrokenWork(job)
+    case "required":
+      return await requiredAmongBrokenWork(job)
     case "step":
       return await codeBefore(job)
     case "bug":

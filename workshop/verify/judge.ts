@@ -10,7 +10,7 @@ import { firstStepProblems } from "./first-steps.ts"
 import { jobName, type Job } from "./jobs.ts"
 import { safetyProblem } from "./safety.ts"
 import { lessonStepProblems } from "./lesson-steps.ts"
-import { groupOf } from "../course/core.ts"
+import { groupOf } from "../course/required.ts"
 
 export interface Tally {
   readonly passed: number
@@ -25,8 +25,8 @@ export interface StageVerdict {
   readonly skeleton: Tally
   readonly bugs: { readonly total: number; readonly killed: number; readonly survivors: readonly string[] }
   readonly variants: { readonly total: number; readonly passed: number; readonly failed: readonly string[] }
-  /** The runs that show that the required checks pass even if optional and later work is broken: see `cores.ts`. */
-  readonly cores: Tally
+  /** The runs that show that the required checks pass even if optional and later work is broken: see `required-work.ts`. */
+  readonly requiredWork: Tally
   /** The runs that show that a spec's "First step" section has the effect that it promises: see `first-steps.ts`. */
   readonly firstSteps: Tally
   /** The runs that show that no check needs code from a later section of the spec: see `lesson-steps.ts`. */
@@ -46,7 +46,7 @@ class Findings {
   /** `survivalReason` is undefined for a bug that the suite has caught. */
   readonly bugs: (PlantedBug & { readonly survivalReason: string | undefined })[] = []
   readonly variants: { readonly id: string; readonly failures: Problems }[] = []
-  readonly cores: Problems[] = []
+  readonly requiredWork: Problems[] = []
   readonly firstSteps: Problems[] = []
   readonly steps: Problems[] = []
   readonly safety: string[] = []
@@ -71,8 +71,8 @@ class Findings {
         // A job with several variants has no failures: otherwise `prove` would have split it into one job for each.
         for (const { id } of job.variants) this.variants.push({ id, failures: failuresIn(jobName(job), checks) })
         break
-      case "core":
-        this.cores.push(coreProblems(job, checks))
+      case "required":
+        this.requiredWork.push(requiredWorkProblems(job, checks))
         break
       case "first step":
         this.firstSteps.push(firstStepProblems(job, checks))
@@ -90,7 +90,7 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVer
     if (job.stage === stage) findings.add(job, checks)
   }
 
-  const { reference, skeleton, bugs, variants, cores, firstSteps, steps } = findings
+  const { reference, skeleton, bugs, variants, requiredWork, firstSteps, steps } = findings
   const survivors = bugs.filter(({ survivalReason }) => survivalReason !== undefined)
   const failed = variants.filter(({ failures }) => failures.length > 0)
 
@@ -100,7 +100,7 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVer
     skeleton: tally(skeleton, ({ failure }) => !failure),
     bugs: { total: bugs.length, killed: bugs.length - survivors.length, survivors: survivors.map(({ id }) => id) },
     variants: { total: variants.length, passed: variants.length - failed.length, failed: failed.map(({ id }) => id) },
-    cores: tally(cores, ({ length }) => length === 0),
+    requiredWork: tally(requiredWork, ({ length }) => length === 0),
     firstSteps: tally(firstSteps, ({ length }) => length === 0),
     steps: tally(steps, ({ length }) => length === 0),
     problems: listProblems(stage, findings),
@@ -108,7 +108,7 @@ export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVer
 }
 
 function listProblems(stage: Stage, findings: Findings): Problems {
-  const { reference, skeleton, bugs, variants, cores, firstSteps, steps, safety, harness } = findings
+  const { reference, skeleton, bugs, variants, requiredWork, firstSteps, steps, safety, harness } = findings
   const spec = readSpec(stage)
 
   const problems = [
@@ -116,7 +116,7 @@ function listProblems(stage: Stage, findings: Findings): Problems {
     ...failuresIn(`${stage.n} reference`, reference),
     ...ruleProblems(spec, reference, bugs),
     ...skeletonProblems(skeleton),
-    ...[...cores, ...firstSteps, ...steps].flat(),
+    ...[...requiredWork, ...firstSteps, ...steps].flat(),
   ]
   if (spec.firstStep === "") problems.push(`${spec.path} has no first step`)
 
@@ -134,8 +134,11 @@ function tally<T>(all: readonly T[], passes: (one: T) => boolean): Tally {
   return { passed, failed: all.length - passed }
 }
 
-function coreProblems({ chapter, route }: Job & { readonly kind: "core" }, checks: Checks): readonly string[] {
-  const name = `${chapter ?? "the core"} beside broken other work, on the route ${route}`
+function requiredWorkProblems(
+  { chapter, route }: Job & { readonly kind: "required" },
+  checks: Checks,
+): readonly string[] {
+  const name = `${chapter ?? "the required work"} beside broken other work, on the route ${route}`
   if (checks.length === 0) return [`${name}: it has no checks`]
   return [...failuresIn(name, checks), ...harnessProblems(name, checks)]
 }

@@ -1,5 +1,5 @@
 /**
- * Proves that a page and its suite agree on the order. For each step of a core, the reference solution is cut back to what the
+ * Proves that a page and its suite agree on the order. For each step of required work, the reference solution is cut back to what the
  * page has asked for before that step. All earlier checks must pass, and the step itself must have one that fails. So
  * the first failure that a student sees needs nothing from further down the page.
  *
@@ -17,7 +17,13 @@ import type { CheckInfo } from "../suite/protocol.ts"
 import { editsIn, type CodeSource } from "../run/code-source.ts"
 import { rulesOf } from "../run/compile/declared-exports.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
-import { checksOfCore, nameOfReferenceCopy, makeStudentTree, rulesOfCore, type Core } from "./cores.ts"
+import {
+  checksOfRequiredWork,
+  nameOfReferenceCopy,
+  makeStudentTree,
+  rulesOfRequiredWork,
+  type RequiredWork,
+} from "./required-work.ts"
 
 const path = "tests/lesson-steps.diff"
 
@@ -27,7 +33,7 @@ const noCodeMarker = "nothing to write"
 const hasDiffLines = ({ find }: Edit): boolean => find !== ""
 
 /** The moment at which a student begins a step. */
-export interface LessonStepStart extends Core {
+export interface LessonStepStart extends RequiredWork {
   /** The step's first rule. */
   readonly first: Rule
   /** Removes this step and the later ones from our files. `undefined` if nobody has written that down. */
@@ -37,10 +43,10 @@ export interface LessonStepStart extends Core {
 /** A step is named after its project and its first rule. */
 const nameOf = ({ stage, first }: Omit<LessonStepStart, "edits">): string => `${stage.n}/${first.number}`
 
-/** The steps of a core that ask for code, except its first. */
-export function lessonStepsOf(core: Core): readonly LessonStepStart[] {
+/** The steps of required work that ask for code, except its first. */
+export function lessonStepsOf(work: RequiredWork): readonly LessonStepStart[] {
   const written = parseMutants(readFileSync(join(root, path), "utf8"), path)
-  const rules = rulesOfCore(core)
+  const rules = rulesOfRequiredWork(work)
   const beginsStep = (rule: Rule): boolean => rules.find(({ step }) => step === rule.step) === rule
   const firstRules = rules.filter(beginsStep).slice(1)
 
@@ -48,18 +54,18 @@ export function lessonStepsOf(core: Core): readonly LessonStepStart[] {
   const steps: LessonStepStart[] = []
   let edits: readonly Edit[] = []
   for (const first of firstRules.toReversed()) {
-    const removal = written.find(({ id }) => id === nameOf({ ...core, first }))
+    const removal = written.find(({ id }) => id === nameOf({ ...work, first }))
     if (removal) edits = [...edits, ...removal.edit.filter(hasDiffLines)]
 
     if (removal?.what.startsWith(noCodeMarker) === true) continue
-    steps.unshift({ ...core, first, edits: removal ? edits : undefined })
+    steps.unshift({ ...work, first, edits: removal ? edits : undefined })
   }
   return steps
 }
 
 /** The code of a student who has followed the page up to this step. */
 export async function codeBefore(start: LessonStepStart): Promise<CodeSource> {
-  const earlierRules = rulesOfCore(start).filter((rule) => rule.step < start.first.step)
+  const earlierRules = rulesOfRequiredWork(start).filter((rule) => rule.step < start.first.step)
   const tree = await makeStudentTree((stage, exported) => {
     if (stage !== start.stage) return "skeleton"
     const isAskedFor = earlierRules.some(({ number }) => rulesOf(exported).includes(number))
@@ -80,7 +86,9 @@ export const isOfLessonStep = ({ stage, first }: LessonStepStart, check: CheckIn
 /** The checks of the earlier steps, and then those of this one. */
 export function checksUpTo(start: LessonStepStart, all: readonly CheckInfo[]): readonly CheckInfo[] {
   const spec = readSpec(start.stage)
-  return inPageOrder(spec, checksOfCore(start, all)).filter((check) => lessonStepOf(spec, check) <= start.first.step)
+  return inPageOrder(spec, checksOfRequiredWork(start, all)).filter(
+    (check) => lessonStepOf(spec, check) <= start.first.step,
+  )
 }
 
 export function lessonStepProblems(start: LessonStepStart, checks: readonly CheckOutcome[]): readonly string[] {

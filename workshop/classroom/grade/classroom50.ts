@@ -5,9 +5,9 @@
  * Its scores are whole numbers and cannot exceed the maximum. So they are hundredths of a point, and the bonus is a
  * test of its own.
  */
-import { isComplete } from "../../course/core.ts"
+import { isComplete } from "../../course/required.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { formatProjectHeading, coreAndFurtherOf } from "./feedback.ts"
+import { formatProjectHeading, requiredAndOptionalOf } from "./feedback.ts"
 import type { Scheme } from "./marks.ts"
 import type { StageRecord } from "./record.ts"
 import { formatLimit } from "./safety.ts"
@@ -54,7 +54,7 @@ export function toClassroom50(identity: Identity, records: readonly StageRecord[
 }
 
 function testsFor(record: StageRecord, scheme: Scheme) {
-  const { core, further } = coreAndFurtherOf(record)
+  const { required, optional } = requiredAndOptionalOf(record)
   const mark = Math.round(100 * record.mark)
   const worth = Math.round(100 * record.worth)
   const name = `Project ${formatProjectHeading(record.stage)}`
@@ -62,12 +62,12 @@ function testsFor(record: StageRecord, scheme: Scheme) {
 
   const main = {
     "test-name": limit === undefined ? name : `${name}: ${limit}`,
-    passed: isComplete(core),
+    passed: isComplete(required),
     score: Math.min(mark, worth),
     "max-score": worth,
   }
 
-  const maxBonus = further.length === 0 ? 0 : Math.ceil(record.worth * scheme.further)
+  const maxBonus = optional.length === 0 ? 0 : Math.ceil(record.worth * scheme.further)
   if (maxBonus === 0) return [main]
 
   // The bonus is optional, so it never fails.

@@ -1,5 +1,5 @@
 /** Formats a student's feedback as Markdown. */
-import { splitCore, formatProgress, type CoreAndFurther } from "../../course/core.ts"
+import { splitRequired, formatProgress, type RequiredAndOptional } from "../../course/required.ts"
 import { specOf, type Rule } from "../../course/spec.ts"
 import { parseStage } from "../../course/stages.ts"
 import {
@@ -78,8 +78,8 @@ function describeFirst(record: StageRecord): string {
     return `Fix first: ${escaped.replace(/\s+/g, " ")}`
   }
 
-  const coreAdvice = first.unwritten ? "Write next" : "Fix first"
-  const advice = coreAndFurtherOf(record).core.includes(first) ? coreAdvice : "Optional"
+  const requiredAdvice = first.unwritten ? "Write next" : "Fix first"
+  const advice = requiredAndOptionalOf(record).required.includes(first) ? requiredAdvice : "Optional"
   const names = rulesOf(record.stage, first).map(({ text }) => firstSentence(text))
   const showsNames = names.length > 0 && names.length <= maxQuotedRules // a rule may have been removed since grading
   const inBrackets = showsNames ? ` (${names.join("; ")})` : ""
@@ -95,7 +95,7 @@ export function formatStageFeedback(record: StageResult, all: readonly StageResu
   }
 
   const { points, maxPoints, late, commit, checks } = record
-  const parts = coreAndFurtherOf(record)
+  const parts = requiredAndOptionalOf(record)
   const penalty = late === 0 ? "" : `, ${late}% late penalty`
   const commitNote = commit === null ? "" : ` Commit ${commit.slice(0, 12)}.`
   const score = `${points} of ${maxPoints} points${penalty}`
@@ -159,7 +159,7 @@ function formatCauseBriefly([first, ...others]: Cause): string {
 }
 
 function formatCause(record: StageRecord, [first, ...others]: Cause, earlier: readonly StageRecord[]): string {
-  const heading = `### ${first.id} ${first.title}${coreAndFurtherOf(record).core.includes(first) ? "" : " (further)"}\n`
+  const heading = `### ${first.id} ${first.title}${requiredAndOptionalOf(record).required.includes(first) ? "" : " (optional)"}\n`
 
   const line = throwingLineOf(first)
   const same = line && earlier.find(({ checks }) => checks.some((check) => throwingLineOf(check) === line))
@@ -194,8 +194,8 @@ function quoteRule({ number, text, finePrint, path, line }: Rule): string {
 /** Formats text as an indented code block, since it may contain code fences. */
 const quoted = (text: string): string => text.replace(/^/gm, "    ")
 
-export const coreAndFurtherOf = ({ stage, checks }: StageRecord): CoreAndFurther<CheckRecord> =>
-  splitCore(specOf(stage), checks)
+export const requiredAndOptionalOf = ({ stage, checks }: StageRecord): RequiredAndOptional<CheckRecord> =>
+  splitRequired(specOf(stage), checks)
 
 export const formatProjectHeading = (stage: number): string => `${stage} ${parseStage(String(stage)).title}`
 

@@ -1,5 +1,5 @@
-import { isComplete, formatProgress } from "../../course/core.ts"
-import { formatFeedback, formatTotal, coreAndFurtherOf, formatProjectHeading } from "./feedback.ts"
+import { isComplete, formatProgress } from "../../course/required.ts"
+import { formatFeedback, formatTotal, requiredAndOptionalOf, formatProjectHeading } from "./feedback.ts"
 import { formatPerson } from "./person.ts"
 import { commonFailureOf, isGraded, notGradedIn, type StageRecord, type StudentRecord } from "./record.ts"
 import { describeLimits, formatLimit } from "./safety.ts"
@@ -41,8 +41,8 @@ export function formatReportPage(
       </p>
       ${formatNotGraded(students)}
       <p>
-        ✔: the project's core is done. The number is the percentage of the project's points earned, minus the late
-        penalty; optional checks can add to it. Click a name to see what failed.
+        ✔: the project's required work is done. The number is the percentage of the project's points earned, minus the
+        late penalty; optional checks can add to it. Click a name to see what failed.
       </p>
       <div class="scroll">
         <table>
@@ -137,7 +137,7 @@ function formatCells(student: StudentRecord, graded: readonly number[]): readonl
     if (record.checks.every(({ unwritten }) => unwritten)) return html`<td>not started</td>`
 
     const share = record.worth === 0 ? record.points / record.maxPoints : record.mark / record.worth
-    const parts = coreAndFurtherOf(record)
+    const parts = requiredAndOptionalOf(record)
     const limit = formatLimit(record)
     if (limit !== undefined) {
       const hue = record.checks.some(({ unsafe }) => unsafe) ? hues.red : hues.orange // however high the limit is
@@ -146,7 +146,7 @@ function formatCells(student: StudentRecord, graded: readonly number[]): readonl
       </td>`
     }
 
-    return formatCell(share, formatProgress(parts), isComplete(parts.core))
+    return formatCell(share, formatProgress(parts), isComplete(parts.required))
   })
 }
 
@@ -156,13 +156,13 @@ function formatCell(share: number, title: string, isDone = false): Markup {
   return html`<td style="--hue:${hue}" title="${title}">${isDone ? "✔ " : ""}${Math.round(share * 100)}</td>`
 }
 
-/** Lists the core checks that the most students fail. Checks for unwritten functions do not count. */
+/** Lists the required checks that the most students fail. Checks for unwritten functions do not count. */
 function formatCommonFailures(title: string, records: readonly StageRecord[]): Markup {
   const counts = new Map<string, number>()
   for (const record of records) {
     if (commonFailureOf(record) !== undefined) continue
 
-    const failed = coreAndFurtherOf(record).core.filter(({ passed, unwritten }) => !passed && !unwritten)
+    const failed = requiredAndOptionalOf(record).required.filter(({ passed, unwritten }) => !passed && !unwritten)
     for (const check of failed) {
       const label = `${check.id} ${check.title}`
       counts.set(label, (counts.get(label) ?? 0) + 1)

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { pointsOf, splitCore } from "../../course/core.ts"
+import { pointsOf, splitRequired } from "../../course/required.ts"
 import { specOf } from "../../course/spec.ts"
 import { stages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -31,7 +31,7 @@ export type Extension = z.infer<typeof extension>
 
 /** The format of an instructor's `grading.json`, and the defaults. */
 const schema = z.strictObject({
-  /** The points for completing each project's core, divided among the core's checks. */
+  /** The points for completing each project's required work, divided among the required checks. */
   worth: z.partialRecord(project, z.number().nonnegative()).default({}),
   /** The bonus for passing all of a project's optional checks, as a percentage. */
   further: z.number().min(0).max(100).default(20),
@@ -82,7 +82,7 @@ function requireLaterDeadlines({ due, extensions }: Scheme, context: z.Refinemen
   }
 }
 
-/** The cores of the warm-up, projects 1 to 3, are about half the work of those that follow. */
+/** The required work of the warm-up, projects 1 to 3, are about half the work of those that follow. */
 export const worthOf = ({ n }: Stage, scheme: Scheme): number => scheme.worth[n] ?? (n <= 3 ? 5 : 10)
 
 /** Computes the marks for a project. `submitted` is in milliseconds since 1970, or `null` if unknown. */
@@ -90,11 +90,11 @@ export function markOf(stage: Stage, checks: readonly CheckRecord[], submitted: 
   const worth = worthOf(stage, scheme)
   const late = latePenalty(scheme, stage.n, submitted)
 
-  const { core, further } = splitCore(specOf(stage.n), withoutTrivialPasses(stage, checks))
-  const maxPoints = pointsOf(core)
+  const { required, optional } = splitRequired(specOf(stage.n), withoutTrivialPasses(stage, checks))
+  const maxPoints = pointsOf(required)
   const maxBonus = (scheme.further / 100) * maxPoints
-  const bonus = (maxBonus * pointsEarned(further)) / (pointsOf(further) || 1) // there may be no optional checks
-  const limited = limitPoints(roundToHundredths(pointsEarned(core) + bonus), maxPoints, checks, scheme.unsafe)
+  const bonus = (maxBonus * pointsEarned(optional)) / (pointsOf(optional) || 1) // there may be no optional checks
+  const limited = limitPoints(roundToHundredths(pointsEarned(required) + bonus), maxPoints, checks, scheme.unsafe)
 
   const mark = roundToHundredths((worth * limited.points * (1 - late / 100)) / (maxPoints || 1))
   return { ...limited, maxPoints, worth, late, mark }

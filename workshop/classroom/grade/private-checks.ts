@@ -1,5 +1,5 @@
 /** Validates the checks that an instructor adds to a suite. */
-import { groupOf, isFurther } from "../../course/core.ts"
+import { groupOf, isOptional } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -32,7 +32,7 @@ export async function requireUsefulFiles(
 
     // If any one chapter completes a project, a new group would count as a chapter that a single check completes.
     const isNewGroup = (check: CheckInfo): boolean => !publicChecks.some((known) => groupOf(known) === groupOf(check))
-    const unexpected = added.find((check) => spec.hasChapters && !isFurther(spec, check) && isNewGroup(check))
+    const unexpected = added.find((check) => spec.hasChapters && !isOptional(spec, check) && isNewGroup(check))
     if (unexpected) {
       throw new UsageError(
         `${place}: check ${unexpected.id} is in no chapter; use its chapter's group and a high number, such as ${stage.n}c.901`,

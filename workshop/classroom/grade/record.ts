@@ -43,7 +43,7 @@ const check = z.object({
 
 const marks = z.object({
   points: z.number(),
-  /** The points for the core. With the bonus for optional checks, `points` can be higher. */
+  /** The points for the required work. With the bonus for optional checks, `points` can be higher. */
   maxPoints: z.number(),
   /** Present if a safety check limits `points` to a percentage of `maxPoints`. */
   limit: z.object({ percent: z.number(), pointsWithout: z.number() }).optional(),

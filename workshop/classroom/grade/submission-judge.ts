@@ -1,4 +1,4 @@
-import { coreFirst } from "../../course/core.ts"
+import { requiredFirst } from "../../course/required.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { hasCode } from "../../lib/files.ts"
 import { languageOf } from "../../course/project-files.ts"
@@ -199,7 +199,7 @@ export class SubmissionJudge {
 
       const results = await this.#runner.test(stage, codeSourceFor(subject, stage, on), {
         config: { untrusted, thoroughness: thoroughnessFor(stage, subject.tree), ...config },
-        select: () => [...coreFirst(readSpec(stage), all), mustFail],
+        select: () => [...requiredFirst(readSpec(stage), all), mustFail],
         shuffle: config?.seedShift ?? 0, // so that a submission cannot return prepared answers in the right order
         maps: true,
         retries: "all",

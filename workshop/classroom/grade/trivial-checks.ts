@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { groupOf } from "../../course/core.ts"
+import { groupOf } from "../../course/required.ts"
 import { folder, type Stage } from "../../course/stages.ts"
 import { memoize } from "../../lib/memoize.ts"
 import { root } from "../../lib/root.ts"

@@ -1,4 +1,4 @@
-import { isComplete, splitCore, formatProgress } from "../../course/core.ts"
+import { isComplete, splitRequired, formatProgress } from "../../course/required.ts"
 import { chosenRoute, stagesOnRoute } from "../../course/routes.ts"
 import { readSpec } from "../../course/spec.ts"
 import { savedResult } from "../../run/saved-results.ts"
@@ -77,8 +77,8 @@ function formatState(stage: Stage, started: boolean): string {
   if (!result) return yellow("started, not tested yet")
 
   const on = result.on !== "mine" ? dim(" with our earlier projects") : ""
-  const standing = splitCore(readSpec(stage), result.checks)
-  if (isDone(stage) && !isComplete(standing.core)) return green("done") // its files are again those that passed
+  const standing = splitRequired(readSpec(stage), result.checks)
+  if (isDone(stage) && !isComplete(standing.required)) return green("done") // its files are again those that passed
   if (isDone(stage)) {
     return green(formatProgress(standing)) + on + (result.stale ? dim(" (before your last changes)") : "")
   }
@@ -87,7 +87,7 @@ function formatState(stage: Stage, started: boolean): string {
   const isPartialRun = result.fingerprint === "" && !result.isEdited
   const whyStale = isPartialRun ? " (some checks not run yet)" : " (changed since last run)"
   const stale = result.stale ? yellow(whyStale) : ""
-  if (isComplete(standing.core)) return green(formatProgress(standing)) + on + stale
+  if (isComplete(standing.required)) return green(formatProgress(standing)) + on + stale
   if (!started) return "" // only checks of given code can have passed
   return `${formatProgress(standing)}${on}${stale}`
 }

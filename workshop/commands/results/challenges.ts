@@ -1,5 +1,5 @@
 /** The levels of the game that end a project or a chapter, as the overview and a finished suite show them. */
-import { groupOf } from "../../course/core.ts"
+import { groupOf } from "../../course/required.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import type { Stage } from "../../course/stages.ts"
 import { cyan, yellow } from "../../lib/text/style.ts"

@@ -1,5 +1,5 @@
 /** The list of all checks, group by group. */
-import { groupOf, isFurther, isOfGivenCode } from "../../course/core.ts"
+import { groupOf, isOptional, isOfGivenCode } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { bold, clip, columns, count, dim, mark, wrap } from "../../lib/text/style.ts"
 import { doesNotLoad, countsIfWrong, isWrong, type CheckOutcome } from "../../run/outcome.ts"
@@ -17,23 +17,25 @@ const titleIndent = 11
 export function formatGroups({ checks, decided, session, outcome, selection }: RunRecord, from = 0): readonly string[] {
   if (doesNotLoad(outcome)) return [] // the summary says why
 
-  const goesFurther = (check: CheckInfo): boolean => isFurther(readSpec(session.stage), check)
+  const showsOptional = (check: CheckInfo): boolean => isOptional(readSpec(session.stage), check)
   const groups = inGroups(checks)
   const complete = leadingCompleteGroups(groups, decided)
 
-  // Dozens of optional checks would hide the core's, and red ones would make a finished core look broken.
+  // Dozens of optional checks would hide the required work's, and red ones would make a finished required work look broken.
   const isLeftForLater = (check: CheckOutcome): boolean => {
-    if (selection.only.length > 0 || !check.failure || !goesFurther(check)) return false
+    if (selection.only.length > 0 || !check.failure || !showsOptional(check)) return false
     return !isWrong(check) || !countsIfWrong(outcome, check)
   }
   const wrong = complete.flat().filter((check) => isWrong(check) && !isLeftForLater(check))
 
   return complete.slice(from).map((group) => {
-    const isOptional = group.every(goesFurther)
-    const heading = `${bold(group[0]?.group ?? "")}${isOptional ? " (further)" : ""}`
+    const isOptional = group.every(showsOptional)
+    const heading = `${bold(group[0]?.group ?? "")}${isOptional ? " (optional)" : ""}`
 
     if (groups.length > 1 && group.every(({ failure }) => failure?.kind === "not-written")) {
-      const fallback = group.some(exerciseCheckedBy) ? "for when the core is done" : describeFallback(session.stage)
+      const fallback = group.some(exerciseCheckedBy)
+        ? "for when the required work is done"
+        : describeFallback(session.stage)
       const what = isOptional ? `optional: ${fallback}` : "not written yet"
       return `${heading}\n  ${mark.todo} ${count(group.length, "check")}: ${what}`
     }
@@ -45,7 +47,7 @@ export function formatGroups({ checks, decided, session, outcome, selection }: R
 
     const lines = group
       .filter((check) => !isLeftForLater(check) && !given.includes(check))
-      .map((check) => formatLine(check, !isOptional && goesFurther(check) ? " (further)" : "", wrong))
+      .map((check) => formatLine(check, !isOptional && showsOptional(check) ? " (optional)" : "", wrong))
     if (given.length > 0) lines.push(`  ${mark.pass} ${count(given.length, "check")} of given code`)
 
     return [heading, ...lines, ...formatLeftForLater(group.filter(isLeftForLater))].join("\n")
@@ -68,7 +70,7 @@ function formatLeftForLater(checks: readonly CheckOutcome[]): readonly string[] 
   const [first] = checks
   if (!first) return []
   return [
-    `  ${mark.todo} ${count(checks.length, "further check")}: optional. To list them: npx workshop test ${groupOf(first)}`,
+    `  ${mark.todo} ${count(checks.length, "optional check")}: optional. To list them: npx workshop test ${groupOf(first)}`,
   ]
 }
 

@@ -2,7 +2,7 @@
  * What a run comes down to, for one screen: what has changed, the first failure, what it printed, progress and the next
  * step.
  */
-import { countPassed } from "../../course/core.ts"
+import { countPassed } from "../../course/required.ts"
 import { block, gap, linesOf, type Block } from "../../lib/text/fit.ts"
 import {
   bold,
@@ -165,7 +165,7 @@ const maxBarWidth = 30
 function formatProgressBar({ outcome, selection }: RunRecord): string {
   const all = outcome.checks.map((check) => ({ ...check, passed: !check.failure }))
   const isWhole = selection.only.length === 0
-  const counted = isWhole ? splitOutcome(outcome).core : all
+  const counted = isWhole ? splitOutcome(outcome).required : all
   const text = isWhole ? formatSummary(outcome) : formatShare(all)
 
   const width = Math.max(0, Math.min(maxBarWidth, columns() - text.length - 1))

@@ -90,7 +90,7 @@ export const describeReferenceInUse = (referenceProjects: readonly Stage[]): str
 
 /** What takes the place of an optional part that is not written. */
 export const describeFallback = (stage: Stage): string =>
-  hasReference(stage) ? "until you write it, our code is used" : "unless a check of the core asks for it"
+  hasReference(stage) ? "until you write it, our code is used" : "unless a check of the required work asks for it"
 
 type Replaced = Attempt & { readonly project: number }
 
@@ -126,7 +126,7 @@ async function describeParts(stage: Stage, files: StudentFiles): Promise<readonl
   if (begunGroups.size < (hasChapters ? 2 : 1)) return []
 
   const names = begun.map(({ name }) => `\`${name}\``)
-  const checks = hasChapters ? "Each chapter's" : "The core's"
+  const checks = hasChapters ? "Each chapter's" : "The required work's"
   const others = hasChapters ? "the other chapters" : `the optional ${formatList(names)}`
   return hasReference(stage)
     ? [`${checks} checks use our code for ${others}.`]

@@ -17,7 +17,7 @@ import {
   type StageRecord,
   type StudentRecord,
 } from "../../classroom/grade/record.ts"
-import { isFurther } from "../../course/core.ts"
+import { isOptional } from "../../course/required.ts"
 import { specOf } from "../../course/spec.ts"
 import { formatProjects, stages, stagesOf, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
@@ -243,7 +243,7 @@ export function printPrivate(
     counts.push(`${ran.length} in project ${n}`)
     total += ran.length
 
-    const optional = ran.filter((check) => isFurther(specOf(n), check)).map(({ id }) => id)
+    const optional = ran.filter((check) => isOptional(specOf(n), check)).map(({ id }) => id)
     if (optional.length > 0) {
       warn(`these private checks cite an optional rule, so they count only for the bonus: ${formatList(optional)}`)
     }

@@ -5,7 +5,7 @@ import { setTimeout as wait } from "node:timers/promises"
 import { readClassList } from "../../classroom/exam/class-list.ts"
 import { saveClassList, savedClassList } from "../../classroom/grade/absent.ts"
 import { readIdentity, toClassroom50 } from "../../classroom/grade/classroom50.ts"
-import { formatTotal, coreAndFurtherOf, totalOf } from "../../classroom/grade/feedback.ts"
+import { formatTotal, requiredAndOptionalOf, totalOf } from "../../classroom/grade/feedback.ts"
 import { findSubmissions } from "../../classroom/grade/find-submissions.ts"
 import { gradeSubmissions, optionsToRecord, type GradeProgress } from "../../classroom/grade/grading.ts"
 import { requireGradesFolder } from "../../classroom/grade/grades-csv.ts"
@@ -18,7 +18,7 @@ import type { Class, Submission } from "../../classroom/grade/read-submission.ts
 import { allRecords, classRecords, isGraded, projectsIn, type StudentRecord } from "../../classroom/grade/record.ts"
 import { writeReports } from "../../classroom/grade/reports.ts"
 import { describeLimits } from "../../classroom/grade/safety.ts"
-import { formatProgress, isComplete } from "../../course/core.ts"
+import { formatProgress, isComplete } from "../../course/required.ts"
 import { writeAtomically } from "../../lib/files.ts"
 import { parseStages } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -246,7 +246,7 @@ function printResult(
   count: string,
   { person, result, isUnchanged }: GradeProgress,
 ): void {
-  const what = isGraded(result) ? formatProgress(coreAndFurtherOf(result)) : "not graded"
+  const what = isGraded(result) ? formatProgress(requiredAndOptionalOf(result)) : "not graded"
   const text = `${count} ${formatPerson(person)}, project ${result.stage}: ${what}${isUnchanged ? " (unchanged)" : ""}`
   if (process.stdout.isTTY) line.show(() => text)
   else print(text)
@@ -263,8 +263,8 @@ function formatTotalLine(student: StudentRecord): string {
   const { mark: earned, worth } = totalOf(student)
   if (earned === null) return yellow(`  ! ${formatPerson(student)} ${formatTotal(student)}`)
 
-  // A bonus can make up for the points of a core check, but not for its failure.
-  const isDone = student.stages.filter(isGraded).every((record) => isComplete(coreAndFurtherOf(record).core))
+  // A bonus can make up for the points of a required check, but not for its failure.
+  const isDone = student.stages.filter(isGraded).every((record) => isComplete(requiredAndOptionalOf(record).required))
   let sign = mark.todo
   if (earned >= worth && isDone) sign = mark.pass
   else if (earned === 0) sign = mark.fail

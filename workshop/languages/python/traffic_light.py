@@ -5,7 +5,7 @@ initial = {"todo": None}
 def lights(state): raise NotImplementedError("lights: 2, rule 1")
 def step(state, event): raise NotImplementedError("step: 2, rules 1 to 12")  # Return (state, effects).
 
-# Further. Call the functions in `exploration` like this: exploration["step"](state, event). Optional functions may be missing.
+# Optional. Call the functions in `exploration` like this: exploration["step"](state, event). Optional functions may be missing.
 def explore(exploration): raise NotImplementedError("explore: 2, rules 13 to 20")
 
 # Start a listening thread and return its UDP port. `tick` is called every second. How do ticks and button presses reach the same state?

@@ -208,7 +208,7 @@ async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedS
 }
 
 /**
- * Selects the project 8 or 9 tools. Default: the student's own once the core passes its checks, and ours until then.
+ * Selects the project 8 or 9 tools. Default: the student's own once the required work passes its checks, and ours until then.
  */
 export function chooseTools(
   stage: Stage,
@@ -228,7 +228,9 @@ export function chooseTools(
     }
   }
 
-  const when = isStarted(stage) ? " (yours once its core is done, or with --tools mine)" : " (until you write it)"
+  const when = isStarted(stage)
+    ? " (yours once its required work is done, or with --tools mine)"
+    : " (until you write it)"
   const why = whose === undefined ? when : ""
   return { source: referenceSource, what: `our project ${stage.n}${why}` }
 }

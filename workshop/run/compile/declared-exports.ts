@@ -13,7 +13,7 @@ export interface DeclaredExport {
   readonly file: string
   /** What is left to write in the skeleton. Empty for a constant or an error class. */
   readonly stubs: readonly { readonly what: string; readonly rules: readonly number[] }[]
-  /** Whether the core can be done without it: all its rules are _Further_, or in a chapter that one may choose. */
+  /** Whether the required work can be done without it: all its rules are _Optional_, or in a chapter that one may choose. */
   readonly isOptional: boolean
 }
 
@@ -48,5 +48,5 @@ export const rulesOf = ({ stubs }: Pick<DeclaredExport, "stubs">): readonly numb
 
 export function optionalRules(stage: Stage): ReadonlySet<number> {
   const { rules, hasChapters } = readSpec(stage)
-  return new Set(rules.filter(({ isFurther }) => hasChapters || isFurther).map(({ number }) => number))
+  return new Set(rules.filter(({ isOptional }) => hasChapters || isOptional).map(({ number }) => number))
 }

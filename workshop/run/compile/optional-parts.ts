@@ -16,7 +16,7 @@ export interface OptionalPart {
   readonly rules: readonly number[]
   /** The group of checks that its first rule is in. In project 11, this is its chapter. */
   readonly group: string
-  /** Whether the file has nothing that the core needs. */
+  /** Whether the file has nothing that the required work needs. */
   readonly isWholeFile: boolean
 }
 

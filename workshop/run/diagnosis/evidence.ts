@@ -1,5 +1,5 @@
 /** Relates the names in a run's call traces, and the skeleton's tasks, to the student's lines. */
-import { groupOf } from "../../course/core.ts"
+import { groupOf } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { CallTrace } from "../../suite/protocol.ts"
 import { isWrong, type CheckOutcome, type SuiteOutcome } from "../outcome.ts"

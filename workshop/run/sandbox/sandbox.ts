@@ -71,7 +71,7 @@ const reservedForCode = parseInt(process.versions.node) >= 24 ? 512 : 0
 export function sandboxedCommand(sandbox: Sandbox, args: readonly string[]): readonly [string, readonly string[]] {
   const { folder, readable, memory, seconds } = sandbox
   const limits = [
-    "ulimit -c 0", // no core dumps
+    "ulimit -c 0", // no required work dumps
     "ulimit -f 200000", // the size of a file, in blocks
     `ulimit -t ${seconds}`, // CPU time
     `ulimit -d ${(memory + reservedForCode) * 1024}`, // memory, in KiB

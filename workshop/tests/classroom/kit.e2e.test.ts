@@ -188,8 +188,8 @@ describe("a student", () => {
     const skeleton = student.read(framing)
     student.solve("01-kv-server")
     student.write(framing, skeleton)
-    await student.expectSuccess("test 1", /core done · further 28 of 48.*Project 1 is done/)
-    await student.expectSuccess("", /✔ 1 .*core done/)
+    await student.expectSuccess("test 1", /required done · optional 28 of 48.*Project 1 is done/)
+    await student.expectSuccess("", /✔ 1 .*required done/)
 
     expectNoSolutionOnDisk(student)
   })

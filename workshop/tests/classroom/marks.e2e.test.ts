@@ -8,7 +8,7 @@ import { referenceSubmission } from "../../classroom/grade/reference-submission.
 import { nothingPrivate, openPrivate } from "../../classroom/grade/private.ts"
 import { allRecords, isGraded } from "../../classroom/grade/record.ts"
 import { readSubmission } from "../../classroom/grade/read-submission.ts"
-import { furtherRules } from "../../course/core.ts"
+import { optionalRules } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { parseStage, parseStages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
@@ -171,10 +171,10 @@ test("a function that rejects everything earns no points", () => {
   expect(marks("8b.1", "8b.2")).toBe(2)
 })
 
-test("the core earns full marks, optional rules earn a bonus, and each day late costs marks", () => {
+test("the required work earns full marks, optional rules earn a bonus, and each day late costs marks", () => {
   const planning = parseStage("3")
   const ids = readSpec(planning).rules.map(({ number }) => number)
-  const isCore = (rule: number) => !furtherRules(readSpec(planning)).has(rule)
+  const isRequired = (rule: number) => !optionalRules(readSpec(planning)).has(rule)
 
   const marks = (isRight: (rule: number) => boolean, submitted: string | null = null) => {
     const checks = ids.map((n) => ({ id: `3a.${n}`, title: "", rules: [n], points: 1, passed: isRight(n) }))
@@ -183,11 +183,11 @@ test("the core earns full marks, optional rules earn a bonus, and each day late 
   }
 
   expect(marks(() => true)).toBe(6)
-  expect(marks(isCore)).toBe(5)
-  expect(marks((rule) => !isCore(rule))).toBe(1)
+  expect(marks(isRequired)).toBe(5)
+  expect(marks((rule) => !isRequired(rule))).toBe(1)
   expect(marks(() => false)).toBe(0)
 
-  expect(marks(isCore, "2026-12-03T18:00:00Z")).toBe(5)
-  expect(marks(isCore, "2026-12-04T18:00:01Z")).toBe(4)
-  expect(marks(isCore, "2027-12-04T18:00:00Z")).toBe(2.5)
+  expect(marks(isRequired, "2026-12-03T18:00:00Z")).toBe(5)
+  expect(marks(isRequired, "2026-12-04T18:00:01Z")).toBe(4)
+  expect(marks(isRequired, "2027-12-04T18:00:00Z")).toBe(2.5)
 })

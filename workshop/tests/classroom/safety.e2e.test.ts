@@ -9,7 +9,7 @@ import { markOf, readScheme } from "../../classroom/grade/marks.ts"
 import { referenceSubmission } from "../../classroom/grade/reference-submission.ts"
 import { toCheckRecord, type StageRecord } from "../../classroom/grade/record.ts"
 import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
-import { isFurther } from "../../course/core.ts"
+import { isOptional } from "../../course/required.ts"
 import { isSafetyId, safetyChecks } from "../../course/safety.ts"
 import { readSpec } from "../../course/spec.ts"
 import { parseStage, raftStages, type Stage } from "../../course/stages.ts"
@@ -176,14 +176,14 @@ test("verify objects to a bug whose mark is limited wrongly, or wrongly not", ()
   expect(objections("# too broken to be judged safe")).toEqual({ passed: true, broken: true, threw: false })
 })
 
-test("the suites have every safety check, in the core and without points, and the guides list them", async () => {
+test("the suites have every safety check, in the required work and without points, and the guides list them", async () => {
   const read = (path: string): string => readFileSync(join(root, path), "utf8")
   const found: string[] = []
 
   for (const stage of raftStages) {
     const checks = (await judge.checksOf(stage)).filter(({ id }) => isSafetyId(id))
     found.push(...checks.map(({ id }) => id))
-    expect(checks.filter((check) => check.points !== 0 || isFurther(readSpec(stage), check))).toEqual([])
+    expect(checks.filter((check) => check.points !== 0 || isOptional(readSpec(stage), check))).toEqual([])
 
     const rules = [...new Set(checks.flatMap((check) => check.rules))].toSorted((a, b) => a - b)
     expect(read("docs/learn/in-a-course.md")).toContain(`- Project ${stage.n}: rules ${formatList(rules.map(String))}.`)

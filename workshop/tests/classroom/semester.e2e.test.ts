@@ -128,13 +128,13 @@ testOnUnix("a project that needs the student's own earlier one is told why it do
   expect(clone.read("on-ours/students/lea/feedback.md")).toContain("run `npx workshop test 5 --on reference`")
 })
 
-testOnUnix("a bonus does not earn a green mark for a core that fails", async () => {
+testOnUnix("a bonus does not earn a green mark for required work that fails", async () => {
   const folder = "bonus/eve/projects/03-planning"
   cpSync(join(clone.path, "solutions/03-planning"), join(clone.path, folder), { recursive: true })
   clone.write(`${folder}/node.ts`, clone.read(`${folder}/node.ts`).replace("twice !== undefined", "false"))
 
   await clone.expectSuccess(
     "grade bonus --projects 3 --on reference --out bonus-marks",
-    /core 29 of 30 .* of 77 · eve 6 of 5/,
+    /required 29 of 30 .* of 77 · eve 6 of 5/,
   )
 })

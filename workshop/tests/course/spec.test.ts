@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { splitCore, formatProgress } from "../../course/core.ts"
+import { splitRequired, formatProgress } from "../../course/required.ts"
 import { parseHints, parseRules, readSpec } from "../../course/spec.ts"
 import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
@@ -25,12 +25,12 @@ describe("specs", () => {
 
   test("a page told in steps has rules in each step; other lists are not rules", () => {
     const steps = ["## One", item(1), "### Rules", item(8), "### Try it", item(2)]
-    const more = ["## Two", "### Rules", "_Further_", item(3), "## Three", "### Rules", item(4)]
+    const more = ["## Two", "### Rules", "_Optional_", item(3), "## Three", "### Rules", item(4)]
 
     expect(parseRules([...steps, ...more].join("\n"), "steps.md")).toMatchObject([
-      { number: 8, path: "steps.md", line: 4, step: 0, isFurther: false },
-      { number: 3, step: 1, isFurther: true },
-      { number: 4, isFurther: false },
+      { number: 8, path: "steps.md", line: 4, step: 0, isOptional: false },
+      { number: 3, step: 1, isOptional: true },
+      { number: 4, isOptional: false },
     ])
   })
 
@@ -50,12 +50,18 @@ describe("specs", () => {
       item(7, "**Name.** a"),
       "  - b",
       ...folded,
-      item(2, "**Other.** _Further_ (in your `f`): e"),
+      item(2, "**Other.** _Optional_ (in your `f`): e"),
     ]
 
     expect(parseRules([...page, "", "Not a rule."].join("\n"))).toMatchObject([
-      { number: 7, text: "Name. a b", finePrint: "c d", isFurther: false },
-      { number: 2, text: "Other. _Further_ (in your `f`): e", finePrint: "", isFurther: true, isInCoreFunction: true },
+      { number: 7, text: "Name. a b", finePrint: "c d", isOptional: false },
+      {
+        number: 2,
+        text: "Other. _Optional_ (in your `f`): e",
+        finePrint: "",
+        isOptional: true,
+        isInRequiredFunction: true,
+      },
     ])
   })
 
@@ -79,29 +85,29 @@ describe("specs", () => {
   })
 })
 
-test("a check is in the core if all of its rules are; if students can choose a chapter, the most complete one counts", () => {
-  const rules = [makeRule(1), makeRule(2), makeRule(3, { isFurther: true })]
+test("a check is in the required work if all of its rules are; if students can choose a chapter, the most complete one counts", () => {
+  const rules = [makeRule(1), makeRule(2), makeRule(3, { isOptional: true })]
   const checks = [
     { id: "1a.1", passed: false, rules: [1] },
     { id: "1b.1", passed: true, rules: [2] },
     { id: "1b.2", passed: true, rules: [2, 3] },
   ]
 
-  const whole = splitCore({ rules, hasChapters: false }, checks)
-  expect(whole.core.map(({ id }) => id)).toEqual(["1a.1", "1b.1"])
-  expect(formatProgress(whole)).toBe("core 1 of 2 checks · further 1 of 1")
+  const whole = splitRequired({ rules, hasChapters: false }, checks)
+  expect(whole.required.map(({ id }) => id)).toEqual(["1a.1", "1b.1"])
+  expect(formatProgress(whole)).toBe("required 1 of 2 checks · optional 1 of 1")
 
-  const chosen = splitCore({ rules, hasChapters: true }, checks)
-  expect(chosen.core.map(({ id }) => id)).toEqual(["1b.1"])
-  expect(formatProgress(chosen)).toBe("core done · further 1 of 2")
+  const chosen = splitRequired({ rules, hasChapters: true }, checks)
+  expect(chosen.required.map(({ id }) => id)).toEqual(["1b.1"])
+  expect(formatProgress(chosen)).toBe("required done · optional 1 of 2")
 })
 
 test.each(stages.filter((stage) => !readSpec(stage).hasChapters))(
   "project $n: each optional rule is listed by a function in the skeleton",
   async (stage) => {
-    const further = readSpec(stage).rules.filter(({ isFurther }) => isFurther)
+    const optional = readSpec(stage).rules.filter(({ isOptional }) => isOptional)
     const named = (await exportsDeclaredBy(stage)).flatMap(rulesOf)
 
-    expect(further.map(({ number }) => number).filter((rule) => !named.includes(rule))).toEqual([])
+    expect(optional.map(({ number }) => number).filter((rule) => !named.includes(rule))).toEqual([])
   },
 )

@@ -11,7 +11,7 @@ export function makeResults(...checks: readonly PartialResult[]) {
   return checks.map(({ id, rules, failure }) => ({ ...usualOptions, id, rules, failure, title: id, group: "4a A" }))
 }
 
-export const makeRule = (number: number, { isFurther = false } = {}) => ({
+export const makeRule = (number: number, { isOptional = false } = {}) => ({
   number,
   text: "",
   finePrint: "",
@@ -19,8 +19,8 @@ export const makeRule = (number: number, { isFurther = false } = {}) => ({
   step: 0,
   path: "README.md",
   line: 1,
-  isFurther,
-  isInCoreFunction: false,
+  isOptional,
+  isInRequiredFunction: false,
   isAboutPurity: false,
   isGiven: false,
 })

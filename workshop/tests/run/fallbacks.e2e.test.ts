@@ -74,7 +74,7 @@ async function expectResults(files: Texts, expected: Readonly<Record<string, str
 
 const importStub = [/^/, 'import { notImplemented } from "../not-implemented.ts"\n'] as const
 
-/** The core is done. `encode` handles only simple strings, `RespDecoder` is finished, and `connect` is untouched. */
+/** The required work is done. `encode` handles only simple strings, `RespDecoder` is finished, and `connect` is untouched. */
 const halfOf1 = edited(solved(1, "kv.ts", "queue.ts", "server.ts", "resp.ts"), "resp.ts", importStub, [
   /export function encode.*\n/,
   '$&  if (value.type !== "simple" && value.type !== "error") return notImplemented("encode", "1, rules 1 to 4")\n',
@@ -193,14 +193,14 @@ describe("what one has started is one's own", () => {
       imported: 'import { handleAll as all } from "../../solutions/10-the-system/replica.ts"\n',
       kind: "load",
     },
-  ])("a core function that only calls an optional one $where earns nothing", async ({ name, imported, kind }) => {
+  ])("a required function that only calls an optional one $where earns nothing", async ({ name, imported, kind }) => {
     const call = [/notImplemented\("handle",.*/, `${name}(cluster, replica, [input])`] as const
     const files = edited(startsReplica, "replica.ts", call, [/^/, imported])
 
     await expectResults(files, { "10b.2": kind })
   })
 
-  test("deleting a core file does not bring in ours", async () => {
+  test("deleting a required file does not bring in ours", async () => {
     const allFiles = Object.entries(solved(9, "random.ts", "clock.ts", "timers.ts"))
     const files = Object.fromEntries(allFiles.filter(([path]) => !path.endsWith("/server.ts")))
 
@@ -235,7 +235,7 @@ test("an import of a skipped project by its path is like one by its name", async
 })
 
 describe("what is done stays done", () => {
-  test("an optional part that looks finished does not take away the core", async () => {
+  test("an optional part that looks finished does not take away the required work", async () => {
     const wrong = [/export function encode.*\n/, '$&  return Buffer.from("-no\\r\\n")\n'] as const
     await expectResults(edited(solved(1), "resp.ts", wrong), {
       "1a.1": "broken",
@@ -243,7 +243,7 @@ describe("what is done stays done", () => {
     })
   })
 
-  test("a core may use more of one's own optional part than ours has", async () => {
+  test("required work may use more of one's own optional part than ours has", async () => {
     const extended = edited(solved(1), "resp.ts", [/export class RespDecoder.*\n/, "$&  static ready() {}\n"])
 
     const files = edited(extended, "server.ts", [
@@ -254,7 +254,7 @@ describe("what is done stays done", () => {
     await expectResults(files, { "1d.1": "passes" })
   })
 
-  test("a core may pass one's own optional part an argument that ours ignores", async () => {
+  test("required work may pass one's own optional part an argument that ours ignores", async () => {
     const extended = edited(solved(9), "timers.ts", [
       /stop\(\): void \{\n/,
       "stop(only?: TimerName): void {\n    if (only) return this.#cancel[only]?.()\n",

@@ -1,8 +1,8 @@
-/** Runs the suites on code such as students write: with typical mistakes, or with nothing but a project's core. */
+/** Runs the suites on code such as students write: with typical mistakes, or with nothing but a project's required work. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, expect, onTestFinished, test } from "vitest"
-import { furtherRules, isFurther } from "../../course/core.ts"
+import { optionalRules, isOptional } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { folder, parseStage, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
@@ -104,26 +104,26 @@ test.each(["log-max-32-bit", "log-position-32-bit"])("%s is also found with an i
 /** Few random examples, and generous time limits. */
 const config = { thoroughness: 0.1, timeLimits: { computing: 10_000, waiting: 20_000 } }
 
-/** The edits that turn a project's skeleton into the shortest solution of its core. */
-function smallestCoreOf(stage: Stage) {
-  const changes = changesIn(`${folder("tests", stage)}/smallest-core.diff`)
+/** The edits that turn a project's skeleton into the shortest solution of its required work. */
+function smallestSolutionOf(stage: Stage) {
+  const changes = changesIn(`${folder("tests", stage)}/smallest-solution.diff`)
   const edits = changes.flatMap(({ edit }) => edit)
   return editsIn(() => folder("projects", stage), edits)
 }
 
-// `verify` proves that the core needs no optional export. These rules are optional parts of exports that the core does
+// `verify` proves that the required work needs no optional export. These rules are optional parts of exports that the required work does
 // need.
 test.each([
   ["10", /^10[bd]/, ["journal-open-no-sync", "journal-name-not-synced", "trusts-match-index"]],
   ["11", /^11c/, ["snap-resends-every-heartbeat"]],
-])("project %s passes the core's checks %s without their optional rules", async (n, groups, bugs) => {
+])("project %s passes the required checks %s without their optional rules", async (n, groups, bugs) => {
   const stage = parseStage(n)
-  const further = furtherRules(readSpec(stage))
+  const optional = optionalRules(readSpec(stage))
   const edit = bugs.flatMap((id) => findBug(id, [stage]).bug.edit)
 
   const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
     retries: "all",
-    select: (all) => all.filter(({ id, rules }) => groups.test(id) && !rules.some((rule) => further.has(rule))),
+    select: (all) => all.filter(({ id, rules }) => groups.test(id) && !rules.some((rule) => optional.has(rule))),
     config,
   })
 
@@ -131,14 +131,14 @@ test.each([
   expect(checks.filter(({ failure }) => failure)).toEqual([])
 })
 
-test("project 9's simulator passes the core with a list for a clock, and without rules 34 and 38", async () => {
+test("project 9's simulator passes the required work with a list for a clock, and without rules 34 and 38", async () => {
   const stage = parseStage("9")
-  const further = furtherRules(readSpec(stage))
+  const optional = optionalRules(readSpec(stage))
   const source = {
     tree: makeSkeletonTree(),
     referenceProjects: [],
     fallbackScope: stage.n,
-    edits: smallestCoreOf(stage),
+    edits: smallestSolutionOf(stage),
   }
 
   // Of the long checks, one is enough: a correct Raft under faults that overlap.
@@ -146,7 +146,7 @@ test("project 9's simulator passes the core with a list for a clock, and without
 
   const checks = await runner.test(stage, source, {
     retries: "all",
-    select: (all) => all.filter(({ id, rules }) => wanted.test(id) && !rules.some((rule) => further.has(rule))),
+    select: (all) => all.filter(({ id, rules }) => wanted.test(id) && !rules.some((rule) => optional.has(rule))),
     config,
   })
 
@@ -160,11 +160,11 @@ test.each([
   { project: 3, wanted: /./ },
   { project: 10, wanted: /^10a/ },
   { project: 11, wanted: /^11h\.(39|88)$/ }, // these are optional, but must not need anything optional of project 1
-])("project $project passes on the smallest cores of projects 1 to 3", async ({ project, wanted }) => {
+])("project $project passes on the smallest required work of projects 1 to 3", async ({ project, wanted }) => {
   const stage = parseStage(String(project))
   const isReferenceSolution = project > 3
 
-  const edits = stages.slice(0, 3).flatMap((early) => Object.entries(smallestCoreOf(early)))
+  const edits = stages.slice(0, 3).flatMap((early) => Object.entries(smallestSolutionOf(early)))
   const source = {
     tree: makeSkeletonTree(),
     referenceProjects: stages.slice(3).map(({ n }) => n),
@@ -175,7 +175,7 @@ test.each([
   const freshRunner = new SuiteRunner() // the shared one would use our earlier projects
   onTestFinished(() => freshRunner.close())
 
-  const mustPass = (check: CheckInfo) => isReferenceSolution || !isFurther(readSpec(stage), check)
+  const mustPass = (check: CheckInfo) => isReferenceSolution || !isOptional(readSpec(stage), check)
   const checks = await freshRunner.test(stage, source, {
     retries: "all",
     select: (all) => all.filter((check) => wanted.test(check.id) && mustPass(check)),

@@ -1,6 +1,6 @@
 /** What an infinite loop or a missing reply does to the other checks of a run. */
 import { afterAll, expect, test } from "vitest"
-import { isFurther } from "../../course/core.ts"
+import { isOptional } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { parseStage } from "../../course/stages.ts"
 import { codeSourceOf } from "../../run/load-mutants.ts"
@@ -28,7 +28,7 @@ test("after a rule that never ends, the other checks are left undecided, and the
   ])
 })
 
-test("an infinite loop in optional work leaves no check of the core undecided, even if it comes first", async () => {
+test("an infinite loop in optional work leaves no check of the required work undecided, even if it comes first", async () => {
   const stage = parseStage("1")
   const find = "export function encode(value: RespValue): Uint8Array {\n"
   const edit = [{ file: "resp.ts", find, replace: `${find}for (;;);\n` }]
@@ -42,10 +42,10 @@ test("an infinite loop in optional work leaves no check of the core undecided, e
   expect(checks.map(({ failure }) => failure && isUndecided(failure))).toEqual([false, true, undefined])
 })
 
-test("the core runs before the optional checks, and a check of the engine alone before those of whole servers", async () => {
+test("the required work runs before the optional checks, and a check of the engine alone before those of whole servers", async () => {
   const stage = parseStage("10")
   const order = inRunningOrder(stage, await runner.list(stage))
-  const areOptional = order.map((check) => isFurther(readSpec(stage), check))
+  const areOptional = order.map((check) => isOptional(readSpec(stage), check))
   const ids = order.map(({ id }) => id)
 
   expect(areOptional.lastIndexOf(false)).toBe(areOptional.indexOf(true) - 1)

@@ -24,8 +24,8 @@ describe("verify", () => {
     expect(why({ rules: [3], failure: harness })).toMatch(/^survives: no check for rule 3 fails except/)
   })
 
-  test("a bug in a core rule must fail a core check that cites such a rule", () => {
-    const spec = { rules: [makeRule(2), makeRule(3), makeRule(4, { isFurther: true })], hasChapters: false }
+  test("a bug in a required rule must fail a required check that cites such a rule", () => {
+    const spec = { rules: [makeRule(2), makeRule(3), makeRule(4, { isOptional: true })], hasChapters: false }
 
     function why({ breaks, cited }: { breaks: readonly number[]; cited: readonly number[] }) {
       const checks = makeResults({ id: "4a.1", rules: cited, failure: broken })
@@ -35,16 +35,16 @@ describe("verify", () => {
     expect(why({ breaks: [3, 4], cited: [2, 3] })).toBeUndefined()
     expect(why({ breaks: [4], cited: [3, 4] })).toBeUndefined()
     for (const cited of [[3, 4], [4], [2]]) {
-      expect(why({ breaks: [3, 4], cited })).toMatch(/is a core check for rule 3$/)
+      expect(why({ breaks: [3, 4], cited })).toMatch(/is a required check for rule 3$/)
     }
   })
 
-  test("if the core is one chapter, a bug must fail a check in the chapter of its rule", () => {
+  test("if the required work is one chapter, a bug must fail a check in the chapter of its rule", () => {
     const planted = withCatchers(bug, { rules: [{ ...makeRule(3), group: "11b" }], hasChapters: true })
 
     expect(whySurvived(makeResults({ id: "11b.1", rules: [3], failure: broken }), planted)).toBeUndefined()
     expect(whySurvived(makeResults({ id: "11c.1", rules: [3], failure: broken }), planted)).toMatch(
-      /is a core check for rule 3$/,
+      /is a required check for rule 3$/,
     )
   })
 

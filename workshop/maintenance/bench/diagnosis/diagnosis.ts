@@ -14,7 +14,7 @@ import { SuiteRunner } from "../../../run/suite-runner.ts"
 import type { Bug } from "../../../suite/mutants.ts"
 import { median } from "../statistics.ts"
 import { plant } from "./planted-work.ts"
-import { coreRulesOf, judgeScreen, runCore, type Screen } from "./screens.ts"
+import { requiredRulesOf, judgeScreen, runRequiredTests, type Screen } from "./screens.ts"
 import { formatLocation } from "../../../lib/location.ts"
 
 interface Question {
@@ -49,11 +49,11 @@ const hashOf = ({ id }: Bug): number => createHash("sha256").update(id).digest()
 /** Half of the bugs are never listed, so that nobody fits the screen to them. Their figures are the ones to report. */
 export const isHeldOut = (bug: Bug): boolean => hashOf(bug) % 2 === 1
 
-/** The bugs that a student could make in a project's core, shuffled. */
+/** The bugs that a student could make in a project's required work, shuffled. */
 export function questionsOf(stage: Stage): readonly Question[] {
   const isInGivenCode = ({ edit }: Bug): boolean => edit.some(({ file }) => file?.startsWith("given/"))
   return loadMutants(stage)
-    .bugs.filter((bug) => coreRulesOf(stage, bug).length > 0 && !isInGivenCode(bug))
+    .bugs.filter((bug) => requiredRulesOf(stage, bug).length > 0 && !isInGivenCode(bug))
     .toSorted((a, b) => hashOf(a) - hashOf(b))
     .map((bug) => ({ stage, bug }))
 }
@@ -79,10 +79,10 @@ async function answerAll(questions: readonly Question[]): Promise<readonly Answe
     await inParallel([...questions], availableParallelism(), async (question) => {
       const { stage, bug } = question
       const work = plant(stage, bug)
-      const screen = judgeScreen(await runCore(runner, stage, bug, work), bug, work)
+      const screen = judgeScreen(await runRequiredTests(runner, stage, bug, work), bug, work)
       removeTree(work.subject.tree)
 
-      // The core's checks run our code for the optional parts, so a bug in one of those has no screen.
+      // The required checks run our code for the optional parts, so a bug in one of those has no screen.
       if (screen) answers.set(question, { ...question, ...screen })
       progress.show(() => `${answers.size} of ${questions.length} bugs`)
     })

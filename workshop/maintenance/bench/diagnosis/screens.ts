@@ -1,5 +1,5 @@
 /** Runs `test` on a planted bug, and compares the failure that it shows with what is known about the bug. */
-import { isFurther, groupOf } from "../../../course/core.ts"
+import { isOptional, groupOf } from "../../../course/required.ts"
 import { readSpec, type Rule } from "../../../course/spec.ts"
 import type { Stage } from "../../../course/stages.ts"
 import { codeSourceFor } from "../../../run/code-source.ts"
@@ -28,18 +28,23 @@ export interface Screen {
 const maxRulesShown = 2
 
 /** The required rules that a bug breaks. */
-export const coreRulesOf = (stage: Stage, { breaks }: Bug): readonly Rule[] =>
-  readSpec(stage).rules.filter(({ number, isFurther }) => breaks.includes(number) && !isFurther)
+export const requiredRulesOf = (stage: Stage, { breaks }: Bug): readonly Rule[] =>
+  readSpec(stage).rules.filter(({ number, isOptional }) => breaks.includes(number) && !isOptional)
 
-/** Runs the core's checks. In project 11, the core is the chapter that has the bug. */
-export async function runCore(runner: SuiteRunner, stage: Stage, bug: Bug, work: PlantedWork): Promise<SuiteOutcome> {
+/** Runs the required checks. In project 11, the required work is the chapter that has the bug. */
+export async function runRequiredTests(
+  runner: SuiteRunner,
+  stage: Stage,
+  bug: Bug,
+  work: PlantedWork,
+): Promise<SuiteOutcome> {
   const spec = readSpec(stage)
-  const chapter = coreRulesOf(stage, bug)[0]?.group
-  const isInCore = (check: CheckInfo): boolean =>
-    !isFurther(spec, check) && (!spec.hasChapters || groupOf(check) === chapter)
+  const chapter = requiredRulesOf(stage, bug)[0]?.group
+  const isRequired = (check: CheckInfo): boolean =>
+    !isOptional(spec, check) && (!spec.hasChapters || groupOf(check) === chapter)
 
   const checks = await runner.test(stage, codeSourceFor(work.subject, stage, "reference"), {
-    select: (all) => inRunningOrder(stage, all.filter(isInCore)),
+    select: (all) => inRunningOrder(stage, all.filter(isRequired)),
     ...studentOptions,
     triesAlone: 1,
   })

@@ -66,11 +66,11 @@ test("a chapter stays done while another one is half written or does not load, a
   edit(membership, /notImplemented\(.*\)/g, "undefined")
   await clone.expectSuccess("test 11c.47", "Each chapter's checks use our code for the other chapters")
   await clone.expectFailure("test 11 --check 11d.1 --check 11d.2", "Next: make 11d.2 pass")
-  await clone.expectSuccess("", /▶ 11 The rest of Raft core done .* make this check pass: 11d\.2/)
+  await clone.expectSuccess("", /▶ 11 The rest of Raft required done .* make this check pass: 11d\.2/)
 
   edit(membership, "export const", "export export")
   await clone.expectFailure("test 11c", "a syntax error")
-  await clone.expectSuccess("", /core done .* make your files load/)
+  await clone.expectSuccess("", /required done .* make your files load/)
   await clone.expectSuccess("hint", "Your files do not load")
 })
 
@@ -89,7 +89,7 @@ test("a hint is about the rules of the failing check, or says that there is none
   await clone.expectSuccess("test 3a.11", "")
   await clone.expectSuccess(
     "hint 3",
-    /There is no hint for 3a\.11\. It checks rule 6, at projects\/03-planning\/further\.md:\d+/,
+    /There is no hint for 3a\.11\. It checks rule 6, at projects\/03-planning\/optional\.md:\d+/,
   )
 })
 
@@ -116,7 +116,7 @@ test("a run of one group does not send a student to a later step, or into option
   edit(machine, /export function toRequest.*\n/, '$&  notImplemented("toRequest", "10, rule 10")\n')
   edit(machine, /^/, 'import { notImplemented } from "../not-implemented.ts"\n')
 
-  await clone.expectSuccess("test 10a", "Those of the core pass. The others are optional. Next: run all")
+  await clone.expectSuccess("test 10a", "Those of the required work pass. The others are optional. Next: run all")
 })
 
 test("a failure that names a rule is about that rule, whichever its check cites", () => {

@@ -1,4 +1,4 @@
-/** What a beginner is told about their first mistakes. Each test begins with a plain, correct core of project 1. */
+/** What a beginner is told about their first mistakes. Each test begins with a plain, correct required work of project 1. */
 import { execFileSync } from "node:child_process"
 import { beforeEach, expect, test } from "vitest"
 import { routeFile } from "../../../course/routes.ts"
@@ -13,11 +13,11 @@ import { lineNumberOf } from "../../helpers/text.ts"
 const clone = new LightClone()
 const kv = "projects/01-kv-server/kv.ts"
 const server = "projects/01-kv-server/server.ts"
-const smallestCore = allChanges().filter(({ diff }) => diff === "tests/01-kv-server/smallest-core.diff")
+const smallestSolution = allChanges().filter(({ diff }) => diff === "tests/01-kv-server/smallest-solution.diff")
 
 beforeEach(() => {
   clone.write(routeFile.path, routeFile.shipped)
-  for (const [path, edits] of smallestCore.flatMap(({ edits }) => [...edits])) {
+  for (const [path, edits] of smallestSolution.flatMap(({ edits }) => [...edits])) {
     clone.write(path, applyEdits(clone.read(path), edits, path))
   }
 })

@@ -1,9 +1,9 @@
 /**
- * Proves what a spec promises: that its required rules (the "core") can be finished without anything else, and that
- * later work cannot make their checks fail. In project 11, each chapter is a core of its own.
+ * Proves what a spec promises: that its required rules (the "required") can be finished without anything else, and that
+ * later work cannot make their checks fail. In project 11, each chapter is required work of its own.
  */
 import { join } from "node:path"
-import { groupOf, splitCore } from "../course/core.ts"
+import { groupOf, splitRequired } from "../course/required.ts"
 import { sourcesIn, writeFiles } from "../lib/files.ts"
 import { stagesOnRoute, type Route } from "../course/routes.ts"
 import { solutionFile } from "../course/sealed/solutions.ts"
@@ -17,38 +17,44 @@ import type { CodeSource } from "../run/code-source.ts"
 import { exportsDeclaredBy, rulesOf, skeletonText, type DeclaredExport } from "../run/compile/declared-exports.ts"
 import { withProjectFallbacks } from "../run/project-fallbacks.ts"
 
-export interface Core {
+export interface RequiredWork {
   readonly stage: Stage
-  /** A group such as `11c`, if the core is a chapter of one's choice. */
+  /** A group such as `11c`, if the required work is a chapter of one's choice. */
   readonly chapter: string | undefined
 }
 
-export function coresOf(stage: Stage): readonly Core[] {
+export function requiredWorkOf(stage: Stage): readonly RequiredWork[] {
   const { rules, hasChapters } = readSpec(stage)
   if (!hasChapters) return [{ stage, chapter: undefined }]
-  const chapters = new Set(rules.filter(({ isFurther }) => !isFurther).map(({ group }) => group))
+  const chapters = new Set(rules.filter(({ isOptional }) => !isOptional).map(({ group }) => group))
   return [...chapters].map((chapter) => ({ stage, chapter }))
 }
 
-export function rulesOfCore({ stage, chapter }: Core): readonly Rule[] {
-  const required = readSpec(stage).rules.filter(({ isFurther }) => !isFurther)
+export function rulesOfRequiredWork({ stage, chapter }: RequiredWork): readonly Rule[] {
+  const required = readSpec(stage).rules.filter(({ isOptional }) => !isOptional)
   return chapter === undefined ? required : required.filter(({ group }) => group === chapter)
 }
 
-/** The checks that the board counts as the core of a student who has chosen this one. */
-export function checksOfCore({ stage, chapter = "" }: Core, all: readonly CheckInfo[]): readonly CheckInfo[] {
-  // `splitCore` chooses the chapter with the best pass rate, so pretend that only this one passes.
+/** The checks that the board counts as the required work of a student who has chosen this one. */
+export function checksOfRequiredWork(
+  { stage, chapter = "" }: RequiredWork,
+  all: readonly CheckInfo[],
+): readonly CheckInfo[] {
+  // `splitRequired` chooses the chapter with the best pass rate, so pretend that only this one passes.
   const results = all.map((check) => ({ ...check, passed: groupOf(check) === chapter }))
-  return splitCore(readSpec(stage), results).core
+  return splitRequired(readSpec(stage), results).required
 }
 
 /**
- * The core's checks to run for a route (an order of the projects). The default route gets all of them. Another route
+ * The required checks to run for a route (an order of the projects). The default route gets all of them. Another route
  * changes only which projects are ours, and one check of each group is enough to test that.
  */
-export function checksOnRoute(core: Core & { readonly route: Route }, all: readonly CheckInfo[]): readonly CheckInfo[] {
-  const checks = checksOfCore(core, all)
-  if (core.route === "whole") return checks
+export function checksOnRoute(
+  work: RequiredWork & { readonly route: Route },
+  all: readonly CheckInfo[],
+): readonly CheckInfo[] {
+  const checks = checksOfRequiredWork(work, all)
+  if (work.route === "whole") return checks
 
   const isFirstOfGroup = (check: CheckInfo): boolean =>
     checks.find((other) => groupOf(other) === groupOf(check)) === check
@@ -56,22 +62,22 @@ export function checksOnRoute(core: Core & { readonly route: Route }, all: reado
 }
 
 /**
- * The code of a student who has written this core exactly as we did, and has then spoiled everything that they may go
+ * The code of a student who has written this required work exactly as we did, and has then spoiled everything that they may go
  * on to: the other chapters, every optional part, and the projects that come later on the route. So one run covers
- * every combination of the core with other work.
+ * every combination of the required work with other work.
  */
-export async function coreAmongBrokenWork(core: Core & { readonly route: Route }): Promise<CodeSource> {
-  const route = stagesOnRoute(core.route)
-  const later = route.slice(route.indexOf(core.stage) + 1)
-  const numbers = rulesOfCore(core).map(({ number }) => number)
+export async function requiredAmongBrokenWork(work: RequiredWork & { readonly route: Route }): Promise<CodeSource> {
+  const route = stagesOnRoute(work.route)
+  const later = route.slice(route.indexOf(work.stage) + 1)
+  const numbers = rulesOfRequiredWork(work).map(({ number }) => number)
 
   const tree = await makeStudentTree((stage, declaredExport) => {
-    if (stage === core.stage && rulesOf(declaredExport).some((rule) => numbers.includes(rule))) return "reference"
+    if (stage === work.stage && rulesOf(declaredExport).some((rule) => numbers.includes(rule))) return "reference"
     return declaredExport.isOptional || later.includes(stage) ? "broken" : "skeleton"
   })
 
   // None of the other work has passed its checks, so our code should stand in for all of it.
-  return await withProjectFallbacks({ tree, referenceProjects: [], fallbackScope: core.stage.n }, core.stage, {
+  return await withProjectFallbacks({ tree, referenceProjects: [], fallbackScope: work.stage.n }, work.stage, {
     route,
     passing: () => [],
   })
