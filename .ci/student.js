@@ -104,7 +104,7 @@ function writeQueue(shiftBody) {
 async function takeFirstStep() {
   await run("", exitCodes.success, /first step/i)
 
-  const watch = new Command("test 1 --check 1b.1 --watch")
+  const watch = new Command("test 1 --test 1b.1 --watch")
   await watch.waitFor(/q quit/)
 
   writeQueue("return this.item.shift()")

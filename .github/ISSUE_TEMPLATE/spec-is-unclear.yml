@@ -37,4 +37,4 @@ body:
     id: meant
     attributes:
       label: What was the intended meaning?
-      description: Your best understanding so far, for example from a failed check. Leave this blank if you do not know.
+      description: Your best understanding so far, for example from a failed test. Leave this blank if you do not know.

@@ -44,7 +44,7 @@ jobs:
       - run: npm ci --no-fund --no-audit
       - run: npm run bench diagnosis-all
 
-  # `npm run test:e2e` runs only a few checks from each suite for these languages.
+  # `npm run test:e2e` runs only a few tests from each suite for these languages.
   languages:
     needs: whose
     if: needs.whose.outputs.isCourse == 'true'

@@ -225,7 +225,7 @@ export interface Exhausted {
   readonly never: readonly string[]
 }
 
-// ---- Your own checks. ----
+// ---- Your own tests. ----
 
 /** A complete Raft implementation: `initialNode` and `step`, and everything that projects 4 to 7 export. */
 export interface RaftUnderTest extends Raft {
@@ -235,8 +235,8 @@ export interface RaftUnderTest extends Raft {
   readonly election: ElectionProject
 }
 
-export interface Check {
-  /** A short description of the check. */
+export interface Test {
+  /** A short description of the test. */
   readonly name: string
   /** @throws an error of any type if `raft` is incorrect. The message explains what is wrong. */
   run(raft: RaftUnderTest): void
@@ -280,5 +280,5 @@ export interface Project {
   /** Tries all schedules within the bounds. */
   exhaust(options: ExhaustOptions): Exhausted
 
-  readonly checks: readonly Check[]
+  readonly tests: readonly Test[]
 }

@@ -1,4 +1,4 @@
-export { checks } from "./checks.ts"
+export { tests } from "./tests.ts"
 export { exhaust } from "./exhaust.ts"
 export { explain } from "./explain.ts"
 export { emptyHistory, remember } from "./history.ts"

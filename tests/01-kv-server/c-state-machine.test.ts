@@ -1,5 +1,5 @@
 // The notation of the rows is explained in `machine-rows.ts`.
-import { check, forSeeds, group, holds, matches, same, show } from "#suite"
+import { test, forSeeds, group, holds, matches, same, show } from "#suite"
 import type { Command, RespValue } from "../../projects/01-kv-server/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { machineRow, machineRows } from "./machine-rows.ts"
@@ -89,7 +89,7 @@ group("1c", "The state machine", () => {
       SET *a x | SET ? x | KEYS * = [*a ?]
   `)
 
-  check("1c.20", [19], "INCR and INCRBY refuse a value that is not a whole number", () => {
+  test("1c.20", [19], "INCR and INCRBY refuse a value that is not a whole number", () => {
     for (const text of ["abc", "12abc", "abc12", "1.5", "1 2", "1-2", "-", "", " ", "NaN", "Infinity"]) {
       const { state } = project.apply(project.emptyState, { name: "SET", args: ["n", text] })
       for (const increment of [command("INCR n"), command("INCRBY n 2"), { name: "INCRBY", args: ["m", text] }]) {
@@ -98,7 +98,7 @@ group("1c", "The state machine", () => {
     }
   })
 
-  check("1c.5", [20], "INCR and INCRBY accept only plain decimal integers", () => {
+  test("1c.5", [20], "INCR and INCRBY accept only plain decimal integers", () => {
     for (const text of ["1.5", "1e3", "0x10", "abc", "01", "+1", "-0", "--1", "1_000", "NaN", "Infinity"]) {
       row(`SET n ${text} | INCR n = ${notInteger}`)
       row(`INCRBY n ${text} = ${notInteger}`)
@@ -111,7 +111,7 @@ group("1c", "The state machine", () => {
     }
   })
 
-  check("1c.6", [20], "integers are exactly 64 bits wide", () => {
+  test("1c.6", [20], "integers are exactly 64 bits wide", () => {
     row("SET n 9007199254740993 | INCR n = 9007199254740994")
     row(`SET n ${max} | INCRBY n -1 = 9223372036854775806 | INCR n = ${max} | INCR n = ${overflow} | GET n = "${max}"`)
     row(`SET n ${min} | INCR n = -9223372036854775807 | INCRBY n -1 = ${min} | INCRBY n -1 = ${overflow}`)
@@ -120,7 +120,7 @@ group("1c", "The state machine", () => {
     matches(lastResultOf(`SET n ${max}`, "INCR n"), error(overflow), `SET n ${max}; INCR n`)
   })
 
-  check("1c.17", [18, 21], "the empty string is a valid value", () => {
+  test("1c.17", [18, 21], "the empty string is a valid value", () => {
     const { state } = project.apply(project.emptyState, { name: "SET", args: ["k", ""] })
     matches(project.apply(state, command("GET k")).result, bulk(""), 'SET k ""; GET k')
     matches(project.apply(state, command("EXISTS k")).result, integer(1), 'SET k ""; EXISTS k')
@@ -141,7 +141,7 @@ group("1c", "The state machine", () => {
       SET 10 x | SET 9 x | SET é x | SET z x | SET B x | SET a x | KEYS * = [10 9 B a z é]
   `)
 
-  check("1c.22", [22], "every short pattern matches the right keys", () => {
+  test("1c.22", [22], "every short pattern matches the right keys", () => {
     const keys = [...stringsOf(["a", "b"], 3), "*", "*a", "A"].toSorted()
     const { state } = applyAll(keys.map((key) => ({ name: "SET", args: [key, "x"] })))
 
@@ -154,7 +154,7 @@ group("1c", "The state machine", () => {
     }
   })
 
-  check("1c.9", [22], "in a pattern, every character except * and ? is literal", () => {
+  test("1c.9", [22], "in a pattern, every character except * and ? is literal", () => {
     row("SET a.b x | SET acb x | KEYS a.b = [a.b]")
     row("SET [ab] x | SET a x | KEYS [ab] = [[ab]]")
     row("SET a+ x | SET aa x | KEYS a+ = [a+]")
@@ -172,7 +172,7 @@ group("1c", "The state machine", () => {
     matches(result, array(bulk("two\nlines")), "a key with a line break; KEYS two*")
   })
 
-  check("1c.10", [23], "an unknown command or the wrong argument count returns an error instead of throwing", () => {
+  test("1c.10", [23], "an unknown command or the wrong argument count returns an error instead of throwing", () => {
     row("NOPE = ERR unknown command | constructor = ERR unknown command")
 
     const arities = { GET: 1, SET: 2, INCR: 1, INCRBY: 2, CAS: 3, KEYS: 1, ECHO: 1 }
@@ -184,7 +184,7 @@ group("1c", "The state machine", () => {
     for (const line of [...wrong, "DEL", "EXISTS", "PING x x"]) row(`${line} = ERR wrong number of arguments`)
   })
 
-  check("1c.24", [23], "an error that quotes a command's name is a byte string, so that it can be sent", () => {
+  test("1c.24", [23], "an error that quotes a command's name is a byte string, so that it can be sent", () => {
     const name = "\u00b5\u00ff"
     const { result } = project.apply(project.emptyState, { name, args: [] })
     const scenario = `the unknown command ${show(name)} (\`toUpperCase\` turns both bytes into characters above U+00FF)`
@@ -201,7 +201,7 @@ group("1c", "The state machine", () => {
       SET k 007 | GET k = "007" | CAS k 7 x = 0 | SET k a | CAS k A x = 0 | DEL K = 0
   `)
 
-  check("1c.13", [25], "`apply` is pure: earlier states do not change", () => {
+  test("1c.13", [25], "`apply` is pure: earlier states do not change", () => {
     const first = project.apply(project.emptyState, command("SET k old")).state
     const second = project.apply(first, command("SET k new")).state
     project.apply(second, command("DEL k"))
@@ -211,7 +211,7 @@ group("1c", "The state machine", () => {
     matches(project.apply(project.emptyState, command("GET k")).result, nothing, "GET on the empty state")
   })
 
-  check("1c.14", [25], "the same commands always give the same state and results", () => {
+  test("1c.14", [25], "the same commands always give the same state and results", () => {
     forSeeds(1, 2, (seed) => {
       const random = new Random(seed)
       const commands = Array.from({ length: 60 }, () => anyCommand(random))
@@ -219,7 +219,7 @@ group("1c", "The state machine", () => {
     })
   })
 
-  check("1c.21", [18, 19, 21, 23, 24], "random commands give the results that the rules say", () => {
+  test("1c.21", [18, 19, 21, 23, 24], "random commands give the results that the rules say", () => {
     forSeeds(1, 20, (seed) => {
       const random = new Random(seed)
       const model = new StoreModel()
@@ -238,7 +238,7 @@ group("1c", "The state machine", () => {
     })
   })
 
-  check("1c.23", [18], "300 keys do not disturb each other", () => {
+  test("1c.23", [18], "300 keys do not disturb each other", () => {
     const answer = start()
     const model = new StoreModel()
     const keys = Array.from({ length: 300 }, (_, i) => `key${i * 7919}`)
@@ -255,7 +255,7 @@ group("1c", "The state machine", () => {
     }
   })
 
-  check("1c.15", [26], "a state is plain JSON: it can be stored and loaded", () => {
+  test("1c.15", [26], "a state is plain JSON: it can be stored and loaded", () => {
     const { state } = applyAll(["SET a 1", "INCR n", "SET b x", "DEL a"].map(command))
     // A bigint would make `JSON.stringify` throw. Replacing it makes the comparison fail instead.
     const stored = JSON.stringify(state, (_, part: unknown) => (typeof part === "bigint" ? "a bigint" : part))
@@ -271,7 +271,7 @@ group("1c", "The state machine", () => {
     }
   })
 
-  check("1c.16", [27], "any byte string can be a key, even `__proto__`, `constructor` or the empty string", () => {
+  test("1c.16", [27], "any byte string can be a key, even `__proto__`, `constructor` or the empty string", () => {
     for (const key of ["__proto__", "constructor", "toString", "", "\u0000\u00ff", "\r\n", " k "]) {
       const get = { name: "GET", args: [key] }
       matches(project.apply(project.emptyState, get).result, nothing, `GET ${show(key)} on the empty state`)
@@ -286,7 +286,7 @@ group("1c", "The state machine", () => {
     }
   })
 
-  check("1c.18", [26, 27], "unusual keys survive a JSON round trip and the deletion of other keys", () => {
+  test("1c.18", [26, 27], "unusual keys survive a JSON round trip and the deletion of other keys", () => {
     const original = applyAll(["SET __proto__ v", "SET x 1", "DEL x"].map(command)).state
     const state: unknown = JSON.parse(JSON.stringify(original))
 

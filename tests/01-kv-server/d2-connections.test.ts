@@ -1,12 +1,12 @@
 import { once } from "node:events"
 import { createConnection } from "node:net"
-import { awaiting, check, group, same } from "#suite"
+import { awaiting, test, group, same } from "#suite"
 import { project } from "./project.ts"
 import { waitForEnd, openHalfClosable, secondHost } from "./sockets.ts"
 import { request, startServer, Wire } from "./wire.ts"
 
 group("1d", "The server", () => {
-  check(
+  test(
     "1d.21",
     [28, 32],
     "a client that stops sending receives all replies, even if it reads late",
@@ -30,7 +30,7 @@ group("1d", "The server", () => {
     },
   )
 
-  check(
+  test(
     "1d.22",
     [30, 41],
     "after QUIT, POST or garbage, nothing is executed, even if it arrives later",
@@ -57,7 +57,7 @@ group("1d", "The server", () => {
     },
   )
 
-  check("1d.23", [29, 34], "each connection has its own protocol version", async ({ after }) => {
+  test("1d.23", [29, 34], "each connection has its own protocol version", async ({ after }) => {
     const { port } = await startServer(after)
     const newer = openHalfClosable(after, port)
     let received = ""
@@ -71,7 +71,7 @@ group("1d", "The server", () => {
     same(await older.command("GET", "none"), "$-1\r\n", "one client has sent HELLO 3; another sends GET none")
   })
 
-  check("1d.18", [33], "the server listens only on 127.0.0.1, so other machines cannot connect", async ({ after }) => {
+  test("1d.18", [33], "the server listens only on 127.0.0.1, so other machines cannot connect", async ({ after }) => {
     const { port } = await startServer(after)
 
     // macOS has no 127.0.0.2 and lets such a connection wait forever, so this waits for replies instead of a refusal.
@@ -86,7 +86,7 @@ group("1d", "The server", () => {
     same(accepted.toSorted(), [], "which of this machine's other addresses, 127.0.0.2 and ::1, accept a connection")
   })
 
-  check("1d.24", [33], "the server listens on the given host", async ({ after }) => {
+  test("1d.24", [33], "the server listens on the given host", async ({ after }) => {
     const host = await secondHost()
     const server = await project.startServer({ port: 0, host })
     after(() => server.close())

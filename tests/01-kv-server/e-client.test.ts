@@ -1,5 +1,5 @@
 import type { Socket } from "node:net"
-import { awaiting, check, group, matches, rejects, same, turns, until } from "#suite"
+import { awaiting, test, group, matches, rejects, same, turns, until } from "#suite"
 import { bulk, integer, nothing, project, simple } from "./project.ts"
 import { listen, secondHost, type Listener } from "./sockets.ts"
 import { connect, fakeServer, request, startServer } from "./wire.ts"
@@ -16,14 +16,14 @@ async function readToEnd({ sockets }: Listener, what: string): Promise<void> {
 }
 
 group("1e", "The client", () => {
-  check("1e.1", [35], "a command resolves to its reply", async ({ after }) => {
+  test("1e.1", [35], "a command resolves to its reply", async ({ after }) => {
     const server = await fakeServer(after, (socket) => socket.write("+PONG\r\n"))
     const client = await connect(server.port, after)
     matches(await client.command("PING"), simple("PONG"), "a PING command sent to the suite's own server")
     same(server.received(), request("PING"), "what the server received")
   })
 
-  check("1e.2", [35], "your client handles every kind of reply from your server, even errors", async ({ after }) => {
+  test("1e.2", [35], "your client handles every kind of reply from your server, even errors", async ({ after }) => {
     const client = await connect((await startServer(after)).port, after)
     matches(await client.command("SET", "k", "a\r\nb\u00ff"), ok, "SET k")
     matches(await client.command("GET", "k"), bulk("a\r\nb\u00ff"), "GET k")
@@ -34,7 +34,7 @@ group("1e", "The client", () => {
     same(error.type, "error", "the type of the reply to NOPE")
   })
 
-  check("1e.3", [36], "commands are pipelined, and each gets its own reply", async ({ after }) => {
+  test("1e.3", [36], "commands are pipelined, and each gets its own reply", async ({ after }) => {
     const numbers = Array.from({ length: 50 }, (_, i) => String(i))
     const expected = numbers.map((number) => request("GET", number)).join("")
     const server = await fakeServer(after, (socket) => {
@@ -51,7 +51,7 @@ group("1e", "The client", () => {
     matches(replies, numbers.map(bulk), "GET 0 to GET 49, without waiting in between")
   })
 
-  check("1e.4", [36], "replies that arrive in pieces are matched to the right commands", async ({ after }) => {
+  test("1e.4", [36], "replies that arrive in pieces are matched to the right commands", async ({ after }) => {
     const server = await fakeServer(after, (socket) => {
       if (!server.received().endsWith(request("B"))) return
       socket.write("$3\r\nfi")
@@ -63,7 +63,7 @@ group("1e", "The client", () => {
     matches(replies, [bulk("fir"), bulk("sec")], "A and B; the replies arrive in two pieces")
   })
 
-  check("1e.5", [37], "all pending commands reject when the connection is lost", async ({ after }) => {
+  test("1e.5", [37], "all pending commands reject when the connection is lost", async ({ after }) => {
     const server = await fakeServer(after, (socket) => {
       if (server.received().endsWith(request("C"))) socket.destroy()
     })
@@ -74,7 +74,7 @@ group("1e", "The client", () => {
     await Promise.all(waiting)
   })
 
-  check("1e.6", [37], "a command is never sent twice", async ({ after }) => {
+  test("1e.6", [37], "a command is never sent twice", async ({ after }) => {
     let answers = false
     const server = await fakeServer(after, (socket) => {
       if (answers) socket.write("+OK\r\n")
@@ -90,7 +90,7 @@ group("1e", "The client", () => {
     same(server.received(), request("INCR", "n") + request("PING"), `${scenario}; then PING: what the server received`)
   })
 
-  check("1e.7", [38], "commands sent after a lost connection share one new connection", async ({ after }) => {
+  test("1e.7", [38], "commands sent after a lost connection share one new connection", async ({ after }) => {
     const first = await fakeServer(after, (socket) => socket.write("+one\r\n"))
     const client = await connect(first.port, after)
     matches(await client.command("A"), simple("one"), "A, to the first server")
@@ -110,7 +110,7 @@ group("1e", "The client", () => {
     same(second.connections(), 1, "B, C, D concurrently, after the server was restarted: new connections")
   })
 
-  check("1e.8", [38, 39], "a command rejects with NotConnected when no server is listening", async ({ after }) => {
+  test("1e.8", [38, 39], "a command rejects with NotConnected when no server is listening", async ({ after }) => {
     const server = await fakeServer(after, (socket) => socket.write("+OK\r\n"))
     const client = await connect(server.port, after)
     await client.command("A")
@@ -131,13 +131,13 @@ group("1e", "The client", () => {
     same(closed, "it resolves", "a command has failed to reconnect; close")
   })
 
-  check("1e.9", [39], "`connect` rejects with NotConnected when no server is listening", async ({ after }) => {
+  test("1e.9", [39], "`connect` rejects with NotConnected when no server is listening", async ({ after }) => {
     const server = await fakeServer(after, () => undefined)
     await server.close()
     await rejects(project.connect({ port: server.port }), "NotConnected", [], "connect to a port with no server")
   })
 
-  check("1e.10", [39], "`close`: sent commands get ConnectionLost, later ones NotConnected", async ({ after }) => {
+  test("1e.10", [39], "`close`: sent commands get ConnectionLost, later ones NotConnected", async ({ after }) => {
     const server = await listen(after, 0)
     const client = await connect(server.port, after)
     const waiting = rejects(client.command("A"), "ConnectionLost", [], "A, to a server that is stuck; close")
@@ -149,14 +149,14 @@ group("1e", "The client", () => {
     await awaiting("the second `client.close` to resolve", client.close())
   })
 
-  check("1e.11", [37], "the client closes the connection when the server sends garbage", async ({ after }) => {
+  test("1e.11", [37], "the client closes the connection when the server sends garbage", async ({ after }) => {
     const server = await listen(after, 0, (socket) => socket.once("readable", () => socket.write("$oops\r\n")))
     const client = await connect(server.port, after)
     await rejects(client.command("A"), "ConnectionLost", [], "A; the server replies with garbage, and is then stuck")
     await readToEnd(server, "the client to close the connection after garbage")
   })
 
-  check("1e.12", [35], "an empty command rejects immediately, and the client keeps working", async ({ after }) => {
+  test("1e.12", [35], "an empty command rejects immediately, and the client keeps working", async ({ after }) => {
     const client = await connect((await startServer(after)).port, after)
     await rejects(client.command(), undefined, [], "command() with no arguments")
     matches(await client.command("PING"), simple("PONG"), "command() with no arguments; then PING")
@@ -165,7 +165,7 @@ group("1e", "The client", () => {
     matches(await client.command("PING"), simple("PONG"), "an argument that contains “€”; then PING")
   })
 
-  check("1e.13", [38], "a partial reply is discarded when the connection is lost", async ({ after }) => {
+  test("1e.13", [38], "a partial reply is discarded when the connection is lost", async ({ after }) => {
     const server = await fakeServer(after, (socket) => {
       if (server.connections() > 1) socket.write("+whole\r\n")
       else socket.end("$10\r\nhalf")
@@ -181,7 +181,7 @@ group("1e", "The client", () => {
     )
   })
 
-  check("1e.14", [35, 37], "replies that precede garbage are still delivered", async ({ after }) => {
+  test("1e.14", [35, 37], "replies that precede garbage are still delivered", async ({ after }) => {
     const server = await fakeServer(after, (socket) => {
       if (server.received().endsWith(request("B"))) socket.write("+one\r\n$oops\r\n")
     })
@@ -192,7 +192,7 @@ group("1e", "The client", () => {
     matches(replies, expected, "A, B; the server sends +one and garbage: the results")
   })
 
-  check("1e.15", [37, 38], "the client survives a reset, and reconnects every time", async ({ after }) => {
+  test("1e.15", [37, 38], "the client survives a reset, and reconnects every time", async ({ after }) => {
     const server = await fakeServer(after, (socket, data) =>
       data.includes("A") ? socket.resetAndDestroy() : socket.write("+OK\r\n"),
     )
@@ -205,32 +205,27 @@ group("1e", "The client", () => {
     }
   })
 
-  check(
-    "1e.16",
-    [38, 39],
-    "a command that is waiting for a connection is not sent after `close`",
-    async ({ after }) => {
-      for (const isConnecting of [false, true]) {
-        const server = await fakeServer(after, (socket) => socket.destroy())
-        const client = await connect(server.port, after)
-        await rejects(client.command("A"), "ConnectionLost", [], "A; the server disconnects")
+  test("1e.16", [38, 39], "a command that is waiting for a connection is not sent after `close`", async ({ after }) => {
+    for (const isConnecting of [false, true]) {
+      const server = await fakeServer(after, (socket) => socket.destroy())
+      const client = await connect(server.port, after)
+      await rejects(client.command("A"), "ConnectionLost", [], "A; the server disconnects")
 
-        const scenario = "A; the server disconnects; B, which has to reconnect; close, before the connection is made"
-        const waiting = rejects(client.command("B"), "NotConnected", [], scenario)
-        if (isConnecting) {
-          // Microtasks let the client begin to connect, but give the connection no time to be made.
-          for (let i = 0; i < 10; i++) await Promise.resolve()
-        }
-        await Promise.all([client.close(), waiting])
-
-        await turns()
-        await until("every connection to end after close", server.areAllClosed)
-        same(server.received(), request("A"), `${scenario}: what the server received`)
+      const scenario = "A; the server disconnects; B, which has to reconnect; close, before the connection is made"
+      const waiting = rejects(client.command("B"), "NotConnected", [], scenario)
+      if (isConnecting) {
+        // Microtasks let the client begin to connect, but give the connection no time to be made.
+        for (let i = 0; i < 10; i++) await Promise.resolve()
       }
-    },
-  )
+      await Promise.all([client.close(), waiting])
 
-  check("1e.17", [35, 38, 39], "the client connects and reconnects to the given host", async ({ after }) => {
+      await turns()
+      await until("every connection to end after close", server.areAllClosed)
+      same(server.received(), request("A"), `${scenario}: what the server received`)
+    }
+  })
+
+  test("1e.17", [35, 38, 39], "the client connects and reconnects to the given host", async ({ after }) => {
     const host = await secondHost()
     const onConnection = (socket: Socket) => {
       socket.on("data", (data) => {
@@ -249,7 +244,7 @@ group("1e", "The client", () => {
 })
 
 group("1f", "Concurrent increments", () => {
-  check("1f.1", [40], "when two clients increment a counter with GET and SET, an update is lost", async ({ after }) => {
+  test("1f.1", [40], "when two clients increment a counter with GET and SET, an update is lost", async ({ after }) => {
     const { port } = await startServer(after)
     const one = await connect(port, after)
     const two = await connect(port, after)
@@ -264,7 +259,7 @@ group("1f", "Concurrent increments", () => {
     matches(await one.command("GET", "n"), bulk("1"), "both clients add 1 to what they read and SET the result: GET n")
   })
 
-  check("1f.2", [40], "when two clients increment a counter with INCR, no update is lost", async ({ after }) => {
+  test("1f.2", [40], "when two clients increment a counter with INCR, no update is lost", async ({ after }) => {
     const { port } = await startServer(after)
     const clients = [await connect(port, after), await connect(port, after)]
     const all = clients.flatMap((client) => Array.from({ length: 200 }, () => client.command("INCR", "n")))

@@ -1,5 +1,5 @@
 /**
- * The notation for checks of a state machine. Headings are as in `tests/raft/rows.ts`. A row is a series of requests to
+ * The notation for tests of a state machine. Headings are as in `tests/raft/rows.ts`. A row is a series of requests to
  * a new machine, each with its expected reply:
  *
  *     SET k v = OK | INCR k = ERR value is not an integer | GET k = "v" | GET x = null | KEYS * = [k]
@@ -9,7 +9,7 @@
  */
 import { same } from "#suite"
 import type { RespValue } from "../../projects/01-kv-server/contract.ts"
-import { checksOf, withCells } from "../raft/rows.ts"
+import { testsOf, withCells } from "../raft/rows.ts"
 
 /** Starts a state machine, and returns a function that runs one request on it. */
 type StartMachine = () => (request: string) => RespValue
@@ -33,8 +33,8 @@ export function machineRow(start: StartMachine) {
   })
 }
 
-/** Returns a function that defines checks from headings and rows. */
-export const machineRows = (start: StartMachine) => checksOf(machineRow(start))
+/** Returns a function that defines tests from headings and rows. */
+export const machineRows = (start: StartMachine) => testsOf(machineRow(start))
 
 export function formatValue(reply: RespValue): string {
   switch (reply.type) {

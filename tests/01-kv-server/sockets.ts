@@ -1,6 +1,6 @@
 /**
  * Socket helpers shared with later suites. They do not use the code under test, and each socket is closed when the
- * check ends.
+ * test ends.
  */
 import { once } from "node:events"
 import { createConnection, createServer, type AddressInfo, type Socket } from "node:net"

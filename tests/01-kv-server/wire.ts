@@ -6,14 +6,14 @@ import { replyEnd } from "../../workshop/lib/replies.ts"
 import { project } from "./project.ts"
 import { listen, openSocket } from "./sockets.ts"
 
-/** Starts the server under test on a free port; it is closed when the check ends. */
+/** Starts the server under test on a free port; it is closed when the test ends. */
 export async function startServer(after: After): Promise<Server> {
   const server = await project.startServer({ port: 0 })
   after(() => server.close())
   return server
 }
 
-/** Connects the client under test; it is closed when the check ends. */
+/** Connects the client under test; it is closed when the test ends. */
 export async function connect(port: number, after: After): Promise<Client> {
   const client = await project.connect({ port })
   after(() => client.close())

@@ -1,4 +1,4 @@
-import { check, fail, group, holds, matches, same } from "#suite"
+import { test, fail, group, holds, matches, same } from "#suite"
 import { countStates, modelLights, expectLights, tooMany, walk } from "./model.ts"
 import {
   requireShownMatches,
@@ -21,28 +21,28 @@ import {
 const stepState = (state: unknown, event: (typeof allEvents)[number]) => project.step(state, event).state
 
 group("2a", "The basic cycle", () => {
-  check("2a.1", [1], "the crossing starts with east-west green and north-south red", () => {
+  test("2a.1", [1], "the crossing starts with east-west green and north-south red", () => {
     expectLights([], ewGreen)
   })
 
-  check("2a.2", [2], "east-west stays green for 30 seconds", () => {
+  test("2a.2", [2], "east-west stays green for 30 seconds", () => {
     expectLights(ticks(1), ewGreen)
     expectLights(ticks(29), ewGreen)
     expectLights(ticks(30), ewYellow)
   })
 
-  check("2a.3", [2], "yellow lasts 5 seconds; then the other direction is green", () => {
+  test("2a.3", [2], "yellow lasts 5 seconds; then the other direction is green", () => {
     expectLights(ticks(34), ewYellow)
     expectLights(ticks(35), nsGreen)
   })
 
-  check("2a.4", [2], "north-south stays green for 60 seconds", () => {
+  test("2a.4", [2], "north-south stays green for 60 seconds", () => {
     expectLights(ticks(94), nsGreen)
     expectLights(ticks(95), nsYellow)
     expectLights(ticks(99), nsYellow)
   })
 
-  check("2a.5", [2], "after 100 seconds, the cycle repeats with the same timing", () => {
+  test("2a.5", [2], "after 100 seconds, the cycle repeats with the same timing", () => {
     expectLights(ticks(100), ewGreen)
     expectLights(ticks(129), ewGreen)
     expectLights(ticks(130), ewYellow)
@@ -50,14 +50,14 @@ group("2a", "The basic cycle", () => {
     expectLights(ticks(200), ewGreen)
   })
 
-  check("2a.6", [4], "once the effects are executed, the hardware shows what `lights` returns", () => {
+  test("2a.6", [4], "once the effects are executed, the hardware shows what `lights` returns", () => {
     for (let n = 0; n <= 200; n++) {
       const { state, shown } = play(ticks(n))
       requireShownMatches(shown, state, ticks(n))
     }
   })
 
-  check("2a.7", [5], "red is set before green: the lights are safe even between two effects", () => {
+  test("2a.7", [5], "red is set before green: the lights are safe even between two effects", () => {
     let state = project.initial
     let shown = project.lights(state)
 
@@ -71,7 +71,7 @@ group("2a", "The basic cycle", () => {
     }
   })
 
-  check("2a.8", [12], "`step` does not modify its arguments, and the same input always gives the same state", () => {
+  test("2a.8", [12], "`step` does not modify its arguments, and the same input always gives the same state", () => {
     const before = play(ticks(12)).state
     const once = project.step(before, tick)
     same(once, project.step(before, tick), "12 ticks; then one more tick, computed twice")
@@ -80,7 +80,7 @@ group("2a", "The basic cycle", () => {
 })
 
 group("2b", "Buttons", () => {
-  check("2b.1", [6, 7], "a press immediately ends the other direction's green if it has lasted 15 seconds", () => {
+  test("2b.1", [6, 7], "a press immediately ends the other direction's green if it has lasted 15 seconds", () => {
     expectLights([...ticks(15), press("NS")], ewYellow)
     expectLights([...ticks(22), press("NS")], ewYellow)
     expectLights([...ticks(29), press("NS")], ewYellow)
@@ -88,7 +88,7 @@ group("2b", "Buttons", () => {
     expectLights([...ticks(35 + 40), press("EW")], nsYellow)
   })
 
-  check("2b.2", [8], "a press in the first 15 seconds ends the green phase at 15 seconds", () => {
+  test("2b.2", [8], "a press in the first 15 seconds ends the green phase at 15 seconds", () => {
     for (const n of [0, 1, 7, 13, 14]) {
       expectLights([...ticks(n), press("NS")], ewGreen)
       expectLights([...ticks(n), press("NS"), ...ticks(14 - n)], ewGreen)
@@ -98,31 +98,31 @@ group("2b", "Buttons", () => {
     expectLights([...ticks(40), press("EW"), ...ticks(10)], nsYellow)
   })
 
-  check("2b.3", [8], "in every cycle, the 15 seconds start when the light turns green", () => {
+  test("2b.3", [8], "in every cycle, the 15 seconds start when the light turns green", () => {
     expectLights([...ticks(100 + 14), press("NS")], ewGreen)
     expectLights([...ticks(100 + 15), press("NS")], ewYellow)
     expectLights([...ticks(15), press("NS"), ...ticks(5 + 14), press("EW")], nsGreen)
     expectLights([...ticks(15), press("NS"), ...ticks(5 + 15), press("EW")], nsYellow)
   })
 
-  check("2b.4", [10], "a shortened green phase is followed by a full yellow phase", () => {
+  test("2b.4", [10], "a shortened green phase is followed by a full yellow phase", () => {
     expectLights([...ticks(20), press("NS"), ...ticks(4)], ewYellow)
     expectLights([...ticks(20), press("NS"), ...ticks(5)], nsGreen)
   })
 
-  check("2b.5", [9], "a press for a direction showing yellow applies to the next cycle", () => {
+  test("2b.5", [9], "a press for a direction showing yellow applies to the next cycle", () => {
     const pressed = [...ticks(97), press("NS")]
     expectLights([...pressed, ...ticks(3 + 14)], ewGreen)
     expectLights([...pressed, ...ticks(3 + 15)], ewYellow)
   })
 
-  check("2b.6", [9], "a press for a direction showing green has no effect", () => {
+  test("2b.6", [9], "a press for a direction showing green has no effect", () => {
     expectLights([...ticks(10), press("EW"), ...ticks(20)], ewYellow)
     expectLights([...ticks(10), press("EW"), ...ticks(35 - 10 + 59)], nsGreen)
     expectLights([...ticks(50), press("NS"), ...ticks(50 + 29)], ewGreen)
   })
 
-  check("2b.7", [9], "a press takes effect only once: it is cleared when its direction turns green", () => {
+  test("2b.7", [9], "a press takes effect only once: it is cleared when its direction turns green", () => {
     const served = [...ticks(15), press("NS"), ...ticks(5 + 60 + 5)]
     expectLights([...served, ...ticks(29)], ewGreen)
     expectLights([...served, ...ticks(30)], ewYellow)
@@ -131,7 +131,7 @@ group("2b", "Buttons", () => {
     expectLights([...inYellow, ...ticks(29)], ewGreen)
   })
 
-  check("2b.8", [10], "a press never shortens the yellow phase, whichever button is pressed", () => {
+  test("2b.8", [10], "a press never shortens the yellow phase, whichever button is pressed", () => {
     for (const direction of ["NS", "EW"] as const) {
       expectLights([...ticks(31), press(direction), ...ticks(3)], ewYellow)
       expectLights([...ticks(31), press(direction), ...ticks(4)], nsGreen)
@@ -140,26 +140,26 @@ group("2b", "Buttons", () => {
     }
   })
 
-  check("2b.9", [10], "a press never extends a phase; several presses count as one", () => {
+  test("2b.9", [10], "a press never extends a phase; several presses count as one", () => {
     expectLights([...ticks(5), press("NS"), press("NS"), press("NS"), ...ticks(10)], ewYellow)
     expectLights([...ticks(29), press("EW"), tick], ewYellow)
     expectLights([...ticks(15), press("NS"), press("NS"), press("EW"), ...ticks(5)], nsGreen)
   })
 
-  check("2b.10", [6, 9], "each button's press is remembered separately", () => {
+  test("2b.10", [6, 9], "each button's press is remembered separately", () => {
     const both = [...ticks(32), press("EW"), press("NS")]
     expectLights([...both, ...ticks(3 + 14)], nsGreen)
     expectLights([...both, ...ticks(3 + 15)], nsYellow)
     expectLights([...both, ...ticks(3 + 15 + 5 + 29)], ewGreen)
   })
 
-  check("2b.11", [4, 7], "when a press changes a light, the effects are returned in the same step", () => {
+  test("2b.11", [4, 7], "when a press changes a light, the effects are returned in the same step", () => {
     const events = [...ticks(20), press("NS")]
     const { state, shown } = play(events)
     requireShownMatches(shown, state, events)
   })
 
-  check("2b.12", [2, 7, 8, 9, 10], "whichever buttons are pressed, the lights are correct in every state", () => {
+  test("2b.12", [2, 7, 8, 9, 10], "whichever buttons are pressed, the lights are correct in every state", () => {
     walk(project.initial, stepState, ({ crossing, model, events }) => {
       const got = project.lights(crossing)
       const expected = modelLights(model)
@@ -172,7 +172,7 @@ group("2b", "Buttons", () => {
     })
   })
 
-  check("2b.13", [3], "at least one direction is always red, and lights change in the right order", () => {
+  test("2b.13", [3], "at least one direction is always red, and lights change in the right order", () => {
     const next = { green: "yellow", yellow: "red", red: "green" } as const
     walk(project.initial, stepState, ({ crossing, events }) => {
       const before = project.lights(crossing)
@@ -189,7 +189,7 @@ group("2b", "Buttons", () => {
     })
   })
 
-  check("2b.14", [4, 5], "in every state, the effects are safe and consistent with `lights`", () => {
+  test("2b.14", [4, 5], "in every state, the effects are safe and consistent with `lights`", () => {
     walk(project.initial, stepState, ({ crossing, events }) => {
       for (const event of allEvents) {
         const { state, effects } = project.step(crossing, event)
@@ -203,7 +203,7 @@ group("2b", "Buttons", () => {
     })
   })
 
-  check("2b.15", [12], "there are fewer than 1,000 states, so no counter grows without bound", () => {
+  test("2b.15", [12], "there are fewer than 1,000 states, so no counter grows without bound", () => {
     const states = countStates(project.initial, stepState)
     holds(
       states < tooMany,
@@ -217,7 +217,7 @@ group("2b", "Buttons", () => {
     })
   })
 
-  check("2b.16", [11], "from every state, a press turns its direction green within 25 seconds", () => {
+  test("2b.16", [11], "from every state, a press turns its direction green within 25 seconds", () => {
     walk(project.initial, stepState, ({ crossing, events }) => {
       for (const direction of ["NS", "EW"] as const) {
         let state = project.step(crossing, press(direction)).state
@@ -233,7 +233,7 @@ group("2b", "Buttons", () => {
     })
   })
 
-  check("2b.17", [11], "from every state, each direction is green again within 100 seconds", () => {
+  test("2b.17", [11], "from every state, each direction is green again within 100 seconds", () => {
     walk(project.initial, stepState, ({ crossing, events }) => {
       const green = new Set<string>()
       let state = crossing

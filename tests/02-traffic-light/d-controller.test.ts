@@ -1,6 +1,6 @@
 import { createSocket, type Socket } from "node:dgram"
 import { once } from "node:events"
-import { awaiting, check, group, holds, rejects, same, turns, until, type After } from "#suite"
+import { awaiting, test, group, holds, rejects, same, turns, until, type After } from "#suite"
 import type { Controller } from "../../projects/02-traffic-light/contract.ts"
 import { FakeClock } from "./fake-clock.ts"
 import { project } from "./project.ts"
@@ -86,12 +86,12 @@ async function requireFree(after: After, port: number, scenario: string): Promis
 }
 
 group("2d", "The controller", () => {
-  check("2d.1", [21], "on startup, the controller sets both lights, the red one first", async ({ after }) => {
+  test("2d.1", [21], "on startup, the controller sets both lights, the red one first", async ({ after }) => {
     const { hardware } = await startFixture(after)
     same(withoutRepeats(hardware.datagrams), ["NS-R", "EW-G"], "the datagrams on startup")
   })
 
-  check("2d.2", [22], "the clock ticks every second: after 30 ticks, east-west turns yellow", async ({ after }) => {
+  test("2d.2", [22], "the clock ticks every second: after 30 ticks, east-west turns yellow", async ({ after }) => {
     const { clock, hardware } = await startFixture(after)
     clock.advanceSeconds(30)
     await hardware.waitForLights("NS-R EW-Y")
@@ -100,7 +100,7 @@ group("2d", "The controller", () => {
     same(withoutRepeats(hardware.datagrams), ["NS-R", "EW-G", "EW-Y", "EW-R", "NS-G"], "35 seconds: the datagrams")
   })
 
-  check("2d.3", [22], "only the expected datagrams are sent in a 100-second cycle", async ({ after }) => {
+  test("2d.3", [22], "only the expected datagrams are sent in a 100-second cycle", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     const phases = [
       { seconds: 30, shown: "NS-R EW-Y" },
@@ -123,7 +123,7 @@ group("2d", "The controller", () => {
     )
   })
 
-  check("2d.4", [22], "a press does not count as a tick: a press at 14 s takes effect at 15 s", async ({ after }) => {
+  test("2d.4", [22], "a press does not count as a tick: a press at 14 s takes effect at 15 s", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     clock.advanceSeconds(14)
     hardware.send("NS-B", controller.port)
@@ -135,7 +135,7 @@ group("2d", "The controller", () => {
     await hardware.waitForLights("NS-R EW-Y")
   })
 
-  check("2d.5", [23], "the datagrams NS-B and EW-B count as button presses", async ({ after }) => {
+  test("2d.5", [23], "the datagrams NS-B and EW-B count as button presses", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     clock.advanceSeconds(20)
     hardware.send("NS-B", controller.port)
@@ -147,7 +147,7 @@ group("2d", "The controller", () => {
     await hardware.waitForLights("NS-Y EW-R")
   })
 
-  check("2d.6", [24], "any other datagram is ignored", async ({ after }) => {
+  test("2d.6", [24], "any other datagram is ignored", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     clock.advanceSeconds(20)
 
@@ -175,7 +175,7 @@ group("2d", "The controller", () => {
     await hardware.waitForLights("NS-R EW-Y")
   })
 
-  check("2d.7", [22, 25], "events are handled one at a time, in order of arrival", async ({ after }) => {
+  test("2d.7", [22, 25], "events are handled one at a time, in order of arrival", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     const startup = ["NS-R", "EW-G"]
     const cycle = ["EW-Y", "EW-R", "NS-G", "NS-Y", "NS-R", "EW-G"]
@@ -194,7 +194,7 @@ group("2d", "The controller", () => {
     same(withoutRepeats(hardware.datagrams), expected, "the clock advances by 100 seconds, five times: the datagrams")
   })
 
-  check("2d.8", [25], "`close` stops the clock and frees the port; nothing is sent after that", async ({ after }) => {
+  test("2d.8", [25], "`close` stops the clock and frees the port; nothing is sent after that", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     await awaiting("`controller.close` to resolve", controller.close())
     same(clock.running, 0, "clock timers still running after close")
@@ -207,7 +207,7 @@ group("2d", "The controller", () => {
     await requireFree(after, controller.port, "the controller's port after close")
   })
 
-  check("2d.11", [25], "presses that arrive while the controller is closing are harmless", async ({ after }) => {
+  test("2d.11", [25], "presses that arrive while the controller is closing are harmless", async ({ after }) => {
     const { clock, hardware, controller } = await startFixture(after)
     const { port } = controller
     clock.advanceSeconds(500)
@@ -224,7 +224,7 @@ group("2d", "The controller", () => {
     same(hardware.datagrams.length, before, "500 ticks, 40 presses while closing: datagrams sent after close")
   })
 
-  check("2d.10", [21], "startController rejects when its port is in use", async ({ after }) => {
+  test("2d.10", [21], "startController rejects when its port is in use", async ({ after }) => {
     const { clock, controller, hardware } = await startFixture(after)
     const target = { host: "127.0.0.1", port: hardware.socket.address().port }
     const second = project.startController({ clock, port: controller.port, hardware: target })
@@ -232,7 +232,7 @@ group("2d", "The controller", () => {
     same(clock.running, 1, "running clock timers (only the first controller's should remain)")
   })
 
-  check("2d.9", [25], "two controllers in one process do not affect each other", async ({ after }) => {
+  test("2d.9", [25], "two controllers in one process do not affect each other", async ({ after }) => {
     const one = await startFixture(after)
     const two = await startFixture(after)
 

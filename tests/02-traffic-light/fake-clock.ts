@@ -7,7 +7,7 @@ interface Timer {
   due: number
 }
 
-/** A clock that moves only when a check says so. Times are in milliseconds. */
+/** A clock that moves only when a test says so. Times are in milliseconds. */
 export class FakeClock implements Clock {
   readonly #timers = new Set<Timer>()
   #now = 0
@@ -53,12 +53,12 @@ export class FakeClock implements Clock {
   }
 }
 
-/** A controller with a timer of its own would keep a check waiting for lights that change half a minute later. */
+/** A controller with a timer of its own would keep a test waiting for lights that change half a minute later. */
 function failWithoutTimer(): never {
   return fail("broken", "the controller never calls `options.clock.every`", {
-    scenario: "the controller has started, and the check is about to move the clock that it was given",
+    scenario: "the controller has started, and the test is about to move the clock that it was given",
     expected: "a call of `options.clock.every`, for the ticks",
-    got: "none. A check cannot move a real timer, such as one from `setInterval`",
+    got: "none. A test cannot move a real timer, such as one from `setInterval`",
     rules: [22],
   })
 }

@@ -1,4 +1,4 @@
-import { check, group, holds, matches, same, show } from "#suite"
+import { test, group, holds, matches, same, show } from "#suite"
 import type { Feature, RaftNode } from "../../projects/03-planning/contract.ts"
 import { newNode, project, refuses } from "./project.ts"
 
@@ -55,7 +55,7 @@ const apply: Part = {
 
 // Given code earns no points.
 group("3b", "Composing features (given)", { points: 0 }, () => {
-  check("3b.1", [7, 9], "all guards run before any handler, and each part sees what earlier parts changed", () => {
+  test("3b.1", [7, 9], "all guards run before any handler, and each part sees what earlier parts changed", () => {
     const node = newNode()
     const step = project.compose<RaftNode, string, [Go, Go]>(reporting("a"), reporting("b"))
     const order = ["a guard 1", "a guard 2", "b guard 1", "b guard 2", "a handler", "b handler"]
@@ -63,7 +63,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
     same(step(node, go).effects, expected, "two features with two guards and a handler each")
   })
 
-  check("3b.2", [7], "guards see every event, even one that their feature does not handle", () => {
+  test("3b.2", [7], "guards see every event, even one that their feature does not handle", () => {
     const node = newNode()
     const watcher: Part = {
       name: "watchman",
@@ -79,7 +79,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
     same(step(node, { type: "elsewhere" }).effects, ["saw elsewhere", "handled"], "another feature's event")
   })
 
-  check("3b.3", [8], "when a guard stops an event, no later guard or handler sees it; the triggers still run", () => {
+  test("3b.3", [8], "when a guard stops an event, no later guard or handler sees it; the triggers still run", () => {
     const node = newNode()
     const strict: Part = {
       name: "strict",
@@ -103,7 +103,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
     holds(passed, "another event, which the guard lets through", "the other parts to act", "they do not")
   })
 
-  check("3b.4", [9], "each handler sees only its own event type, and handlers run in feature order", () => {
+  test("3b.4", [9], "each handler sees only its own event type, and handlers run in feature order", () => {
     const node = newNode()
     const adder = (name: string): Part => ({
       name,
@@ -124,7 +124,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
     same(went.state.currentTerm, 33, "the term after two handlers have each appended a digit to it")
   })
 
-  check("3b.5", [10], "triggers run in rounds until none of them fires", () => {
+  test("3b.5", [10], "triggers run in rounds until none of them fires", () => {
     const node = newNode()
     // `apply` comes first in each round, so it does not fire until the round after `climb` has fired.
     const step = project.compose<RaftNode, string, [Go, Go]>(apply, climb("climb", 2))
@@ -136,7 +136,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
     matches(step(node, stay), expected, "a trigger that makes another trigger fire twice")
   })
 
-  check("3b.6", [10], "after a step, the triggers have settled, so an ignored event changes nothing", () => {
+  test("3b.6", [10], "after a step, the triggers have settled, so an ignored event changes nothing", () => {
     const node = newNode()
     const step = project.compose<RaftNode, string, [Go, Go]>(climb("climb", 3), apply)
     const { state } = step(node, stay)
@@ -145,7 +145,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
     matches(again, { effects: [], because: [] }, "the same step again")
   })
 
-  check("3b.7", [11], "triggers that never stop firing cause an error that lists them", () => {
+  test("3b.7", [11], "triggers that never stop firing cause an error that lists them", () => {
     const node = newNode()
     const flip: Part = {
       name: "flip",
@@ -157,7 +157,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
     refuses(() => step(node, stay), ["flip.flop"], "a trigger that always fires")
   })
 
-  check("3b.8", [12], "`because` lists the parts that acted, and no others", () => {
+  test("3b.8", [12], "`because` lists the parts that acted, and no others", () => {
     const node = newNode()
     const half: Part = {
       name: "half",
@@ -173,7 +173,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
     same(step(state, stay).because, ["half.always"], "an event whose handler does nothing, when no trigger fires")
   })
 
-  check("3b.9", [13], "a step does not modify its arguments; the same input gives the same result", () => {
+  test("3b.9", [13], "a step does not modify its arguments; the same input gives the same result", () => {
     const node = newNode()
     const before = show(node)
     const step = project.compose<RaftNode, string, [Go, Go, Go]>(reporting("a"), climb("climb", 2), apply)
@@ -185,7 +185,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
     same(show(other(node, go)), show(first), "the same features, composed again")
   })
 
-  check("3b.10", [13], "a field that no part sets still refers to the same object", () => {
+  test("3b.10", [13], "a field that no part sets still refers to the same object", () => {
     const node = newNode()
     const step = project.compose<RaftNode, string, [Go]>(reporting("a"))
     const { state } = step(node, go)
@@ -193,7 +193,7 @@ group("3b", "Composing features (given)", { points: 0 }, () => {
     holds(isKept, "a step that sets the term", "the same objects for log and voters", "different objects")
   })
 
-  check("3b.11", [7], "isMessage distinguishes messages from other events", () => {
+  test("3b.11", [7], "isMessage distinguishes messages from other events", () => {
     const { id } = newNode()
     const message = { type: "RequestVote", from: "n2", to: id, term: 1, lastLogIndex: 0, lastLogTerm: 0 }
     same(project.isMessage(message), true, "isMessage with a RequestVote message")

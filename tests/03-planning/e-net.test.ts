@@ -1,7 +1,7 @@
 import { once } from "node:events"
 import {
   awaiting,
-  check,
+  test,
   countConnections,
   group,
   holds,
@@ -63,13 +63,13 @@ async function waitForLog(node: Node, words: readonly string[], scenario: string
 /** Waits longer than a server's redial delay of 1 to 4 ms. */
 const afterRedialDelay = () => new Promise((resolve) => setTimeout(resolve, 12))
 
-/** A redial delay so long that no second attempt is made during a check. */
+/** A redial delay so long that no second attempt is made during a test. */
 const oneMinuteBackoff = { first: 60_000, max: 60_000 }
 
 const numbered = (count: number): readonly string[] => Array.from({ length: count }, (_, i) => String(i))
 
 group("3e", "The network between servers", () => {
-  check("3e.1", [25], "two servers find each other and exchange messages in both directions", async ({ after }) => {
+  test("3e.1", [25], "two servers find each other and exchange messages in both directions", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startNode(after, cluster, "n1")
     const two = await startNode(after, cluster, "n2")
@@ -84,7 +84,7 @@ group("3e", "The network between servers", () => {
     await waitForConnected(two, "n1")
   })
 
-  check("3e.2", [25], "either of two servers may start first", async ({ after }) => {
+  test("3e.2", [25], "either of two servers may start first", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const orders = [
       { first: "n1", second: "n2" },
@@ -108,7 +108,7 @@ group("3e", "The network between servers", () => {
     }
   })
 
-  check("3e.3", [25], "messages reach their recipients in the order they were sent", async ({ after }) => {
+  test("3e.3", [25], "messages reach their recipients in the order they were sent", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2", "n3")
     const one = await startNode(after, cluster, "n1")
     const two = await startNode(after, cluster, "n2")
@@ -126,7 +126,7 @@ group("3e", "The network between servers", () => {
     same(one.got, [], "what arrived at n1 itself")
   })
 
-  check("3e.4", [26], "a server connects to its peers; a 4-byte length precedes each payload", async ({ after }) => {
+  test("3e.4", [26], "a server connects to its peers; a 4-byte length precedes each payload", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const raw: Buffer[] = []
     await FrameReceiver.open(after, portOf(cluster, "n2"), (socket) =>
@@ -145,7 +145,7 @@ group("3e", "The network between servers", () => {
     same(got, wanted, "n1 sends “héllo”, and then a message of 300 x's: all bytes on the wire")
   })
 
-  check("3e.5", [26], "a server never writes to the connections that it accepts", async ({ after }) => {
+  test("3e.5", [26], "a server never writes to the connections that it accepts", async ({ after }) => {
     const { one, receiver, sender } = await startWithPeer(after)
     sender.send(letter("n2", "n1", "hello"))
     await waitForMessages(one, ["n2:hello"], "a message from n2 on a new connection")
@@ -157,7 +157,7 @@ group("3e", "The network between servers", () => {
     same(sender.answer, "", "what is written to the connection on which n2's message arrived")
   })
 
-  check("3e.6", [27], "a frame may arrive in pieces, even byte by byte", async ({ after }) => {
+  test("3e.6", [27], "a frame may arrive in pieces, even byte by byte", async ({ after }) => {
     const { one, sender } = await startWithPeer(after)
     for (const byte of Buffer.concat([letter("n2", "n1", "abc"), letter("n2", "n1", "def")])) {
       sender.send(Uint8Array.of(byte))
@@ -167,7 +167,7 @@ group("3e", "The network between servers", () => {
     same(one.got, ["n2:abc", "n2:def"], "two frames, one byte at a time")
   })
 
-  check("3e.7", [27], "many frames may arrive at once, followed by half of the next one", async ({ after }) => {
+  test("3e.7", [27], "many frames may arrive at once, followed by half of the next one", async ({ after }) => {
     const { one, sender } = await startWithPeer(after)
     const texts = numbered(50)
     const last = letter("n2", "n1", "the last one")
@@ -183,7 +183,7 @@ group("3e", "The network between servers", () => {
     same(one.got.at(-1), "n2:the last one", `${scenario}; then the other half`)
   })
 
-  check("3e.8", [28], "the connection is closed as soon as a header declares an oversized frame", async ({ after }) => {
+  test("3e.8", [28], "the connection is closed as soon as a header declares an oversized frame", async ({ after }) => {
     const { cluster, one } = await startWithPeer(after, { maxFrame: 100 })
     for (const length of [101, 2 ** 31, 2 ** 32 - 1]) {
       const sender = await RawSender.open(after, portOf(cluster, "n1"))
@@ -200,7 +200,7 @@ group("3e", "The network between servers", () => {
     await until("a frame of exactly maxFrame bytes to arrive", () => one.got.at(-1) === `n2:${atLimit}`)
   })
 
-  check("3e.9", [28], "maxFrame defaults to 8 MiB", async ({ after }) => {
+  test("3e.9", [28], "maxFrame defaults to 8 MiB", async ({ after }) => {
     const { cluster, sender } = await startWithPeer(after)
     sender.send(headOf(8 * 1024 * 1024))
     await turns()
@@ -211,7 +211,7 @@ group("3e", "The network between servers", () => {
     await other.untilCutOff("a header declares a frame of 8 MiB plus one byte")
   })
 
-  check("3e.10", [28], "an oversized message is dropped, and the next one is still sent", async ({ after }) => {
+  test("3e.10", [28], "an oversized message is dropped, and the next one is still sent", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { maxFrame: 100 })
     await waitForConnected(one, "n2")
 
@@ -225,7 +225,7 @@ group("3e", "The network between servers", () => {
     await until("a log line about the message that is too long to send", () => one.log.length > before)
   })
 
-  check("3e.11", [29], "the connection is closed if the codec rejects a payload", async ({ after }) => {
+  test("3e.11", [29], "the connection is closed if the codec rejects a payload", async ({ after }) => {
     const { cluster, one, sender: good } = await startWithPeer(after)
     const bad = await RawSender.open(after, portOf(cluster, "n1"))
 
@@ -245,7 +245,7 @@ group("3e", "The network between servers", () => {
     await requireServing(after, cluster, one, "garbage arrived on another connection")
   })
 
-  check("3e.12", [29], "the connection is closed if a message has the wrong recipient or sender", async ({ after }) => {
+  test("3e.12", [29], "the connection is closed if a message has the wrong recipient or sender", async ({ after }) => {
     const { cluster, one } = await startWithPeer(after)
     // `word` is what the log must mention.
     const misaddressed = [
@@ -272,7 +272,7 @@ group("3e", "The network between servers", () => {
     await requireServing(after, cluster, one, "connections with invalid senders and recipients were cut off")
   })
 
-  check("3e.13", [30], "`send` does not throw if the recipient is unknown or is the sender", async ({ after }) => {
+  test("3e.13", [30], "`send` does not throw if the recipient is unknown or is the sender", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startNode(after, cluster, "n1")
     const two = await startNode(after, cluster, "n2")
@@ -289,7 +289,7 @@ group("3e", "The network between servers", () => {
     same([one.got, two.got], [[], ["n1:you"]], "what arrived at n1 and n2")
   })
 
-  check("3e.14", [30], "`send` does not throw when the codec cannot encode a message", async ({ after }) => {
+  test("3e.14", [30], "`send` does not throw when the codec cannot encode a message", async ({ after }) => {
     const encode = (message: Letter): Uint8Array => {
       if (message.text === "bad") throw new Error("cannot encode this")
       return codec.encode(message)
@@ -303,7 +303,7 @@ group("3e", "The network between servers", () => {
     same(peerStatus(one, "n2")?.dropped, 1, "peers(): how many messages to n2 were dropped")
   })
 
-  check("3e.15", [31], "if a peer is down, only the newest maxQueue messages are kept", async ({ after }) => {
+  test("3e.15", [31], "if a peer is down, only the newest maxQueue messages are kept", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2", "n3")
     const one = await startNode(after, cluster, "n1", { maxQueue: 3 })
     for (const text of numbered(5)) one.send("n2", text)
@@ -321,7 +321,7 @@ group("3e", "The network between servers", () => {
     matches(peerStatus(one, "n2"), { queued: 0, dropped: 2 }, `${scenario}; then n2 starts: peers()`)
   })
 
-  check("3e.16", [31], "by default, up to 1,000 messages are queued", async ({ after }) => {
+  test("3e.16", [31], "by default, up to 1,000 messages are queued", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startNode(after, cluster, "n1")
     for (const text of numbered(1003)) one.send("n2", text)
@@ -336,7 +336,7 @@ group("3e", "The network between servers", () => {
     )
   })
 
-  check("3e.17", [32], "messages to a peer that does not read are queued as if it were down", async ({ after }) => {
+  test("3e.17", [32], "messages to a peer that does not read are queued as if it were down", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"), (socket) => socket.pause())
     const big = Buffer.alloc(256 * 1024, "x")
@@ -373,7 +373,7 @@ group("3e", "The network between servers", () => {
     )
   })
 
-  check("3e.18", [33], "a server reconnects to a lost peer each time the peer restarts", async ({ after }) => {
+  test("3e.18", [33], "a server reconnects to a lost peer each time the peer restarts", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const one = await startNode(after, cluster, "n1")
     for (const life of ["first", "second", "third"]) {
@@ -389,7 +389,7 @@ group("3e", "The network between servers", () => {
     }
   })
 
-  check("3e.19", [33], "a server waits before redialling a peer that is down or was lost", async ({ after }) => {
+  test("3e.19", [33], "a server waits before redialling a peer that is down or was lost", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"), (socket) => socket.destroy())
     const one = await startNode(after, cluster, "n1", { backoff: oneMinuteBackoff })
@@ -408,14 +408,14 @@ group("3e", "The network between servers", () => {
     same(got, [1, false], "backoff of 60 s; n2 is down: attempts so far, and whether it is connected")
   })
 
-  check("3e.20", [33], "the redial delay does not grow beyond backoff.max", async ({ after }) => {
+  test("3e.20", [33], "the redial delay does not grow beyond backoff.max", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const tries = countConnections(after, portOf(cluster, "n2"))
     await startNode(after, cluster, "n1", { backoff: { first: 1, max: 2 } })
     await until("20 attempts to reach a peer that is down; backoff 1 to 2 ms", () => tries.count >= 20)
   })
 
-  check("3e.21", [34], "a peer that closes its connection is marked and logged as lost", async ({ after }) => {
+  test("3e.21", [34], "a peer that closes its connection is marked and logged as lost", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { backoff: oneMinuteBackoff })
     await waitForConnected(one, "n2")
     await waitForLog(one, ["n2"], "n1 connected to n2")
@@ -432,7 +432,7 @@ group("3e", "The network between servers", () => {
     same(peerStatus(one, "n2")?.queued, 1, "n1 then sends a message to n2: the number of queued messages")
   })
 
-  check("3e.22", [34], "a connection that ends in the middle of a frame is harmless", async ({ after }) => {
+  test("3e.22", [34], "a connection that ends in the middle of a frame is harmless", async ({ after }) => {
     const { cluster, one } = await startWithPeer(after)
     for (let i = 0; i < 15; i++) {
       const sender = await RawSender.open(after, portOf(cluster, "n1"))
@@ -446,7 +446,7 @@ group("3e", "The network between servers", () => {
     same(one.got, ["n2:still there?"], "everything that arrived")
   })
 
-  check("3e.23", [34], "a server ignores data that arrives on its outgoing connections", async ({ after }) => {
+  test("3e.23", [34], "a server ignores data that arrives on its outgoing connections", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { backoff: oneMinuteBackoff })
     await waitForConnected(one, "n2")
     await until("the suite's own socket to accept the connection", () => receiver.sockets.length > 0)
@@ -462,7 +462,7 @@ group("3e", "The network between servers", () => {
     await waitForConnected(one, "n2", false)
   })
 
-  check("3e.24", [34], "`peers` lists all other servers, sorted, with their addresses", async ({ after }) => {
+  test("3e.24", [34], "`peers` lists all other servers, sorted, with their addresses", async ({ after }) => {
     const cluster = await clusterOf("n3", "n10", "n1", "n2")
     const three = await startNode(after, cluster, "n3")
     const idle = { connected: false, queued: 0, dropped: 0 }
@@ -470,7 +470,7 @@ group("3e", "The network between servers", () => {
     matches(three.net.peers(), expected, "peers() on n3, in a cluster of n3, n10, n1 and n2, where only n3 is running")
   })
 
-  check("3e.25", [35], "an error in onMessage is logged, and the connection stays open", async ({ after }) => {
+  test("3e.25", [35], "an error in onMessage is logged, and the connection stays open", async ({ after }) => {
     const got: string[] = []
     const { one, sender } = await startWithPeer(after, {
       onMessage: ({ text }) => {
@@ -489,7 +489,7 @@ group("3e", "The network between servers", () => {
     await waitForLog(one, ["cannot count to two"], "onMessage threw “cannot count to two”")
   })
 
-  check("3e.26", [36], "startRaftNet's error mentions the address in use or the unknown id", async ({ after }) => {
+  test("3e.26", [36], "startRaftNet's error mentions the address in use or the unknown id", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const port = portOf(cluster, "n1")
     await listen(after, port)
@@ -501,7 +501,7 @@ group("3e", "The network between servers", () => {
     }
   })
 
-  check("3e.27", [37], "`close` ends all connections and frees the address", async ({ after }) => {
+  test("3e.27", [37], "`close` ends all connections and frees the address", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2", "n3")
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
     const one = await startNode(after, cluster, "n1")
@@ -521,7 +521,7 @@ group("3e", "The network between servers", () => {
     await requireServing(after, cluster, again, "a new RaftNet on the same address")
   })
 
-  check("3e.28", [37], "after `close` no connection is opened, and `send` does nothing", async ({ after }) => {
+  test("3e.28", [37], "after `close` no connection is opened, and `send` does nothing", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2", "n3")
     const receiver = await FrameReceiver.open(after, portOf(cluster, "n2"))
     const tries = countConnections(after, portOf(cluster, "n3"))
@@ -545,7 +545,7 @@ group("3e", "The network between servers", () => {
     same(receiver.payloads, [], "messages sent after close that reach n2")
   })
 
-  check("3e.29", [37], "after `close`, onMessage is not called, even for buffered messages", async ({ after }) => {
+  test("3e.29", [37], "after `close`, onMessage is not called, even for buffered messages", async ({ after }) => {
     const got: string[] = []
     const { one, sender } = await startWithPeer(after, {
       onMessage: ({ text }) => {
@@ -560,7 +560,7 @@ group("3e", "The network between servers", () => {
     same(got, ["0", "1"], "five messages at once; onMessage calls `net.close` on the second")
   })
 
-  check("3e.30", [47], "a server reconnects to a peer that never replies", async ({ after }) => {
+  test("3e.30", [47], "a server reconnects to a peer that never replies", async ({ after }) => {
     const { one, receiver } = await startWithPeer(after, { silence: 20 })
     await until("a third connection to n2, after the first two were each silent for 20 ms", () => {
       one.send("n2", `to connection ${receiver.sockets.length}`)
@@ -569,7 +569,7 @@ group("3e", "The network between servers", () => {
     await until("a message on the third connection", () => receiver.payloads.includes("n1>n2:to connection 3"))
   })
 
-  check("3e.31", [47], "a server stays connected to a peer that replies", async ({ after }) => {
+  test("3e.31", [47], "a server stays connected to a peer that replies", async ({ after }) => {
     const silence = 200
     const { one, receiver, sender } = await startWithPeer(after, { silence })
     await waitForConnected(one, "n2")
@@ -599,7 +599,7 @@ group("3e", "The network between servers", () => {
     same(receiver.sockets.length - connections, 0, scenario)
   })
 
-  check("3e.32", [47], "a server reconnects to a silent peer even if its queue is empty", async ({ after }) => {
+  test("3e.32", [47], "a server reconnects to a silent peer even if its queue is empty", async ({ after }) => {
     const cluster = await clusterOf("n1", "n2")
     const receiver = await listen(after, portOf(cluster, "n2")) // it neither reads nor closes its half
     const one = await startNode(after, cluster, "n1", { silence: 20 })

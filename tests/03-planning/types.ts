@@ -1,6 +1,6 @@
 /**
  * This file is never run. `npm run typecheck` compiles it with everything else, and each line that must fail to compile
- * is marked. The compiler therefore catches bugs such as an event without a handler, so no check has to look for them.
+ * is marked. The compiler therefore catches bugs such as an event without a handler, so no test has to look for them.
  */
 import type { Feature, Project, RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 

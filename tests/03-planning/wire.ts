@@ -62,7 +62,7 @@ export interface Node {
   send(to: ServerId, text: string): void
 }
 
-/** Starts a server's `RaftNet` with a short redial delay and closes it when the check ends. */
+/** Starts a server's `RaftNet` with a short redial delay and closes it when the test ends. */
 export async function startNode(
   after: After,
   cluster: Cluster,
@@ -78,7 +78,7 @@ export async function startNode(
     onMessage: ({ from, text }) => got.push(`${from}:${text}`),
     log: (line) => log.push(line),
     backoff: { first: 1, max: 4 },
-    silence: 3_600_000, // in most checks the other side never replies, and a busy machine may be slow
+    silence: 3_600_000, // in most tests the other side never replies, and a busy machine may be slow
     ...options,
   })
   after(() => net.close())

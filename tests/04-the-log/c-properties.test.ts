@@ -1,5 +1,5 @@
 // The shorthand for logs and messages is explained in `logs.ts`.
-import { check, citing, group, isEqual, matches, rethrow, same, settings, show } from "#suite"
+import { test, citing, group, isEqual, matches, rethrow, same, settings, show } from "#suite"
 import type { Entry, Log } from "../../projects/04-the-log/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { withOffsets, boundaryOffsets } from "../raft/offsets.ts"
@@ -216,15 +216,15 @@ function onFullStack(body: () => void): void {
 }
 
 group("4g", "Properties of every log and every message", () => {
-  check("4g.1", [7, 8, 9, 10], "a message succeeds only when the log has prevTerm at prevIndex", tryMessages("refused"))
+  test("4g.1", [7, 8, 9, 10], "a message succeeds only when the log has prevTerm at prevIndex", tryMessages("refused"))
 
-  check("4g.2", [12], "on success, the new entries are in the log, right after prevIndex", tryMessages("appended"))
+  test("4g.2", [12], "on success, the new entries are in the log, right after prevIndex", tryMessages("appended"))
 
-  check("4g.4", [13], "a conflicting entry is removed, along with all that follow it", tryMessages("replaced"))
+  test("4g.4", [13], "a conflicting entry is removed, along with all that follow it", tryMessages("replaced"))
 
-  check("4g.5", [9, 11, 14, 15, 18], "no entry is removed unless there is a conflict", tryMessages("unchanged"))
+  test("4g.5", [9, 11, 14, 15, 18], "no entry is removed unless there is a conflict", tryMessages("unchanged"))
 
-  check("4g.6", [16], "an index and a term identify an entry, regardless of its command", () => {
+  test("4g.6", [16], "an index and a term identify an entry, regardless of its command", () => {
     forCases("unchanged", ({ log, prevIndex, prevTerm, sent }) => {
       const copies = sent.map(({ term }, i) => ({ term, command: i === 0 ? "another" : i }))
       sameObject(
@@ -235,7 +235,7 @@ group("4g", "Properties of every log and every message", () => {
     })
   })
 
-  check("4g.7", [8, 12, 13, 14], "messages are handled the same way when indexes and terms are large", () => {
+  test("4g.7", [8, 12, 13, 14], "messages are handled the same way when indexes and terms are large", () => {
     for (const [i, offsets] of boundaryOffsets.entries()) {
       const copiesPerEntry = i + 1
       for (const example of sample(cases, { period: 53, offset: i })) {
@@ -244,7 +244,7 @@ group("4g", "Properties of every log and every message", () => {
     }
   })
 
-  check("4g.10", [1, 2, 3, 4], "the other functions are correct for all small logs and for large numbers", () => {
+  test("4g.10", [1, 2, 3, 4], "the other functions are correct for all small logs and for large numbers", () => {
     const { seedShift } = settings()
     const termOffset = seedShift >> 3 // differs from the indexes' offset, so that mixing them up shows
     const seededOffsets = seedShift === 0 ? [] : [{ indexes: seedShift, terms: termOffset }]
@@ -254,7 +254,7 @@ group("4g", "Properties of every log and every message", () => {
     }
   })
 
-  check(
+  test(
     "4g.11",
     [1, 2, 3, 4, 8, 12, 13, 14],
     "entries are treated alike, even if their commands are null, empty or equal",
@@ -273,7 +273,7 @@ group("4g", "Properties of every log and every message", () => {
     },
   )
 
-  check("4g.8", [1, 2, 3, 4, 12, 13, 14], "the functions handle long logs and messages", { timeFactor: 10 }, () => {
+  test("4g.8", [1, 2, 3, 4, 12, 13, 14], "the functions handle long logs and messages", { timeFactor: 10 }, () => {
     const long = { base: { index: 0, term: 0 }, entries: Array<Entry>(150_000).fill({ term: 1, command: "x" }) }
     const scenario = "a log with 150,000 entries in term 1"
     citing([1], () => {

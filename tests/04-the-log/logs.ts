@@ -1,5 +1,5 @@
 /**
- * Project 4 as its checks call it, and their shorthand for logs and messages. An entry is written as its term:
+ * Project 4 as its tests call it, and their shorthand for logs and messages. An entry is written as its term:
  *
  *     logOf(1, 1, 2)          entries 1 to 3, with the terms 1, 1 and 2
  *     compacted(3, 2, 4, 4)   a base at index 3 with term 2, then entries 4 and 5, both with term 4
@@ -32,7 +32,7 @@ const shapes = {
   appendEntries: returns(z.object({ success: z.boolean(), log })),
 }
 
-/** For checks that make many thousands of calls: only some results are compared with their shapes. */
+/** For tests that make many thousands of calls: only some results are compared with their shapes. */
 export const sampledProject = subject<Project>(shapes, "sampled")
 
 /** Calls each function again with unfrozen copies of its arguments and checks that the copies are not modified. */

@@ -1,5 +1,5 @@
 // The notation of the rows is explained in `tests/raft/rows.ts`.
-import { check, group } from "#suite"
+import { test, group } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import { sampledProject, rows } from "./project.ts"
 
@@ -54,7 +54,7 @@ group("5d", "What a follower does", () => {
       log 1 1 2, votedFor n2, commitIndex 1 | AppendEntries, prevLog 2/1, entries 3 | unchanged but log leader
   `)
 
-  check("5d.13", [10, 11], "in random states and roles, a step for an AppendEntries follows every rule", () => {
+  test("5d.13", [10, 11], "in random states and roles, a step for an AppendEntries follows every rule", () => {
     tryAnyStep(sampledProject, { firstSeed: 5400, seedCount: 300, only: "AppendEntries" })
   })
 })

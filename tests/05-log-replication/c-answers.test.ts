@@ -1,5 +1,5 @@
 // The notation of the rows is explained in `tests/raft/rows.ts`.
-import { check, group, holds, same } from "#suite"
+import { test, group, holds, same } from "#suite"
 import { accepted, leader, logOf, rejected, sentOf, servers } from "../raft/build.ts"
 import { formatStep } from "../raft/format.ts"
 import { project, rows } from "./project.ts"
@@ -44,7 +44,7 @@ group("5e", "What a leader learns from replies", () => {
       leader, log 1 1 2 5 5, nextIndex n2=3 | success false then again then again then again | nextIndex above matchIndex
   `)
 
-  check("5e.8", [14, 16], "a reply changes nextIndex and matchIndex only for its sender", () => {
+  test("5e.8", [14, 16], "a reply changes nextIndex and matchIndex only for its sender", () => {
     const node = leader("n1", { voters: servers(4), currentTerm: 5, log: logOf(1, 2, 3), nextIndex: { n2: 3 } })
     for (const reply of [accepted("n2", "n1", 5, 2), rejected("n2", "n1", 5)]) {
       const { nextIndex, matchIndex } = project.step(node, reply).state
@@ -58,7 +58,7 @@ group("5e", "What a leader learns from replies", () => {
       leader, log 1 1 2 5 5, nextIndex n2=3 | success 3 then answered heartbeat | entry 4 to n2
   `)
 
-  check("5e.10", [6], "a message carries at most maxEntries entries", () => {
+  test("5e.10", [6], "a message carries at most maxEntries entries", () => {
     const node = leader("n1", { log: logOf(...Array.from({ length: 250 }, () => 1)), nextIndex: { n2: 1, n3: 1 } })
 
     const afterHeartbeat = project.step(node, { type: "heartbeatTimeout" })

@@ -1,6 +1,6 @@
 // The notation of the rows is explained in `tests/raft/rows.ts`.
 import { isDeepStrictEqual } from "node:util"
-import { check, group, holds, matches, rethrow, same, show } from "#suite"
+import { test, group, holds, matches, rethrow, same, show } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import { accepted, emptyCommands, leader, logOf, sentOf, server, withCommand } from "../raft/build.ts"
@@ -22,7 +22,7 @@ group("5h", "Corner cases", () => {
       servers 7, log 1 1 2, nextIndex n2=9 n7=9, matchIndex n2=8 n7=8 | lead | AppendEntries to n2 n3 n4 n5 n6 n7
   `)
 
-  check("5h.3", [3], "any JSON value can be a command", () => {
+  test("5h.3", [3], "any JSON value can be a command", () => {
     for (const command of [0, "", false, { set: { x: [1, null] } }, ["a", 1]]) {
       const node = leader("n1", { currentTerm: 2, log: logOf(1), matchIndex: { n2: 1, n3: 1 } })
       const event = { type: "propose", command } as const
@@ -83,14 +83,14 @@ group("5h", "Corner cases", () => {
       leader, log 1 5 | AppendEntries, prevLog 1/1, entries 4 5 | unchanged, at most a refusal
   `)
 
-  check("5h.13", [16], "nextIndex may drop below the leader's commitIndex", () => {
+  test("5h.13", [16], "nextIndex may drop below the leader's commitIndex", () => {
     const log = logOf(1, 1, 2, 3, 3)
     const leading = leader("n1", { currentTerm: 3, log, commitIndex: 4, lastApplied: 4, matchIndex: { n3: 5 } })
     const followers = [server("n2", { currentTerm: 3 }), server("n3", { currentTerm: 3, log })]
     makeLogsEqual(new Cluster(sampledProject, [leading, ...followers]))
   })
 
-  check("5h.18", [5, 8, 10, 11, 21], "entries are replicated even if their commands are null, empty or equal", () => {
+  test("5h.18", [5, 8, 10, 11, 21], "entries are replicated even if their commands are null, empty or equal", () => {
     for (const command of emptyCommands) {
       const log = withCommand(logOf(1, 1, 2), command)
       const followers = [server("n2", { currentTerm: 2 }), server("n3", { currentTerm: 2, log })]
@@ -102,7 +102,7 @@ group("5h", "Corner cases", () => {
     }
   })
 
-  check("5h.17", [3], "a leader accepts commands, no matter how many entries are uncommitted", () => {
+  test("5h.17", [3], "a leader accepts commands, no matter how many entries are uncommitted", () => {
     const node = leader("n1", { currentTerm: 5, log: logOf(...Array<number>(10_000).fill(5)) })
     const { state, effects } = project.step(node, { type: "propose", command: "one more" })
 
@@ -118,7 +118,7 @@ group("5h", "Corner cases", () => {
       log none                 | AppendEntries, entries${" 1".repeat(100)} | success 100
   `)
 
-  check(
+  test(
     "5h.14",
     [3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18],
     "in any state, a server handles any event as the rules say",
@@ -127,7 +127,7 @@ group("5h", "Corner cases", () => {
     },
   )
 
-  check("5h.16", [20], "the same call always gives the same result, and the state is plain JSON", () => {
+  test("5h.16", [20], "the same call always gives the same result, and the state is plain JSON", () => {
     const stepper: Stepper = sampledProject
     const calls: { node: RaftNode; event: RaftEvent; expected: string }[] = []
 

@@ -1,9 +1,9 @@
-// Safety checks judge every step of generated runs. `tests/raft/safety/check.ts` explains `Danger` and `Work`.
+// Safety tests judge every step of generated runs. `tests/raft/safety/safety-test.ts` explains `Danger` and `Work`.
 import { group } from "#suite"
 import { sentOf } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"
 import { changedInPlace } from "../raft/safety/arguments.ts"
-import { anyOf, checkSafety, type Danger, type Work } from "../raft/safety/check.ts"
+import { anyOf, defineSafetyTests, type Danger, type Work } from "../raft/safety/safety-test.ts"
 import {
   anyStep,
   forgottenTermOrVote,
@@ -60,7 +60,7 @@ const learns: Work<WatchedStep> = {
 }
 
 group("5i", "Safety", () => {
-  checkSafety(
+  defineSafetyTests(
     [
       { run: oneServer, seeds: 360 },
       { run: wholeCluster, seeds: 25 },

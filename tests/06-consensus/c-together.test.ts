@@ -1,4 +1,4 @@
-import { check, forSeeds, group, same } from "#suite"
+import { test, forSeeds, group, same } from "#suite"
 import { leader, logOf, server, servers } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"
 import { Cluster } from "../raft/stepped-cluster.ts"
@@ -55,7 +55,7 @@ function figure8b(): Cluster {
 
 group("6d", "The whole cluster", () => {
   for (const [i, n] of [1, 2, 3, 4, 5, 7].entries()) {
-    check(
+    test(
       `6d.${i + 1}`,
       [1, 11],
       `${n} ${n === 1 ? "server" : "servers"}: commands are committed and applied everywhere`,
@@ -68,7 +68,7 @@ group("6d", "The whole cluster", () => {
     )
   }
 
-  check("6d.14", [1, 11], "300 consecutive commands are applied everywhere", () => {
+  test("6d.14", [1, 11], "300 consecutive commands are applied everywhere", () => {
     const cluster = clusterLedByN1(3)
     for (let i = 1; i <= 300; i++) {
       cluster.propose("n1", `set x ${i}`)
@@ -79,7 +79,7 @@ group("6d", "The whole cluster", () => {
     requireAppliedUpTo(cluster, 300, "n1 replicates 300 commands one at a time, then sends heartbeats")
   })
 
-  check("6d.7", [1, 11], "a leader commits only when it can reach a majority of the servers", () => {
+  test("6d.7", [1, 11], "a leader commits only when it can reach a majority of the servers", () => {
     const cluster = clusterLedByN1(5)
     cluster.partition("n4", "n5")
     cluster.propose("n1", "with three of five")
@@ -103,7 +103,7 @@ group("6d", "The whole cluster", () => {
     requireAppliedUpTo(cluster, 2, "the network heals")
   })
 
-  check("6d.8", [2, 11], "Figure 8: an older entry stored on a majority is overwritten, not committed", () => {
+  test("6d.8", [2, 11], "Figure 8: an older entry stored on a majority is overwritten, not committed", () => {
     const cluster = figure8b()
     makeLeader(cluster, "n1", ["n1", "n2", "n3"]) // (c) n1 leads in term 4 and sends n3 the term 2 entry
     cluster.loseAll()
@@ -126,7 +126,7 @@ group("6d", "The whole cluster", () => {
     )
   })
 
-  check(
+  test(
     "6d.9",
     [3, 11],
     "Figure 8, with another ending: an older entry is committed along with one from the current term",
@@ -142,14 +142,14 @@ group("6d", "The whole cluster", () => {
     },
   )
 
-  check("6d.13", [1, 8], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
+  test("6d.13", [1, 8], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
     const seeds = { first: 6500, count: 6 }
     forSeeds(seeds.first, seeds.count, (seed) => {
       runSchedule(sampledProject, { seed, servers: 3, steps: 120, elections: "suite", checkRules: true })
     })
   })
 
-  check(
+  test(
     "6d.15",
     [7, 11],
     "a server cut off for 2,000 terms receives and commits all commands",
@@ -173,7 +173,7 @@ group("6d", "The whole cluster", () => {
 
   for (const { id, sizes } of schedules) {
     const title = `random events in clusters of ${formatSizes(sizes)}, with appointed leaders: all servers agree, and everything is eventually committed`
-    check(id, [7, 11], title, { timeFactor: 5 }, () => {
+    test(id, [7, 11], title, { timeFactor: 5 }, () => {
       runSchedules(sampledProject, { sizes, seeds: 12, steps: 200, elections: "suite" })
     })
   }

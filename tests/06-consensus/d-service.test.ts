@@ -1,6 +1,6 @@
 // The notation of the rows is explained in `service.ts`.
 import fc from "fast-check"
-import { check, exactly, forAll, group, isEqual, matches, refuses, same } from "#suite"
+import { test, exactly, forAll, group, isEqual, matches, refuses, same } from "#suite"
 import type { Effect, Json } from "../../projects/03-planning/contract.ts"
 import type { Service, StateMachine } from "../../projects/06-consensus/contract.ts"
 import { project } from "./project.ts"
@@ -33,7 +33,7 @@ function needsProposal(effect: Effect, what: string): void {
 }
 
 group("6e", "The service", () => {
-  check("6e.1", [12], "a service starts with the machine's initial state and no waiting proposals", () => {
+  test("6e.1", [12], "a service starts with the machine's initial state and no waiting proposals", () => {
     matches(project.startService(machine), { machine: [], waiting: [] }, "startService")
   })
 
@@ -52,13 +52,13 @@ group("6e", "The service", () => {
       a 1/1, b 2/1, c 3/1 | apply 1/1 2/1 3/1 | applied a 1, applied b 2, applied c 3
   `)
 
-  check("6e.6", [14], "the machine receives every command, in order, even if no proposal is waiting", () => {
+  test("6e.6", [14], "the machine receives every command, in order, even if no proposal is waiting", () => {
     const served = project.serve(machine, waitingFor("none"), [apply(1, "A"), apply(2, "B"), apply(3, "C")])
     const expected = { service: { machine: ["A", "B", "C"] }, answers: [] }
     matches(served, expected, "three entries are applied, and no proposal is waiting")
   })
 
-  check("6e.7", [14], "a null command is not passed to the machine", () => {
+  test("6e.7", [14], "a null command is not passed to the machine", () => {
     const served = project.serve(machine, waitingFor("p 2/3"), [apply(1, null, 3), apply(2, "A", 3)])
     const expected = { service: { machine: ["A"] }, answers: [{ type: "applied", proposal: "p", result: 1 }] }
     matches(served, expected, "entries with the commands null and “A” are applied")
@@ -79,7 +79,7 @@ group("6e", "The service", () => {
       p 5/3 | apply 2/1 3/2 4/3 | waiting p
   `)
 
-  check("6e.11", [13, 15], "if two proposals share an index but not a term, one is applied and one overwritten", () => {
+  test("6e.11", [13, 15], "if two proposals share an index but not a term, one is applied and one overwritten", () => {
     const cases = [
       { term: 4, winner: "new", loser: "old" },
       { term: 1, winner: "old", loser: "new" },
@@ -103,19 +103,19 @@ group("6e", "The service", () => {
       none | p: refused null | refused p null
   `)
 
-  check("6e.13", [16], "other effects are ignored", () => {
+  test("6e.13", [16], "other effects are ignored", () => {
     const before = waitingFor("p 1/1")
     const effects = [{ type: "resetElectionTimer" }, { type: "needSnapshot", to: "n2" }] as const
     const { service, answers } = project.serve(machine, before, effects)
     same([service, answers], [before, []], "effects unrelated to the application")
   })
 
-  check("6e.14", [17], "an accepted or refused effect without a proposal causes an error", () => {
+  test("6e.14", [17], "an accepted or refused effect without a proposal causes an error", () => {
     needsProposal(accept(1), "accepted")
     needsProposal({ type: "refused", leader: null }, "refused")
   })
 
-  check("6e.15", [13, 17], "a proposal may be any value, even 0, null or an empty string", () => {
+  test("6e.15", [13, 17], "a proposal may be any value, even 0, null or an empty string", () => {
     for (const proposal of [0, null, "", false]) {
       const expected = [{ type: "applied", proposal, result: 1 }]
       matches(
@@ -128,7 +128,7 @@ group("6e", "The service", () => {
 })
 
 group("6g", "Corner cases in the service", () => {
-  check("6g.1", [13], "the answer contains the original proposal object, whatever its type", () => {
+  test("6g.1", [13], "the answer contains the original proposal object, whatever its type", () => {
     class Connection {
       socket = 1
     }
@@ -150,7 +150,7 @@ group("6g", "Corner cases in the service", () => {
       new 5/4 | apply 5/1 | overwritten new
   `)
 
-  check("6g.5", [14, 15], "a leader's null entry also overwrites proposals at or after its index", () => {
+  test("6g.5", [14, 15], "a leader's null entry also overwrites proposals at or after its index", () => {
     const { service, answers } = project.serve(machine, waitingFor("a 2/1, b 3/1, c 4000/1"), [apply(2, null, 2)])
 
     const got = answers.map(({ type, proposal }) => `${type} ${proposal}`).toSorted()
@@ -159,7 +159,7 @@ group("6g", "Corner cases in the service", () => {
     matches(service, { machine: [], waiting: [] }, "the service afterwards")
   })
 
-  check("6g.6", [13, 14], "commands, states and results may have any value; only a null command is special", () => {
+  test("6g.6", [13, 14], "commands, states and results may have any value; only a null command is special", () => {
     const echo: StateMachine<Json, Json> = { initial: 7, apply: (_, command) => ({ state: command, result: command }) }
     for (const command of [0, "", false, { set: [1] }, ["a"]]) {
       const answers = [{ type: "applied", proposal: "p", result: exactly(command) }]
@@ -179,7 +179,7 @@ group("6g", "Corner cases in the service", () => {
       a 1/1, b 5/1               | r: apply 1/1, refused null | applied a 1, refused r null, waiting b
   `)
 
-  check("6g.8", [12], "two services do not affect each other", () => {
+  test("6g.8", [12], "two services do not affect each other", () => {
     same(project.startService({ ...machine, initial: ["C"] }).machine, ["C"], "startService with another machine")
 
     const a = waitingFor("a 1/1")
@@ -189,13 +189,13 @@ group("6g", "Corner cases in the service", () => {
     same(project.serve(machine, a, [apply(1, "A")]), done, "the same call again")
   })
 
-  check("6g.9", [14], "the machine receives every command exactly once", () => {
+  test("6g.9", [14], "the machine receives every command exactly once", () => {
     const seen: Json[] = []
     serveCommands(recordingMachine(seen), "p", "A", "B")
     same(seen, ["A", "B"], "the commands that the machine receives")
   })
 
-  check("6g.13", [13, 14], "the machine receives all of 6,000 commands, even those that are empty or equal", () => {
+  test("6g.13", [13, 14], "the machine receives all of 6,000 commands, even those that are empty or equal", () => {
     const seen: Json[] = []
     const commands = entries(1, Array<number>(6_000).fill(1)).map(({ command }) => command)
     serveCommands(recordingMachine(seen), "p", ...commands)
@@ -208,11 +208,11 @@ group("6g", "Corner cases in the service", () => {
     same(seen.length, expected.length, `${scenario}\nhow many it receives`)
   })
 
-  check("6g.10", [17], "an accepted effect without a proposal causes an error, regardless of its index", () => {
+  test("6g.10", [17], "an accepted effect without a proposal causes an error, regardless of its index", () => {
     needsProposal(accept(9), "accepted at index 9")
   })
 
-  check("6g.12", [13, 15], "when an entry is applied, all affected proposals are answered in order", () => {
+  test("6g.12", [13, 15], "when an entry is applied, all affected proposals are answered in order", () => {
     const anyIndex = fc.integer({ min: 1, max: 8 })
     const anyTerm = fc.integer({ min: 1, max: 3 })
     const proposals = fc.uniqueArray(fc.tuple(anyIndex, anyTerm), { maxLength: 6, selector: ([index]) => index })
@@ -238,7 +238,7 @@ group("6g", "Corner cases in the service", () => {
     })
   })
 
-  check("6g.11", [12, 13], "with 2,000 proposals waiting, each one is answered", () => {
+  test("6g.11", [12, 13], "with 2,000 proposals waiting, each one is answered", () => {
     const counter: StateMachine<number, number> = { initial: 0, apply: (n) => ({ state: n + 1, result: n + 1 }) }
     const indexes = Array.from({ length: 2_000 }, (_, i) => i + 1)
 

@@ -1,5 +1,5 @@
 // The notation of the rows is explained in `tests/raft/rows.ts`.
-import { check, citing, group, matches, same, show } from "#suite"
+import { test, citing, group, matches, same, show } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { Stepper } from "../raft/stepped-cluster.ts"
 import { emptyCommands, logOf, server, withCommand } from "../raft/build.ts"
@@ -27,7 +27,7 @@ group("6f", "Corner cases in commitment", () => {
   ]
 
   for (const { id, count } of longLogs) {
-    check(id, [5, 8], `${count} entries are committed and applied in one step`, () => {
+    test(id, [5, 8], `${count} entries are committed and applied in one step`, () => {
       const node = server("n1", { currentTerm: 5, log: logOf(...Array<number>(count).fill(5)) })
       const message = `AppendEntries, prevLog ${count}/5, leaderCommit ${count}`
 
@@ -47,7 +47,7 @@ group("6f", "Corner cases in commitment", () => {
     })
   }
 
-  check("6f.4", [8, 9], "every command is applied unchanged, even null, 0 or false", () => {
+  test("6f.4", [8, 9], "every command is applied unchanged, even null, 0 or false", () => {
     const entries = [null, 0, "", false, { set: ["x", 1] }].map((command) => ({ term: 5, command }))
     const node = { ...serverOf("follower"), log: { base: { index: 0, term: 0 }, entries } }
     const message = eventOf("AppendEntries, prevLog 5/5, leaderCommit 5", node)
@@ -59,7 +59,7 @@ group("6f", "Corner cases in commitment", () => {
     )
   })
 
-  check(
+  test(
     "6f.8",
     [1, 5, 8, 9],
     "entries are committed and applied even if their commands are null, empty or equal",
@@ -87,7 +87,7 @@ group("6f", "Corner cases in commitment", () => {
     },
   )
 
-  check("6f.7", [1, 2, 3, 4, 5, 6, 7, 8, 9], "in any state, a server commits and applies as the rules say", () => {
+  test("6f.7", [1, 2, 3, 4, 5, 6, 7, 8, 9], "in any state, a server commits and applies as the rules say", () => {
     tryAnyStep(sampledProject, { firstSeed: 6800, seedCount: 300 })
   })
 

@@ -1,5 +1,5 @@
 /**
- * A run of one server's service, for the safety checks. The server leads in some terms, and applies what any leader
+ * A run of one server's service, for the safety tests. The server leads in some terms, and applies what any leader
  * commits.
  */
 import * as z from "zod"
@@ -8,7 +8,7 @@ import type { Effect, Index, Json } from "../../projects/03-planning/contract.ts
 import type { Answer, Project, Service, StateMachine, Waiting } from "../../projects/06-consensus/contract.ts"
 import { lastIndex, termAt, termsOf } from "../raft/reference.ts"
 import { lenientSubject, unexamined } from "../raft/safety/arguments.ts"
-import type { Observation, Trace } from "../raft/safety/check.ts"
+import type { Observation, Trace } from "../raft/safety/safety-test.ts"
 import type { Choices } from "../raft/safety/choices.ts"
 import { Leaders } from "../raft/safety/leaders.ts"
 import { answer } from "./project.ts"

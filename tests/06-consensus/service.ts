@@ -1,5 +1,5 @@
 /**
- * The notation for checks of `serve`. Headings are as in `tests/raft/rows.ts`. A row is:
+ * The notation for tests of `serve`. Headings are as in `tests/raft/rows.ts`. A row is:
  * the waiting proposals | the effects that `serve` receives | all answers, and what is still waiting.
  *
  *     a 1/1, b 2/1 | apply 1/1     | applied a 1, waiting b
@@ -13,7 +13,7 @@ import { same } from "#suite"
 import type { Effect, Json } from "../../projects/03-planning/contract.ts"
 import type { Answer, Service, StateMachine } from "../../projects/06-consensus/contract.ts"
 import { orNull, phrasesOf, positionOf, unreadable } from "../raft/notation.ts"
-import { checksOf, withCells } from "../raft/rows.ts"
+import { testsOf, withCells } from "../raft/rows.ts"
 import { project } from "./project.ts"
 
 /** A state machine that stores every command. Its result is the number of commands so far. */
@@ -63,7 +63,7 @@ export const serveRow = withCells(([before = "", input = "", expected = ""]) => 
   same(got, expected === "none" ? [] : expected.split(", "), scenario)
 })
 
-export const serviceRows = checksOf(serveRow)
+export const serviceRows = testsOf(serveRow)
 
 function parseEffects(text: string): readonly Effect[] {
   return phrasesOf(text).flatMap(({ name: type, values }) => values.map((value) => parseEffect(type, value)))

@@ -1,5 +1,5 @@
 // The notation of the rows is explained in `tests/raft/rows.ts`.
-import { check, forAll, group } from "#suite"
+import { test, forAll, group } from "#suite"
 import fc from "fast-check"
 import { requestVote, server } from "../raft/build.ts"
 import { logs } from "../raft/two-logs.ts"
@@ -53,7 +53,7 @@ group("7b", "Voting", () => {
       log (4/2)   | RequestVote, lastLog 9/1 | voteGranted false
   `)
 
-  check("7b.10", [7, 8, 9], "for any two logs, the vote is granted or refused correctly", () => {
+  test("7b.10", [7, 8, 9], "for any two logs, the vote is granted or refused correctly", () => {
     forAll(
       fc.tuple(logs, logs, fc.constantFrom(9, 10)),
       ([voterLog, candidateLog, term]) => {
@@ -87,7 +87,7 @@ group("7b", "Voting", () => {
       candidate | AppendEntries, from n4 | follower, leader n4
   `)
 
-  check("7b.12", [6], "a vote survives a crash: votedFor is part of the persistent state", () => {
+  test("7b.12", [6], "a vote survives a crash: votedFor is part of the persistent state", () => {
     const { votedFor } = project.step(server("n1", { currentTerm: 5 }), requestVote("n2", "n1", 5)).state
     row(`votedFor ${votedFor} | RequestVote, from n3 | voteGranted false`)
   })

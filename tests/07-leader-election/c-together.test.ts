@@ -1,4 +1,4 @@
-import { check, forSeeds, group, holds, same } from "#suite"
+import { test, forSeeds, group, holds, same } from "#suite"
 import { commands, logOf, server, servers } from "../raft/build.ts"
 import { lastIndex } from "../raft/reference.ts"
 import { Cluster } from "../raft/stepped-cluster.ts"
@@ -29,7 +29,7 @@ const isVote = ({ type }: { readonly type: string }) => type === "RequestVote" |
 
 group("7g", "The whole cluster", () => {
   for (const [i, n] of [1, 2, 3, 4, 5, 7].entries()) {
-    check(`7g.${i + 1}`, [15, 23], `${n} ${n === 1 ? "server" : "servers"}: a leader is elected`, () => {
+    test(`7g.${i + 1}`, [15, 23], `${n} ${n === 1 ? "server" : "servers"}: a leader is elected`, () => {
       const cluster = newCluster(n)
       elect(cluster, "n1")
       cluster.propose("n1", "set x 1")
@@ -38,7 +38,7 @@ group("7g", "The whole cluster", () => {
     })
   }
 
-  check("7g.20", [10, 15, 23], "60 leaders are elected in turn, and all their commands are committed", () => {
+  test("7g.20", [10, 15, 23], "60 leaders are elected in turn, and all their commands are committed", () => {
     const cluster = newCluster(3)
     for (let term = 1; term <= 60; term++) {
       const next = `n${1 + (term % 3)}`
@@ -54,7 +54,7 @@ group("7g", "The whole cluster", () => {
     }
   })
 
-  check("7g.7", [6, 10, 24], "after a split vote, no leader is elected until the next term", () => {
+  test("7g.7", [6, 10, 24], "after a split vote, no leader is elected until the next term", () => {
     const cluster = newCluster(4)
     cluster.timeout("n1")
     cluster.timeout("n2")
@@ -73,7 +73,7 @@ group("7g", "The whole cluster", () => {
     elect(cluster, "n2")
   })
 
-  check("7g.8", [1, 4, 23], "a leader that was cut off loses its uncommitted entries when it reconnects", () => {
+  test("7g.8", [1, 4, 23], "a leader that was cut off loses its uncommitted entries when it reconnects", () => {
     const cluster = newCluster(3)
     elect(cluster, "n1")
     cluster.propose("n1", "kept")
@@ -93,7 +93,7 @@ group("7g", "The whole cluster", () => {
     requireAllFollow(cluster, "n2", ["kept", "instead"], "the network heals")
   })
 
-  check("7g.9", [7, 8, 24], "a server that lacks a committed entry cannot win an election, but another can", () => {
+  test("7g.9", [7, 8, 24], "a server that lacks a committed entry cannot win an election, but another can", () => {
     const cluster = newCluster(3)
     elect(cluster, "n1")
     cluster.partition("n3")
@@ -115,7 +115,7 @@ group("7g", "The whole cluster", () => {
     same(commands(cluster.node("n3")), ["missed by n3"], `n2 leads\n${cluster.format()}\nn3's commands`)
   })
 
-  check("7g.10", [6, 23], "a server that crashes after voting does not vote again", () => {
+  test("7g.10", [6, 23], "a server that crashes after voting does not vote again", () => {
     const cluster = newCluster(3)
     cluster.timeout("n1")
     cluster.loseWhere(({ to }) => to === "n3")
@@ -130,7 +130,7 @@ group("7g", "The whole cluster", () => {
     holds(cluster.node("n3").role !== "leader", cluster.trace(), "n3 not to be the leader", cluster.format())
   })
 
-  check("7g.11", [18, 23], "Figure 8, with elections: an entry that can still be lost is not committed", () => {
+  test("7g.11", [18, 23], "Figure 8, with elections: an entry that can still be lost is not committed", () => {
     const cluster = newCluster(5)
     elect(cluster, "n1")
     cluster.propose("n1", "entry 1")
@@ -173,7 +173,7 @@ group("7g", "The whole cluster", () => {
     holds(cluster.history.committed > before, scenario, "the last command to be committed", cluster.format())
   })
 
-  check("7g.12", [24], "a follower with a conflicting log receives the newly elected leader's log", () => {
+  test("7g.12", [24], "a follower with a conflicting log receives the newly elected leader's log", () => {
     const voters = servers(3)
     const cluster = new Cluster(sampledProject, [
       server("n1", { voters, currentTerm: 6, log: logOf(1, 1, 1, 5) }),
@@ -189,14 +189,14 @@ group("7g", "The whole cluster", () => {
     requireAllCommitted(cluster)
   })
 
-  check("7g.19", [15, 17], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
+  test("7g.19", [15, 17], "after a step, running the rules again changes nothing", { timeFactor: 5 }, () => {
     const seeds = { first: 7500, count: 12 }
     forSeeds(seeds.first, seeds.count, (seed) => {
       runSchedule(sampledProject, { seed, servers: 3, steps: 120, elections: "project", checkRules: true })
     })
   })
 
-  check(
+  test(
     "7g.21",
     [5, 23, 24],
     "a server cut off for 2,000 terms receives and commits all commands",
@@ -219,7 +219,7 @@ group("7g", "The whole cluster", () => {
 
   for (const { id, sizes, seeds, steps } of schedules) {
     const title = `random events in clusters of ${formatSizes(sizes)}: every step is safe, and the cluster recovers`
-    check(id, [5, 23, 24], title, { timeFactor: 5 }, () => {
+    test(id, [5, 23, 24], title, { timeFactor: 5 }, () => {
       runSchedules(sampledProject, { sizes, seeds, steps, elections: "project" })
     })
   }

@@ -1,5 +1,5 @@
 // The notation of the rows is explained in `tests/raft/rows.ts`.
-import { check, group, matches, same } from "#suite"
+import { test, group, matches, same } from "#suite"
 import { tryAnyStep } from "../raft/any-step.ts"
 import type { Message } from "../../projects/03-planning/contract.ts"
 import { rejected } from "../raft/build.ts"
@@ -70,7 +70,7 @@ group("7h", "Corner cases", () => {
       votesGranted n1 n3, votedFor n1            | heartbeatTimeout or propose or success 1            | follower, leader null
   `)
 
-  check(
+  test(
     "7h.15",
     [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 14, 15, 16, 17, 18, 19, 20, 21, 22],
     "in any state, a server handles any event as the rules say",
@@ -79,7 +79,7 @@ group("7h", "Corner cases", () => {
     },
   )
 
-  check("7h.14", [3, 4], "a message from an older term is dropped, even if its type is from project 11", () => {
+  test("7h.14", [3, 4], "a message from an older term is dropped, even if its type is from project 11", () => {
     const node = serverOf(follower)
     for (const type of ["TimeoutNow", "InstallSnapshot", "InstallSnapshotResponse"]) {
       const unknown = { type, from: "n3", to: "n1", term: 4 }
@@ -92,7 +92,7 @@ group("7h", "Corner cases", () => {
     }
   })
 
-  check("7h.11", [1], "a server adopts a newer term from any message, regardless of its sender or type", () => {
+  test("7h.11", [1], "a server adopts a newer term from any message, regardless of its sender or type", () => {
     row(`${follower} | success false, term 8, from n9 | follower, currentTerm 8, votedFor null, leader null`)
 
     const node = serverOf(follower)

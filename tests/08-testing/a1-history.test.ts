@@ -1,5 +1,5 @@
 // The shorthand for transitions and histories is explained in `transitions.ts`.
-import { check, group, holds, matches, show } from "#suite"
+import { test, group, holds, matches, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { HistoryVariables } from "../../projects/08-testing/contract.ts"
 import { candidate, compacted, entries, leader, logOf, server } from "../raft/build.ts"
@@ -28,7 +28,7 @@ function expectSameHistory(before: Partial<HistoryVariables>, node: RaftNode): v
 }
 
 group("8a", "Properties", () => {
-  check("8a.1", [1], "`remember` records which server leads a term", () => {
+  test("8a.1", [1], "`remember` records which server leads a term", () => {
     matches(project.emptyHistory, emptyHistory, "`emptyHistory`")
     const history = { leaders: { 3: "n1", 7: "n2" } }
     expectRemembers({}, leader("n2", { currentTerm: 7 }), { leaders: { 7: "n2" } })
@@ -37,7 +37,7 @@ group("8a", "Properties", () => {
     expectSameHistory(history, server("n1", { currentTerm: 9 }))
   })
 
-  check("8a.2", [1], "`remember` records committed entries, in order, with `by` set to the server's term", () => {
+  test("8a.2", [1], "`remember` records committed entries, in order, with `by` set to the server's term", () => {
     matches(project.emptyHistory, emptyHistory, "`emptyHistory`")
     expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 3 }), {
       committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }),
@@ -53,7 +53,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  check("8a.3", [1], "`remember` records applied entries", () => {
+  test("8a.3", [1], "`remember` records applied entries", () => {
     expectRemembers(
       { committed: committed({ term: 1, by: 7 }, { term: 1, by: 7 }, { term: 4, by: 7 }, { term: 4, by: 7 }) },
       server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 4, lastApplied: 2 }),
@@ -70,7 +70,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  check("8a.4", [1], "`remember` never removes what it has recorded", () => {
+  test("8a.4", [1], "`remember` never removes what it has recorded", () => {
     const history = {
       leaders: { 7: "n2" },
       committed: committed({ term: 1, by: 7 }, { term: 4, by: 7 }),
@@ -86,7 +86,7 @@ group("8a", "Properties", () => {
     expectSameHistory(history, server("n3", { currentTerm: 9, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))
   })
 
-  check("8a.5", [1], "`remember` records only entries that are in the log", () => {
+  test("8a.5", [1], "`remember` records only entries that are in the log", () => {
     matches(project.emptyHistory, emptyHistory, "`emptyHistory`")
 
     expectRemembers({}, server("n2", { currentTerm: 7, log: logOf(1, 4), commitIndex: 5, lastApplied: 5 }), {
@@ -118,7 +118,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  check("8a.6", [2], "when nothing is new, `remember` returns the same history object", () => {
+  test("8a.6", [2], "when nothing is new, `remember` returns the same history object", () => {
     const history = { leaders: { 7: "n2" }, committed: committed({ term: 1, by: 7 }), applied: entries(1, [1]) }
     expectSameHistory(history, server("n1", { currentTerm: 7 }))
     expectSameHistory(history, server("n1", { currentTerm: 7, log: logOf(1, 4), commitIndex: 1, lastApplied: 1 }))

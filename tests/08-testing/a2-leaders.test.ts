@@ -1,5 +1,5 @@
 // The shorthand for transitions and histories is explained in `transitions.ts`.
-import { check, group, same } from "#suite"
+import { test, group, same } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../raft/build.ts"
 import { figure3 } from "../raft/reference.ts"
 import { transitionOf, otherCommandAt, reread, logOfObjects } from "./transitions.ts"
@@ -10,7 +10,7 @@ const logAfter = (base: { index: number; term: number }, terms: readonly number[
   compacted(base.index, base.term, ...terms)
 
 group("8a", "Properties", () => {
-  check("8a.7", [9], "the first eight `properties` have the right names, kinds and scopes", () => {
+  test("8a.7", [9], "the first eight `properties` have the right names, kinds and scopes", () => {
     const safety = project.properties.slice(0, figure3.length)
     const others = project.properties.slice(figure3.length)
     const descriptions = [
@@ -41,7 +41,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  check("8a.8", [3], "Election Safety: broken by a second leader in the same term", () => {
+  test("8a.8", [3], "Election Safety: broken by a second leader in the same term", () => {
     const { expectBroken, expectHolds } = verdictsOf("Election Safety")
     const history = { leaders: { 3: "n3", 7: "n1" } }
 
@@ -100,7 +100,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  check("8a.9", [3, 10], "Election Safety holds with leaders in different terms", () => {
+  test("8a.9", [3, 10], "Election Safety holds with leaders in different terms", () => {
     const { expectBroken, expectHolds } = verdictsOf("Election Safety")
     const before = [leader("n1", { currentTerm: 7 })]
 
@@ -156,7 +156,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  check("8a.10", [4], "Leader Append-Only: broken when a leader's entry is removed or changed", () => {
+  test("8a.10", [4], "Leader Append-Only: broken when a leader's entry is removed or changed", () => {
     const { expectBroken, expectHolds } = verdictsOf("Leader Append-Only")
     const before = [leader("n1", { currentTerm: 7, log: logOf(2, 7, 7) })]
     expectBroken("its last entry was removed", transitionOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
@@ -200,7 +200,7 @@ group("8a", "Properties", () => {
     expectHolds("it appends an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 7, 7) } }))
   })
 
-  check(
+  test(
     "8a.11",
     [4, 10],
     "Leader Append-Only holds when a leader appends or compacts, and for servers that are not leaders",

@@ -1,11 +1,11 @@
 // The shorthand for transitions and histories is explained in `transitions.ts`.
-import { check, group } from "#suite"
+import { test, group } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../raft/build.ts"
 import { committed, transitionOf, otherCommandAt, reread, logOfObjects } from "./transitions.ts"
 import { verdictsOf } from "./verdicts.ts"
 
 group("8a", "Properties", () => {
-  check(
+  test(
     "8a.15",
     [6],
     "Leader Completeness: broken when a leader lacks an entry that was committed in an earlier term",
@@ -104,7 +104,7 @@ group("8a", "Properties", () => {
     },
   )
 
-  check(
+  test(
     "8a.16",
     [6],
     "Leader Completeness: broken when a leader loses a committed entry, or a slow server commits one that the leader lacks",
@@ -159,7 +159,7 @@ group("8a", "Properties", () => {
     },
   )
 
-  check(
+  test(
     "8a.25",
     [6],
     "Leader Completeness: broken when a leader that lacks a committed entry keeps leading in a later term",
@@ -187,7 +187,7 @@ group("8a", "Properties", () => {
     },
   )
 
-  check(
+  test(
     "8a.17",
     [6, 10],
     "Leader Completeness holds for followers, and for leaders of the same or earlier terms",

@@ -1,11 +1,11 @@
 // The shorthand for transitions and histories is explained in `transitions.ts`.
-import { check, group } from "#suite"
+import { test, group } from "#suite"
 import { compacted, entries, logOf, server } from "../raft/build.ts"
 import { transitionOf, otherCommandAt, reread, logOfObjects } from "./transitions.ts"
 import { verdictsOf } from "./verdicts.ts"
 
 group("8a", "Properties", () => {
-  check("8a.18", [7], "State Machine Safety: broken when a different entry is applied at an index", () => {
+  test("8a.18", [7], "State Machine Safety: broken when a different entry is applied at an index", () => {
     const { expectBroken, expectHolds } = verdictsOf("State Machine Safety")
     const history = { applied: entries(1, [1, 2, 7]) }
 
@@ -84,7 +84,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  check("8a.19", [7, 10], "State Machine Safety ignores entries that have not been applied", () => {
+  test("8a.19", [7, 10], "State Machine Safety ignores entries that have not been applied", () => {
     const { expectBroken, expectHolds } = verdictsOf("State Machine Safety")
     const before = [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 3 })]
     const history = { applied: entries(1, [1, 2, 7]) }

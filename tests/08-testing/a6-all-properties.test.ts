@@ -1,5 +1,5 @@
 // The shorthand for transitions and histories is explained in `transitions.ts`.
-import { check, forSeeds, group, holds, matches, same, settings } from "#suite"
+import { test, forSeeds, group, holds, matches, same, settings } from "#suite"
 import type { Property } from "../../projects/08-testing/contract.ts"
 import { Random } from "../../workshop/lib/random.ts"
 import { candidate, entries, leader, logOf, server } from "../raft/build.ts"
@@ -38,7 +38,7 @@ const buggyRafts = await withBugs([
 ])
 
 group("8a", "Properties", () => {
-  check("8a.20", [8], "the sentence describing a broken property mentions the servers, terms and indexes", () => {
+  test("8a.20", [8], "the sentence describing a broken property mentions the servers, terms and indexes", () => {
     const shift = settings().seedShift // so that a fixed sentence cannot mention all the terms
     const shifted = (...terms: readonly number[]) => terms.map((term) => term + shift)
     const shiftedLog = (...terms: readonly number[]) => logOf(...shifted(...terms))
@@ -95,7 +95,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  check("8a.21", [9], "each of the three `sometimes` properties is true exactly when it should be", () => {
+  test("8a.21", [9], "each of the three `sometimes` properties is true exactly when it should be", () => {
     const before = [leader("n2", { currentTerm: 7, log: logOf(7, 7) })]
     verdictsOf("a leader is elected").expectHappens(
       true,
@@ -157,7 +157,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  check("8a.27", [9], "the `sometimes` properties are true after the right transitions of random schedules", () => {
+  test("8a.27", [9], "the `sometimes` properties are true after the right transitions of random schedules", () => {
     const required = properties
       .filter((property) => property.kind === "sometimes")
       .filter(({ name }) => sometimesNames.includes(name))
@@ -173,7 +173,7 @@ group("8a", "Properties", () => {
     })
   })
 
-  check("8a.22", [11], "`inspect` returns the first broken property's name and description", () => {
+  test("8a.22", [11], "`inspect` returns the first broken property's name and description", () => {
     const fine = stateProperty("fine", () => null)
     const late = stateProperty("late", ({ after }) => (after.currentTerm > 5 ? `late: ${after.id}` : null))
     const wrong = stateProperty("wrong", () => "all wrong")
@@ -209,7 +209,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  check("8a.23", [10], "correct Rafts violate no property under random schedules", { timeFactor: 6 }, () => {
+  test("8a.23", [10], "correct Rafts violate no property under random schedules", { timeFactor: 6 }, () => {
     forSeeds(800, 3, (seed) => {
       for (const { id, raft } of correctRafts) {
         const servers = [3, 5, 4][seed % 3] ?? 3
@@ -231,7 +231,7 @@ group("8a", "Properties", () => {
     })
   })
 
-  check("8a.24", [3, 4, 5, 6, 7, 10], "violations in random schedules are found immediately", { timeFactor: 6 }, () => {
+  test("8a.24", [3, 4, 5, 6, 7, 10], "violations in random schedules are found immediately", { timeFactor: 6 }, () => {
     const underTest = figure3.map(({ name }) => alwaysProperty(name))
     forSeeds(8003, 3, (seed) => {
       for (const { id, raft } of buggyRafts) {

@@ -1,4 +1,4 @@
-import { check, deepFreeze, forSeeds, group, holds, matches, refuses, same, show } from "#suite"
+import { test, deepFreeze, forSeeds, group, holds, matches, refuses, same, show } from "#suite"
 import type { Action, Raft, World } from "../../projects/08-testing/contract.ts"
 import { candidate, leader, logOf, requestVote, server, servers, vote } from "../raft/build.ts"
 import { formatNode } from "../raft/format.ts"
@@ -71,7 +71,7 @@ function compareWithReference(seed: number): void {
 }
 
 group("8b", "The cluster", () => {
-  check("8b.1", [12], "`begin` creates n1 to nN with `initialNode`, no messages in flight and an empty history", () => {
+  test("8b.1", [12], "`begin` creates n1 to nN with `initialNode`, no messages in flight and an empty history", () => {
     for (const n of [1, 2, 3, 5]) {
       const nodes = servers(n).map((id) => server(id, { voters: servers(n) }))
       matches(project.begin(correct, n), worldOf([], nodes), `begin, ${n} servers`)
@@ -82,13 +82,13 @@ group("8b", "The cluster", () => {
     same(terms, [17, 17], "a protocol whose servers start in term 17: their terms")
   })
 
-  check("8b.2", [12], "`begin` rejects an invalid number of servers", () => {
+  test("8b.2", [12], "`begin` rejects an invalid number of servers", () => {
     for (const n of [0, -3, 1.5, Number.NaN]) {
       refuses(() => project.begin(correct, n), "RangeError", [String(n)], `begin, ${n} servers`)
     }
   })
 
-  check("8b.3", [13], "`restart` keeps the persistent state; everything else comes from `initialNode`", () => {
+  test("8b.3", [13], "`restart` keeps the persistent state; everything else comes from `initialNode`", () => {
     const voters = ["n1", "n2", "n4"]
     const persistent = { voters, oldVoters: ["n1", "n3"], currentTerm: 7, votedFor: "n1", log: logOf(2, 7) }
     const before = leader("n1", { ...persistent, commitIndex: 2, lastApplied: 1, matchIndex: { n2: 2 } })
@@ -113,7 +113,7 @@ group("8b", "The cluster", () => {
     matches(project.restart(other, before), { ...fresh, currentTerm: 7 }, `${label}: restart in term 7`)
   })
 
-  check("8b.4", [13, 14], "`restart` also resets any extra fields that an implementation adds", () => {
+  test("8b.4", [13, 14], "`restart` also resets any extra fields that an implementation adds", () => {
     const withMore = { ...ownStructure.initialNode("n2", servers(3)), steps: 12, currentTerm: 4 }
     const after = project.restart(ownStructure, withMore)
     const label = "a Raft that counts its steps in a field that `initialNode` does not set; restart"
@@ -128,7 +128,7 @@ group("8b", "The cluster", () => {
     matches(project.restart(counting, node), { ...server("n1"), mine: 0 }, scenario)
   })
 
-  check("8b.5", [14], "`timeout`, `heartbeat` and `propose` pass an event to the server", () => {
+  test("8b.5", [14], "`timeout`, `heartbeat` and `propose` pass an event to the server", () => {
     expectAct({ inFlight: [], action: timeout("n2"), receives: ["n2", { type: "electionTimeout" }], after: [] })
     expectAct({ inFlight: [], action: heartbeat("n3"), receives: ["n3", { type: "heartbeatTimeout" }], after: [] })
 
@@ -140,7 +140,7 @@ group("8b", "The cluster", () => {
     })
   })
 
-  check("8b.6", [14], "messages that a server sends are appended to those in flight, in order", () => {
+  test("8b.6", [14], "messages that a server sends are appended to those in flight, in order", () => {
     const answers = [m2, m1, m2]
     expectAct({
       inFlight: [],
@@ -169,7 +169,7 @@ group("8b", "The cluster", () => {
     expectAct({ inFlight: [m3, m1], action: deliver(m1), answers, receives: ["n2", m1], after: [m3, m2, m1, m2] })
   })
 
-  check("8b.7", [13, 14, 16], "`crash` restarts the server; messages stay in flight", () => {
+  test("8b.7", [13, 14, 16], "`crash` restarts the server; messages stay in flight", () => {
     const before = leader("n2", { currentTerm: 7, log: logOf(7, 7), commitIndex: 2, lastApplied: 2 })
     const world = worldOf([m1, m3], [server("n1"), before, server("n3")])
     const { world: after, transition } = actOrFail(correct, world, { type: "crash", server: "n2" })
@@ -181,13 +181,13 @@ group("8b", "The cluster", () => {
     matches(transition, { before, after: restarted, effects: [] }, `${scenario}: the transition`)
   })
 
-  check("8b.8", [15], "`deliver` removes the message and passes it to its recipient", () => {
+  test("8b.8", [15], "`deliver` removes the message and passes it to its recipient", () => {
     expectAct({ inFlight: [m1, m2, m3], action: deliver(m1), receives: ["n2", m1], after: [m2, m3] })
     expectAct({ inFlight: [m1, m2, m3], action: deliver(m2), receives: ["n3", m2], after: [m1, m3] })
     expectAct({ inFlight: [m1, m2, m3], action: deliver(m3), receives: ["n1", m3], after: [m1, m2] })
   })
 
-  check("8b.9", [15], "`duplicate` passes the message to its recipient and keeps it in flight", () => {
+  test("8b.9", [15], "`duplicate` passes the message to its recipient and keeps it in flight", () => {
     expectAct({
       inFlight: [m1, m2, m3],
       action: duplicate(m1),
@@ -213,13 +213,13 @@ group("8b", "The cluster", () => {
     })
   })
 
-  check("8b.10", [15], "`drop` removes the message, and no server receives it", () => {
+  test("8b.10", [15], "`drop` removes the message, and no server receives it", () => {
     expectAct({ inFlight: [m1, m2, m3], action: drop(m1), receives: null, after: [m2, m3] })
     expectAct({ inFlight: [m1, m2, m3], action: drop(m2), receives: null, after: [m1, m3] })
     expectAct({ inFlight: [m1, m2, m3], action: drop(m3), receives: null, after: [m1, m2] })
   })
 
-  check("8b.11", [15], "if several messages are equal, only one is affected", () => {
+  test("8b.11", [15], "if several messages are equal, only one is affected", () => {
     expectAct({ inFlight: [m1, m1], action: deliver(m1), receives: ["n2", m1], after: [m1] })
 
     expectAct({
@@ -243,7 +243,7 @@ group("8b", "The cluster", () => {
     })
   })
 
-  check("8b.12", [15], "a message read from a file matches the identical one in flight", () => {
+  test("8b.12", [15], "a message read from a file matches the identical one in flight", () => {
     const messageSetting = (key: string) => {
       const entries = [{ term: 3, command: { op: "set", args: [key, null] } }]
       const header = { from: "n1", to: "n2", term: 3, prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 }
@@ -265,7 +265,7 @@ group("8b", "The cluster", () => {
     }
   })
 
-  check("8b.13", [16], "the transition has `before`, `after`, `effects`, all servers, and the new history", () => {
+  test("8b.13", [16], "the transition has `before`, `after`, `effects`, all servers, and the new history", () => {
     const standing = candidate("n1", { currentTerm: 7, log: logOf(2) })
     const last = vote("n2", "n1", 7)
     const world: World = {
@@ -289,7 +289,7 @@ group("8b", "The cluster", () => {
     holds(hasReset, label, "all of them, including resetElectionTimer", show(effects))
   })
 
-  check("8b.14", [17], "`act` returns null for an impossible action", () => {
+  test("8b.14", [17], "`act` returns null for an impossible action", () => {
     const astray = requestVote("n1", "n9", 1) // n9 is not in the cluster
     const world = worldOf([m1, astray])
     const impossible = [
@@ -310,7 +310,7 @@ group("8b", "The cluster", () => {
     expectAct({ inFlight: [m1, astray], action: drop(astray), receives: null, after: [m1] })
   })
 
-  check(
+  test(
     "8b.15",
     [18],
     "`act` is pure: the old cluster state does not change, and the same action has the same result",
@@ -326,7 +326,7 @@ group("8b", "The cluster", () => {
     },
   )
 
-  check("8b.16", [18], "`act` propagates errors thrown by `step`", () => {
+  test("8b.16", [18], "`act` propagates errors thrown by `step`", () => {
     const failing = toy((_, { type }) => {
       throw new RangeError(`no ${type} today`)
     })
@@ -344,7 +344,7 @@ group("8b", "The cluster", () => {
     }
   })
 
-  check("8b.17", [19], "`replay` performs the actions in order and skips impossible ones", () => {
+  test("8b.17", [19], "`replay` performs the actions in order and skips impossible ones", () => {
     const schedule = scheduleOf(2, [
       propose("n1", "a"),
       propose("n7", "b"),
@@ -367,7 +367,7 @@ group("8b", "The cluster", () => {
     same(nothing.world, project.begin(commandLoggers, 3), "replay of an empty schedule: the cluster state")
   })
 
-  check("8b.18", [19], "`replay` stops after the first action that breaks a property", () => {
+  test("8b.18", [19], "`replay` stops after the first action that breaks a property", () => {
     const schedule = scheduleOf(2, [
       heartbeat("n1"),
       heartbeat("n2"),
@@ -392,7 +392,7 @@ group("8b", "The cluster", () => {
     same([whole.violation, whole.schedule.actions.length], [null, 5], label)
   })
 
-  check("8b.19", [19], "a step that throws counts as a violation", () => {
+  test("8b.19", [19], "a step that throws counts as a violation", () => {
     const schedule = scheduleOf(1, [
       timeout("n1"),
       heartbeat("n1"),
@@ -411,7 +411,7 @@ group("8b", "The cluster", () => {
     same(taken.actions.length, 5, `${scenario}\nreplay: the actions taken, including the one that throws`)
   })
 
-  check("8b.20", [19], "`replay` checks `properties` by default", () => {
+  test("8b.20", [19], "`replay` checks `properties` by default", () => {
     const requests = [
       timeout("n1"),
       timeout("n2"),
@@ -437,5 +437,5 @@ group("8b", "The cluster", () => {
   })
 
   const title = "in random schedules, every action produces the right cluster state and transition"
-  check("8b.21", [14, 15, 16, 19], title, { timeFactor: 6 }, () => forSeeds(820, 6, compareWithReference))
+  test("8b.21", [14, 15, 16, 19], title, { timeFactor: 6 }, () => forSeeds(820, 6, compareWithReference))
 })

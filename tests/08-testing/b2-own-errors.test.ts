@@ -1,12 +1,12 @@
 /** Only an error from `step` is a violation. Any other must not look like a bug in Raft. */
-import { check, group, refuses } from "#suite"
+import { test, group, refuses } from "#suite"
 import { crash, heartbeat, scheduleOf } from "./actions.ts"
 import { project } from "./project.ts"
 import { correct } from "./rafts.ts"
 import { failingRestart } from "./toys.ts"
 
 group("8b", "The cluster", () => {
-  check("8b.22", [19], "an error in `act` that does not come from `step` is let through", () => {
+  test("8b.22", [19], "an error in `act` that does not come from `step` is let through", () => {
     const schedule = scheduleOf(1, [heartbeat("n1"), crash("n1")])
     const scenario = "replay: n1 gets a heartbeat, and crashes; while it restarts, `initialNode` throws a RangeError"
     refuses(() => project.replay(failingRestart(correct), schedule, []), "RangeError", ["no restart"], scenario)

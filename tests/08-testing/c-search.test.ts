@@ -1,4 +1,4 @@
-import { check, fail, group, holds, matches, same, show, remark } from "#suite"
+import { test, fail, group, holds, matches, same, show, remark } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type {
   Action,
@@ -49,7 +49,7 @@ async function loadBugs(servers: number, ids: readonly string[]) {
 const loading = Object.entries(bugsByServers).map(([servers, ids]) => loadBugs(Number(servers), ids))
 const planted = (await Promise.all(loading)).flat()
 
-// A check that searches several times for each bug uses only some of them.
+// A test that searches several times for each bug uses only some of them.
 const rareBugIds = ["log-truncate-always", "candidate-same-term", "count-old-votes"]
 const frequentBugs = planted.filter(({ id, servers }) => servers === 3 && !rareBugIds.includes(id))
 const twoBugs = planted.filter(({ id }) => ["log-dup-append", "vote-twice"].includes(id))
@@ -128,7 +128,7 @@ function requireOnEveryServer(n: number, names: readonly string[], nameOf: (acti
 }
 
 group("8c", "Search", { timeFactor: 6 }, () => {
-  check("8c.1", [20], "the same options give the same result", async () => {
+  test("8c.1", [20], "the same options give the same result", async () => {
     const all = quickBugs.flatMap(({ what, raft, servers }) =>
       [1, 77].map((seed) => ({ what, options: { raft, servers, seed, schedules: 300, properties: figure3 } })),
     )
@@ -141,7 +141,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  check("8c.2", [20, 22], "different seeds give different schedules", () => {
+  test("8c.2", [20, 22], "different seeds give different schedules", () => {
     /**
      * What happens in the second half of each schedule, as text. Schedules must differ in more than their first
      * command.
@@ -163,56 +163,51 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     same(new Set(secondHalves(1, 6)).size, 6, "a search of six schedules: the number of distinct ones")
   })
 
-  check(
-    "8c.3",
-    [20],
-    "a search starting from `found.seed` finds the same violation in its first schedule",
-    async () => {
-      for (const { what, raft, servers } of twoBugs) {
-        for (const seed of [1, 4000]) {
-          const options = { raft, servers, seed, schedules: 5000, properties: figure3 }
-          const { found, searched, scenario } = expectFinds(what, options)
-          const { schedules } = searched
-          same(found.seed, seed + schedules - 1, `${scenario}\nthe seed of the last schedule that was tried`)
+  test("8c.3", [20], "a search starting from `found.seed` finds the same violation in its first schedule", async () => {
+    for (const { what, raft, servers } of twoBugs) {
+      for (const seed of [1, 4000]) {
+        const options = { raft, servers, seed, schedules: 5000, properties: figure3 }
+        const { found, searched, scenario } = expectFinds(what, options)
+        const { schedules } = searched
+        same(found.seed, seed + schedules - 1, `${scenario}\nthe seed of the last schedule that was tried`)
 
-          await reloadProject()
-          const again = (more: Partial<SearchOptions>) => project.search({ ...options, ...more }).found
-          const first = again({ seed: found.seed, schedules: 1 })
-          matches(first, found, `${scenario}\none schedule, with found.seed`)
-          if (schedules === 1) continue
+        await reloadProject()
+        const again = (more: Partial<SearchOptions>) => project.search({ ...options, ...more }).found
+        const first = again({ seed: found.seed, schedules: 1 })
+        matches(first, found, `${scenario}\none schedule, with found.seed`)
+        if (schedules === 1) continue
 
-          same(again({ schedules: schedules - 1 }), null, `${scenario}\nthe first search, with one schedule fewer`)
-          matches(again({ seed: seed + 1 }), found, `${scenario}\na search starting one seed later`)
-        }
+        same(again({ schedules: schedules - 1 }), null, `${scenario}\nthe first search, with one schedule fewer`)
+        matches(again({ seed: seed + 1 }), found, `${scenario}\na search starting one seed later`)
       }
-    },
-  )
+    }
+  })
 
-  check("8c.4", [21], "a failing schedule can be replayed and ends with the violation", () => {
+  test("8c.4", [21], "a failing schedule can be replayed and ends with the violation", () => {
     for (const { what, raft, servers } of frequentBugs) {
       const { found, scenario } = expectFinds(what, { raft, servers, seed: 300, schedules: 5000, properties: figure3 })
       requireReplayable(raft, found, scenario)
     }
   })
 
-  check("8c.5", [21], "a schedule can be written to a file, read back, and replayed", () => {
+  test("8c.5", [21], "a schedule can be written to a file, read back, and replayed", () => {
     for (const { what, raft, servers } of quickBugs) {
       const { found, scenario } = expectFinds(what, { raft, servers, seed: 31, schedules: 5000, properties: figure3 })
       requireReplayable(raft, JSON.parse(JSON.stringify(found)) as Found, `${scenario}\nsaved to a file and read back`)
     }
   })
 
-  check("8c.6", [22], "every kind of action occurs on every server", () => {
+  test("8c.6", [22], "every kind of action occurs on every server", () => {
     const types = ["timeout", "heartbeat", "propose", "crash", "deliver", "duplicate", "drop"]
     for (const n of [3, 5]) requireOnEveryServer(n, types, ({ type }) => type)
   })
 
-  check("8c.7", [22], "messages of all four types arrive at every server", () => {
+  test("8c.7", [22], "messages of all four types arrive at every server", () => {
     const types = ["AppendEntries", "AppendEntriesResponse", "RequestVote", "RequestVoteResponse"]
     requireOnEveryServer(3, types, (action) => (action.type === "deliver" ? action.message.type : ""))
   })
 
-  check("8c.8", [22, 24], "with a correct Raft, leaders are elected and entries are committed in two terms", () => {
+  test("8c.8", [22, 24], "with a correct Raft, leaders are elected and entries are committed in two terms", () => {
     for (const n of [3, 5]) {
       expectFinds("a correct Raft", { raft: correct, servers: n, seed: 1, schedules: 300, properties: [oneCommitTerm] })
 
@@ -228,7 +223,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  check("8c.9", [23], "a search tries at most `schedules` schedules of at most `actions` actions", () => {
+  test("8c.9", [23], "a search tries at most `schedules` schedules of at most `actions` actions", () => {
     const limits = [
       { schedules: 1, actions: 1 },
       { schedules: 4, actions: 7 },
@@ -260,7 +255,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  check("8c.10", [23], "`onProgress` is called after every schedule, with the totals so far", () => {
+  test("8c.10", [23], "`onProgress` is called after every schedule, with the totals so far", () => {
     const options = { raft: correct, servers: 3, seed: 7, schedules: 12, actions: 30 }
     const searches = [{ what: "a correct Raft", ...options }, ...quickBugs.map(searchFor)]
 
@@ -295,7 +290,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  check("8c.11", [23], "the first violation ends the search, however late it occurs", () => {
+  test("8c.11", [23], "the first violation ends the search, however late it occurs", () => {
     const milestones = [1, 3, 6, 9, 12, 15].flatMap((n) => [
       { what: `term ${n}`, hasReached: ({ currentTerm }: RaftNode) => currentTerm >= n },
       { what: `entry ${n}`, hasReached: ({ log }: RaftNode) => log.entries.length >= n },
@@ -315,7 +310,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  check("8c.12", [23], "by default, a search checks `properties` in 1,000 schedules of up to 250 actions", () => {
+  test("8c.12", [23], "by default, a search checks `properties` in 1,000 schedules of up to 250 actions", () => {
     const { searched, lengths } = searchWithProgress({ raft: clocks, servers: 1, seed: 1 }) // the cheapest protocol
     const scenario = "a server that counts its timeouts; a search with default options"
     same(searched.schedules, 1000, `${scenario}: schedules`)
@@ -331,7 +326,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     }
   })
 
-  check("8c.13", [24], "`never` lists the `sometimes` properties that never held during the search", () => {
+  test("8c.13", [24], "`never` lists the `sometimes` properties that never held during the search", () => {
     const isCrash = ({ before, after, effects }: Transition) =>
       before.role === "leader" &&
       after.role === "follower" &&
@@ -370,7 +365,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     same(missing, sometimesNames, "a protocol without leaders: the `sometimes` properties listed in `never`")
   })
 
-  check("8c.14", [25], "a step that throws is reported", () => {
+  test("8c.14", [25], "a step that throws is reported", () => {
     const triggers: readonly { what: string; shouldThrow: (node: RaftNode, type: string) => boolean }[] = [
       {
         what: "starts an election in term 3",
@@ -404,7 +399,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
 
   // A search that finds nothing takes several seconds. On a busy machine, a shorter time limit would cause it to be
   // interrupted and restarted.
-  check("8c.15", [26], "Figure 8 is found within 10,000 schedules (3 servers)", { timeFactor: 20, points: 3 }, () => {
+  test("8c.15", [26], "Figure 8 is found within 10,000 schedules (3 servers)", { timeFactor: 20, points: 3 }, () => {
     const what = "planted: commits an entry from an older term by counting replicas (Figure 8)"
     const { searched } = expectFinds(what, {
       ...watchedFigure8(),
@@ -420,7 +415,7 @@ group("8c", "Search", { timeFactor: 6 }, () => {
     )
   })
 
-  check("8c.16", [26], "bugs are found within 5,000 schedules", { expensive: true, timeFactor: 20, points: 2 }, () => {
+  test("8c.16", [26], "bugs are found within 5,000 schedules", { expensive: true, timeFactor: 20, points: 2 }, () => {
     for (const { what, servers, raft } of planted) {
       expectFinds(what, { raft, servers, seed: 12, schedules: 5000, properties: figure3 })
     }

@@ -1,10 +1,10 @@
-import { check, group, refuses } from "#suite"
+import { test, group, refuses } from "#suite"
 import { project } from "./project.ts"
 import { correct } from "./rafts.ts"
 import { failingRestart } from "./toys.ts"
 
 group("8c", "Search", () => {
-  check("8c.17", [25], "an error in `act` that does not come from `step` is let through", () => {
+  test("8c.17", [25], "an error in `act` that does not come from `step` is let through", () => {
     // The first schedule may have no crash. The error then comes when the second one begins.
     for (let seed = 1; seed <= 10; seed++) {
       const search = () =>

@@ -1,4 +1,4 @@
-import { check, forSeeds, group, holds, matches, refuses, same } from "#suite"
+import { test, forSeeds, group, holds, matches, refuses, same } from "#suite"
 import type { Json } from "../../projects/03-planning/contract.ts"
 import type { Action, Always, Property, Raft, Schedule } from "../../projects/08-testing/contract.ts"
 import { requestVote } from "../raft/build.ts"
@@ -104,7 +104,7 @@ function isSatisfied({ a, b, relation }: Clause, logged: ReadonlySet<Json>): boo
 }
 
 group("8d", "Shrink", () => {
-  check("8d.1", [27, 28], "actions unrelated to the violation are removed", () => {
+  test("8d.1", [27, 28], "actions unrelated to the violation are removed", () => {
     const idle = [
       heartbeat("n2"),
       propose("n1", "x"),
@@ -118,7 +118,7 @@ group("8d", "Shrink", () => {
     expectShrinksTo([heartbeat("n1"), heartbeat("n1"), heartbeat("n1")], counters(9), scheduleOf(2, idle), [atMostTwo])
   })
 
-  check("8d.2", [28], "impossible actions and actions after the violation are removed", () => {
+  test("8d.2", [28], "impossible actions and actions after the violation are removed", () => {
     const impossible = [drop(requestVote("n1", "n2", 5))]
     const twice = [heartbeat("n1"), heartbeat("n1")]
     const schedule = scheduleOf(2, [
@@ -133,7 +133,7 @@ group("8d", "Shrink", () => {
     expectShrinksTo([...twice, heartbeat("n1")], counters(9), schedule, [atMostTwo])
   })
 
-  check("8d.3", [28], "a schedule in which every action is needed is left unchanged", () => {
+  test("8d.3", [28], "a schedule in which every action is needed is left unchanged", () => {
     const all = [heartbeat("n2"), heartbeat("n2"), heartbeat("n2")]
     expectShrinksTo(all, counters(9), scheduleOf(2, all), [atMostTwo])
 
@@ -141,7 +141,7 @@ group("8d", "Shrink", () => {
     expectShrinksTo([heartbeat("n1")], counters(9), scheduleOf(1, [heartbeat("n1")]), [one])
   })
 
-  check("8d.4", [28], "an action is removed even if it becomes unnecessary only after others are removed", () => {
+  test("8d.4", [28], "an action is removed even if it becomes unnecessary only after others are removed", () => {
     const n = 12
     /** Command 1 can always be removed, command 2 only after command 1, and so on. */
     const chain = puzzle((logged) => oneTo(n - 1).every((i) => !logged.has(i) || logged.has(i + 1)))
@@ -155,7 +155,7 @@ group("8d", "Shrink", () => {
     }
   })
 
-  check("8d.5", [27, 28], "with random dependencies, every remaining action is needed", { timeFactor: 6 }, () => {
+  test("8d.5", [27, 28], "with random dependencies, every remaining action is needed", { timeFactor: 6 }, () => {
     forSeeds(850, 60, (seed) => {
       const random = new Random(seed)
       const n = 4 + random.below(12)
@@ -173,7 +173,7 @@ group("8d", "Shrink", () => {
     })
   })
 
-  check("8d.6", [27], "the shrunk schedule breaks the same property as the original", () => {
+  test("8d.6", [27], "the shrunk schedule breaks the same property as the original", () => {
     const leadsBeforeHeartbeat = toy(({ commitIndex }, { type }) => {
       if (type === "heartbeatTimeout") return { set: { commitIndex: commitIndex + 1 } }
       return type === "electionTimeout" && commitIndex === 0 ? { set: { role: "leader" } } : undefined
@@ -203,7 +203,7 @@ group("8d", "Shrink", () => {
     }
   })
 
-  check("8d.7", [27, 28], "a schedule whose last step throws can be shrunk", () => {
+  test("8d.7", [27, 28], "a schedule whose last step throws can be shrunk", () => {
     const actions = [
       timeout("n1"),
       heartbeat("n2"),
@@ -217,7 +217,7 @@ group("8d", "Shrink", () => {
     expectShrinksTo([heartbeat("n1"), heartbeat("n1"), timeout("n1")], brokenClocks, scheduleOf(2, actions), figure3)
   })
 
-  check("8d.8", [27, 28], "a duplicate that is needed for the violation is kept", () => {
+  test("8d.8", [27, 28], "a duplicate that is needed for the violation is kept", () => {
     const countsRequests = toy(({ id, currentTerm, commitIndex }, { type }) => {
       if (type === "electionTimeout" && currentTerm === 0) {
         return { set: { currentTerm: 1 }, send: [requestVote(id, "n2", 1)] }
@@ -237,7 +237,7 @@ group("8d", "Shrink", () => {
     same(small.actions.length, 4, "a message that arrives three times: the number of remaining actions")
   })
 
-  check("8d.9", [29], "a schedule that breaks no property is rejected", () => {
+  test("8d.9", [29], "a schedule that breaks no property is rejected", () => {
     const fine = scheduleOf(3, [heartbeat("n1"), timeout("n2")])
     refuses(() => project.shrink(correct, fine), "Error", [], `a correct Raft\n${formatSchedule(fine)}\nshrink`)
     refuses(() => project.shrink(correct, { servers: 3, actions: [] }), "Error", [], "an empty schedule: shrink")
@@ -246,13 +246,13 @@ group("8d", "Shrink", () => {
     refuses(() => project.shrink(counters(9), two, [atMostTwo]), "Error", [], scenario)
   })
 
-  check("8d.10", [27, 28], "long schedules are fully shrunk", { expensive: true, timeFactor: 10 }, () => {
+  test("8d.10", [27, 28], "long schedules are fully shrunk", { expensive: true, timeFactor: 10 }, () => {
     for (const { id, raft } of planted) {
       expectShrinks(raft, findViolatingSchedule(raft), figure3, `planted: ${id}; a random schedule`)
     }
   })
 
-  check("8d.11", [27, 28], "a random schedule with the Figure 8 bug is shrunk", { timeFactor: 5, points: 2 }, () => {
+  test("8d.11", [27, 28], "a random schedule with the Figure 8 bug is shrunk", { timeFactor: 5, points: 2 }, () => {
     const schedule = findViolatingSchedule(figure8)
     const small = expectShrinks(
       figure8,
@@ -270,7 +270,7 @@ group("8d", "Shrink", () => {
     holds(got <= most, "Figure 8, shrunk twice", `at most ${most} actions`, String(got))
   })
 
-  check("8d.12", [27, 28], "`shrink` checks `properties` by default and leaves the given schedule unchanged", () => {
+  test("8d.12", [27, 28], "`shrink` checks `properties` by default and leaves the given schedule unchanged", () => {
     const [first] = planted
     if (!first) return
 

@@ -1,4 +1,4 @@
-import { check, forSeeds, group, holds, same } from "#suite"
+import { test, forSeeds, group, holds, same } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Property, Raft, Schedule, Violation } from "../../projects/08-testing/contract.ts"
 import { crash, deliver, drop, duplicate, heartbeat, propose, scheduleOf, timeout } from "./actions.ts"
@@ -154,12 +154,12 @@ const twoLeaders = scheduleOf(3, [
 ])
 
 group("8e", "Explain", () => {
-  check("8e.1", [30, 31, 32], "`explain` also works for a schedule that breaks nothing", () => {
+  test("8e.1", [30, 31, 32], "`explain` also works for a schedule that breaks nothing", () => {
     const more = [propose("n1", "x"), drop(requestVote("n1", "n2", 1)), crash("n2"), heartbeat("n1")]
     expectExplains(correct, scheduleOf(3, [...elect, ...more]), figure3, "a correct Raft")
   })
 
-  check("8e.2", [30], "an explanation starts with the broken property's name and description", () => {
+  test("8e.2", [30], "an explanation starts with the broken property's name and description", () => {
     expectExplains(voteTwice, twoLeaders, figure3, "planted: vote-twice")
 
     const many = noServer("not too many", ({ commitIndex }) => commitIndex >= 2)
@@ -181,7 +181,7 @@ group("8e", "Explain", () => {
     holds(head.includes("no proposals today"), scenario, "the error message at the start", head)
   })
 
-  check("8e.3", [30, 31], "`explain` checks `properties` by default", () => {
+  test("8e.3", [30, 31], "`explain` checks `properties` by default", () => {
     const text = project.explain(voteTwice, twoLeaders)
     const scenario = `planted: vote-twice\n${formatSchedule(twoLeaders)}\nexplain`
     same(
@@ -192,7 +192,7 @@ group("8e", "Explain", () => {
     expectExplains(voteTwice, twoLeaders, project.properties, "planted: vote-twice")
   })
 
-  check("8e.4", [31], "every kind of action gets a line that includes its number and its server", () => {
+  test("8e.4", [31], "every kind of action gets a line that includes its number and its server", () => {
     const first = [
       timeout("n1"),
       duplicate(requestVote("n1", "n2", 1)),
@@ -206,7 +206,7 @@ group("8e", "Explain", () => {
     expectExplains(correct, scheduleOf(3, [timeout("n1")]), figure3, "a single action on a correct Raft")
   })
 
-  check("8e.5", [32], "the tables show the terms in the final logs", () => {
+  test("8e.5", [32], "the tables show the terms in the final logs", () => {
     const timeouts = (server: string, n: number) => [
       ...Array.from({ length: n }, () => timeout(server)),
       propose(server, "x"),
@@ -224,7 +224,7 @@ group("8e", "Explain", () => {
     expectExplains(logging, schedule, [], "servers that log every command and count timeouts as terms")
   })
 
-  check("8e.6", [30, 31, 32], "`explain` works for random schedules", () => {
+  test("8e.6", [30, 31, 32], "`explain` works for random schedules", () => {
     forSeeds(1, 1, (seed) => {
       for (const raft of [logGap, voteTwice]) {
         expectExplains(

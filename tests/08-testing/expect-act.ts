@@ -1,4 +1,4 @@
-/** Checks of `act`, which performs one action on a cluster state. */
+/** Tests of `act`, which performs one action on a cluster state. */
 import { holds, matches, same } from "#suite"
 import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
 import type { Acted, Action, Raft, World } from "../../projects/08-testing/contract.ts"
@@ -22,7 +22,7 @@ export function formatWorld({ nodes, inFlight }: World): string {
   return `${nodes.map(formatNode).join("\n")}\nin flight: ${messages}`
 }
 
-/** Performs an action, failing the check if the action is impossible. */
+/** Performs an action, failing the test if the action is impossible. */
 export function actOrFail(raft: Raft, world: World, action: Action): Acted {
   const acted = project.act(raft, world, action)
   holds(acted !== null, `${formatWorld(world)}\n${formatAction(action)}`, "a new cluster state", "null")

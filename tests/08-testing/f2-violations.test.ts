@@ -1,5 +1,5 @@
 // The shorthand for searches is explained in `expect-exhaust.ts`.
-import { check, group, refuses } from "#suite"
+import { test, group, refuses } from "#suite"
 import type { Always } from "../../projects/08-testing/contract.ts"
 import { figure3 } from "../raft/reference.ts"
 import { expectNoViolation, expectViolation } from "./expect-exhaust.ts"
@@ -8,7 +8,7 @@ import { project } from "./project.ts"
 import { planted, protocols } from "./protocols.ts"
 
 group("8f", "Exhaust", { timeFactor: 8 }, () => {
-  check("8f.13", [36], "the search finds a shortest schedule with a violation", () => {
+  test("8f.13", [36], "the search finds a shortest schedule with a violation", () => {
     for (const servers of [1, 2, 3]) {
       for (const symmetry of [true, false]) {
         expectViolation(
@@ -40,7 +40,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     )
   })
 
-  check("8f.14", [33, 35, 36], "the same violation is found with and without symmetry and can be replayed", () => {
+  test("8f.14", [33, 35, 36], "the same violation is found with and without symmetry and can be replayed", () => {
     for (const symmetry of [true, false]) {
       expectViolation(
         planted("vote-twice"),
@@ -65,7 +65,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     }
   })
 
-  check("8f.15", [36], "the violation's description uses the same server names as its schedule", () => {
+  test("8f.15", [36], "the violation's description uses the same server names as its schedule", () => {
     for (const symmetry of [true, false]) {
       expectViolation(
         protocols.callers,
@@ -75,7 +75,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     }
   })
 
-  check("8f.16", [37], "a step that breaks a property is found even if it leads to a state already visited", () => {
+  test("8f.16", [37], "a step that breaks a property is found even if it leads to a state already visited", () => {
     for (const servers of [1, 2]) {
       for (const symmetry of [true, false]) {
         expectViolation(
@@ -92,13 +92,13 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     )
   })
 
-  check("8f.17", [36, 37], "a step that throws is reported", () => {
+  test("8f.17", [36, 37], "a step that throws is reported", () => {
     for (const symmetry of [true, false]) {
       expectViolation(protocols.throwers, { servers: 2, terms: 1, messages: 1, symmetry }, { actions: 4 })
     }
   })
 
-  check("8f.27", [37], "an error that does not come from `step` is let through", () => {
+  test("8f.27", [37], "an error that does not come from `step` is let through", () => {
     let hasThrown = false // only once, or a replay of the supposed violation would let the error through after all
     const broken: Always["broken"] = ({ before, after }) => {
       if (hasThrown || after.commitIndex <= before.commitIndex) return null
@@ -112,7 +112,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     refuses(exhaust, "RangeError", ["no verdict"], "exhaust; after a step, a property's `broken` throws a RangeError")
   })
 
-  check(
+  test(
     "8f.18",
     [38],
     "in rounds mode, a whole election involving any subset of the other servers is a single move",
@@ -159,7 +159,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     },
   )
 
-  check(
+  test(
     "8f.19",
     [38],
     "in rounds mode, an exchange with any subset of the others ends when nothing is in flight",
@@ -190,7 +190,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     },
   )
 
-  check("8f.20", [38], "in rounds mode, proposals, crashes and events that send nothing are also moves", () => {
+  test("8f.20", [38], "in rounds mode, proposals, crashes and events that send nothing are also moves", () => {
     expectNoViolation(
       protocols.clocks,
       { servers: 2, terms: 3, messages: 2, mode: "rounds", symmetry: false },
@@ -224,7 +224,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     })
   })
 
-  check(
+  test(
     "8f.21",
     [38],
     "rounds mode finds the Figure 8 bug with 3 servers, 4 terms and 1 entry",
@@ -242,7 +242,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     },
   )
 
-  check("8f.22", [10, 33, 38], "a correct Raft has no violations, and the search is complete", () => {
+  test("8f.22", [10, 33, 38], "a correct Raft has no violations, and the search is complete", () => {
     expectNoViolation(protocols.correct, {
       servers: 3,
       terms: 2,

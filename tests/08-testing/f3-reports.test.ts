@@ -1,5 +1,5 @@
 // The shorthand for searches is explained in `expect-exhaust.ts`.
-import { check, forSeeds, group, matches, same } from "#suite"
+import { test, forSeeds, group, matches, same } from "#suite"
 import type { Exhausted, ExhaustProgress } from "../../projects/08-testing/contract.ts"
 import { exhaust } from "../raft/reference.ts"
 import { expectNoViolation, expectViolation, formatSearch } from "./expect-exhaust.ts"
@@ -8,7 +8,7 @@ import { project } from "./project.ts"
 import { protocols } from "./protocols.ts"
 
 group("8f", "Exhaust", { timeFactor: 8 }, () => {
-  check("8f.23", [39], "`never` lists the `sometimes` properties that do not hold in any state or step", () => {
+  test("8f.23", [39], "`never` lists the `sometimes` properties that do not hold in any state or step", () => {
     for (const servers of [1, 2, 3]) {
       expectNoViolation(
         protocols.counters(3),
@@ -57,7 +57,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     )
   })
 
-  check("8f.24", [40], "the search stops at `maxStates` states and is reported as incomplete", () => {
+  test("8f.24", [40], "the search stops at `maxStates` states and is reported as incomplete", () => {
     // Without a limit, this search finds 125 states.
     const expectWithLimit = (maxStates: number, expected: Partial<Exhausted>) =>
       expectNoViolation(protocols.clocks, { servers: 3, terms: 4, symmetry: false, maxStates }, expected)
@@ -82,7 +82,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     expectNoViolation(protocols.counters(1000000000), { servers: 2, maxStates: 500 }, { states: 500, complete: false })
   })
 
-  check("8f.26", [33, 34], "for additional random protocols, the number of states and the depth match ours", () => {
+  test("8f.26", [33, 34], "for additional random protocols, the number of states and the depth match ours", () => {
     forSeeds(8600, 8, (seed) => {
       const { what, raft } = protocols.random(seed)
       const size = seed % 4 === 0 ? { servers: 3, messages: 1 } : { servers: 2, messages: 2 }
@@ -94,7 +94,7 @@ group("8f", "Exhaust", { timeFactor: 8 }, () => {
     })
   })
 
-  check("8f.25", [40], "`onProgress` is called once per depth, with the number of states found so far", () => {
+  test("8f.25", [40], "`onProgress` is called once per depth, with the number of states found so far", () => {
     // `levels` is the number of states found so far, at each depth.
     const { clocks, callers, idlers } = protocols
     const cases = [

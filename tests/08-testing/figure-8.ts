@@ -15,7 +15,7 @@ const figure8 = await withBug("commit-old-term")
 /** So many of the first schedules must get halfway: see the fine print of rule 26. */
 const halfway = { atLeast: 5, ofFirst: 1000 }
 
-/** The Raft with the bug of Figure 8, and an `onProgress` that fails the check if the search gets nowhere. */
+/** The Raft with the bug of Figure 8, and an `onProgress` that fails the test if the search gets nowhere. */
 export function watchedFigure8(): Required<Pick<SearchOptions, "raft" | "onProgress">> {
   let isHalfway = false
   let halfwayCount = 0

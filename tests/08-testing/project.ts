@@ -59,7 +59,7 @@ const unwrapped = subject<Project>({
   exhaust: returns(
     z.object({ states: natural, depth: natural, complete: z.boolean(), found: found.nullable(), never }),
   ),
-  checks: z.array(z.object({ name: z.string(), run: z.function() })),
+  tests: z.array(z.object({ name: z.string(), run: z.function() })),
 })
 
 /**

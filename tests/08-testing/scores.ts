@@ -1,4 +1,4 @@
-/** Runs the student's checks on correct Rafts, and on Rafts with planted bugs. */
+/** Runs the student's tests on correct Rafts, and on Rafts with planted bugs. */
 import { referenceSource } from "../../workshop/run/code-source.ts"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -37,28 +37,28 @@ export const correctVariants: readonly (MutantRaft & { readonly why: string })[]
 )
 
 /**
- * Rafts that each combine several variants. A check that passes on such a Raft most likely also passes on each variant
+ * Rafts that each combine several variants. A test that passes on such a Raft most likely also passes on each variant
  * in it. Trying these first cuts the running time to a third.
  */
 const mixedRafts = mixtures().map((mixture) => ({ ...mixture, raft: linkOnce(() => linkMixture(mixture)) }))
 const mixtureResults = perProject(() => new Map<string, Promise<Alarm | null>>())
 
-/** The first of the student's checks that throws on the given correct Raft. */
+/** The first of the student's tests that throws on the given correct Raft. */
 export async function findFalseAlarm(mutant: MutantRaft): Promise<Alarm | null> {
   const mixture = mixedRafts.find(({ choices }) => choices.includes(`${mutant.stage}/${mutant.id}`))
   if (mixture) {
     const known = mixtureResults()
-    const tried = known.get(mixture.name) ?? runChecksOn(mixture)
+    const tried = known.get(mixture.name) ?? runTestsOn(mixture)
     known.set(mixture.name, tried)
 
     const wrong = await tried
     if (!wrong || wrong.hung) return wrong // don't try the variant itself after a hang: that would take just as long
   }
-  return await runChecksOn(mutant)
+  return await runTestsOn(mutant)
 }
 
 /**
- * Planted bugs in projects 4 to 7 on which a student's checks are not scored. Most show only with huge numbers, long
+ * Planted bugs in projects 4 to 7 on which a student's tests are not scored. Most show only with huge numbers, long
  * logs or odd commands. List a new bug here unless it should change everybody's marks.
  */
 const notScored = [
@@ -151,7 +151,7 @@ function planted(stage: Stage, bug: Bug): MutantRaft {
   return { stage: stage.n, id, what, raft: linkOnce(() => linkMutant(stage, bug)) }
 }
 
-/** Links a Raft only once. Each of its steps tells the watchdog that the check has not hung. */
+/** Links a Raft only once. Each of its steps tells the watchdog that the test has not hung. */
 function linkOnce(link: () => Promise<RaftUnderTest>): MutantRaft["raft"] {
   let linked: Promise<RaftUnderTest> | undefined
   return () => {
@@ -169,44 +169,44 @@ function splitByCatalogue() {
   return { inCatalogue: all.filter(isListed), notInCatalogue: all.filter((bug) => !isListed(bug)) }
 }
 
-/** A failure of one of the student's checks: the check's name and the error message. */
+/** A failure of one of the student's tests: the test's name and the error message. */
 export interface Alarm {
-  readonly check: string
+  readonly test: string
   readonly message: string
   readonly hung: boolean
 }
 
 /**
- * The time limit for all checks on one Raft, in milliseconds. The spec allows one second of CPU time, but a machine may
+ * The time limit for all tests on one Raft, in milliseconds. The spec allows one second of CPU time, but a machine may
  * be busy.
  */
 const timeLimitMs = 2_000
 
 /**
- * Runs the student's checks on a Raft until one throws or does not finish. No state carries over from one Raft to the
+ * Runs the student's tests on a Raft until one throws or does not finish. No state carries over from one Raft to the
  * next.
  */
-export async function runChecksOn(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | null> {
+export async function runTestsOn(mutant: Pick<MutantRaft, "raft">): Promise<Alarm | null> {
   const linked = await mutant.raft()
   await reloadProject()
   const raft = revocable(linked)
-  const checks = allChecks()
+  const tests = allTests()
 
   let running = ""
   const runAll = (): void => {
-    for (const check of checks) {
-      running = check.name
+    for (const test of tests) {
+      running = test.name
       keepAlive()
-      check.run(raft)
+      test.run(raft)
     }
   }
 
   try {
     if (runWithin(runAll, timeLimitMs)) return null
-    return { check: running, message: `still running after ${timeLimitMs / 1000} s`, hung: true }
+    return { test: running, message: `still running after ${timeLimitMs / 1000} s`, hung: true }
   } catch (thrown) {
     if (thrown instanceof Error && thrown.name === "NotImplemented") throw thrown
-    return { check: running, message: formatThrown(thrown), hung: false }
+    return { test: running, message: formatThrown(thrown), hung: false }
   }
 }
 
@@ -218,11 +218,11 @@ const shape = z.array(
   z.looseObject({ name: z.string(), run: z.custom((value) => typeof value === "function", "it must be a function") }),
 )
 
-function allChecks(): typeof project.checks {
-  const { checks } = project
-  const [issue] = shape.safeParse(checks).error?.issues ?? []
-  if (!issue) return checks
-  return fail("shape", `\`checks\` has the wrong shape, at ${issue.path.join(".") || "the top"}: ${issue.message}`)
+function allTests(): typeof project.tests {
+  const { tests } = project
+  const [issue] = shape.safeParse(tests).error?.issues ?? []
+  if (!issue) return tests
+  return fail("shape", `\`tests\` has the wrong shape, at ${issue.path.join(".") || "the top"}: ${issue.message}`)
 }
 
 // ---- How many of the bugs outside the catalogue are caught. ----
@@ -233,7 +233,7 @@ function allChecks(): typeof project.checks {
  */
 const sample = notInCatalogue.toSorted((a, b) => hashOf(a) - hashOf(b)).slice(0, 100)
 
-/** For each bug that has been tried, whether the student's checks caught it. */
+/** For each bug that has been tried, whether the student's tests caught it. */
 const resultsByBug = perProject(() => new Map<MutantRaft, boolean>())
 
 /** A fixed pseudo-random order: a string hash, spread out by Knuth's multiplicative constant. */
@@ -252,7 +252,7 @@ export interface Score {
 }
 
 /**
- * Tries the student's checks on one bug after another, until `enough` are caught, all are tried, or the time is up.
+ * Tries the student's tests on one bug after another, until `enough` are caught, all are tried, or the time is up.
  * Each bug is tried only once; the result is cached.
  */
 export async function score(enough: number, milliseconds: number): Promise<Score> {
@@ -262,7 +262,7 @@ export async function score(enough: number, milliseconds: number): Promise<Score
     if (resultsByBug().has(mutant)) continue
 
     const results = resultsByBug()
-    const failure = await runChecksOn(mutant)
+    const failure = await runTestsOn(mutant)
     results.set(mutant, failure !== null)
   }
 

@@ -1,4 +1,4 @@
-/** Small properties that checks pass to the project under test, and functions that make them. */
+/** Small properties that tests pass to the project under test, and functions that make them. */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Always, Transition, Property, Sometimes } from "../../projects/08-testing/contract.ts"
 

@@ -1,4 +1,4 @@
-import { check, group, holds, refuses, same, show } from "#suite"
+import { test, group, holds, refuses, same, show } from "#suite"
 import type { Distribution, Random } from "../../projects/09-simulation/contract.ts"
 import { count, requireEvenCounts, requireProportion, generate, requireUniform, refusesNaming } from "./chances.ts"
 import { project } from "./project.ts"
@@ -52,7 +52,7 @@ function expectSamples(
 }
 
 group("9a", "Randomness", () => {
-  check("9a.1", [1], "the same seed gives the same stream", () => {
+  test("9a.1", [1], "the same seed gives the same stream", () => {
     for (const seed of [0, 1, 42, 2 ** 31, 2 ** 32, 2 ** 53 - 1]) {
       const one = project.createRandom(seed)
       const other = project.createRandom(seed)
@@ -66,7 +66,7 @@ group("9a", "Randomness", () => {
     }
   })
 
-  check("9a.2", [1], "different seeds, up to 2^53 - 1, give different streams", () => {
+  test("9a.2", [1], "different seeds, up to 2^53 - 1, give different streams", () => {
     const large = generate(53, (i) => 2 ** i).flatMap((power) => [2 ** 53 - power, power + 2, power + 3])
     const seeds = [...new Set([...generate(300, (i) => i), ...large, 2 ** 32 + 5, 2 ** 52 + 2 ** 32 + 5])]
 
@@ -80,13 +80,13 @@ group("9a", "Randomness", () => {
     }
   })
 
-  check("9a.3", [1], "a seed that is not a natural number is rejected", () => {
+  test("9a.3", [1], "a seed that is not a natural number is rejected", () => {
     for (const seed of [-1, 0.5, 1e-9, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53]) {
       refusesNaming(() => project.createRandom(seed), ["seed"], `createRandom(${seed})`)
     }
   })
 
-  check("9a.4", [2], "`next` returns uniformly distributed numbers that are at least 0 and below 1", () => {
+  test("9a.4", [2], "`next` returns uniformly distributed numbers that are at least 0 and below 1", () => {
     const random = project.createRandom(2026)
     const numbers = generate(20_000, () => random.next())
     const outside = numbers.find((number) => !(number >= 0 && number < 1))
@@ -104,12 +104,12 @@ group("9a", "Randomness", () => {
     requireProportion(wanted, 10_000, 0.09, "`next` twice: both start with 0.0, 0.4 or 0.8")
   })
 
-  check("9a.5", [2], "the first numbers of many streams are evenly distributed", () => {
+  test("9a.5", [2], "the first numbers of many streams are evenly distributed", () => {
     const first = generate(2_000, (seed) => project.createRandom(seed).next())
     requireUniform(first, 0, 1, "`createRandom(seed).next()` for seeds 0 to 1999")
   })
 
-  check("9a.6", [2], "`below(n)` returns each natural number below n with equal probability", () => {
+  test("9a.6", [2], "`below(n)` returns each natural number below n with equal probability", () => {
     for (const n of [1, 2, 3, 6, 10]) {
       const random = project.createRandom(n)
       const drawn = generate(6_000, () => random.below(n))
@@ -123,7 +123,7 @@ group("9a", "Randomness", () => {
     requireUniform(large, 0, 2 ** 40, "below(2^40), 3,000 times")
   })
 
-  check("9a.7", [2], "`pick` returns each item in the list with equal probability", () => {
+  test("9a.7", [2], "`pick` returns each item in the list with equal probability", () => {
     const random = project.createRandom(8)
     const list = ["a", "b", "c", "d", "e"]
     const picked = generate(5_000, () => list.indexOf(random.pick(list)))
@@ -132,7 +132,7 @@ group("9a", "Randomness", () => {
     same(random.pick([null]), null, "pick([null])")
   })
 
-  check("9a.8", [2], "`chance(p)` is true with probability p: never for 0, always for 1", () => {
+  test("9a.8", [2], "`chance(p)` is true with probability p: never for 0, always for 1", () => {
     const random = project.createRandom(9)
     for (const probability of [0, 1, 0.01, 0.3, 0.9]) {
       const drawn = generate(6_000, () => random.chance(probability))
@@ -140,7 +140,7 @@ group("9a", "Randomness", () => {
     }
   })
 
-  check("9a.9", [3], "`below` accepts only 1, 2, 3, …; `pick` rejects an empty list", () => {
+  test("9a.9", [3], "`below` accepts only 1, 2, 3, …; `pick` rejects an empty list", () => {
     const random = project.createRandom(1)
     for (const n of [0, -1, 1.5, 0.5, Number.NaN, Number.POSITIVE_INFINITY]) {
       refusesNaming(() => random.below(n), ["n"], `below(${n})`)
@@ -148,7 +148,7 @@ group("9a", "Randomness", () => {
     refuses(() => random.pick([]), "RangeError", [], "pick([])")
   })
 
-  check("9a.10", [4], "a fork does not depend on earlier draws or on other forks", () => {
+  test("9a.10", [4], "a fork does not depend on earlier draws or on other forks", () => {
     const expected = drawNumbers(project.createRandom(3).fork("network"))
 
     const drawn = project.createRandom(3)
@@ -169,7 +169,7 @@ group("9a", "Randomness", () => {
     same(later, nested, 'seed 3, fork("network").fork("n1>n2"), after 40 draws from fork("network")')
   })
 
-  check("9a.11", [4], "drawing from a fork does not affect other streams", () => {
+  test("9a.11", [4], "drawing from a fork does not affect other streams", () => {
     const root = project.createRandom(4)
     const before = drawNumbers(root)
     const a = root.fork("a")
@@ -189,7 +189,7 @@ group("9a", "Randomness", () => {
     same([...before, ...drawNumbers(root)], alone, "seed 4: its own numbers, with forks created and used in between")
   })
 
-  check("9a.12", [4], "a fork depends on its parent's seed and name, and on its own name", () => {
+  test("9a.12", [4], "a fork depends on its parent's seed and name, and on its own name", () => {
     const root = project.createRandom(5)
     const streams: Record<string, Random> = { "seed 5": project.createRandom(5), "seed 6": project.createRandom(6) }
 
@@ -208,7 +208,7 @@ group("9a", "Randomness", () => {
     requireUnrelated(streams, "a hundred numbers from each of these streams, in consecutive pairs")
   })
 
-  check("9a.20", [4], "a fork of a fork differs from a single fork with the two names joined", () => {
+  test("9a.20", [4], "a fork of a fork differs from a single fork with the two names joined", () => {
     const root = project.createRandom(5)
     const streams: Record<string, Random> = { 'fork "a", fork "b"': root.fork("a").fork("b") }
     for (const separator of ["", "/", ".", ",", ":", ";", ">", "-", "_", "|", "#", " ", "\n", "\u0000"]) {
@@ -219,7 +219,7 @@ group("9a", "Randomness", () => {
     requireUnrelated(streams, "seed 5: a hundred numbers from each of these streams, in consecutive pairs")
   })
 
-  check("9a.13", [4], "different streams are independent", () => {
+  test("9a.13", [4], "different streams are independent", () => {
     const root = project.createRandom(6)
     requireIndependent(root, root.fork("a"), 'seed 6, and its fork("a")')
     requireIndependent(root.fork("n1>n2"), root.fork("n2>n1"), 'seed 6, fork("n1>n2") and fork("n2>n1")')
@@ -228,14 +228,14 @@ group("9a", "Randomness", () => {
     requireUniform(first, 0, 1, 'seed 6: the first number of fork("n0") to fork("n1999")')
   })
 
-  check("9a.14", [5], "`constant` always gives the same time", () => {
+  test("9a.14", [5], "`constant` always gives the same time", () => {
     expectSamples(constant(0), [{ from: 0, to: 0, fraction: 1 }])
     expectSamples(constant(5), [{ from: 5, to: 5, fraction: 1 }])
     expectSamples(constant(0.25), [{ from: 0.25, to: 0.25, fraction: 1 }])
     expectSamples(constant(1e9), [{ from: 1e9, to: 1e9, fraction: 1 }])
   })
 
-  check("9a.15", [5], "`uniform` gives times that are evenly distributed between `from` and `to`", () => {
+  test("9a.15", [5], "`uniform` gives times that are evenly distributed between `from` and `to`", () => {
     const ranges = [
       { from: 0, to: 1 },
       { from: 150, to: 300 },
@@ -252,7 +252,7 @@ group("9a", "Randomness", () => {
     same(samplesOf({ kind: "uniform", from: 7, to: 7 }, 3), [7, 7, 7], "uniform, 7 to 7 ms, three samples")
   })
 
-  check("9a.16", [5], "samples depend only on the given stream", () => {
+  test("9a.16", [5], "samples depend only on the given stream", () => {
     for (const distribution of [between(0, 9), quantiles([0, 0], [0.5, 10], [1, 100])]) {
       const scenario = `${distribution.kind}, 20 samples`
       const expected = samplesOf(distribution, 20)
@@ -263,7 +263,7 @@ group("9a", "Randomness", () => {
     }
   })
 
-  check(
+  test(
     "9a.17",
     [6],
     "quantiles: each point gives the fraction of samples at or below its time, with linear interpolation",
@@ -290,7 +290,7 @@ group("9a", "Randomness", () => {
     },
   )
 
-  check(
+  test(
     "9a.18",
     [6],
     "two points with the same fraction leave a gap; two with the same time make that exact time occur often",
@@ -311,7 +311,7 @@ group("9a", "Randomness", () => {
     },
   )
 
-  check("9a.19", [7], "an invalid distribution is rejected", () => {
+  test("9a.19", [7], "an invalid distribution is rejected", () => {
     const random = project.createRandom(1)
     const nan = Number.NaN
     const infinite = Number.POSITIVE_INFINITY

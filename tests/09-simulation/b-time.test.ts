@@ -1,6 +1,6 @@
 // The shorthand for callbacks and their times is explained in `recording-clock.ts`.
 import fc from "fast-check"
-import { check, cpuTime, fail, forAll, group, holds, same, settings, show } from "#suite"
+import { test, cpuTime, fail, forAll, group, holds, same, settings, show } from "#suite"
 import { createClock } from "../raft/reference.ts"
 import { project } from "./project.ts"
 import { RecordingClock } from "./recording-clock.ts"
@@ -51,13 +51,13 @@ function createPacer(total: number, scenario: string): () => void {
 }
 
 group("9b", "Time", () => {
-  check("9b.1", [8, 9], "the clock starts at 0 and calls callbacks in time order", () => {
+  test("9b.1", [8, 9], "the clock starts at 0 and calls callbacks in time order", () => {
     const clock = new RecordingClock()
     clock.schedule({ a: 5, b: 1, c: 3, d: 0, e: 4, f: 2 })
     clock.expectRun(10, { d: 0, b: 1, f: 2, c: 3, e: 4, a: 5 })
   })
 
-  check("9b.2", [8], "callbacks for the same time are called in the order they were scheduled", () => {
+  test("9b.2", [8], "callbacks for the same time are called in the order they were scheduled", () => {
     // Some times are as close as numbers can be, and some are huge, so no single number can hold both a time and an
     // order.
     const someTime = fc.constantFrom(0, 1, 2, 10, 0.3, 0.1 + 0.2, 2 ** 32, 1e15)
@@ -71,7 +71,7 @@ group("9b", "Time", () => {
     })
   })
 
-  check("9b.3", [8], "a callback may schedule others, even for the current time", () => {
+  test("9b.3", [8], "a callback may schedule others, even for the current time", () => {
     const clock = new RecordingClock()
     clock.at(5, "a", () => {
       clock.at(5, "c", () => clock.at(5, "d"))
@@ -81,7 +81,7 @@ group("9b", "Time", () => {
     clock.expectRun(10, { a: 5, b: 5, c: 5, d: 5, e: 6, g: 8, h: 8 })
   })
 
-  check("9b.4", [8, 11], "random callbacks that schedule and cancel others are called in order", () => {
+  test("9b.4", [8, 11], "random callbacks that schedule and cancel others are called in order", () => {
     const asks = fc.array(fc.nat({ max: 3 }), { maxLength: 3 })
     const step = fc.record({ at: fc.nat({ max: 5 }), asks, cancels: fc.option(fc.nat({ max: 25 })) })
 
@@ -106,7 +106,7 @@ group("9b", "Time", () => {
     })
   })
 
-  check("9b.5", [9], "within a callback, `now` is exactly the callback's scheduled time", () => {
+  test("9b.5", [9], "within a callback, `now` is exactly the callback's scheduled time", () => {
     const clock = new RecordingClock()
     const a = 0.1 + 0.2
     const b = 1 / 3
@@ -116,7 +116,7 @@ group("9b", "Time", () => {
     clock.expectRun(2_000_000, { c, a, b, d })
   })
 
-  check("9b.6", [10], "`run` calls all callbacks up to and including `until`, and no others", () => {
+  test("9b.6", [10], "`run` calls all callbacks up to and including `until`, and no others", () => {
     const clock = new RecordingClock()
     clock.schedule({ a: 1, b: 10, c: 10.5, d: 20 })
     clock.expectRun(10, { a: 1, b: 10 })
@@ -126,7 +126,7 @@ group("9b", "Time", () => {
     clock.expectRun(30, { d: 20 })
   })
 
-  check("9b.7", [10], "after `run`, `now` is `until`, even if nothing happened", () => {
+  test("9b.7", [10], "after `run`, `now` is `until`, even if nothing happened", () => {
     const idle = new RecordingClock()
     idle.expectRun(0, {})
     idle.expectRun(12.5, {})
@@ -140,7 +140,7 @@ group("9b", "Time", () => {
     busy.expectRun(50, { c: 41 })
   })
 
-  check("9b.8", [10], "`run` rethrows a callback's error, and the other callbacks stay scheduled", () => {
+  test("9b.8", [10], "`run` rethrows a callback's error, and the other callbacks stay scheduled", () => {
     const clock = project.createClock()
     const called: string[] = []
     const callbackNamed = (name: string) => () => called.push(`${name}@${clock.now}`)
@@ -171,7 +171,7 @@ group("9b", "Time", () => {
     same([clock.now, ...called], all, `${scenario}, then e at 7 and run(20) again: the time and the callbacks called`)
   })
 
-  check("9b.9", [8, 11], "a cancelled callback is not called", () => {
+  test("9b.9", [8, 11], "a cancelled callback is not called", () => {
     const clock = new RecordingClock()
     clock.schedule({ a: 1, b: 2, c: 2, d: 3, e: 4 })
     clock.cancel("b")
@@ -196,7 +196,7 @@ group("9b", "Time", () => {
     })
   })
 
-  check("9b.10", [11], "a callback may cancel others that are scheduled for the same time or later", () => {
+  test("9b.10", [11], "a callback may cancel others that are scheduled for the same time or later", () => {
     const clock = new RecordingClock()
     clock.at(5, "a", () => {
       clock.cancel("b")
@@ -206,7 +206,7 @@ group("9b", "Time", () => {
     clock.expectRun(10, { a: 5, c: 5, e: 6 })
   })
 
-  check("9b.11", [11], "cancelling twice, or too late, does nothing", () => {
+  test("9b.11", [11], "cancelling twice, or too late, does nothing", () => {
     const clock = new RecordingClock()
     clock.schedule({ a: 5, b: 5, c: 7 })
     clock.at(6, "d", () => {
@@ -228,7 +228,7 @@ group("9b", "Time", () => {
     clock.expectRun(10, { c: 7, g: 8 })
   })
 
-  check("9b.12", [12], "past times and NaN are rejected, and nothing changes", () => {
+  test("9b.12", [12], "past times and NaN are rejected, and nothing changes", () => {
     const clock = new RecordingClock()
     clock.expectRefusal("at", -1)
     clock.schedule({ a: 15, b: 20 })
@@ -241,7 +241,7 @@ group("9b", "Time", () => {
     clock.expectRun(30, { a: 15, c: 16, b: 20 })
   })
 
-  check("9b.13", [13], "100,000 callbacks run quickly", () => {
+  test("9b.13", [13], "100,000 callbacks run quickly", () => {
     const n = 100_000
     const orders = [
       { label: "in random order", order: shuffled(n) },
@@ -275,7 +275,7 @@ group("9b", "Time", () => {
     }
   })
 
-  check("9b.14", [13], "the clock stays fast when 100,000 callbacks are cancelled or schedule others", () => {
+  test("9b.14", [13], "the clock stays fast when 100,000 callbacks are cancelled or schedule others", () => {
     const n = 100_000
     const clock = project.createClock()
     let calls = 0

@@ -1,6 +1,6 @@
 // The shorthand for arrival times is explained in `recording-network.ts`.
 import fc from "fast-check"
-import { check, forAll, group, holds, same, show } from "#suite"
+import { test, forAll, group, holds, same, show } from "#suite"
 import type { Link, Network, NetworkOptions } from "../../projects/09-simulation/contract.ts"
 import {
   count,
@@ -64,7 +64,7 @@ function expectOnlyOneLink(link: Partial<Link>, arrivals: readonly number[]): vo
 }
 
 group("9c", "The network", () => {
-  check("9c.1", [14], "a message arrives after its link's latency", () => {
+  test("9c.1", [14], "a message arrives after its link's latency", () => {
     const plain = network()
     for (const now of [0, 3, 3, 10.5, 1e6]) {
       same(plain.send("n1", "n2", now), [now + 5], `latency 5 ms, sent at ${now}: arrival times`)
@@ -72,7 +72,7 @@ group("9c", "The network", () => {
     same(network({ latency: constant(0) }).send("n1", "n2", 7), [7], "latency 0 ms, sent at 7: arrival times")
   })
 
-  check("9c.2", [14], "each message has its own latency, and none arrives before it was sent", () => {
+  test("9c.2", [14], "each message has its own latency, and none arrives before it was sent", () => {
     for (const reorder of [0, 1]) {
       const scenario = `latency 20 to 60 ms, reorder ${reorder}, one message a second`
       const net = network({ latency: between(20, 60), reorder })
@@ -81,14 +81,14 @@ group("9c", "The network", () => {
     }
   })
 
-  check("9c.3", [15], "messages are lost with probability `loss`", () => {
+  test("9c.3", [15], "messages are lost with probability `loss`", () => {
     expectArrivals({ loss: 0 }, { lost: 0 })
     expectArrivals({ loss: 1 }, { lost: 1 })
     expectArrivals({ loss: 0.02 }, { lost: 0.02 })
     expectArrivals({ loss: 0.3 }, { lost: 0.3 })
   })
 
-  check("9c.4", [15], "whether a message is lost does not depend on the previous one", () => {
+  test("9c.4", [15], "whether a message is lost does not depend on the previous one", () => {
     const times = arrivals(network({ loss: 0.5 }), 8_000)
     const pairs = generate(4_000, (i) => {
       const [first = 0, second = 0] = times.slice(2 * i, 2 * i + 2)
@@ -98,25 +98,25 @@ group("9c", "The network", () => {
     requireEvenCounts(pairs, 4, "loss 0.5, pairs of messages", (i) => label[i] ?? "")
   })
 
-  check("9c.5", [16], "messages arrive twice with probability `duplicate`, and never more than twice", () => {
+  test("9c.5", [16], "messages arrive twice with probability `duplicate`, and never more than twice", () => {
     expectArrivals({ duplicate: 0 }, { once: 1 })
     expectArrivals({ duplicate: 1 }, { twice: 1 })
     expectArrivals({ duplicate: 0.05 }, { once: 0.95, twice: 0.05 })
     expectArrivals({ duplicate: 0.4 }, { once: 0.6, twice: 0.4 })
   })
 
-  check("9c.6", [15, 16], "only a message that is not lost can arrive twice", () => {
+  test("9c.6", [15, 16], "only a message that is not lost can arrive twice", () => {
     expectArrivals({ loss: 0.4, duplicate: 0.5 }, { lost: 0.4, once: 0.3, twice: 0.3 })
   })
 
-  check("9c.7", [16], "if a message arrives twice, each arrival has its own latency", () => {
+  test("9c.7", [16], "if a message arrives twice, each arrival has its own latency", () => {
     const twice = network({ duplicate: 1, reorder: 1, latency: between(0, 100) })
     const early = generate(4_000, (i) => count(delaysOf(twice, 1_000 * i), (delay) => delay < 50))
     const label = "duplicate 1, reorder 1, latency 0 to 100 ms: how many copies of a message arrive within 50 ms"
     requireFrequencies(early, { 0: 0.25, 1: 0.5, 2: 0.25 }, label)
   })
 
-  check("9c.8", [17], "without `reorder`, no message overtakes another: the faster one is delayed", () => {
+  test("9c.8", [17], "without `reorder`, no message overtakes another: the faster one is delayed", () => {
     const ordered = network({ latency: fastOrSlow })
     let last = 0
     let held = 0
@@ -140,7 +140,7 @@ group("9c", "The network", () => {
     holds(held > 100, scenario, "many messages that arrive together with an earlier one", String(held))
   })
 
-  check("9c.9", [17], "messages that arrive twice still arrive in order", () => {
+  test("9c.9", [17], "messages that arrive twice still arrive in order", () => {
     const ordered = network({ latency: between(0, 100), duplicate: 0.5, loss: 0.1 })
     let last = 0
     for (let now = 0; now < 3_000; now += 3) {
@@ -152,7 +152,7 @@ group("9c", "The network", () => {
     }
   })
 
-  check("9c.10", [17], "with `reorder` 1, every message arrives after exactly its latency", () => {
+  test("9c.10", [17], "with `reorder` 1, every message arrives after exactly its latency", () => {
     const free = network({ latency: fastOrSlow, reorder: 1, duplicate: 0.5 })
     const took = generate(2_000, (i) => delaysOf(free, 7 * i)).flat()
     requireFrequencies(
@@ -162,7 +162,7 @@ group("9c", "The network", () => {
     )
   })
 
-  check("9c.11", [17], "a message selected for reordering is not held back and does not hold others back", () => {
+  test("9c.11", [17], "a message selected for reordering is not held back and does not hold others back", () => {
     // The second message is delayed only if it is fast, the first is slow, and neither is selected for reordering.
     for (const reorder of [0.25, 0.8]) {
       const net = network({ latency: fastOrSlow, reorder })
@@ -183,16 +183,11 @@ group("9c", "The network", () => {
     }
   })
 
-  check(
-    "9c.12",
-    [17],
-    "each directed link is ordered separately: a message never waits for one on another link",
-    () => {
-      expectOnlyOneLink({ latency: constant(100) }, [100])
-    },
-  )
+  test("9c.12", [17], "each directed link is ordered separately: a message never waits for one on another link", () => {
+    expectOnlyOneLink({ latency: constant(100) }, [100])
+  })
 
-  check("9c.13", [18], "a link may have its own options, which apply only to its direction", () => {
+  test("9c.13", [18], "a link may have its own options, which apply only to its direction", () => {
     expectOnlyOneLink({ loss: 1 }, [])
     expectOnlyOneLink({ latency: constant(50) }, [50])
     expectOnlyOneLink({ duplicate: 1 }, [5, 5])
@@ -208,7 +203,7 @@ group("9c", "The network", () => {
     requireFrequencies(took.map(rounded), { [fast]: 0.5, [slow]: 0.5 }, scenario)
   })
 
-  check("9c.14", [18], "messages on one link do not affect another link", () => {
+  test("9c.14", [18], "messages on one link do not affect another link", () => {
     const options = { latency: between(0, 100), loss: 0.2, duplicate: 0.2, reorder: 0.2 }
     const alone = network(options)
     const busy = network(options)
@@ -228,7 +223,7 @@ group("9c", "The network", () => {
     holds(isOther, "a hundred messages from n2 to n1", "different arrival times than on the link n1>n2", "the same")
   })
 
-  check("9c.15", [18], "all random numbers come from the given stream", () => {
+  test("9c.15", [18], "all random numbers come from the given stream", () => {
     const options = { latency: between(0, 100), loss: 0.2, duplicate: 0.2, reorder: 0.2 }
     const arrivalsFor = (seed: number) => {
       const net = network(options, seed)
@@ -240,37 +235,32 @@ group("9c", "The network", () => {
     holds(differ, "sixty messages, with a different stream", "different times", "the same")
   })
 
-  check(
-    "9c.16",
-    [19],
-    "a message sent in a partitioned direction never arrives; the other direction stays open",
-    () => {
-      const net = new RecordingNetwork()
-      const senders = ["n1", "n2"]
-      const receivers = ["n3", "n4"]
+  test("9c.16", [19], "a message sent in a partitioned direction never arrives; the other direction stays open", () => {
+    const net = new RecordingNetwork()
+    const senders = ["n1", "n2"]
+    const receivers = ["n3", "n4"]
 
-      const undo = net.partition(senders, receivers)
-      for (const from of senders) {
-        for (const to of receivers) {
-          net.expectSend(from, to, "partitioned")
-          net.expectSend(to, from, [5])
-        }
+    const undo = net.partition(senders, receivers)
+    for (const from of senders) {
+      for (const to of receivers) {
+        net.expectSend(from, to, "partitioned")
+        net.expectSend(to, from, [5])
       }
-      net.expectSend("n1", "n2", [5])
-      net.expectSend("n2", "n1", [5])
-      net.expectSend("n3", "n4", [5])
-      net.expectSend("n1", "n5", [5])
-      net.expectSend("n5", "n3", [5])
+    }
+    net.expectSend("n1", "n2", [5])
+    net.expectSend("n2", "n1", [5])
+    net.expectSend("n3", "n4", [5])
+    net.expectSend("n1", "n5", [5])
+    net.expectSend("n5", "n3", [5])
 
-      undo()
-      for (const from of senders) {
-        for (const to of receivers) net.expectSend(from, to, [5])
-      }
-      net.expectSend("n3", "n1", [5])
-    },
-  )
+    undo()
+    for (const from of senders) {
+      for (const to of receivers) net.expectSend(from, to, [5])
+    }
+    net.expectSend("n3", "n1", [5])
+  })
 
-  check("9c.17", [19], "partitions stack, and undoing a partition twice is the same as undoing it once", () => {
+  test("9c.17", [19], "partitions stack, and undoing a partition twice is the same as undoing it once", () => {
     const net = new RecordingNetwork()
     const undoFirst = net.partition(["n1"], ["n2"])
     const undoSecond = net.partition(["n1"], ["n2", "n3"])
@@ -319,7 +309,7 @@ group("9c", "The network", () => {
     })
   })
 
-  check("9c.18", [20], "invalid options are rejected when the network is created", () => {
+  test("9c.18", [20], "invalid options are rejected when the network is created", () => {
     const random = project.createRandom(1)
     const fine = { latency: constant(5), loss: 0, duplicate: 0, reorder: 0 }
     const wrong: Partial<Link>[] = [
@@ -353,7 +343,7 @@ group("9c", "The network", () => {
     same(ones.send("n1", "n2", 0), [5, 5], "loss, duplicate and reorder 1 (loss 0 on n1>n2); sent at 0: arrivals")
   })
 
-  check("9c.19", [17, 19], "a message lost to a partition does not delay others", () => {
+  test("9c.19", [17, 19], "a message lost to a partition does not delay others", () => {
     const net = network({ latency: fastOrSlow })
     for (let i = 0; i < 40; i++) {
       const now = 1_000 * i

@@ -1,4 +1,4 @@
-import { check, group, holds, same, show } from "#suite"
+import { test, group, holds, same, show } from "#suite"
 import type { Distribution, Fault, FaultPlan } from "../../projects/09-simulation/contract.ts"
 import { requireCountNear, count, generate, refusesNaming, requireUniform } from "./chances.ts"
 import { project } from "./project.ts"
@@ -44,7 +44,7 @@ function requireServerLists(
 }
 
 group("9d", "Faults", () => {
-  check("9d.1", [21], "every fault falls within the plan's time span, and faults are sorted by start time", () => {
+  test("9d.1", [21], "every fault falls within the plan's time span, and faults are sorted by start time", () => {
     for (const lasting of [constant(3_000), between(0, 20_000), constant(1e6)]) {
       for (let seed = 0; seed < 8; seed++) {
         const faults = project.scheduleFaults({ ...busy, lasting }, five, project.createRandom(seed))
@@ -62,7 +62,7 @@ group("9d", "Faults", () => {
     }
   })
 
-  check("9d.2", [21], "each fault lasts for a time drawn from `lasting`, or until the end of the plan", () => {
+  test("9d.2", [21], "each fault lasts for a time drawn from `lasting`, or until the end of the plan", () => {
     const until = 70_000
     const fixedLengthFaults = faultsOf(busy, 10)
     for (const fault of fixedLengthFaults) {
@@ -85,7 +85,7 @@ group("9d", "Faults", () => {
     holds(early === undefined, "faults that outlast `until` (70000)", "all to end at 70000", show(early))
   })
 
-  check("9d.3", [22], "on average, there are as many faults of each kind as planned", () => {
+  test("9d.3", [22], "on average, there are as many faults of each kind as planned", () => {
     const perMinute: Readonly<Record<Kind, number>> = {
       partition: 3,
       oneWay: 1.5,
@@ -105,7 +105,7 @@ group("9d", "Faults", () => {
     }
   })
 
-  check("9d.4", [22], "faults can start at any time within the plan's time span", () => {
+  test("9d.4", [22], "faults can start at any time within the plan's time span", () => {
     const faults = faultsOf({ ...busy, lasting: constant(30_000) }, 60) // even faults that last 30 s
     for (const kind of kinds) {
       const begins = ofKind(faults, kind).map(({ at }) => at)
@@ -113,7 +113,7 @@ group("9d", "Faults", () => {
     }
   })
 
-  check("9d.5", [22], "a kind of fault that is not in the plan does not occur", () => {
+  test("9d.5", [22], "a kind of fault that is not in the plan does not occur", () => {
     for (const kind of kinds) {
       const faults = faultsOf({ ...busy, perMinute: { [kind]: 20 } }, 3)
       same([...new Set(faults.map((fault) => fault.kind))], [kind], `perMinute { ${kind}: 20 }: fault kinds`)
@@ -123,7 +123,7 @@ group("9d", "Faults", () => {
     same(faultsOf({ ...busy, until: 10_000 }, 5), [], "from 10000 until 10000: faults")
   })
 
-  check("9d.6", [23], "faults affect only the given servers, and can affect any of them", () => {
+  test("9d.6", [23], "faults affect only the given servers, and can affect any of them", () => {
     const servers = ["alpha", "beta", "gamma"]
     const faults = faultsOf(busy, 20, servers)
     for (const kind of ["pause", "crash", "slowDisk", "drift"] as const) {
@@ -132,7 +132,7 @@ group("9d", "Faults", () => {
     }
   })
 
-  check("9d.7", [23], "a partition has servers on both sides, and the groups vary in membership and size", () => {
+  test("9d.7", [23], "a partition has servers on both sides, and the groups vary in membership and size", () => {
     for (const servers of [["n1", "n2"], five]) {
       const insides = ofKind(faultsOf(busy, 20, servers), "partition").map(({ inside }) => inside)
       const outsides = insides.map((inside) => servers.filter((server) => !inside.includes(server)))
@@ -149,7 +149,7 @@ group("9d", "Faults", () => {
     }
   })
 
-  check("9d.8", [23], "a one-way partition's `from` and `to` are non-empty and have no servers in common", () => {
+  test("9d.8", [23], "a one-way partition's `from` and `to` are non-empty and have no servers in common", () => {
     for (const servers of [["n1", "n2"], five]) {
       const partitions = ofKind(faultsOf(busy, 20, servers), "oneWay")
       for (const side of ["from", "to"] as const) {
@@ -162,7 +162,7 @@ group("9d", "Faults", () => {
     }
   })
 
-  check("9d.9", [23], "`extra` is a distribution; `rate` is above 0 and not 1", () => {
+  test("9d.9", [23], "`extra` is a distribution; `rate` is above 0 and not 1", () => {
     const faults = faultsOf(busy, 20)
     const random = project.createRandom(1)
     for (const { extra } of ofKind(faults, "slowDisk")) {
@@ -174,7 +174,7 @@ group("9d", "Faults", () => {
     holds(wrong === undefined, "`rate` of a drift fault", "above 0 and not 1", show(wrong))
   })
 
-  check(
+  test(
     "9d.10",
     [24],
     "a single server has no partitions, not even one-way ones, but has all other kinds of faults",
@@ -192,7 +192,7 @@ group("9d", "Faults", () => {
     },
   )
 
-  check("9d.11", [25], "the same stream gives the same faults", () => {
+  test("9d.11", [25], "the same stream gives the same faults", () => {
     const plan = { ...busy, lasting: between(100, 5_000) }
     const faultsForSeed = (seed: number) => project.scheduleFaults(plan, five, project.createRandom(seed))
     for (const seed of [1, 2, 3]) {
@@ -213,7 +213,7 @@ group("9d", "Faults", () => {
     holds(crashes > 0, "10 crashes a minute, for a minute", "crashes", "none")
   })
 
-  check("9d.12", [25], "an invalid plan is rejected", () => {
+  test("9d.12", [25], "an invalid plan is rejected", () => {
     const random = project.createRandom(1)
     const expectRefused = (wrong: Partial<FaultPlan>, ...words: readonly string[]): void => {
       refusesNaming(

@@ -1,5 +1,5 @@
 // The shorthand for simulations is explained in `expect-run.ts`.
-import { check, group, holds, matches, same, show } from "#suite"
+import { test, group, holds, matches, same, show } from "#suite"
 import type { RaftEvent, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { observer } from "../08-testing/toy-properties.ts"
@@ -10,12 +10,12 @@ import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { constant, between, every, never, run, stepTimes } from "./runs.ts"
 import { counter, messagesIn, note, recording, saving, stepsOf, toy, type RecordedStep } from "./toys.ts"
-import { checkWithPart } from "./with-part.ts"
+import { testWithPart } from "./with-part.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
 
 group("9e", "The run", () => {
-  check("9e.1", [26], "the servers are n1, n2, …, and start with the state from `initialNode`", () => {
+  test("9e.1", [26], "the servers are n1, n2, …, and start with the state from `initialNode`", () => {
     const votersById = new Map<string, readonly string[]>()
     const seen: RecordedStep[] = []
     const first = { leader: "n3", nextIndex: { marker: 13 } }
@@ -35,7 +35,7 @@ group("9e", "The run", () => {
     matches(given, begun, "four servers: the state passed to each server's first `step`")
   })
 
-  check("9e.2", [26], "`node` may choose a different Raft for each server", () => {
+  test("9e.2", [26], "`node` may choose a different Raft for each server", () => {
     const seen: (readonly [chosenFor: string, id: string, leader: string | null])[] = []
     const node = (id: string): Raft => {
       const initialNode: Raft["initialNode"] = (self, voters) => server(self, { voters, leader: `L-${id}` })
@@ -49,7 +49,7 @@ group("9e", "The run", () => {
     same(seen.toSorted(), expected, scenario)
   })
 
-  checkWithPart(
+  testWithPart(
     "9e.3",
     [28],
     { part: "timers", id: "9e.64" },
@@ -69,7 +69,7 @@ group("9e", "The run", () => {
     },
   )
 
-  checkWithPart(
+  testWithPart(
     "9e.4",
     [29],
     { part: "timers", id: "9e.65" },
@@ -89,7 +89,7 @@ group("9e", "The run", () => {
     },
   )
 
-  checkWithPart(
+  testWithPart(
     "9e.5",
     [29],
     { part: "timers", id: "9e.66" },
@@ -114,7 +114,7 @@ group("9e", "The run", () => {
     },
   )
 
-  checkWithPart(
+  testWithPart(
     "9e.6",
     [29],
     { part: "timers", id: "9e.67" },
@@ -136,7 +136,7 @@ group("9e", "The run", () => {
     },
   )
 
-  checkWithPart(
+  testWithPart(
     "9e.7",
     [29],
     { part: "timers", id: "9e.68" },
@@ -160,7 +160,7 @@ group("9e", "The run", () => {
     },
   )
 
-  check("9e.8", [30, 32], "a timer restarts when its event is handled, so at most one of its events is queued", () => {
+  test("9e.8", [30, 32], "a timer restarts when its event is handled, so at most one of its events is queued", () => {
     expectRun(
       protocols.saving,
       { heartbeat: 100, disk: 30, duration: 950 },
@@ -180,7 +180,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.9", [30, 32], "a reset removes an `electionTimeout` that is waiting in the queue", () => {
+  test("9e.9", [30, 32], "a reset removes an `electionTimeout` that is waiting in the queue", () => {
     expectRun(
       protocols.savingAndResetting,
       { heartbeat: 1000, election: 1100, disk: 250, duration: 4000 },
@@ -194,7 +194,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.10", [31], "each `send` effect sends one message to its receiver, over the network", () => {
+  test("9e.10", [31], "each `send` effect sends one message to its receiver, over the network", () => {
     const got: Readonly<Record<string, RaftEvent[]>> = { n1: [], n2: [], n3: [] }
     const notes = [note("n1", "n2", 1), note("n1", "n3", 2), note("n1", "n2", 1)]
     const sending = toy(({ id }, { type }) => (id === "n1" && type === heartbeatEvent ? { send: notes } : undefined))
@@ -213,7 +213,7 @@ group("9e", "The run", () => {
     same(arrived, [[105, 105], [140]], `${scenario}: when n2 and n3 receive messages`)
   })
 
-  check("9e.11", [27, 32], "`step` receives the previous step's state, and events in arrival order", () => {
+  test("9e.11", [27, 32], "`step` receives the previous step's state, and events in arrival order", () => {
     const seen: RecordedStep[] = []
     const node = toy((self, event) => {
       if (event.type === heartbeatEvent && self.id !== "n2") {
@@ -241,7 +241,7 @@ group("9e", "The run", () => {
     same(given, left, `${scenario}: \`step\` receives the previous step's state`)
   })
 
-  checkWithPart(
+  testWithPart(
     "9e.12",
     [32],
     { part: "disk", id: "9e.70" },
@@ -282,7 +282,7 @@ group("9e", "The run", () => {
     },
   )
 
-  checkWithPart(
+  testWithPart(
     "9e.13",
     [32],
     { part: "disk", id: "9e.71" },
@@ -323,7 +323,7 @@ group("9e", "The run", () => {
     },
   )
 
-  check("9e.14", [27, 28], "an idle server handles an event immediately", () => {
+  test("9e.14", [27, 28], "an idle server handles an event immediately", () => {
     expectRun(
       protocols.sender,
       { heartbeat: 100, latency: 100, duration: 950 },

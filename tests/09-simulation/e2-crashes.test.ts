@@ -1,18 +1,18 @@
 // The shorthand for simulations is explained in `expect-run.ts`.
-import { check, group, matches, same } from "#suite"
+import { test, group, matches, same } from "#suite"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { server } from "../raft/build.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
 import { constant, crash, every, linesOf, pause, run, stepTimes } from "./runs.ts"
 import { messagesIn, note, recording, stepsOf, toy, type RecordedStep } from "./toys.ts"
-import { checkWithPart } from "./with-part.ts"
+import { testWithPart } from "./with-part.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
 const noteEvent = "RequestVoteResponse"
 
 group("9e", "The run", () => {
-  checkWithPart(
+  testWithPart(
     "9e.15",
     [33],
     { part: "timers", id: "9e.69" },
@@ -29,7 +29,7 @@ group("9e", "The run", () => {
     },
   )
 
-  check("9e.16", [33], "after a crash, a server has the state that `restart` returns", () => {
+  test("9e.16", [33], "after a crash, a server has the state that `restart` returns", () => {
     const seen: RecordedStep[] = []
     const initialNode: Raft["initialNode"] = (id, voters) => server(id, { voters, nextIndex: { marker: 13 } })
     const changing = toy(({ log, currentTerm }) => ({
@@ -62,7 +62,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.17", [32, 33], "a crash loses the step being saved, its messages, and the queue", () => {
+  test("9e.17", [32, 33], "a crash loses the step being saved, its messages, and the queue", () => {
     const seen: RecordedStep[] = []
     const node = toy((self, { type }) => {
       if (self.id === "n1") return { send: type === heartbeatEvent ? [note("n1", "n2", stepsOf(self))] : [] }
@@ -92,7 +92,7 @@ group("9e", "The run", () => {
     same(noteSteps.length, 3, `${scenario}: n2's steps for notes (at 105, at 405, and at 655 for the note from 505)`)
   })
 
-  check("9e.18", [31, 33], "a server that is down misses messages; those it sent earlier still arrive", () => {
+  test("9e.18", [31, 33], "a server that is down misses messages; those it sent earlier still arrive", () => {
     expectRun(
       protocols.sender,
       { heartbeat: 100, latency: 30, duration: 580, faults: [crash("n2", { at: 220, for: 120 })] },
@@ -118,7 +118,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.19", [34], "events that arrive during a pause are queued and handled in order afterwards", () => {
+  test("9e.19", [34], "events that arrive during a pause are queued and handled in order afterwards", () => {
     const seen: RecordedStep[] = []
     const node = toy(({ id }, { type }) =>
       id === "n2" || type !== heartbeatEvent ? undefined : { send: [1, 2].map((n) => note(id, "n2", n)) },
@@ -144,7 +144,7 @@ group("9e", "The run", () => {
     same(stepTimes(result, "n1", heartbeatEvent), [100, 200, 300, 400], `${scenario}: n1's heartbeats`)
   })
 
-  check("9e.59", [30, 34], "a pause leaves at most one event from each timer in the queue", () => {
+  test("9e.59", [30, 34], "a pause leaves at most one event from each timer in the queue", () => {
     expectRun(
       protocols.counter,
       { heartbeat: 100, election: 80, duration: 870, faults: [pause("n1", { at: 150, for: 500 })] },
@@ -152,7 +152,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.20", [34], "a save that would finish during a pause finishes when the pause ends", () => {
+  test("9e.20", [34], "a save that would finish during a pause finishes when the pause ends", () => {
     expectRun(
       protocols.savingSender,
       { servers: 2, heartbeat: 100, disk: 50, duration: 310, faults: [pause("n1", { at: 120, for: 180 })] },
@@ -166,7 +166,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.21", [34], "after a pause, each queued event is handled once the previous one is saved", () => {
+  test("9e.21", [34], "after a pause, each queued event is handled once the previous one is saved", () => {
     expectRun(
       protocols.senderToSaver,
       { heartbeat: 50, disk: 30, duration: 460, faults: [pause("n2", { at: 150, for: 200 })] },

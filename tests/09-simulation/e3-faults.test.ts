@@ -1,5 +1,5 @@
 // The shorthand for simulations is explained in `expect-run.ts`.
-import { check, group, holds, matches, same, show } from "#suite"
+import { test, group, holds, matches, same, show } from "#suite"
 import type { FaultPlan } from "../../projects/09-simulation/contract.ts"
 import { expectRun } from "./expect-run.ts"
 import { protocols } from "./protocols.ts"
@@ -7,7 +7,7 @@ import { constant, between, crash, every, linesOf, pause, run, type Run } from "
 import { counter, gossip } from "./toys.ts"
 
 group("9e", "The run", () => {
-  check("9e.22", [35], "each save that starts while the disk is slow takes `extra` longer", () => {
+  test("9e.22", [35], "each save that starts while the disk is slow takes `extra` longer", () => {
     expectRun(
       protocols.saving,
       {
@@ -57,7 +57,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.23", [36], "timers that start while the clock is drifting take 1 / rate times as long", () => {
+  test("9e.23", [36], "timers that start while the clock is drifting take 1 / rate times as long", () => {
     expectRun(
       protocols.counter,
       {
@@ -108,7 +108,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.24", [37], "a partition blocks only the messages that cross it, in either direction", () => {
+  test("9e.24", [37], "a partition blocks only the messages that cross it, in either direction", () => {
     expectRun(
       protocols.gossip,
       {
@@ -128,7 +128,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.25", [37], "a one-way partition leaves the other direction open, and partitions stack", () => {
+  test("9e.25", [37], "a one-way partition leaves the other direction open, and partitions stack", () => {
     expectRun(
       protocols.gossip,
       {
@@ -151,7 +151,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check(
+  test(
     "9e.26",
     [31, 37],
     "a partition stops a message only if it is active when the message is sent or would arrive",
@@ -191,7 +191,7 @@ group("9e", "The run", () => {
     },
   )
 
-  check("9e.27", [38], "a server is down or paused until the last of its overlapping faults has ended", () => {
+  test("9e.27", [38], "a server is down or paused until the last of its overlapping faults has ended", () => {
     expectRun(
       protocols.counter,
       {
@@ -243,7 +243,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.53", [34, 38], "a save waits until the last of several pauses has ended", () => {
+  test("9e.53", [34, 38], "a save waits until the last of several pauses has ended", () => {
     expectRun(
       protocols.savingSender,
       {
@@ -269,7 +269,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check(
+  test(
     "9e.54",
     [34, 38],
     "a save that was due during a pause is lost if the server crashes before the pause ends",
@@ -288,7 +288,7 @@ group("9e", "The run", () => {
     },
   )
 
-  check("9e.28", [39], "faults given as a list happen exactly as listed", () => {
+  test("9e.28", [39], "faults given as a list happen exactly as listed", () => {
     const faults = [
       pause("n2", { at: 300, for: 100 }),
       crash("n1", { at: 100, for: 350 }),
@@ -314,7 +314,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.29", [39], "a plan's faults depend only on the seed, the servers and the plan", () => {
+  test("9e.29", [39], "a plan's faults depend only on the seed, the servers and the plan", () => {
     const perMinute = { partition: 20, oneWay: 20, pause: 20, crash: 20, slowDisk: 20, drift: 20 }
     const plan: FaultPlan = { from: 2_000, until: 20_000, perMinute, lasting: between(100, 900) }
     const options = { node: counter, faults: plan, duration: 21_000 }

@@ -1,6 +1,6 @@
 /** Every fault begins and ends inside a save, a message's flight, a request and every other fault (ADR 35). */
 // The shorthand for simulations is explained in `expect-run.ts`.
-import { check, group, same } from "#suite"
+import { test, group, same } from "#suite"
 import type { Property } from "../../projects/08-testing/contract.ts"
 import type { Fault, Millis } from "../../projects/09-simulation/contract.ts"
 import { expectRun } from "./expect-run.ts"
@@ -122,13 +122,13 @@ function expectReply(fault: Fault, returned: Millis | null): void {
 group("9e", "The run", () => {
   const rules = [27, 28, 29, 30, 31, 32, 33, 37]
 
-  check("9e.56", rules, "a crash or a partition may begin and end before, during or after a save", () => {
+  test("9e.56", rules, "a crash or a partition may begin and end before, during or after a save", () => {
     compareWithModel([])
     compareAlone(kinds.crash)
     compareAlone(kinds.partition)
   })
 
-  check("9e.60", [34], "a pause may begin and end before, during or after a save or a request", () => {
+  test("9e.60", [34], "a pause may begin and end before, during or after a save or a request", () => {
     compareAlone(kinds.pause)
     expectReply(kinds.pause(70, 80), 105)
     expectReply(kinds.pause(70, 120), 125)
@@ -140,7 +140,7 @@ group("9e", "The run", () => {
   ]
 
   for (const { id, rule, what, kind } of timingFaults) {
-    check(id, [rule], `${what} may begin and end during a save, a crash or another of its kind`, () => {
+    test(id, [rule], `${what} may begin and end during a save, a crash or another of its kind`, () => {
       compareAlone(kind)
       compareOverlapping(kind, kind)
       compareOverlapping(kind, kinds.crash)
@@ -148,13 +148,13 @@ group("9e", "The run", () => {
     })
   }
 
-  check("9e.57", [34, 38], "each fault may begin or end during any other", () => {
+  test("9e.57", [34, 38], "each fault may begin or end during any other", () => {
     for (const first of Object.values(kinds)) {
       for (const second of Object.values(kinds)) compareOverlapping(first, second)
     }
   })
 
-  check("9e.58", [27, 33], "a client that waits for its entry gets its reply, unless the server crashes", () => {
+  test("9e.58", [27, 33], "a client that waits for its entry gets its reply, unless the server crashes", () => {
     for (const to of [80, 120]) {
       expectReply(kinds.slowDisk(70, to), 105)
       expectReply(kinds.drift(70, to), 105)

@@ -1,6 +1,6 @@
 // The shorthand for simulations is explained in `expect-run.ts`.
 // By default, a run lasts 1,000 ms, a message takes 5 ms, and a client thinks for 50 ms and gives up after 500 ms.
-import { check, group, holds, matches, same, show } from "#suite"
+import { test, group, holds, matches, same, show } from "#suite"
 import type { Effect } from "../../projects/03-planning/contract.ts"
 import { lastIndex } from "../raft/reference.ts"
 import { expectRun, oneClient } from "./expect-run.ts"
@@ -24,7 +24,7 @@ function requireShares(values: readonly string[], shares: Readonly<Record<string
 }
 
 group("9e", "The run", () => {
-  check("9e.30", [40, 41], "a client thinks, sends a request, and waits for the reply before sending the next", () => {
+  test("9e.30", [40, 41], "a client thinks, sends a request, and waits for the reply before sending the next", () => {
     // A cycle takes 60 ms: 50 to think, 5 for the request, and 5 for the reply.
     expectRun(
       protocols.instant,
@@ -37,7 +37,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.31", [40, 43], "a client also thinks after giving up, and sends nothing after `until`", () => {
+  test("9e.31", [40, 43], "a client also thinks after giving up, and sends nothing after `until`", () => {
     expectRun(
       protocols.silent,
       { servers: 1, workload: { timeoutMs: 90, until: 700 } },
@@ -45,7 +45,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.32", [40], "clients c1, c2, … pick keys evenly, follow `mix`, and write unique values", () => {
+  test("9e.32", [40], "clients c1, c2, … pick keys evenly, follow `mix`, and write unique values", () => {
     const workload = { clients: 4, keys: 3, mix: { read: 5, write: 3, cas: 2 }, think: between(5, 15), until: 5_000 }
     const { history } = run({
       node: instantApplier,
@@ -72,7 +72,7 @@ group("9e", "The run", () => {
     same(new Set(values).size, values.length, `${scenario}: the number of distinct values written`)
   })
 
-  check("9e.33", [41], "results come from the state machine; no request or reply is lost; no command is null", () => {
+  test("9e.33", [41], "results come from the state machine; no request or reply is lost; no command is null", () => {
     const seen: RecordedStep[] = []
     const workload = { clients: 3, keys: 2, mix: { read: 1, write: 1, cas: 1 }, think: between(5, 50), until: 4_500 }
     const network = { latency: constant(0), loss: 1, duplicate: 1, reorder: 1 }
@@ -107,7 +107,7 @@ group("9e", "The run", () => {
     }
   })
 
-  check("9e.34", [41], "a request gets its reply when its entry is applied, and not before", () => {
+  test("9e.34", [41], "a request gets its reply when its entry is applied, and not before", () => {
     // Entries are applied at each heartbeat. The reply arrives 5 ms later, and the next request leaves 50 ms after
     // that.
     expectRun(
@@ -117,7 +117,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.35", [42], "after a refusal, a client retries with the leader named in the reply", () => {
+  test("9e.35", [42], "after a refusal, a client retries with the leader named in the reply", () => {
     for (const seed of [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]) {
       const asked: string[] = []
       const node = toy((self, event) => {
@@ -139,7 +139,7 @@ group("9e", "The run", () => {
     }
   })
 
-  check("9e.36", [42], "if a refusal does not name a leader, the client tries any server", () => {
+  test("9e.36", [42], "if a refusal does not name a leader, the client tries any server", () => {
     const refusing = toy((self, event) => {
       if (event.type !== "propose") return undefined
       return self.id === "n3" ? applyAtOnce(self, event) : { effects: [refused(null)] }
@@ -163,7 +163,7 @@ group("9e", "The run", () => {
   })
 
   const title = "an overwritten request is retried; time advances even if two servers redirect to each other"
-  check("9e.37", [42], title, () => {
+  test("9e.37", [42], title, () => {
     let count = 0
     const node = toy((self, event) => {
       if (event.type !== "propose") return undefined
@@ -188,7 +188,7 @@ group("9e", "The run", () => {
     expectRun(protocols.redirecting, { servers: 2, latency: 0, workload: { clients: 1 } }, { ends: 1000 })
   })
 
-  check("9e.38", [43, 44], "a client that has given up ignores a late reply and does not retry", () => {
+  test("9e.38", [43, 44], "a client that has given up ignores a late reply and does not retry", () => {
     expectRun(
       protocols.instant,
       { servers: 1, latency: 40, workload: { timeoutMs: 30 } },
@@ -218,7 +218,7 @@ group("9e", "The run", () => {
     same(late, [], `${what}; messages take 5 ms, timeout 300 ms, think time 2,000 ms: requests sent after giving up`)
   })
 
-  check("9e.39", [33], "a server that crashes loses its state machine and forgets its waiting clients", () => {
+  test("9e.39", [33], "a server that crashes loses its state machine and forgets its waiting clients", () => {
     // The proposal at 105 is in the log. After the crash, the server does not know that a client is waiting for it.
     expectRun(
       protocols.late,
@@ -254,7 +254,7 @@ group("9e", "The run", () => {
     }
   })
 
-  check("9e.40", [37], "a partition never delays clients", () => {
+  test("9e.40", [37], "a partition never delays clients", () => {
     expectRun(
       protocols.instant,
       {
@@ -269,7 +269,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.63", [34], "a pause delays clients", () => {
+  test("9e.63", [34], "a pause delays clients", () => {
     expectRun(
       protocols.instant,
       { servers: 1, duration: 320, workload: { clients: 1 }, faults: [pause("n1", { at: 100, for: 200 })] },
@@ -278,7 +278,7 @@ group("9e", "The run", () => {
   })
 
   const ordered = "the history lists every request once, in the order sent, with the times seen by the client"
-  check("9e.41", [44], ordered, () => {
+  test("9e.41", [44], ordered, () => {
     const workload = { clients: 5, keys: 2, think: between(5, 60), timeoutMs: 40, until: 2_000 }
     const node = toy((self, event) => (stepsOf(self) % 4 === 3 ? undefined : applyAtOnce(self, event)))
     const network = { latency: between(1, 30) }

@@ -1,5 +1,5 @@
 // The shorthand for simulations is explained in `expect-run.ts`.
-import { check, group, holds, matches, refuses, same, show } from "#suite"
+import { test, group, holds, matches, refuses, same, show } from "#suite"
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Transition, Property } from "../../projects/08-testing/contract.ts"
 import type { SimulateOptions } from "../../projects/09-simulation/contract.ts"
@@ -13,7 +13,7 @@ import { counter, reset, note, stepsOf, toy } from "./toys.ts"
 const leads = (node: RaftNode): Partial<RaftNode> => ({ role: "leader", leader: node.id })
 
 group("9e", "The run", () => {
-  check("9e.42", [45], "the first violated property ends the run immediately", () => {
+  test("9e.42", [45], "the first violated property ends the run immediately", () => {
     const breaksAtThirdStep = ({ after }: Transition) =>
       after.id === "n2" && stepsOf(after) === 3 ? `broken at ${after.id}` : null
     const fine: readonly Property[] = [
@@ -35,7 +35,7 @@ group("9e", "The run", () => {
     same(none, null, "a `sometimes` property that never comes true, and an `always` property that holds: violation")
   })
 
-  check("9e.43", [45], "a transition has the old and new states, the effects, all servers and the history", () => {
+  test("9e.43", [45], "a transition has the old and new states, the effects, all servers and the history", () => {
     const transitions: Transition[] = []
     const watch = observer((transition) => transitions.push(transition))
     const node = toy((self, { type }) => {
@@ -60,7 +60,7 @@ group("9e", "The run", () => {
     matches(transitions, expected, `${scenario}: the transitions that properties see`)
   })
 
-  check("9e.55", [45], "a step that has effects is checked even if the state stays the same", () => {
+  test("9e.55", [45], "a step that has effects is checked even if the state stays the same", () => {
     const quiet = stateProperty("has no effects", ({ effects }) => (effects.length > 0 ? "it has one" : null))
     const step: typeof counter.step = (state, { type }) => {
       return { state, effects: type === "heartbeatTimeout" ? [reset] : [], because: [] }
@@ -72,7 +72,7 @@ group("9e", "The run", () => {
     matches(violation, expected, "on a heartbeatTimeout, `step` returns an effect and the same state: violation")
   })
 
-  check("9e.44", [45], "crashes are also checked; project 8's properties are the default", () => {
+  test("9e.44", [45], "crashes are also checked; project 8's properties are the default", () => {
     const stale = stateProperty("keeps its role", ({ before, after }) =>
       before.role === "leader" && after.role !== "leader" ? "it no longer leads" : null,
     )
@@ -95,7 +95,7 @@ group("9e", "The run", () => {
     same([judged.violation?.property, judged.violation?.at], ["Election Safety", 100], label)
   })
 
-  check("9e.45", [46], "a step that throws, or whose effects make `serve` throw, ends the run", () => {
+  test("9e.45", [46], "a step that throws, or whose effects make `serve` throw, ends the run", () => {
     const throwing = toy((self, { type }) => {
       if (self.id === "n2" && type === "heartbeatTimeout" && stepsOf(self) === 2) {
         throw new TypeError("unexpected heartbeat")
@@ -127,7 +127,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.46", [47], "if no leader emerges in time after the last fault, the run ends (Recovery)", () => {
+  test("9e.46", [47], "if no leader emerges in time after the last fault, the run ends (Recovery)", () => {
     expectRun(
       protocols.counter,
       { heartbeat: 100, recovery: 500, duration: 3000 },
@@ -161,7 +161,7 @@ group("9e", "The run", () => {
     matches(violation, { property: "Recovery", at: 5_000 }, label)
   })
 
-  check("9e.47", [47], "the cluster has recovered if it has a leader at any point after the last fault ends", () => {
+  test("9e.47", [47], "the cluster has recovered if it has a leader at any point after the last fault ends", () => {
     expectRun(
       protocols.leadingAt13,
       {
@@ -195,7 +195,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.48", [48], "a client that gives up too many times in a row ends the run (Every client is answered)", () => {
+  test("9e.48", [48], "a client that gives up too many times in a row ends the run (Every client is answered)", () => {
     expectRun(
       protocols.silent,
       {
@@ -246,7 +246,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.49", [48], "a reply resets the count of abandoned requests, and each client has its own count", () => {
+  test("9e.49", [48], "a reply resets the count of abandoned requests, and each client has its own count", () => {
     expectRun(
       protocols.answering5th,
       {
@@ -296,7 +296,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check("9e.50", [13, 49], "a message storm ends the run (Messages die down)", () => {
+  test("9e.50", [13, 49], "a message storm ends the run (Messages die down)", () => {
     expectRun(
       protocols.doubling,
       { servers: 2, heartbeat: 100, duration: 195 },
@@ -304,7 +304,7 @@ group("9e", "The run", () => {
     )
   })
 
-  check(
+  test(
     "9e.51",
     [13, 49],
     "an endless exchange with zero latency also ends the run; traffic below the limit does not",
@@ -337,7 +337,7 @@ group("9e", "The run", () => {
     },
   )
 
-  check("9e.52", [50], "invalid options are rejected before the run starts", () => {
+  test("9e.52", [50], "invalid options are rejected before the run starts", () => {
     const backwards = between(5, 1)
     const zero = constant(0)
     const plan = { from: 0, until: 100, perMinute: { crash: 1 }, lasting: constant(5) }

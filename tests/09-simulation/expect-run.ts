@@ -1,5 +1,5 @@
 /**
- * The shorthand for checks of a simulation in which nothing is random. All times are in milliseconds. For example,
+ * The shorthand for tests of a simulation in which nothing is random. All times are in milliseconds. For example,
  *
  *     expectRun(
  *       protocols.counter,
@@ -43,7 +43,7 @@ export const oneClient: Partial<Workload> = {
 
 const events = ["heartbeatTimeout", "electionTimeout", "propose", "RequestVoteResponse"] as const
 
-/** What a check can say about a whole simulation. */
+/** What a test can say about a whole simulation. */
 const measures = {
   /** The messages that did not reach their receiver, because the link was partitioned or the server was down. */
   missed: ({ events }: Run) => linesOf(events, "missed").map(({ at, why }) => ({ at, why })),

@@ -1,6 +1,6 @@
 // The shorthand for simulations is explained in `expect-run.ts`.
 import { createHash } from "node:crypto"
-import { check, group, holds, matches, same, show } from "#suite"
+import { test, group, holds, matches, same, show } from "#suite"
 import type { Fault, SimulateOptions } from "../../projects/09-simulation/contract.ts"
 import { stateProperty } from "../08-testing/toy-properties.ts"
 import { correct as raft } from "../08-testing/rafts.ts"
@@ -28,7 +28,7 @@ const eventful: SimulateOptions = {
 }
 
 group("9f", "The trace", () => {
-  check("9f.1", [51], "each line is a JSON object; `begin` is first, `end` is last; time never goes backwards", () => {
+  test("9f.1", [51], "each line is a JSON object; `begin` is first, `end` is last; time never goes backwards", () => {
     const { lines, events } = run(eventful)
     const begin = { at: 0, type: "begin", version: 1, seed: 3, servers: ["n1", "n2", "n3"], duration: 3_000 }
     matches(events[0], begin, "the first line of a 3 s run")
@@ -45,7 +45,7 @@ group("9f", "The trace", () => {
     holds(events.length > 100, "a 3 s run with heartbeats every 60 ms", "many lines", String(events.length))
   })
 
-  check("9f.2", [52], "the hash covers all lines and is the same without `onTrace`", () => {
+  test("9f.2", [52], "the hash covers all lines and is the same without `onTrace`", () => {
     const { lines, hash } = run(eventful)
     const hasher = createHash("sha256")
     for (const line of lines) hasher.update(`${line}\n`)
@@ -60,7 +60,7 @@ group("9f", "The trace", () => {
     same(silent, hash, "the hash, with and without `onTrace`")
   })
 
-  check("9f.3", [53], "every step that changes or sends anything has a trace line", () => {
+  test("9f.3", [53], "every step that changes or sends anything has a trace line", () => {
     const seen: RecordedStep[] = []
     const node = toy((self, event) => {
       if (event.type !== "heartbeatTimeout") return undefined
@@ -109,7 +109,7 @@ group("9f", "The trace", () => {
     )
   })
 
-  check("9f.4", [54], "each message has a number, and each arrival has a `step` line or a `missed` line", () => {
+  test("9f.4", [54], "each message has a number, and each arrival has a `step` line or a `missed` line", () => {
     const { events } = run(eventful)
     const steps = linesOf(events, "step")
     const sent = steps.flatMap((step) => step.sent.map((sending) => ({ ...sending, at: step.at })))
@@ -141,7 +141,7 @@ group("9f", "The trace", () => {
     holds(missed.length > 3, "a crash and a partition", "some `missed` lines", String(missed.length))
   })
 
-  check("9f.5", [55], "the trace has faults, requests and results; a violation is on the second-to-last line", () => {
+  test("9f.5", [55], "the trace has faults, requests and results; a violation is on the second-to-last line", () => {
     const workload = { clients: 1, think: constant(50), timeoutMs: 500, until: 400 }
     const { events } = run({
       node: instantApplier,
@@ -166,7 +166,7 @@ group("9f", "The trace", () => {
     matches(broken.events.slice(-2), last, "a property violated at 100: the last two lines")
   })
 
-  check("9f.6", [56], "the step and message counts match the trace", () => {
+  test("9f.6", [56], "the step and message counts match the trace", () => {
     const { statistics, events } = run(eventful)
     same(linesOf(events, "end")[0]?.statistics, statistics, "the `end` line's statistics, compared with the result's")
 
@@ -186,7 +186,7 @@ group("9f", "The trace", () => {
     matches(statistics, expected, "the statistics, compared with the trace")
   })
 
-  check("9f.7", [56], "`elections` and `unavailable` match the periods without a leader", () => {
+  test("9f.7", [56], "`elections` and `unavailable` match the periods without a leader", () => {
     expectRun(protocols.leadingBy4, { heartbeat: 100, duration: 1050 }, { elections: [100, 400], unavailable: 500 })
 
     expectRun(
@@ -239,7 +239,7 @@ group("9f", "The trace", () => {
     )
   })
 
-  check("9f.9", [34, 56], "a paused server neither counts as a leader nor towards its majority", () => {
+  test("9f.9", [34, 56], "a paused server neither counts as a leader nor towards its majority", () => {
     expectRun(
       protocols.leadingBy4,
       { heartbeat: 100, duration: 1050, faults: [pause("n1", { at: 210, for: 20 })] },
@@ -257,7 +257,7 @@ group("9f", "The trace", () => {
     )
   })
 
-  check("9f.8", [56], "an entry committed by several servers is counted once", () => {
+  test("9f.8", [56], "an entry committed by several servers is counted once", () => {
     const { statistics, history } = project.simulate({ seed: 1, servers: 3, duration: 5_000, node: raft })
     const { commits, messages, messagesPerCommit, operations } = statistics
     const scenario = `a correct Raft, three servers and clients, 5 s: ${show(statistics)}`

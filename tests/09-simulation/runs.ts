@@ -49,7 +49,7 @@ export function run(options: Partial<SimulateOptions> & Pick<SimulateOptions, "n
     onTrace: (line) => lines.push(line),
   })
 
-  // Parsing is slow, so the trace is parsed only if a check reads it.
+  // Parsing is slow, so the trace is parsed only if a test reads it.
   let events: readonly TraceEvent[] | undefined
   return {
     ...simulated,

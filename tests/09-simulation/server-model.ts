@@ -1,5 +1,5 @@
 /**
- * Rules 27 to 38 for one server of a tiny protocol, so that a check can work out what any combination of faults does.
+ * Rules 27 to 38 for one server of a tiny protocol, so that a test can work out what any combination of faults does.
  */
 import type { Fault, Millis } from "../../projects/09-simulation/contract.ts"
 import type { Protocol } from "./protocols.ts"

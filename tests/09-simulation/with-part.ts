@@ -1,7 +1,7 @@
 /**
- * Students get the simulator's timers and disk from us, and may write their own later. Some checks cover both cases.
+ * Students get the simulator's timers and disk from us, and may write their own later. Some tests cover both cases.
  */
-import { check } from "#suite"
+import { test } from "#suite"
 
 const parts = {
   timers: { rule: 64, name: "TimerPair" },
@@ -9,11 +9,11 @@ const parts = {
 }
 
 /**
- * Defines the same check twice: in the required work (the required part of the project), where it runs with our `timers.ts` and
+ * Defines the same test twice: in the required work (the required part of the project), where it runs with our `timers.ts` and
  * `disk.ts`, and as optional optional work, with the student's own version of one of them.
- * @param optional  which of the two that is, and the id of the second check
+ * @param optional  which of the two that is, and the id of the second test
  */
-export function checkWithPart(
+export function testWithPart(
   id: string,
   rules: readonly number[],
   optional: { readonly part: keyof typeof parts; readonly id: string },
@@ -21,6 +21,6 @@ export function checkWithPart(
   body: () => void,
 ): void {
   const { rule, name } = parts[optional.part]
-  check(id, rules, title, body)
-  check(optional.id, [...rules, rule], `with your \`${name}\`: ${title}`, body)
+  test(id, rules, title, body)
+  test(optional.id, [...rules, rule], `with your \`${name}\`: ${title}`, body)
 }

@@ -32,7 +32,7 @@ export const project = subject<Project>({
     objectWith(
       "folder",
       { list: returns(z.array(z.string())), read: returns(byteArray), close: anyFunction },
-      // The project's own storage calls these methods, so their errors must reach it, and not become check failures.
+      // The project's own storage calls these methods, so their errors must reach it, and not become test failures.
       { keepsErrors: true },
     ),
   ),
@@ -44,14 +44,14 @@ export const project = subject<Project>({
   startFullServer: startsServer,
 })
 
-/** Limits that a check does not reach by accident. */
+/** Limits that a test does not reach by accident. */
 export const generousLimits: Limits = { maxState: 10_000_000, maxKeys: 10_000 }
 
 /** The step function from projects 4 to 7, with the given chapters (default: all). */
 export function stepWith(chapters: readonly Chapter[] = project.chapters, lease: number | null = null): FullStep {
   const step = project.stepWith(chapters, lease)
 
-  // A new leader may append a no-op entry, which would shift the indexes that checks expect. So the entry is taken out
+  // A new leader may append a no-op entry, which would shift the indexes that tests expect. So the entry is taken out
   // again, unless a chapter needs it: these two wait until an entry from the leader's term is committed.
   const needsNoOpEntry = chapters.includes("membership") || chapters.includes("reads")
   return needsNoOpEntry ? step : withoutNoOpEntry(step)

@@ -1,5 +1,5 @@
 /** Compares steps of projects 5 to 7 with Figure 2, and generates random servers and events to compare. */
-import { CheckFailure, forSeeds, lastCall, rethrow, settings } from "#suite"
+import { TestFailure, forSeeds, lastCall, rethrow, settings } from "#suite"
 import type { Effect, RaftEvent, RaftNode, Stepped } from "../../projects/03-planning/contract.ts"
 import { pick, random } from "../../projects/08-testing/given/random.ts"
 import { formatActed, formatStateAtThrow, formatStep } from "./format.ts"
@@ -16,7 +16,7 @@ export interface Stepper {
 }
 
 /**
- * Whether a check may give this event to this server: only if that can happen among correct servers. The exception is a
+ * Whether a test may give this event to this server: only if that can happen among correct servers. The exception is a
  * second leader in one term, for which project 5's spec has rules.
  */
 function isFair(server: RaftNode, event: RaftEvent): boolean {
@@ -34,7 +34,7 @@ function checkStep(project: Stepper, before: RaftNode, event: RaftEvent): RaftNo
     acted = because
 
     const fault = findFault({ before, event, after: state, effects })
-    if (fault) throw new CheckFailure(fault)
+    if (fault) throw new TestFailure(fault)
     return state
   } catch (failure) {
     return rethrow(failure, formatStep(before, event) + formatActed(acted) + formatStateAtThrow(failure), {

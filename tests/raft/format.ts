@@ -15,7 +15,7 @@ export function formatLog(log: Log): string {
   return base.index === 0 ? whole : `${whole} after a base at index ${base.index}, term ${base.term}`
 }
 
-/** Whether a server is one of the cluster of three that most checks use. */
+/** Whether a server is one of the cluster of three that most tests use. */
 export const hasUsualVoters = ({ voters }: RaftNode): boolean => voters.join() === "n1,n2,n3"
 
 /**

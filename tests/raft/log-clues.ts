@@ -1,6 +1,6 @@
 /**
  * Project 4 does not validate its arguments, so a wrong index returns the wrong entries, none, or `null`. A clue names
- * the call that is the likely cause of a failed claim. It never decides whether a check passes.
+ * the call that is the likely cause of a failed claim. It never decides whether a test passes.
  */
 import { sentOf } from "./build.ts"
 import type { RowOutcome } from "./claims.ts"

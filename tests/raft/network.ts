@@ -11,15 +11,15 @@ const maxDeliveries = 20_000
 const eventsShown = { usually: 16, inFull: 10_000 }
 
 /**
- * Servers and the messages in flight between them. A check controls them one event at a time: no message is delivered,
- * lost or duplicated unless the check says so. Subclasses define how a server handles an event.
+ * Servers and the messages in flight between them. A test controls them one event at a time: no message is delivered,
+ * lost or duplicated unless the test says so. Subclasses define how a server handles an event.
  */
 export abstract class Network<Node extends RaftNode, Message extends Envelope> {
   readonly history = new SafetyMonitor()
   /** Messages in flight, oldest first. */
   inFlight: readonly Message[] = []
   readonly #nodes = new Map<ServerId, Node>()
-  /** The lines of the trace. They are formatted only if a check fails, since there may be a million steps. */
+  /** The lines of the trace. They are formatted only if a test fails, since there may be a million steps. */
   readonly #trace: (() => string)[] = []
   readonly #delivered: Message[] = []
   #cutOff: readonly ServerId[] = []
@@ -161,7 +161,7 @@ export abstract class Network<Node extends RaftNode, Message extends Envelope> {
     return false
   }
 
-  /** Like `settle`, but fails the check if the servers do not stop sending. */
+  /** Like `settle`, but fails the test if the servers do not stop sending. */
   settleOrFail(): void {
     if (this.settle()) return
 

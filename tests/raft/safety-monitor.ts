@@ -66,7 +66,7 @@ function requireNone(violation: Violation | null): void {
   if (violation) failProperty(figure3Meanings.get(violation.property) ?? violation.property, violation.what)
 }
 
-/** Fails the check, reporting that `what` breaks `property`. */
+/** Fails the test, reporting that `what` breaks `property`. */
 export function failProperty(property: string, what: string): never {
   return fail("broken", what, { expected: property, got: what })
 }

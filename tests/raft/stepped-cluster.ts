@@ -1,5 +1,5 @@
 import type { Effect, Json, Message, RaftEvent, RaftNode, ServerId } from "../../projects/03-planning/contract.ts"
-import { CheckFailure, fail, inFull, lastCall, rethrow, show } from "#suite"
+import { TestFailure, fail, inFull, lastCall, rethrow, show } from "#suite"
 import type { Stepper } from "./any-step.ts"
 import { accepted, restarted, sent } from "./build.ts"
 import { lastIndex, termAt } from "./reference.ts"
@@ -42,7 +42,7 @@ export class Cluster extends Network<RaftNode, Message> {
       this.set(state)
 
       const fault = findFault({ before, event, after: state, effects })
-      if (fault) throw new CheckFailure(fault)
+      if (fault) throw new TestFailure(fault)
 
       isStepAtFault = false
       this.history.record({ before, after: state, effects })

@@ -1,12 +1,12 @@
 /**
  * An exercise is a file of a project that nothing builds on. The project's `index.ts` does not export it, and its
- * checks load it on its own. So a mistake in it fails no other check, and our version never stands in for it (ADR 57).
+ * tests load it on its own. So a mistake in it fails no other test, and our version never stands in for it (ADR 57).
  */
 import { folder, planningStage, electionStage, type Stage } from "./stages.ts"
 
 export interface Exercise {
   readonly stage: Stage
-  /** The group of its checks. */
+  /** The group of its tests. */
   readonly group: string
   /** The file to write, relative to the project's folder. */
   readonly file: string
@@ -37,8 +37,8 @@ export const exercises: readonly Exercise[] = [rollCall, ownServer]
 /** A project has at most one. */
 export const exerciseIn = ({ n }: Stage): Exercise | undefined => exercises.find(({ stage }) => stage.n === n)
 
-export const exerciseCheckedBy = (check: { readonly id: string }): Exercise | undefined =>
-  exercises.find(({ group }) => check.id.startsWith(`${group}.`))
+export const exerciseCheckedBy = (test: { readonly id: string }): Exercise | undefined =>
+  exercises.find(({ group }) => test.id.startsWith(`${group}.`))
 
 /** @param file  relative to the project's folder */
 export const isExerciseFile = (stage: Stage, file: string): boolean => exerciseIn(stage)?.file === file

@@ -1,13 +1,13 @@
 /**
- * The rules on which safety rests, and the checks that decide whether work keeps them: see ADR 38. Group `i` of each
- * suite has the bodies. These checks earn no points, but a project must pass all of them to get more than a part of its
+ * The rules on which safety rests, and the tests that decide whether work keeps them: see ADR 38. Group `i` of each
+ * suite has the bodies. These tests earn no points, but a project must pass all of them to get more than a part of its
  * points.
  */
 
-export interface SafetyCheck {
+export interface SafetyTest {
   readonly rules: readonly number[]
   readonly title: string
-  /** What can happen to a cluster's data if the check finds a fault. */
+  /** What can happen to a cluster's data if the test finds a fault. */
   readonly harm: string
 }
 
@@ -15,7 +15,7 @@ const lostWrite = "a write that a client was told is saved"
 const differentData = "two servers can apply different commands at one index"
 const changedInPlace = `A server saves only what differs from its state before the step. A change that is made in that state is not saved, so ${lostWrite} can disappear.`
 
-export const safetyChecks = {
+export const safetyTests = {
   "4i.1": {
     rules: [1],
     title: "the end of a log is never misreported",
@@ -191,14 +191,14 @@ export const safetyChecks = {
     title: "with elections added, a step still keeps the safety rules of projects 5 and 6",
     harm: `Elections cannot protect an entry that was replicated or committed wrongly, so ${lostWrite} can disappear.`,
   },
-} as const satisfies Readonly<Record<string, SafetyCheck>>
+} as const satisfies Readonly<Record<string, SafetyTest>>
 
-export type SafetyId = keyof typeof safetyChecks
+export type SafetyId = keyof typeof safetyTests
 
-export const isSafetyId = (id: string): id is SafetyId => Object.hasOwn(safetyChecks, id)
+export const isSafetyId = (id: string): id is SafetyId => Object.hasOwn(safetyTests, id)
 
 /**
- * Whether a safety check has seen unsafe behaviour. Any other kind of failure means only that the code is not written,
+ * Whether a safety test has seen unsafe behaviour. Any other kind of failure means only that the code is not written,
  * or does not get far enough to be judged.
  */
 export const showsDanger = (id: string, failure: { readonly kind: string } | undefined): boolean =>

@@ -1,37 +1,37 @@
 /**
- * Checks share one copy of the student's modules. If a module keeps state, one check can make another fail, and the
- * message of that one explains nothing. So the failed checks run once more, all in one process, but each on a new copy:
+ * Tests share one copy of the student's modules. If a module keeps state, one test can make another fail, and the
+ * message of that one explains nothing. So the failed tests run once more, all in one process, but each on a new copy:
  * see ADR 48.
  */
 import { inPageOrder } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
-import type { CheckInfo, FailureKind } from "../suite/protocol.ts"
+import type { TestInfo, FailureKind } from "../suite/protocol.ts"
 import { failuresOf, type CheckOutcome } from "./outcome.ts"
 
 type RunAlone = (
-  checks: readonly CheckInfo[],
-  isEnough: (check: CheckOutcome) => boolean,
+  tests: readonly TestInfo[],
+  isEnough: (test: CheckOutcome) => boolean,
 ) => Promise<readonly CheckOutcome[]>
 
 /** The failures that leftover state can cause. A timeout is not listed, since it has had its second try already. */
 const suspectKinds: ReadonlySet<FailureKind | undefined> = new Set(["broken", "threw", "shape", "mutated", "stuck"])
 
 /**
- * Returns the checks, with `passesAlone` set on those that fail only after other checks.
- * @param tries  most failures have other causes, so this gives up if so many checks fail alone before any passes
+ * Returns the tests, with `passesAlone` set on those that fail only after other tests.
+ * @param tries  most failures have other causes, so this gives up if so many tests fail alone before any passes
  */
 export async function markPassingAlone(
   stage: Stage,
-  checks: readonly CheckOutcome[],
+  tests: readonly CheckOutcome[],
   tries: number,
   runAlone: RunAlone,
 ): Promise<readonly CheckOutcome[]> {
-  if (tries === 0 || checks.length < 2) return checks
+  if (tries === 0 || tests.length < 2) return tests
 
-  const failed = inPageOrder(readSpec(stage), failuresOf({ stage, subject: "mine", checks }))
+  const failed = inPageOrder(readSpec(stage), failuresOf({ stage, subject: "mine", tests }))
   const suspects = failed.filter(({ failure, timeFactor, startsPrograms, afterPrevious }, i) => {
-    const isWorthTheWait = timeFactor === 1 || i === 0 // of the long checks, only the one that will be shown
+    const isWorthTheWait = timeFactor === 1 || i === 0 // of the long tests, only the one that will be shown
     const canRunAlone = !afterPrevious
     const sharesModules = !startsPrograms
     return suspectKinds.has(failure?.kind) && isWorthTheWait && canRunAlone && sharesModules
@@ -45,5 +45,5 @@ export async function markPassingAlone(
     return tried >= tries && passing.size === 0
   })
 
-  return checks.map((check) => (passing.has(check.id) ? { ...check, passesAlone: true } : check))
+  return tests.map((test) => (passing.has(test.id) ? { ...test, passesAlone: true } : test))
 }

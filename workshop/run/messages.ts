@@ -3,19 +3,19 @@ import { randomUUID } from "node:crypto"
 import { writeSync } from "node:fs"
 import { createInterface, type Interface } from "node:readline"
 import { hasCode } from "../lib/files.ts"
-import { usualOptions, type CheckInfo, type Failure, type RunSettings } from "../suite/protocol.ts"
+import { usualOptions, type TestInfo, type Failure, type RunSettings } from "../suite/protocol.ts"
 import { setUsedTime } from "../suite/watchdog.ts"
 import type { CodeSource } from "./code-source.ts"
 
-/** What a suite's process is asked to do: load a project, or run a check. */
+/** What a suite's process is asked to do: load a project, or run a test. */
 export type Task = { readonly load: RunSettings } | { readonly run: string }
 
 /** To the suite's process: a task, the linked text that it requested, or the time that it has used, in milliseconds. */
 export type SuiteRequest = Task | { readonly linked: number; readonly text: string } | { readonly used: number }
 
-/** To the parent: first the list of checks, then a reply to each request, preceded by the check's output. */
+/** To the parent: first the list of tests, then a reply to each request, preceded by the test's output. */
 export type SuiteReport =
-  | { readonly checks: readonly CheckInfo[] }
+  | { readonly tests: readonly TestInfo[] }
   | { readonly loaded: true }
   | { readonly printed: string }
   /** The process waits for a debugger at this address. */
@@ -29,21 +29,21 @@ export type SuiteReport =
       readonly ran: string
       readonly failure: Failure | undefined
       readonly remark: string | undefined
-      /** The guards, handlers and triggers that acted in the check. */
+      /** The guards, handlers and triggers that acted in the test. */
       readonly acted: readonly string[]
       readonly ms: number
       /** How many calls of `console.log` and the like were not forwarded. */
       readonly leftOut: number
-      /** Whether everything that the check started in the process has finished. */
+      /** Whether everything that the test started in the process has finished. */
       readonly clean: boolean
       /** Whether any code in this process was interrupted, which may explain later failures. */
       readonly interrupted: boolean
     }
 
-export type CheckReport = Extract<SuiteReport, { ran: string }>
+export type TestReport = Extract<SuiteReport, { ran: string }>
 
-/** A check that only passes if the project has tampered with the suite's comparisons. */
-export const mustFail: CheckInfo = {
+/** A test that only passes if the project has tampered with the suite's comparisons. */
+export const mustFail: TestInfo = {
   ...usualOptions,
   id: "must fail",
   title: "must fail",
@@ -63,7 +63,7 @@ const mark = "\0"
  * same file.
  */
 const secret = randomUUID()
-const write = writeSync // a check may temporarily replace the original
+const write = writeSync // a test may temporarily replace the original
 const stdoutDescriptor = 1
 
 /** Sends a report to the parent. The first one is sent before any project is loaded. */

@@ -1,19 +1,19 @@
 /** The results of a suite, and which failure the student should look at next. */
 import { groupOf, pointsOf, splitRequired, type RequiredAndOptional } from "../course/required.ts"
-import { inPageOrder, lessonStepOf, waitsFor, type OrderedCheck } from "../course/page-order.ts"
+import { inPageOrder, lessonStepOf, waitsFor, type OrderedTest } from "../course/page-order.ts"
 import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
-import { type CheckInfo, type Failure, isUndecided } from "../suite/protocol.ts"
+import { type TestInfo, type Failure, isUndecided } from "../suite/protocol.ts"
 import { prefer } from "../lib/prefer.ts"
 import { exerciseCheckedBy } from "../course/exercises.ts"
 
-export interface CheckOutcome extends CheckInfo {
+export interface CheckOutcome extends TestInfo {
   readonly failure: Failure | undefined
-  /** Something that the check has measured, as a sentence. */
+  /** Something that the test has measured, as a sentence. */
   readonly remark?: string | undefined
   /** The guards, handlers and triggers that acted in it, by their names in `because`. */
   readonly acted?: readonly string[]
-  /** Whether it is known to fail only after other checks: see `alone.ts`. */
+  /** Whether it is known to fail only after other tests: see `alone.ts`. */
   readonly passesAlone?: boolean
 }
 
@@ -21,26 +21,26 @@ export interface CheckOutcome extends CheckInfo {
 export interface SuiteOutcome {
   readonly stage: Stage
   readonly subject: string
-  readonly checks: readonly CheckOutcome[]
+  readonly tests: readonly CheckOutcome[]
 }
 
-/** Whether a check failed even though the code it tests is written. */
+/** Whether a test failed even though the code it tests is written. */
 export const isWrong = ({ failure }: CheckOutcome): boolean =>
   failure !== undefined && failure.kind !== "not-written" && !isUndecided(failure)
 
-/** Whether no check could run. */
-export const doesNotLoad = ({ checks }: SuiteOutcome): boolean =>
-  checks.length > 0 && checks.every(({ failure }) => failure?.kind === "load")
+/** Whether no test could run. */
+export const doesNotLoad = ({ tests }: SuiteOutcome): boolean =>
+  tests.length > 0 && tests.every(({ failure }) => failure?.kind === "load")
 
 export function splitOutcome({
   stage,
-  checks,
+  tests,
 }: SuiteOutcome): RequiredAndOptional<CheckOutcome & { readonly passed: boolean }> {
-  const results = checks.map((check) => ({ ...check, passed: !check.failure }))
+  const results = tests.map((test) => ({ ...test, passed: !test.failure }))
   return splitRequired(readSpec(stage), results)
 }
 
-/** Whether every required check that ran has passed and no optional part is implemented incorrectly. */
+/** Whether every required test that ran has passed and no optional part is implemented incorrectly. */
 export const passes = (outcome: SuiteOutcome): boolean => failuresOf(outcome).length === 0
 
 /**
@@ -51,12 +51,12 @@ export function failuresOf(outcome: SuiteOutcome): readonly CheckOutcome[] {
   const { required, optional } = splitOutcome(outcome)
   return [
     ...required.filter(({ passed }) => !passed),
-    ...optional.filter((check) => isWrong(check) && countsIfWrong(outcome, check)),
+    ...optional.filter((test) => isWrong(test) && countsIfWrong(outcome, test)),
   ]
 }
 
 /**
- * Whether a wrong result in this check counts against the run. It does not if the check is for an optional rule of a
+ * Whether a wrong result in this test counts against the run. It does not if the test is for an optional rule of a
  * required function: the student had to write that function, and may never have attempted the rule.
  */
 export function countsIfWrong({ stage, subject }: SuiteOutcome, { rules }: CheckOutcome): boolean {
@@ -74,7 +74,7 @@ export function nextToFix(outcome: SuiteOutcome): CheckOutcome | undefined {
   const { required, optional } = splitOutcome(outcome)
 
   const begun = new Set(failuresOf(outcome).map(groupOf))
-  const inBegunParts = optional.filter((check) => begun.has(groupOf(check)) && countsIfWrong(outcome, check))
+  const inBegunParts = optional.filter((test) => begun.has(groupOf(test)) && countsIfWrong(outcome, test))
   return (
     mostTelling(outcome, required) ??
     mostTelling(outcome, inBegunParts) ??
@@ -84,38 +84,38 @@ export function nextToFix(outcome: SuiteOutcome): CheckOutcome | undefined {
 }
 
 /**
- * Of these checks, the failure that best explains a mistake. Code that is right so far also fails the checks of later
+ * Of these tests, the failure that best explains a mistake. Code that is right so far also fails the tests of later
  * steps of the page, so it is about the first step that has a failure.
  */
-function mostTelling(outcome: SuiteOutcome, checks: readonly CheckOutcome[]): CheckOutcome | undefined {
-  const decided = checks.filter(({ failure }) => failure && !isUndecided(failure))
-  const placed = decided.map((check) => withLessonStep(outcome, check))
+function mostTelling(outcome: SuiteOutcome, tests: readonly CheckOutcome[]): CheckOutcome | undefined {
+  const decided = tests.filter(({ failure }) => failure && !isUndecided(failure))
+  const placed = decided.map((test) => withLessonStep(outcome, test))
 
   const firstStep = Math.min(...placed.map(({ step }) => step))
   const inFirstStep = placed.filter(({ step }) => step === firstStep)
-  const candidates = inPageOrder(readSpec(outcome.stage), inFirstStep).map(({ check }) => check)
+  const candidates = inPageOrder(readSpec(outcome.stage), inFirstStep).map(({ test }) => test)
 
   const [first] = candidates
   if (!first || !isWrong(first)) return first
   return clearestOf(outcome, candidates.filter(isWrong))
 }
 
-/** A failed check and the step that its failure is about. `rules` has the cited and the broken ones. */
-interface FailureInLessonStep extends OrderedCheck {
-  readonly check: CheckOutcome
+/** A failed test and the step that its failure is about. `rules` has the cited and the broken ones. */
+interface FailureInLessonStep extends OrderedTest {
+  readonly test: CheckOutcome
   readonly step: number
 }
 
-function withLessonStep(outcome: SuiteOutcome, check: CheckOutcome): FailureInLessonStep {
+function withLessonStep(outcome: SuiteOutcome, test: CheckOutcome): FailureInLessonStep {
   const spec = readSpec(outcome.stage)
-  const { id, timeFactor, failure } = check
-  const ordered = { id, timeFactor, rules: [...check.rules, ...brokenRules(outcome, check)] }
+  const { id, timeFactor, failure } = test
+  const ordered = { id, timeFactor, rules: [...test.rules, ...brokenRules(outcome, test)] }
 
-  // A check that has seen for itself which rules are broken is about their step, however late it comes.
+  // A test that has seen for itself which rules are broken is about their step, however late it comes.
   const seen = spec.rules.filter(({ number }) => failure?.rules?.includes(number))
   const step = seen.length > 0 ? Math.max(...seen.map((rule) => rule.step)) : lessonStepOf(spec, ordered)
 
-  return { ...ordered, check, step }
+  return { ...ordered, test, step }
 }
 
 /** A student can follow a scenario of this many lines, and read this many rules. */
@@ -128,10 +128,10 @@ function clearestOf(outcome: SuiteOutcome, failed: readonly CheckOutcome[]): Che
     (failure?.scenario ?? "").split("\n").length <= easyToRead.lines
   const hasOneEvent = ({ failure }: CheckOutcome): boolean => (failure?.callTrace?.events.length ?? 0) <= 1
 
-  const hasFewRules = (check: CheckOutcome): boolean => {
-    // A long run can fail for many reasons, whichever rules its check cites.
-    const areCertain = isShort(check) || check.failure?.rules !== undefined
-    return areCertain && brokenRules(outcome, check).length <= easyToRead.rules
+  const hasFewRules = (test: CheckOutcome): boolean => {
+    // A long run can fail for many reasons, whichever rules its test cites.
+    const areCertain = isShort(test) || test.failure?.rules !== undefined
+    return areCertain && brokenRules(outcome, test).length <= easyToRead.rules
   }
 
   let clearest = failed
@@ -140,24 +140,24 @@ function clearestOf(outcome: SuiteOutcome, failed: readonly CheckOutcome[]): Che
 }
 
 /**
- * The rules that a failure is about. Usually they are the check's. Some mistakes fail whichever check runs first, and
- * break none of its rules. And a check that compares every step with all the rules says which
+ * The rules that a failure is about. Usually they are the test's. Some mistakes fail whichever test runs first, and
+ * break none of its rules. And a test that compares every step with all the rules says which
  * were broken.
  */
 export function brokenRules(
-  { stage, checks }: Pick<SuiteOutcome, "stage" | "checks">,
-  check: CheckOutcome,
+  { stage, tests }: Pick<SuiteOutcome, "stage" | "tests">,
+  test: CheckOutcome,
 ): readonly number[] {
-  const { rules, failure } = check
+  const { rules, failure } = test
   if (failure?.kind === "missing") return []
 
   if (failure?.kind === "shape") {
     // A wrong shape that fails the whole group is about no rule. If only some cases fail, it is about their rules.
-    const others = checks.filter((other) => other.id !== check.id && groupOf(other) === groupOf(check))
+    const others = tests.filter((other) => other.id !== test.id && groupOf(other) === groupOf(test))
     if (others.every((other) => other.failure) && others.some((other) => other.failure?.kind === "shape")) return []
   }
 
-  if (failure?.kind === "mutated" && !exerciseCheckedBy(check)) {
+  if (failure?.kind === "mutated" && !exerciseCheckedBy(test)) {
     const aboutPurity = readSpec(stage).rules.filter(({ isAboutPurity }) => isAboutPurity)
     return aboutPurity.map(({ number }) => number)
   }
@@ -167,28 +167,28 @@ export function brokenRules(
 
 /** What a student is told to do after a run. */
 export type NextAction =
-  | { readonly kind: "fix"; readonly check: CheckOutcome }
+  | { readonly kind: "fix"; readonly test: CheckOutcome }
   /** The run was of some groups, and its first failure needs a step that comes after that of `first`. */
-  | { readonly kind: "later"; readonly check: CheckOutcome; readonly first: CheckInfo }
-  /** The required work passes, and the optional checks that fail are not due. */
-  | { readonly kind: "optional"; readonly check: CheckOutcome }
+  | { readonly kind: "later"; readonly test: CheckOutcome; readonly first: TestInfo }
+  /** The required work passes, and the optional tests that fail are not due. */
+  | { readonly kind: "optional"; readonly test: CheckOutcome }
   | { readonly kind: "nothing" }
 
 /**
- * @param only  the checks and groups that were asked for; empty for all
- * @param open  the required checks that have not passed and were not in this run
+ * @param only  the tests and groups that were asked for; empty for all
+ * @param open  the required tests that have not passed and were not in this run
  */
-export function whatIsNext(outcome: SuiteOutcome, only: readonly string[], open: readonly CheckInfo[]): NextAction {
-  const check = nextToFix(outcome)
-  if (!check) return { kind: "nothing" }
-  if (only.includes(check.id) || doesNotLoad(outcome)) return { kind: "fix", check }
-  if (passes(outcome) && splitOutcome(outcome).required.length > 0) return { kind: "optional", check }
+export function whatIsNext(outcome: SuiteOutcome, only: readonly string[], open: readonly TestInfo[]): NextAction {
+  const test = nextToFix(outcome)
+  if (!test) return { kind: "nothing" }
+  if (only.includes(test.id) || doesNotLoad(outcome)) return { kind: "fix", test }
+  if (passes(outcome) && splitOutcome(outcome).required.length > 0) return { kind: "optional", test }
 
-  const first = waitsFor(readSpec(outcome.stage), check, open)
-  return first ? { kind: "later", check, first } : { kind: "fix", check }
+  const first = waitsFor(readSpec(outcome.stage), test, open)
+  return first ? { kind: "later", test, first } : { kind: "fix", test }
 }
 
-interface CheckJson extends Pick<CheckInfo, "id" | "title" | "points"> {
+interface TestJson extends Pick<TestInfo, "id" | "title" | "points"> {
   status: "failed" | "passed"
   optional?: true
   undecided?: true
@@ -196,8 +196,8 @@ interface CheckJson extends Pick<CheckInfo, "id" | "title" | "points"> {
   message?: string
 }
 
-function checkToJson({ id, title, points, failure, passesAlone }: CheckOutcome, isOptional: boolean): CheckJson {
-  const json: CheckJson = { id, title, status: failure ? "failed" : "passed", points }
+function testToJson({ id, title, points, failure, passesAlone }: CheckOutcome, isOptional: boolean): TestJson {
+  const json: TestJson = { id, title, status: failure ? "failed" : "passed", points }
   if (isOptional) json.optional = true
   if (isUndecided(failure)) json.undecided = true
   if (passesAlone) json.passesAlone = true
@@ -209,10 +209,10 @@ function checkToJson({ id, title, points, failure, passesAlone }: CheckOutcome, 
 
 export type OutcomeJson = ReturnType<typeof toJson>
 
-/** The format of `--json`. In `tests`, `points` is what a check is worth, whether or not it passes. */
+/** The format of `--json`. In `tests`, `points` is what a test is worth, whether or not it passes. */
 export function toJson(outcome: SuiteOutcome) {
   const optional = new Set(splitOutcome(outcome).optional.map(({ id }) => id))
-  const tests = outcome.checks.map((check) => checkToJson(check, optional.has(check.id)))
+  const tests = outcome.tests.map((test) => testToJson(test, optional.has(test.id)))
 
   const passed = tests.filter(({ status }) => status === "passed")
   return {

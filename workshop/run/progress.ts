@@ -36,8 +36,8 @@ export function wasDone(stage: Stage): "as it is" | "before" | false {
   const result = savedResult(stage)
   if (!result) return false
 
-  const { required } = splitRequired(readSpec(stage), result.checks)
-  const needed = required.filter((check) => !exerciseCheckedBy(check))
+  const { required } = splitRequired(readSpec(stage), result.tests)
+  const needed = required.filter((test) => !exerciseCheckedBy(test))
   return isComplete(needed) ? "before" : false
 }
 
@@ -99,14 +99,14 @@ export function stageAfter(done: Stage | undefined): Stage | undefined {
   return inProgress ?? [...later, ...route].find((stage) => stage !== done && !isDone(stage))
 }
 
-/** The only project that a path, the name of a file, or the id of a check belongs to. */
+/** The only project that a path, the name of a file, or the id of a test belongs to. */
 function stageMeantBy(text: string): Stage | undefined {
   const withoutLine = text.replace(/(:\d+)+$/, "")
   const segments = withoutLine.split(/[\\/]/)
-  const projectOfCheck = /^(\d+)[a-z](\.\d+)?$/.exec(text)?.[1] // 4 in `4a` or `4a.1`
+  const projectOfTest = /^(\d+)[a-z](\.\d+)?$/.exec(text)?.[1] // 4 in `4a` or `4a.1`
 
   const named = stages.find(
-    ({ n, name }) => segments.includes(name) || text === name.slice("NN-".length) || projectOfCheck === String(n),
+    ({ n, name }) => segments.includes(name) || text === name.slice("NN-".length) || projectOfTest === String(n),
   )
   if (named) return named
   if (!text.includes(".")) return undefined

@@ -1,7 +1,7 @@
 /**
  * What is done stays done. A project that a student has finished must not fail because they begin one that comes later
  * on their route, or an optional part of an earlier one. So our code stands in for such work until it passes its own
- * checks: see ADR 34.
+ * tests: see ADR 34.
  */
 import { importedStages, isInAnotherLanguage } from "../course/project-files.ts"
 import { stagesOnRoute } from "../course/routes.ts"
@@ -17,7 +17,7 @@ import type { Work } from "./work.ts"
 /** A student's route, and their progress on it. */
 export interface StudentProgress {
   readonly route: readonly Stage[]
-  /** What has passed its own checks in a project. */
+  /** What has passed its own tests in a project. */
   readonly passing: (stage: Stage) => readonly Work[]
 }
 
@@ -30,13 +30,13 @@ export function laterProjects(stage: Stage, { route, passing } = currentProgress
   return importedStages(stage, tree).filter((project) => later.includes(project) && !isDone(project))
 }
 
-/** The other projects that `stage` imports: those in which a mistake of the student's can fail its checks. */
+/** The other projects that `stage` imports: those in which a mistake of the student's can fail its tests. */
 export function projectsInUse(stage: Stage): readonly Stage[] {
   const later = laterProjects(stage)
   return importedStages(stage).filter((project) => !later.includes(project))
 }
 
-/** Adds our fallbacks to the code for a project's checks. Those that a kit does not have are left out. */
+/** Adds our fallbacks to the code for a project's tests. Those that a kit does not have are left out. */
 export async function withProjectFallbacks(
   source: CodeSource,
   stage: Stage,

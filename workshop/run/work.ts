@@ -2,7 +2,7 @@
 import { groupOf, isOptional } from "../course/required.ts"
 import { readSpec } from "../course/spec.ts"
 import { folder, type Stage } from "../course/stages.ts"
-import type { CheckInfo } from "../suite/protocol.ts"
+import type { TestInfo } from "../suite/protocol.ts"
 import { optionalPartsOf } from "./compile/optional-parts.ts"
 import { exerciseCheckedBy, exerciseIn } from "../course/exercises.ts"
 
@@ -16,40 +16,40 @@ export interface Work {
 }
 
 interface CheckedWork extends Work {
-  /** The ids of its checks. The work has passed when all of them have. */
-  readonly checks: readonly string[]
+  /** The ids of its tests. The work has passed when all of them have. */
+  readonly tests: readonly string[]
 }
 
-/** Returns the pieces of work that have any checks. */
-export async function workIn(stage: Stage, all: readonly CheckInfo[]): Promise<readonly CheckedWork[]> {
+/** Returns the pieces of work that have any tests. */
+export async function workIn(stage: Stage, all: readonly TestInfo[]): Promise<readonly CheckedWork[]> {
   const spec = readSpec(stage)
   const parts = await optionalPartsOf(stage)
   const exercise = exerciseIn(stage)
-  const required = all.filter((check) => !isOptional(spec, check) && !exerciseCheckedBy(check))
+  const required = all.filter((test) => !isOptional(spec, test) && !exerciseCheckedBy(test))
 
   const separateFiles = parts.filter(({ isWholeFile }) => isWholeFile).map(({ file }) => file)
   if (exercise) separateFiles.push(exercise.file)
 
   const pieces: CheckedWork[] = []
-  const add = (kind: Work["kind"], name: string, checks: readonly CheckInfo[], files: readonly string[]): void => {
+  const add = (kind: Work["kind"], name: string, tests: readonly TestInfo[], files: readonly string[]): void => {
     const others = separateFiles.filter((file) => !files.includes(file))
     const ignored = others.map((file) => `${folder("projects", stage)}/${file}`)
-    if (checks.length > 0) pieces.push({ kind, name, ignored, checks: checks.map(({ id }) => id) })
+    if (tests.length > 0) pieces.push({ kind, name, ignored, tests: tests.map(({ id }) => id) })
   }
 
   if (spec.hasChapters) {
     for (const chapter of new Set(required.map(groupOf))) {
-      const checks = required.filter((check) => groupOf(check) === chapter)
+      const tests = required.filter((test) => groupOf(test) === chapter)
       const files = parts.filter(({ group }) => group === chapter).map(({ file }) => file)
-      add("required", chapter, checks, files)
+      add("required", chapter, tests, files)
     }
     return pieces
   }
 
   add("required", "required", required, [])
   for (const part of parts) {
-    const checks = all.filter(({ rules }) => rules.some((rule) => part.rules.includes(rule)))
-    add("part", part.file, checks, [part.file])
+    const tests = all.filter(({ rules }) => rules.some((rule) => part.rules.includes(rule)))
+    add("part", part.file, tests, [part.file])
   }
   if (exercise) add("exercise", exercise.file, all.filter(exerciseCheckedBy), [exercise.file])
   return pieces

@@ -1,20 +1,20 @@
 /**
- * Records which of the student's code a check runs. A wrong result has no stack trace, so this is the evidence for
+ * Records which of the student's code a test runs. A wrong result has no stack trace, so this is the evidence for
  * where the mistake is: see `run/diagnosis/`.
  */
 import { fieldOf } from "./field-of.ts"
 import type { CallTrace } from "./protocol.ts"
 
-/** The guards, handlers and triggers that have acted in this check. */
-const actedInCheck = new Set<string>()
+/** The guards, handlers and triggers that have acted in this test. */
+const actedInTest = new Set<string>()
 
-/** What has run since the check began, or since `resetCallTrace`. */
+/** What has run since the test began, or since `resetCallTrace`. */
 const recent = { called: new Set<string>(), events: new Set<string>(), acted: new Set<string>() }
 
 let last: { readonly name: string; readonly event: string | undefined; because: readonly string[] } | undefined
 
 export function startCallTrace(): void {
-  actedInCheck.clear()
+  actedInTest.clear()
   resetCallTrace()
 }
 
@@ -43,7 +43,7 @@ export function recordResult(result: unknown): void {
   last.because = because.filter((part) => typeof part === "string")
   for (const part of last.because) {
     recent.acted.add(part)
-    actedInCheck.add(part)
+    actedInTest.add(part)
   }
 }
 
@@ -59,7 +59,7 @@ export const currentCallTrace = (): CallTrace => ({
   acted: [...recent.acted],
 })
 
-/** The call trace of the latest call alone, for a check that knows that this call was wrong. */
+/** The call trace of the latest call alone, for a test that knows that this call was wrong. */
 export function lastCall(): CallTrace {
   if (!last) return currentCallTrace()
 
@@ -67,4 +67,4 @@ export function lastCall(): CallTrace {
   return { called: [name], events: event === undefined ? [] : [event], acted: [...new Set(because)] }
 }
 
-export const partsThatActed = (): readonly string[] => [...actedInCheck]
+export const partsThatActed = (): readonly string[] => [...actedInTest]

@@ -1,5 +1,5 @@
 /**
- * The author of a check or a stub may cite rules and functions in a message, as a shorthand for two fields of a
+ * The author of a test or a stub may cite rules and functions in a message, as a shorthand for two fields of a
  * `Failure`. This is the only code that reads that shorthand.
  *
  *     no change (rules 15 and 16)      at the end of `expected` or `scenario`, sets `rules`

@@ -3,16 +3,16 @@ import { setTimeout as sleep } from "node:timers/promises"
 import type { After } from "../lib/clean-up.ts"
 
 /**
- * Until the check ends, a new timer of less than `limit` milliseconds fires after one millisecond. A check can then see
+ * Until the test ends, a new timer of less than `limit` milliseconds fires after one millisecond. A test can then see
  * what happens after a second without waiting for one. Code in another process, or code that reads the clock, is not
  * hurried.
  *
  * Replacing `setTimeout` would miss a socket's own timer, and is impossible in `grade`'s sandbox. A hook sees every
  * timer before it starts.
- * @param onCheckEnd  registers clean-up
+ * @param onTestEnd  registers clean-up
  * @returns a function that waits for the given milliseconds, in real time
  */
-export function hurryTimers(onCheckEnd: After, limit: number): (milliseconds: number) => Promise<void> {
+export function hurryTimers(onTestEnd: After, limit: number): (milliseconds: number) => Promise<void> {
   let isRealTimer = false
   const hook = createHook({
     init: (_id, type, _trigger, timer) => {
@@ -20,7 +20,7 @@ export function hurryTimers(onCheckEnd: After, limit: number): (milliseconds: nu
       if (Number(Reflect.get(timer, "_idleTimeout")) < limit) Reflect.set(timer, "_idleTimeout", 1)
     },
   }).enable()
-  onCheckEnd(() => hook.disable())
+  onTestEnd(() => hook.disable())
 
   return (milliseconds) => {
     isRealTimer = true

@@ -26,12 +26,12 @@ export interface Variant {
 
 /** A planted bug: the suite must fail. */
 export interface Bug extends Variant {
-  /** The rules that it breaks. A check for one of them must fail: see `verify/catchers.ts`. */
+  /** The rules that it breaks. A test for one of them must fail: see `verify/catchers.ts`. */
   readonly breaks: readonly number[]
   /** The number of servers needed to violate a property that the lab watches, if the bug can do so. */
   readonly unsafe?: number
   /**
-   * Its label in `bugs.diff`, if it is not `unsafe` but must still fail a safety check, which caps a student's grade.
+   * Its label in `bugs.diff`, if it is not `unsafe` but must still fail a safety test, which caps a student's grade.
    */
   readonly limitsMark?: (typeof reasonsToLimit)[number]
 }

@@ -40,8 +40,8 @@ export const anything = z.unknown()
 
 /**
  * A function.
- * @param how  `sampled` is for functions that are called a million times. Only the first result in each check is
- *   examined, and the last one if the check fails
+ * @param how  `sampled` is for functions that are called a million times. Only the first result in each test is
+ *   examined, and the last one if the test fails
  */
 export function returns(result: Shape, how?: "sampled"): FunctionShape {
   return { kind: "function", result, isSampled: how === "sampled" }
@@ -49,7 +49,7 @@ export function returns(result: Shape, how?: "sampled"): FunctionShape {
 
 export const promiseOf = (result: Shape): Shape => ({ kind: "promise", result })
 
-/** An object with methods. Each member is examined when a check uses it. */
+/** An object with methods. Each member is examined when a test uses it. */
 export function objectWith(name: string, members: Members, { keepsErrors = false } = {}): ObjectShape {
   return { kind: "object", name, members, keepsErrors }
 }

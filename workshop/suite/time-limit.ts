@@ -2,7 +2,7 @@
 import { types } from "node:util"
 import { createContext, Script, type RunningScriptOptions } from "node:vm"
 import { now, running } from "./calls.ts"
-import { CheckFailure } from "./failure.ts"
+import { TestFailure } from "./failure.ts"
 import { markCutShort, type Failure } from "./protocol.ts"
 import { perProject, settings } from "./settings.ts"
 import { cpuTime, withCallLimit, usedTime } from "./watchdog.ts"
@@ -26,16 +26,16 @@ interface Timeouts {
 
 const noTimeouts = (): Timeouts => ({ waits: 0, loops: 0, looping: new Set() })
 
-/** Optional work must not shorten the limits of the required checks, so the two are counted apart. */
+/** Optional work must not shorten the limits of the required tests, so the two are counted apart. */
 const allTimeouts = perProject(() => ({ required: noTimeouts(), optional: noTimeouts() }))
 
 /**
- * What has timed out so far. One endless loop may be reached by forty checks, so later limits are shorter. A check that
+ * What has timed out so far. One endless loop may be reached by forty tests, so later limits are shorter. A test that
  * reaches such a limit is undecided. Grading never shortens a limit.
  */
 export function timeouts(): Timeouts {
   const { optionalRules = [] } = settings()
-  const isOptional = running.check.rules.some((rule) => optionalRules.includes(rule))
+  const isOptional = running.test.rules.some((rule) => optionalRules.includes(rule))
   return isOptional ? allTimeouts().optional : allTimeouts().required
 }
 
@@ -71,14 +71,14 @@ function firstLimit(usualLimit: number): number {
   return Math.min(usualLimit, loops < 3 ? 300 : 100)
 }
 
-/** Runs `body` and fails the check if it does not return. A function that has looped before gets less time. */
+/** Runs `body` and fails the test if it does not return. A function that has looped before gets less time. */
 export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
   if (settings().inspect) return body()
 
   const { computing } = settings().timeLimits
   const { loops, looping } = timeouts()
   const scale = timeFactor * Math.max(1, settings().thoroughness)
-  const culprit = (): string => running.calls[0]?.name ?? "the check"
+  const culprit = (): string => running.calls[0]?.name ?? "the test"
 
   const limit = firstLimit(computing)
   const isShortened = limit < computing
@@ -105,14 +105,14 @@ export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
   }
 
   const failure = hungFailure()
-  throw new CheckFailure(wasCut ? markCutShort(failure) : failure)
+  throw new TestFailure(wasCut ? markCutShort(failure) : failure)
 }
 
 function hungFailure(): Failure {
   const [outer, ...inner] = running.calls
-  const name = outer ? `\`${outer.name}\`` : "the check"
+  const name = outer ? `\`${outer.name}\`` : "the test"
   const where = inner.length === 0 ? "" : `, last running \`${inner.at(-1)?.name ?? ""}\``
-  const measured = running.check.remark === undefined ? "" : ` ${running.check.remark}`
+  const measured = running.test.remark === undefined ? "" : ` ${running.test.remark}`
   const summary = `${name} did not return${where}: an infinite loop, or too slow?${measured}`
   return outer ? { kind: "hung", summary, functionName: outer.name } : { kind: "hung", summary }
 }

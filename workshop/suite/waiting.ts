@@ -1,6 +1,6 @@
 import { countLateWait, timeouts } from "./time-limit.ts"
 import { lastAwaited, running, type Call } from "./calls.ts"
-import { CheckFailure } from "./failure.ts"
+import { TestFailure } from "./failure.ts"
 import { setBackgroundInterval, isIdle } from "./idle.ts"
 import { markCutShort, type Failure } from "./protocol.ts"
 import { settings } from "./settings.ts"
@@ -30,7 +30,7 @@ export async function until(what: string, condition: () => boolean): Promise<voi
 const pauses = new Set<() => void>()
 
 /**
- * Resolves when `begin` calls its argument. Once the check has ended, it never resolves, so that loops in the check
+ * Resolves when `begin` calls its argument. Once the test has ended, it never resolves, so that loops in the test
  * stop.
  */
 async function pause<T>(begin: (resume: () => void) => T, end: (begun: T) => void): Promise<void> {
@@ -102,12 +102,12 @@ export async function withDeadline<T>(promise: Promise<T>, aborted: Promise<neve
       silent = isIdle() ? silent + tick : 0
 
       if (silent >= silence) {
-        reject(new CheckFailure(stuckFailure()))
+        reject(new TestFailure(stuckFailure()))
       } else if (isLate()) {
         countLateWait()
         const failure: Failure = { kind: "late", summary: `waited ${limit / 1000} s for ${describeAwaited()}` }
         const wasShortened = limit < timeFactor * waiting
-        reject(new CheckFailure(wasShortened ? markCutShort(failure) : failure))
+        reject(new TestFailure(wasShortened ? markCutShort(failure) : failure))
       }
     })
   })
@@ -129,6 +129,6 @@ function stuckFailure(): Failure {
   const isCall = typeof lastAwaited() === "object"
   const summary = isCall
     ? `${what} never settles: nothing is left that would resolve or reject it`
-    : `your code has stopped doing anything, but the check is still waiting for ${what}`
+    : `your code has stopped doing anything, but the test is still waiting for ${what}`
   return { kind: "stuck", summary }
 }

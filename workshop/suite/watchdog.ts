@@ -17,7 +17,7 @@ const limitForOurWork = 120_000
 let notifyParent: (callLimit: number | null) => void = () => undefined
 let callLimit: number | null = null
 let lastHeartbeat = 0
-const now = performance.now.bind(performance) // a check may temporarily replace the original
+const now = performance.now.bind(performance) // a test may temporarily replace the original
 
 /** @param notify  tells the parent that this process is alive, and the time limit of the call that is running */
 export function watchFromOutside(notify: typeof notifyParent): void {

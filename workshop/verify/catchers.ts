@@ -1,23 +1,23 @@
 /**
- * Decides which checks must catch a planted bug.
+ * Decides which tests must catch a planted bug.
  *
- * A spec's rules are either required (the "required") or optional ("optional"). A student whose required checks pass is told
- * "done", so it is not enough that an optional check catches a bug in a required rule.
+ * A spec's rules are either required (the "required") or optional ("optional"). A student whose required tests pass is told
+ * "done", so it is not enough that an optional test catches a bug in a required rule.
  */
 import { optionalRules, isOptional, groupOf } from "../course/required.ts"
 import { isSafetyId } from "../course/safety.ts"
 import type { Spec } from "../course/spec.ts"
 import type { Bug } from "../suite/mutants.ts"
-import type { CheckInfo } from "../suite/protocol.ts"
+import type { TestInfo } from "../suite/protocol.ts"
 
 export interface PlantedBug extends Bug {
-  /** Whether a failure of this check shows that the suite catches the bug. */
-  readonly isCatcher: (check: Pick<CheckInfo, "id" | "rules">) => boolean
-  /** Describes those checks: `required check for rule 3 or 4`. */
+  /** Whether a failure of this test shows that the suite catches the bug. */
+  readonly isCatcher: (test: Pick<TestInfo, "id" | "rules">) => boolean
+  /** Describes those tests: `required test for rule 3 or 4`. */
   readonly catcherDescription: string
 }
 
-/** Adds to a bug which checks count as catching it. Such a check always cites a rule that the bug breaks. */
+/** Adds to a bug which tests count as catching it. Such a test always cites a rule that the bug breaks. */
 export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "hasChapters">): PlantedBug {
   const optional = optionalRules(spec)
   const brokenRequiredRules = spec.rules.filter(({ number }) => bug.breaks.includes(number) && !optional.has(number))
@@ -28,24 +28,24 @@ export function withCatchers(bug: Bug, spec: Pick<Spec, "rules" | "hasChapters">
     return { ...bug, isCatcher, catcherDescription: `check for rule ${bug.breaks.join(" or ")}` }
   }
 
-  // A bug must cost points, and safety checks have none, so an ordinary check must catch it. The exception is a bug
-  // that shows only in the safety checks' generated scenarios. `bugs.diff` labels such a bug with this text.
-  const needsSafetyCheck = bug.limitsMark === "endangers data in a rare run"
+  // A bug must cost points, and safety tests have none, so an ordinary test must catch it. The exception is a bug
+  // that shows only in the safety tests' generated scenarios. `bugs.diff` labels such a bug with this text.
+  const needsSafetyTest = bug.limitsMark === "endangers data in a rare run"
 
   const isCatcher: PlantedBug["isCatcher"] = ({ id, rules }) => {
-    const isRightKind = needsSafetyCheck ? isSafetyId(id) : !isSafetyId(id)
+    const isRightKind = needsSafetyTest ? isSafetyId(id) : !isSafetyId(id)
     if (!isRightKind) return false
     if (isOptional(spec, { rules })) return false
 
     const cited = brokenRequiredRules.filter(({ number }) => rules.includes(number))
     if (!spec.hasChapters) return cited.length > 0
 
-    // A student may do just one chapter, which is one group of checks. So the check must be in the rule's own group.
-    // Only the chapter that contains the bug can fail, since a chapter's checks run no code from the others.
+    // A student may do just one chapter, which is one group of tests. So the test must be in the rule's own group.
+    // Only the chapter that contains the bug can fail, since a chapter's tests run no code from the others.
     return cited.some(({ group }) => group === groupOf({ id }))
   }
 
-  const kind = optional.size > 0 || spec.hasChapters ? "required check" : "check"
+  const kind = optional.size > 0 || spec.hasChapters ? "required test" : "test"
   const numbers = brokenRequiredRules.map(({ number }) => number).join(" or ")
   return { ...bug, isCatcher, catcherDescription: `${kind} for rule ${numbers}` }
 }

@@ -1,6 +1,6 @@
 /**
- * Each suite's `caught-by.json` says which check catches each planted bug, so that `verify` can try that check first.
- * The other checks still follow, so a wrong or missing entry costs only time: see ADR 54.
+ * Each suite's `caught-by.json` says which test catches each planted bug, so that `verify` can try that check first.
+ * The other tests still follow, so a wrong or missing entry costs only time: see ADR 54.
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -11,7 +11,7 @@ import { root } from "../lib/root.ts"
 import { formatJson } from "../lib/text/style.ts"
 import { UsageError } from "../lib/usage-error.ts"
 
-/** From a bug's id to a check's id. */
+/** From a bug's id to a test's id. */
 export type CaughtBy = ReadonlyMap<string, string>
 
 const schema = z.record(z.string(), z.string())
@@ -32,7 +32,7 @@ export function readCaughtBy(stage: Stage): CaughtBy {
     return new Map(Object.entries(record))
   } catch {
     const advice = `Delete the file, and run: npx workshop verify ${stage.n} --record`
-    throw new UsageError(`${pathOf(stage)}: expected JSON with a check's id for each bug's id. ${advice}`)
+    throw new UsageError(`${pathOf(stage)}: expected JSON with a test's id for each bug's id. ${advice}`)
   }
 }
 

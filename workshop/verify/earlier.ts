@@ -1,7 +1,7 @@
 /** Project 11 runs on the student's own projects 4 to 7, so its suite must also pass on their variants. */
 import { folder, fullStage, replicationStage, type Stage } from "../course/stages.ts"
 import type { Edit, Variant } from "../suite/mutants.ts"
-import type { CheckInfo } from "../suite/protocol.ts"
+import type { TestInfo } from "../suite/protocol.ts"
 import { mutantName, raftMutants, loadMutants } from "../run/load-mutants.ts"
 import { groupOf } from "../course/required.ts"
 
@@ -27,17 +27,17 @@ const groupsThatUseStep = ["11b", "11c", "11d", "11e", "11f", "11g", "11h"]
 const groupsAboutReplication = ["11b", "11g"]
 
 /**
- * The checks that use `step` and start no servers. Several variants of project 5 cannot be combined. To save time, they
+ * The tests that use `step` and start no servers. Several variants of project 5 cannot be combined. To save time, they
  * run only the two chapters that depend on it most, unless `full` is set.
  */
-export function checksOnEarlier(
+export function testsOnEarlier(
   variants: readonly Variant[],
   full: boolean,
-  all: readonly CheckInfo[],
-): readonly CheckInfo[] {
+  all: readonly TestInfo[],
+): readonly TestInfo[] {
   const idsInProject5 = loadMutants(replicationStage).variants.map((variant) => mutantName(replicationStage, variant))
   const isOnlyProject5 = variants.every(({ id }) => idsInProject5.includes(id))
 
   const groups = isOnlyProject5 && !full ? groupsAboutReplication : groupsThatUseStep
-  return all.filter((check) => groups.includes(groupOf(check)) && !check.expensive)
+  return all.filter((test) => groups.includes(groupOf(test)) && !test.expensive)
 }

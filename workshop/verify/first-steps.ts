@@ -1,5 +1,5 @@
 /**
- * Proves that each "First step" in a spec turns green the checks that it names, and that the failure it announces comes
+ * Proves that each "First step" in a spec turns green the tests that it names, and that the failure it announces comes
  * next. `tests/first-steps.diff` has the code.
  */
 import { readFileSync } from "node:fs"
@@ -10,25 +10,25 @@ import { readSpec } from "../course/spec.ts"
 import { folder, type Stage } from "../course/stages.ts"
 import { root } from "../lib/root.ts"
 import { parseMutants } from "../suite/mutants.ts"
-import type { CheckInfo } from "../suite/protocol.ts"
+import type { TestInfo } from "../suite/protocol.ts"
 import { editsIn, type Edits } from "../run/code-source.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
-import { checksOfRequiredWork } from "./required-work.ts"
+import { testsOfRequiredWork } from "./required-work.ts"
 
 const path = "tests/first-steps.diff"
 
-/** Captures the first id of a check after the words "turn green". */
-const checkAfterGreen = / turns? green[^]*?\b(\d+[a-z]\.\d+)/
+/** Captures the first id of a test after the words "turn green". */
+const testAfterGreen = / turns? green[^]*?\b(\d+[a-z]\.\d+)/
 
 /** Matches `6a.1` or `6a.1 to 6a.7`, and captures the group and the numbers. */
-const checkRange = /\b(\d+[a-z])\.(\d+)(?: to \1\.(\d+))?/g
+const testRange = /\b(\d+[a-z])\.(\d+)(?: to \1\.(\d+))?/g
 
 export interface FirstStep {
   /** The page of the spec that describes it. */
   readonly page: string
-  /** The ids of the checks that the page says turn green. */
+  /** The ids of the tests that the page says turn green. */
   readonly green: readonly string[]
-  /** The id of the check that it names after that. */
+  /** The id of the test that it names after that. */
   readonly next: string | undefined
   /** The group that its command selects, if any. */
   readonly group: string | undefined
@@ -42,59 +42,59 @@ export function firstStepsOf(stage: Stage): readonly FirstStep[] {
 
   return pages.map((page) => {
     const green = greenIn(page.firstStep)
-    const next = checkAfterGreen.exec(page.firstStep)?.[1]
-    const group = /(?:--check|workshop test) (\d+[a-z])\b/.exec(page.firstStep)?.[1]
+    const next = testAfterGreen.exec(page.firstStep)?.[1]
+    const group = /(?:--test|workshop test) (\d+[a-z])\b/.exec(page.firstStep)?.[1]
 
-    // A change in the diff is named after the checks that it turns green, with commas between them.
+    // A change in the diff is named after the tests that it turns green, with commas between them.
     const step = steps.find(({ id }) => id.split(",")[0] === green[0])
     const edits = step && editsIn(() => folder("projects", stage), step.edit)
     return { page: page.path, green, next, group, edits }
   })
 }
 
-/** The checks that a text names before it says "green", as in "Checks 6a.1 to 6a.7 turn green". */
+/** The tests that a text names before it says "green", as in "Tests 6a.1 to 6a.7 turn green". */
 function greenIn(text: string): readonly string[] {
   const beforeGreen = text.slice(0, text.search(/ turns? green/))
 
   const ids = new Set<string>()
-  for (const [, group = "", first, last = first] of beforeGreen.matchAll(checkRange)) {
+  for (const [, group = "", first, last = first] of beforeGreen.matchAll(testRange)) {
     for (let number = Number(first); number <= Number(last); number++) ids.add(`${group}.${number}`)
   }
   return [...ids]
 }
 
-/** The checks that must turn green, and then the others in the order in which their failures are shown. */
-export function checksOfFirstStep(stage: Stage, step: FirstStep, all: readonly CheckInfo[]): readonly CheckInfo[] {
+/** The tests that must turn green, and then the others in the order in which their failures are shown. */
+export function testsOfFirstStep(stage: Stage, step: FirstStep, all: readonly TestInfo[]): readonly TestInfo[] {
   const { green, group } = step
   const selected =
     group === undefined
-      ? checksOfRequiredWork({ stage, chapter: undefined }, all)
-      : all.filter((check) => groupOf(check) === group)
+      ? testsOfRequiredWork({ stage, chapter: undefined }, all)
+      : all.filter((test) => groupOf(test) === group)
 
   const rest = inPageOrder(readSpec(stage), selected).filter(({ id }) => !green.includes(id))
   return [...all.filter(({ id }) => green.includes(id)), ...rest]
 }
 
-/** @param checks  the results up to the first failure that is not one of the green checks */
+/** @param checks  the results up to the first failure that is not one of the green tests */
 export function firstStepProblems(
   { page, green, next, edits }: FirstStep,
-  checks: readonly CheckOutcome[],
+  tests: readonly CheckOutcome[],
 ): readonly string[] {
   const where = `${page}: the first step`
-  if (green.length === 0) return [`${where} does not say which checks turn green`]
+  if (green.length === 0) return [`${where} does not say which tests turn green`]
   if (!edits) return [`${where} has no code in ${path}: add a change named ${green.join(",")}`]
 
-  const unknown = green.filter((named) => !checks.some(({ id }) => id === named))
-  const red = checks.filter(({ id, failure }) => failure && green.includes(id))
+  const unknown = green.filter((named) => !tests.some(({ id }) => id === named))
+  const red = tests.filter(({ id, failure }) => failure && green.includes(id))
   const problems = [
     ...unknown.map((id) => `${where} names ${id}, which is not in the suite`),
     ...red.map(({ id, failure }) => `${where} leaves ${id} red: ${failure?.summary ?? ""}`),
   ]
 
-  const shown = checks.find(({ id, failure }) => failure && !green.includes(id))
+  const shown = tests.find(({ id, failure }) => failure && !green.includes(id))
   if (!shown || shown.id !== next) {
     const actual = shown ? `${shown.id} (${shown.title})` : "none"
-    problems.push(`${where} announces ${next ?? "no check"} as the next failure, but it is ${actual}`)
+    problems.push(`${where} announces ${next ?? "no test"} as the next failure, but it is ${actual}`)
   }
   return problems
 }

@@ -22,7 +22,7 @@ import { exerciseIn } from "../course/exercises.ts"
 export interface BugJob {
   readonly kind: "bug"
   readonly bug: PlantedBug
-  /** The id of the check that caught the bug when `caught-by.json` was written. */
+  /** The id of the test that caught the bug when `caught-by.json` was written. */
   readonly caughtBy: string | undefined
 }
 
@@ -125,7 +125,7 @@ function canCombine(stage: Stage, variants: readonly Variant[]): boolean {
 }
 
 /**
- * Creates a tree with the skeletons. Each gets a comment, since the checks of an untouched optional part would not run
+ * Creates a tree with the skeletons. Each gets a comment, since the tests of an untouched optional part would not run
  * at all.
  */
 export function makeSkeletonTree(): string {

@@ -2,7 +2,7 @@
 import { readSpec, type Spec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import type { Bug } from "../suite/mutants.ts"
-import { convincingKinds, type CheckInfo } from "../suite/protocol.ts"
+import { convincingKinds, type TestInfo } from "../suite/protocol.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import type { PlantedBug } from "./catchers.ts"
 import type { CaughtBy } from "./caught-by.ts"
@@ -19,30 +19,30 @@ export interface Tally {
 
 export interface StageVerdict {
   readonly stage: number
-  /** The checks on the reference solution, which must all pass. */
+  /** The tests on the reference solution, which must all pass. */
   readonly reference: Tally
-  /** The checks on the starter code, which must all fail. */
+  /** The tests on the starter code, which must all fail. */
   readonly skeleton: Tally
   readonly bugs: { readonly total: number; readonly killed: number; readonly survivors: readonly string[] }
   readonly variants: { readonly total: number; readonly passed: number; readonly failed: readonly string[] }
-  /** The runs that show that the required checks pass even if optional and later work is broken: see `required-work.ts`. */
+  /** The runs that show that the required tests pass even if optional and later work is broken: see `required-work.ts`. */
   readonly requiredWork: Tally
   /** The runs that show that a spec's "First step" section has the effect that it promises: see `first-steps.ts`. */
   readonly firstSteps: Tally
-  /** The runs that show that no check needs code from a later section of the spec: see `lesson-steps.ts`. */
+  /** The runs that show that no test needs code from a later section of the spec: see `lesson-steps.ts`. */
   readonly steps: Tally
   /** One line for each problem. Empty if the suite passes verification. */
   readonly problems: readonly string[]
 }
 
-type Checks = readonly CheckOutcome[]
+type Tests = readonly CheckOutcome[]
 
 type Problems = readonly string[]
 
 /** What one stage's jobs have shown, by the kind of job. */
 class Findings {
-  reference: Checks = []
-  skeleton: Checks = []
+  reference: Tests = []
+  skeleton: Tests = []
   /** `survivalReason` is undefined for a bug that the suite has caught. */
   readonly bugs: (PlantedBug & { readonly survivalReason: string | undefined })[] = []
   readonly variants: { readonly id: string; readonly failures: Problems }[] = []
@@ -53,41 +53,41 @@ class Findings {
   /** Errors in the suite's own code. */
   readonly harness: string[] = []
 
-  add(job: Job, checks: Checks): void {
-    this.harness.push(...harnessProblems(jobName(job), checks))
+  add(job: Job, tests: Tests): void {
+    this.harness.push(...harnessProblems(jobName(job), tests))
 
     switch (job.kind) {
       case "reference":
       case "skeleton":
-        this[job.kind] = checks
+        this[job.kind] = tests
         break
       case "bug": {
-        this.bugs.push({ ...job.bug, survivalReason: whySurvived(checks, job.bug) })
-        const problem = safetyProblem(job.bug, checks)
+        this.bugs.push({ ...job.bug, survivalReason: whySurvived(tests, job.bug) })
+        const problem = safetyProblem(job.bug, tests)
         if (problem !== undefined) this.safety.push(`${job.bug.id} ${problem}`)
         break
       }
       case "variants":
         // A job with several variants has no failures: otherwise `prove` would have split it into one job for each.
-        for (const { id } of job.variants) this.variants.push({ id, failures: failuresIn(jobName(job), checks) })
+        for (const { id } of job.variants) this.variants.push({ id, failures: failuresIn(jobName(job), tests) })
         break
       case "required":
-        this.requiredWork.push(requiredWorkProblems(job, checks))
+        this.requiredWork.push(requiredWorkProblems(job, tests))
         break
       case "first step":
-        this.firstSteps.push(firstStepProblems(job, checks))
+        this.firstSteps.push(firstStepProblems(job, tests))
         break
       case "step":
-        this.steps.push(lessonStepProblems(job, checks))
+        this.steps.push(lessonStepProblems(job, tests))
     }
   }
 }
 
 /** Judges a stage by the results of its jobs. */
-export function judge(stage: Stage, results: ReadonlyMap<Job, Checks>): StageVerdict {
+export function judge(stage: Stage, results: ReadonlyMap<Job, Tests>): StageVerdict {
   const findings = new Findings()
-  for (const [job, checks] of results) {
-    if (job.stage === stage) findings.add(job, checks)
+  for (const [job, tests] of results) {
+    if (job.stage === stage) findings.add(job, tests)
   }
 
   const { reference, skeleton, bugs, variants, requiredWork, firstSteps, steps } = findings
@@ -136,55 +136,55 @@ function tally<T>(all: readonly T[], passes: (one: T) => boolean): Tally {
 
 function requiredWorkProblems(
   { chapter, route }: Job & { readonly kind: "required" },
-  checks: Checks,
+  tests: Tests,
 ): readonly string[] {
   const name = `${chapter ?? "the required work"} beside broken other work, on the route ${route}`
-  if (checks.length === 0) return [`${name}: it has no checks`]
-  return [...failuresIn(name, checks), ...harnessProblems(name, checks)]
+  if (tests.length === 0) return [`${name}: it has no tests`]
+  return [...failuresIn(name, tests), ...harnessProblems(name, tests)]
 }
 
 /** The failures that show a broken rule, unlike a syntax error or a crash, for example. */
-const convincingFailures = (checks: Checks): Checks =>
-  checks.filter(({ failure }) => failure && convincingKinds.has(failure.kind))
+const convincingFailures = (tests: Tests): Tests =>
+  tests.filter(({ failure }) => failure && convincingKinds.has(failure.kind))
 
-/** Which check caught each of a stage's planted bugs. A bug that survived is left out. */
-export function findCatchers(stage: Stage, results: ReadonlyMap<Job, Checks>): CaughtBy {
+/** Which test caught each of a stage's planted bugs. A bug that survived is left out. */
+export function findCatchers(stage: Stage, results: ReadonlyMap<Job, Tests>): CaughtBy {
   const caughtBy = new Map<string, string>()
 
-  for (const [job, checks] of results) {
+  for (const [job, tests] of results) {
     if (job.stage !== stage || job.kind !== "bug") continue
 
-    const catcher = convincingFailures(checks).find(job.bug.isCatcher)
+    const catcher = convincingFailures(tests).find(job.bug.isCatcher)
     if (catcher) caughtBy.set(job.bug.id, catcher.id)
   }
 
   return caughtBy
 }
 
-/** Explains why a bug survived. Returns `undefined` if one of the checks that must catch it did so. */
-export function whySurvived(checks: Checks, { isCatcher, catcherDescription }: PlantedBug): string | undefined {
-  const failed = convincingFailures(checks)
+/** Explains why a bug survived. Returns `undefined` if one of the tests that must catch it did so. */
+export function whySurvived(tests: Tests, { isCatcher, catcherDescription }: PlantedBug): string | undefined {
+  const failed = convincingFailures(tests)
   if (failed.some(isCatcher)) return undefined
   if (failed.length > 0) {
-    return `survives: none of the failing checks (${failed.map(({ id }) => id).join(", ")}) is a ${catcherDescription}`
+    return `survives: none of the failing tests (${failed.map(({ id }) => id).join(", ")}) is a ${catcherDescription}`
   }
 
-  const other = checks.find(({ failure }) => failure)
+  const other = tests.find(({ failure }) => failure)
   if (!other?.failure) return `survives: no ${catcherDescription} fails`
   if (other.failure.kind === "load") return `cannot be run: ${other.failure.summary}`
   return `survives: no ${catcherDescription} fails except ${other.id}, which is inconclusive: ${other.failure.summary}`
 }
 
-export function harnessProblems(name: string, checks: Checks): readonly string[] {
-  return checks
+export function harnessProblems(name: string, tests: Tests): readonly string[] {
+  return tests
     .filter(({ failure }) => failure?.kind === "harness")
     .map(({ id, failure }) => `${name}: the suite itself fails in ${id}: ${failure?.summary.split("\n")[0] ?? ""}`)
 }
 
-/** Returns one line per failure reason, with the first affected check and the number of others. */
-function failuresIn(name: string, checks: Checks): readonly string[] {
+/** Returns one line per failure reason, with the first affected test and the number of others. */
+function failuresIn(name: string, tests: Tests): readonly string[] {
   const reasons = new Map<string, string[]>()
-  for (const { id, failure } of checks) {
+  for (const { id, failure } of tests) {
     if (failure && failure.kind !== "harness") {
       reasons.set(failure.summary, [...(reasons.get(failure.summary) ?? []), id])
     }
@@ -196,9 +196,9 @@ function failuresIn(name: string, checks: Checks): readonly string[] {
   })
 }
 
-/** On a skeleton, every check must fail with NotImplemented, so that a beginner's first run shows no other errors. */
-export function skeletonProblems(checks: Checks): readonly string[] {
-  return checks
+/** On a skeleton, every test must fail with NotImplemented, so that a beginner's first run shows no other errors. */
+export function skeletonProblems(tests: Tests): readonly string[] {
+  return tests
     .filter(({ failure }) => failure?.kind !== "not-written")
     .map(({ id, failure }) => (failure ? `skeleton: ${id} fails with "${failure.summary}"` : `skeleton: ${id} passes`))
 }
@@ -206,7 +206,7 @@ export function skeletonProblems(checks: Checks): readonly string[] {
 /** Compares the rules in the spec with those in the suite, and checks the ids. */
 export function ruleProblems(
   spec: Pick<Spec, "rules"> & Partial<Pick<Spec, "hints">>,
-  checks: readonly CheckInfo[],
+  tests: readonly TestInfo[],
   bugs: readonly Bug[],
 ): readonly string[] {
   const problems: string[] = []
@@ -216,18 +216,18 @@ export function ruleProblems(
     if (numbers.indexOf(number) !== i) problems.push(`${path}: rule ${number} appears twice`)
   }
 
-  const checked = new Set(checks.flatMap(({ rules }) => rules))
+  const checked = new Set(tests.flatMap(({ rules }) => rules))
   for (const { number, path } of spec.rules) {
-    if (!checked.has(number)) problems.push(`${path}: no check covers rule ${number}`)
+    if (!checked.has(number)) problems.push(`${path}: no test covers rule ${number}`)
   }
 
-  for (const { id, rules, group } of checks) {
-    if (rules.length === 0) problems.push(`check ${id} covers no rule`)
+  for (const { id, rules, group } of tests) {
+    if (rules.length === 0) problems.push(`test ${id} covers no rule`)
     for (const rule of rules) {
-      if (!numbers.includes(rule)) problems.push(`check ${id} refers to rule ${rule}, which is not in the spec`)
+      if (!numbers.includes(rule)) problems.push(`test ${id} refers to rule ${rule}, which is not in the spec`)
     }
     const [groupId = ""] = group.split(" ")
-    if (groupOf({ id }) !== groupId) problems.push(`check ${id} is in group "${group}"`)
+    if (groupOf({ id }) !== groupId) problems.push(`test ${id} is in group "${group}"`)
   }
 
   for (const { title, rules } of spec.hints ?? []) {

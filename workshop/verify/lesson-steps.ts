@@ -1,6 +1,6 @@
 /**
  * Proves that a page and its suite agree on the order. For each step of required work, the reference solution is cut back to what the
- * page has asked for before that step. All earlier checks must pass, and the step itself must have one that fails. So
+ * page has asked for before that step. All earlier tests must pass, and the step itself must have one that fails. So
  * the first failure that a student sees needs nothing from further down the page.
  *
  * An export goes back to its skeleton if all its rules come later. For exports that span several steps,
@@ -13,12 +13,12 @@ import { readSpec, type Rule } from "../course/spec.ts"
 import { folder } from "../course/stages.ts"
 import { root } from "../lib/root.ts"
 import { parseMutants, type Edit } from "../suite/mutants.ts"
-import type { CheckInfo } from "../suite/protocol.ts"
+import type { TestInfo } from "../suite/protocol.ts"
 import { editsIn, type CodeSource } from "../run/code-source.ts"
 import { rulesOf } from "../run/compile/declared-exports.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 import {
-  checksOfRequiredWork,
+  testsOfRequiredWork,
   nameOfReferenceCopy,
   makeStudentTree,
   rulesOfRequiredWork,
@@ -80,27 +80,27 @@ export async function codeBefore(start: LessonStepStart): Promise<CodeSource> {
   return { tree, referenceProjects: [], fallbackScope: start.stage.n, edits: editsByPath }
 }
 
-export const isOfLessonStep = ({ stage, first }: LessonStepStart, check: CheckInfo): boolean =>
-  lessonStepOf(readSpec(stage), check) === first.step
+export const isOfLessonStep = ({ stage, first }: LessonStepStart, test: TestInfo): boolean =>
+  lessonStepOf(readSpec(stage), test) === first.step
 
-/** The checks of the earlier steps, and then those of this one. */
-export function checksUpTo(start: LessonStepStart, all: readonly CheckInfo[]): readonly CheckInfo[] {
+/** The tests of the earlier steps, and then those of this one. */
+export function testsUpTo(start: LessonStepStart, all: readonly TestInfo[]): readonly TestInfo[] {
   const spec = readSpec(start.stage)
-  return inPageOrder(spec, checksOfRequiredWork(start, all)).filter(
-    (check) => lessonStepOf(spec, check) <= start.first.step,
+  return inPageOrder(spec, testsOfRequiredWork(start, all)).filter(
+    (test) => lessonStepOf(spec, test) <= start.first.step,
   )
 }
 
-export function lessonStepProblems(start: LessonStepStart, checks: readonly CheckOutcome[]): readonly string[] {
+export function lessonStepProblems(start: LessonStepStart, tests: readonly CheckOutcome[]): readonly string[] {
   const { number, path: page } = start.first
   if (!start.edits) return [`${page}: the step that begins with rule ${number} is not in ${path}: add ${nameOf(start)}`]
 
-  const failed = checks.filter(({ failure }) => failure)
-  const early = failed.filter((check) => !isOfLessonStep(start, check))
+  const failed = tests.filter(({ failure }) => failure)
+  const early = failed.filter((test) => !isOfLessonStep(start, test))
   const why = `${page}: shown before rule ${number}, but cannot pass yet. Cite the later rule that it needs`
   const problems = early.map(({ id, failure }) => `${why}: ${id}: ${failure?.summary ?? ""}`)
 
   const failsInStep = failed.length > early.length
-  if (!failsInStep) problems.push(`${path}: no check notices what ${nameOf(start)} takes away`)
+  if (!failsInStep) problems.push(`${path}: no test notices what ${nameOf(start)} takes away`)
   return problems
 }

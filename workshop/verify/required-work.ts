@@ -1,6 +1,6 @@
 /**
  * Proves what a spec promises: that its required rules (the "required") can be finished without anything else, and that
- * later work cannot make their checks fail. In project 11, each chapter is required work of its own.
+ * later work cannot make their tests fail. In project 11, each chapter is required work of its own.
  */
 import { join } from "node:path"
 import { groupOf, splitRequired } from "../course/required.ts"
@@ -12,7 +12,7 @@ import { readSpec, type Rule } from "../course/spec.ts"
 import { folder, stages, type Stage } from "../course/stages.ts"
 import { root } from "../lib/root.ts"
 import { makeTree } from "../lib/trees.ts"
-import type { CheckInfo } from "../suite/protocol.ts"
+import type { TestInfo } from "../suite/protocol.ts"
 import type { CodeSource } from "../run/code-source.ts"
 import { exportsDeclaredBy, rulesOf, skeletonText, type DeclaredExport } from "../run/compile/declared-exports.ts"
 import { withProjectFallbacks } from "../run/project-fallbacks.ts"
@@ -35,30 +35,29 @@ export function rulesOfRequiredWork({ stage, chapter }: RequiredWork): readonly 
   return chapter === undefined ? required : required.filter(({ group }) => group === chapter)
 }
 
-/** The checks that the board counts as the required work of a student who has chosen this one. */
-export function checksOfRequiredWork(
+/** The tests that the board counts as the required work of a student who has chosen this one. */
+export function testsOfRequiredWork(
   { stage, chapter = "" }: RequiredWork,
-  all: readonly CheckInfo[],
-): readonly CheckInfo[] {
+  all: readonly TestInfo[],
+): readonly TestInfo[] {
   // `splitRequired` chooses the chapter with the best pass rate, so pretend that only this one passes.
-  const results = all.map((check) => ({ ...check, passed: groupOf(check) === chapter }))
+  const results = all.map((test) => ({ ...test, passed: groupOf(test) === chapter }))
   return splitRequired(readSpec(stage), results).required
 }
 
 /**
- * The required checks to run for a route (an order of the projects). The default route gets all of them. Another route
- * changes only which projects are ours, and one check of each group is enough to test that.
+ * The required tests to run for a route (an order of the projects). The default route gets all of them. Another route
+ * changes only which projects are ours, and one test of each group is enough to test that.
  */
-export function checksOnRoute(
+export function testsOnRoute(
   work: RequiredWork & { readonly route: Route },
-  all: readonly CheckInfo[],
-): readonly CheckInfo[] {
-  const checks = checksOfRequiredWork(work, all)
-  if (work.route === "whole") return checks
+  all: readonly TestInfo[],
+): readonly TestInfo[] {
+  const tests = testsOfRequiredWork(work, all)
+  if (work.route === "whole") return tests
 
-  const isFirstOfGroup = (check: CheckInfo): boolean =>
-    checks.find((other) => groupOf(other) === groupOf(check)) === check
-  return checks.filter(isFirstOfGroup)
+  const isFirstOfGroup = (test: TestInfo): boolean => tests.find((other) => groupOf(other) === groupOf(test)) === test
+  return tests.filter(isFirstOfGroup)
 }
 
 /**
@@ -76,7 +75,7 @@ export async function requiredAmongBrokenWork(work: RequiredWork & { readonly ro
     return declaredExport.isOptional || later.includes(stage) ? "broken" : "skeleton"
   })
 
-  // None of the other work has passed its checks, so our code should stand in for all of it.
+  // None of the other work has passed its tests, so our code should stand in for all of it.
   return await withProjectFallbacks({ tree, referenceProjects: [], fallbackScope: work.stage.n }, work.stage, {
     route,
     passing: () => [],

@@ -1,18 +1,18 @@
 /**
- * Proves that the safety checks limit the marks of the right planted bugs, and of no others. A project's mark is
- * limited if any of its safety checks fails: see `classroom/grade/safety.ts`.
+ * Proves that the safety tests limit the marks of the right planted bugs, and of no others. A project's mark is
+ * limited if any of its safety tests fails: see `classroom/grade/safety.ts`.
  */
 import { isSafetyId, showsDanger } from "../course/safety.ts"
 import type { Bug } from "../suite/mutants.ts"
 import type { CheckOutcome } from "../run/outcome.ts"
 
-/** Describes how the results of the safety checks contradict what `bugs.diff` says about a bug, as a clause. */
-export function safetyProblem({ unsafe, limitsMark }: Bug, checks: readonly CheckOutcome[]): string | undefined {
-  const safetyChecks = checks.filter((check) => isSafetyId(check.id))
-  if (safetyChecks.length === 0) return undefined // only projects 4 to 7 have them
+/** Describes how the results of the safety tests contradict what `bugs.diff` says about a bug, as a clause. */
+export function safetyProblem({ unsafe, limitsMark }: Bug, tests: readonly CheckOutcome[]): string | undefined {
+  const safetyTests = tests.filter((test) => isSafetyId(test.id))
+  if (safetyTests.length === 0) return undefined // only projects 4 to 7 have them
 
-  const danger = safetyChecks.find((check) => showsDanger(check.id, check.failure))
-  const failed = danger ?? safetyChecks.find(({ failure }) => failure)
+  const danger = safetyTests.find((test) => showsDanger(test.id, test.failure))
+  const failed = danger ?? safetyTests.find(({ failure }) => failure)
 
   const isMarkedDangerous = unsafe !== undefined || limitsMark?.startsWith("endangers data") === true
   if (isMarkedDangerous) {
@@ -22,7 +22,7 @@ export function safetyProblem({ unsafe, limitsMark }: Bug, checks: readonly Chec
 
   if (!failed) {
     if (limitsMark === undefined) return undefined
-    return `passes the safety checks: remove its line "# ${limitsMark}"`
+    return `passes the safety tests: remove its line "# ${limitsMark}"`
   }
 
   const isMarkedTooBroken = limitsMark !== undefined // the other labels were handled above

@@ -1,4 +1,4 @@
-import { check, group, holds, same } from "#suite"
+import { test, group, holds, same } from "#suite"
 import type { AppendEntries, RequestVote, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import { electionMs, TestServer, type Sent } from "./test-server.ts"
 
@@ -51,16 +51,16 @@ function confirmEntries(n1: TestServer): void {
   }
 }
 
-// A check never uses a server again once it has started the next. In a real run, each has its own process, so a server
+// A test never uses a server again once it has started the next. In a real run, each has its own process, so a server
 // may keep its state in variables of its module.
 group("7j", "Your own server", { points: 0 }, () => {
-  check("7j.1", [25], "a datagram is answered, and the new state is kept", ({ after }) => {
+  test("7j.1", [25], "a datagram is answered, and the new state is kept", ({ after }) => {
     const n1 = new TestServer(after)
     expectVote(n1.ask(requestVote("n2", 1)), true, "n2 asks n1 for a vote")
     expectVote(n1.ask(requestVote("n3", 1)), false, "n1 has voted for n2. Then n3 asks in the same term")
   })
 
-  check("7j.2", [26], "a new server that hears nothing starts an election", ({ after }) => {
+  test("7j.2", [26], "a new server that hears nothing starts an election", ({ after }) => {
     // Several times, since a delay from the wrong range may be right by chance.
     for (let start = 0; start < 20; start++) {
       const { at } = new TestServer(after).awaitElection()
@@ -68,7 +68,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     }
   })
 
-  check("7j.3", [27], "a follower that keeps hearing from its leader starts no election", ({ after }) => {
+  test("7j.3", [27], "a follower that keeps hearing from its leader starts no election", ({ after }) => {
     const n1 = new TestServer(after)
     const scenario = "n1 gets a heartbeat every second, and each time `step` returns `resetElectionTimer`"
 
@@ -83,7 +83,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     n1.awaitElection()
   })
 
-  check("7j.4", [26, 27], "each election timeout has a new random delay", ({ after }) => {
+  test("7j.4", [26, 27], "each election timeout has a new random delay", ({ after }) => {
     const n1 = new TestServer(after)
     const times = Array.from({ length: 30 }, () => n1.awaitElection().at)
     const delays = times.map((at, i) => Math.round(at - (times[i - 1] ?? 0)))
@@ -94,7 +94,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     holds(new Set(delays).size > 2, scenario, "random delays", `${delays.slice(0, 5).join(", ")}, … ms`)
   })
 
-  check("7j.5", [27], "a message resets the timer only if `step` says so", ({ after }) => {
+  test("7j.5", [27], "a message resets the timer only if `step` says so", ({ after }) => {
     const n1 = new TestServer(after)
     n1.ask(appendEntries(1, "one"))
     for (const term of [10, 20, 30, 40]) {
@@ -106,7 +106,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     holds(n1.sentToN2("RequestVote").length > 0, scenario, "that n1 starts an election", "none")
   })
 
-  check("7j.6", [28], "a leader sends a heartbeat every 500 ms", ({ after }) => {
+  test("7j.6", [28], "a leader sends a heartbeat every 500 ms", ({ after }) => {
     const n1 = new TestServer(after)
     n1.becomeLeader()
     const announcements = n1.sentToN2("AppendEntries").length
@@ -117,7 +117,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     holds(count >= 8 && count <= 13, "n1 leads for 5 seconds", "about 10 heartbeats to n2", String(count))
   })
 
-  check("7j.7", [26], "a leader that has to step down still has its election timer", ({ after }) => {
+  test("7j.7", [26], "a leader that has to step down still has its election timer", ({ after }) => {
     const n1 = new TestServer(after)
     n1.becomeLeader()
     n1.wait(electionMs.max)
@@ -126,7 +126,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     n1.awaitElection()
   })
 
-  check("7j.8", [29], "a follower prints what it applies, and refuses commands", ({ after }) => {
+  test("7j.8", [29], "a follower prints what it applies, and refuses commands", ({ after }) => {
     const n1 = new TestServer(after)
     n1.ask({ ...appendEntries(3, "one", "two", "three"), leaderCommit: 2 })
     same(
@@ -139,7 +139,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     same(n1.printed("refused").length, 1, 'propose("four") on a follower: printed lines that begin with `refused`')
   })
 
-  check("7j.9", [29], "a leader prints a command once it is committed, and not before", ({ after }) => {
+  test("7j.9", [29], "a leader prints a command once it is committed, and not before", ({ after }) => {
     const n1 = new TestServer(after)
     n1.becomeLeader()
     n1.propose("one")
@@ -149,7 +149,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     same(timesApplied(n1, "one"), 1, 'propose("one") on the leader, and n2 confirms it: `applied` lines for it')
   })
 
-  check("7j.10", [30, 31], "a term is saved before it is sent, and survives a kill", ({ after }) => {
+  test("7j.10", [30, 31], "a term is saved before it is sent, and survives a kill", ({ after }) => {
     const { files } = new TestServer(after).ask(appendEntries(5))
 
     const { term } = new TestServer(after, { files }).awaitElection().message
@@ -158,7 +158,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     same({ term }, { term: 6 }, scenario)
   })
 
-  check("7j.11", [30, 31], "a vote is saved before it is sent, and survives a kill", ({ after }) => {
+  test("7j.11", [30, 31], "a vote is saved before it is sent, and survives a kill", ({ after }) => {
     const n1 = new TestServer(after)
     n1.ask(appendEntries(5)) // so that only the vote changes next
     const vote = n1.ask(requestVote("n2", 5))
@@ -173,7 +173,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     expectVote(candidate.ask(requestVote("n3", 6)), false, stood)
   })
 
-  check("7j.12", [30, 31], "an entry is saved before it is confirmed, and survives a kill", ({ after }) => {
+  test("7j.12", [30, 31], "an entry is saved before it is confirmed, and survives a kill", ({ after }) => {
     const n1 = new TestServer(after)
     const cases = [
       { term: 1, command: "one", what: "its first entry" },
@@ -193,7 +193,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     }
   })
 
-  check("7j.13", [31], "a restarted leader is a follower, and applies its log from the start", ({ after }) => {
+  test("7j.13", [31], "a restarted leader is a follower, and applies its log from the start", ({ after }) => {
     const n1 = new TestServer(after)
     n1.ask({ ...appendEntries(1, "one"), leaderCommit: 1 })
     n1.becomeLeader()
@@ -210,7 +210,7 @@ group("7j", "Your own server", { points: 0 }, () => {
     same(appliedLines(restarted), ["applied 1 one"], scenario)
   })
 
-  check("7j.14", [30], "a command is saved before it is applied, even if nothing is sent", ({ after }) => {
+  test("7j.14", [30], "a command is saved before it is applied, even if nothing is sent", ({ after }) => {
     const ports = { n1: 4011 }
     const alone = new TestServer(after, { ports })
     alone.wait(electionMs.max)

@@ -1,5 +1,5 @@
 /**
- * Runs the student's own server as n1, with a socket and a clock that the check controls. Nothing here waits. A real
+ * Runs the student's own server as n1, with a socket and a clock that the test controls. Nothing here waits. A real
  * datagram would arrive too late to show whether the server had saved before it sent.
  */
 import { createHook } from "node:async_hooks"
@@ -169,7 +169,7 @@ function runCallbacks(scenario: string, body: () => unknown): void {
   }
 }
 
-/** Fails if `body` starts one of Node's timers. It also stops them, since they would fire during another check. */
+/** Fails if `body` starts one of Node's timers. It also stops them, since they would fire during another test. */
 function withoutRealTimers<T>(body: () => T): T {
   const timers: NodeJS.Timeout[] = []
   const hook = createHook({
@@ -188,7 +188,7 @@ function withoutRealTimers<T>(body: () => T): T {
 
   return fail(
     "broken",
-    "your server calls `setTimeout` or `setInterval`. Use `clock.every`, which the checks can move",
+    "your server calls `setTimeout` or `setInterval`. Use `clock.every`, which the tests can move",
     { rules: [26, 28] },
   )
 }

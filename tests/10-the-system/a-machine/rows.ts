@@ -3,7 +3,7 @@ import { Machine } from "../project.ts"
 import { parseRequest } from "../b-replica/rows.ts"
 
 /**
- * Defines checks that send requests to a new machine. `tests/01-kv-server/machine-rows.ts` explains the rows, and
+ * Defines tests that send requests to a new machine. `tests/01-kv-server/machine-rows.ts` explains the rows, and
  * `../b-replica/rows.ts` the requests, such as `1.2 INCR n`.
  */
 export const rows = machineRows(() => {

@@ -1,6 +1,6 @@
 // The notation of the rows is explained in `tests/01-kv-server/machine-rows.ts`,
 // and that of requests such as `1.2 INCR n` in `../b-replica/rows.ts`.
-import { check, forSeeds, group, holds, matches, same, show } from "#suite"
+import { test, forSeeds, group, holds, matches, same, show } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { Request, RespValue } from "../../../projects/10-the-system/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
@@ -82,7 +82,7 @@ function applyRandomEntries(machine: ComparedMachine, seed: number, count: numbe
 }
 
 group("10a", "The machine, with sessions", () => {
-  check("10a.2", [2], "sessions are named 1, 2, 3, …", () => {
+  test("10a.2", [2], "sessions are named 1, 2, 3, …", () => {
     const machine = new Machine()
     for (const name of ["1", "2", "3"]) {
       machine.expectReply(open, bulk(name), `session ${name} is opened`)
@@ -93,7 +93,7 @@ group("10a", "The machine, with sessions", () => {
     same(Object.keys(machine.state.sessions).toSorted(), ["1", "2", "3"], "three sessions were opened: their names")
   })
 
-  check("10a.3", [3], "in a session, a command with a new number is executed", () => {
+  test("10a.3", [3], "in a session, a command with a new number is executed", () => {
     const machine = machineWithSession()
     machine.expectReply(once("1", 1, "SET k v"), ok, "session 1, number 1: SET k v")
     machine.expectReply(once("1", 2, "GET k"), bulk("v"), "then number 2: GET k")
@@ -125,7 +125,7 @@ group("10a", "The machine, with sessions", () => {
            | 1.90 INCR n = 5 | 2.3 INCR n = 6
   `)
 
-  check("10a.24", [1, 3, 4], "any words reach the store unchanged, and any reply comes back unchanged", () => {
+  test("10a.24", [1, 3, 4], "any words reach the store unchanged, and any reply comes back unchanged", () => {
     const machine = machineWithSession()
     let sequence = 0
     for (const word of ["", " ", "0", "null", "a B\r\n\u00ff\u0000"]) {
@@ -155,7 +155,7 @@ group("10a", "The machine, with sessions", () => {
     }
   })
 
-  check("10a.26", [1, 3], "a command reaches project 1's `apply` unchanged, whatever bytes it contains", () => {
+  test("10a.26", [1, 3], "a command reaches project 1's `apply` unchanged, whatever bytes it contains", () => {
     const machine = machineWithSession()
     let sequence = 0
     const plainRequest = (name: string, ...args: string[]): Request => ({ type: "plain", command: { name, args } })
@@ -182,13 +182,13 @@ group("10a", "The machine, with sessions", () => {
     }
   })
 
-  check("10a.19", [5], "a command with a lower number changes nothing, and is not a use of its session", () => {
+  test("10a.19", [5], "a command with a lower number changes nothing, and is not a use of its session", () => {
     const machine = machineWithSession()
     machine.apply(once("1", 10, "INCR n"))
     requireRefusal(machine, once("1", 9, "INCR n"), "ERR", "session 1, number 10: INCR n; then number 9")
   })
 
-  check("10a.8", [6], "a command in an unknown session is rejected", () => {
+  test("10a.8", [6], "a command in an unknown session is rejected", () => {
     const machine = machineWithSession()
     for (const name of ["2", "0", "", "01", "x"]) {
       requireRefusal(
@@ -201,7 +201,7 @@ group("10a", "The machine, with sessions", () => {
     machine.expectReply(plain("GET n"), { type: "null" }, "GET n")
   })
 
-  check("10a.40", [6], "a client cannot use `constructor` or `__proto__`, which every object has, as a session", () => {
+  test("10a.40", [6], "a client cannot use `constructor` or `__proto__`, which every object has, as a session", () => {
     const machine = machineWithSession()
     for (const name of ["constructor", "__proto__", "toString"]) {
       const trap = `\`sessions[${show(name)}]\` finds an inherited property; \`Object.hasOwn\` does not`
@@ -215,7 +215,7 @@ group("10a", "The machine, with sessions", () => {
     machine.expectReply(plain("GET n"), { type: "null" }, "GET n")
   })
 
-  check("10a.10", [7], "with too many sessions, the least recently used one is evicted", { timeFactor: 5 }, () => {
+  test("10a.10", [7], "with too many sessions, the least recently used one is evicted", { timeFactor: 5 }, () => {
     const { maxSessions } = project
     same(maxSessions, 1000, "maxSessions")
 
@@ -238,7 +238,7 @@ group("10a", "The machine, with sessions", () => {
     machine.expectReply(once("1", 1, "INCR n"), integer(1), "session 1 still exists")
   })
 
-  check("10a.16", [7], "a repeated command counts as a use of its session", () => {
+  test("10a.16", [7], "a repeated command counts as a use of its session", () => {
     const machine = new Machine()
     for (const request of [open, open, once("1", 1, "INCR n"), once("2", 1, "INCR n")]) machine.apply(request)
     const scenario = "sessions 1 and 2 are used in turn; then session 1 again, with the same number"
@@ -249,7 +249,7 @@ group("10a", "The machine, with sessions", () => {
     holds(first > second, scenario, "a larger `used` in session 1 than in session 2", `${first} and ${second}`)
   })
 
-  check("10a.25", [2, 7, 9], "a session is not evicted by age alone, and the counters have no limit", () => {
+  test("10a.25", [2, 7, 9], "a session is not evicted by age alone, and the counters have no limit", () => {
     const machine = machineWithSession()
     machine.apply(once("1", 1, "INCR n"))
 
@@ -262,7 +262,7 @@ group("10a", "The machine, with sessions", () => {
     same(machine.state.applied, 2 * many + 2, `${scenario}; \`applied\` after two more entries`)
   })
 
-  check("10a.11", [8], "an entry that is not a request gets an error reply and changes nothing", () => {
+  test("10a.11", [8], "an entry that is not a request gets an error reply and changes nothing", () => {
     const machine = machineWithSession()
     machine.apply(plain("SET k v"))
     for (const json of [null, "SET k 1", "open", 7, true, [], ["SET", "k", "1"], {}, ...brokenRequests()]) {
@@ -271,7 +271,7 @@ group("10a", "The machine, with sessions", () => {
     machine.expectReply(plain("GET k"), bulk("v"), "GET k afterwards")
   })
 
-  check("10a.12", [2, 3, 9], "two servers that apply the same entries have identical states", () => {
+  test("10a.12", [2, 3, 9], "two servers that apply the same entries have identical states", () => {
     const lines = ["SET a 1", "INCR a", "DEL b", "CAS a 2 9", "KEYS *", "NOPE", "GET a"]
     const requests = Array.from({ length: 300 }, (_, i): Request => {
       const line = lines[i % lines.length] ?? ""
@@ -295,11 +295,11 @@ group("10a", "The machine, with sessions", () => {
     same(JSON.parse(json), one.state, "the state after a round trip through JSON")
   })
 
-  check("10a.13", [9], "`applied` counts every entry", () => {
+  test("10a.13", [9], "`applied` counts every entry", () => {
     requireEachCounted([plain("SET k v"), plain("GET k"), plain("GET k"), plain("NOPE")])
   })
 
-  check("10a.41", [4, 6, 9], "`applied` also counts the entries of sessions, whatever their result", () => {
+  test("10a.41", [4, 6, 9], "`applied` also counts the entries of sessions, whatever their result", () => {
     const repeated = once("1", 1, "INCR n")
     requireEachCounted([plain("GET k"), open, repeated, repeated, once("9", 1, "GET k"), plain("NOPE")])
   })
@@ -313,7 +313,7 @@ group("10a", "The machine, with sessions", () => {
     }
   }
 
-  check("10a.17", [45], "a long reply is not stored; its command is rerun", () => {
+  test("10a.17", [45], "a long reply is not stored; its command is rerun", () => {
     const x = "x".repeat(750)
     const y = "y".repeat(750)
     const keys = Array.from({ length: 150 }, (_, i) => String(1e9 + i))
@@ -354,7 +354,7 @@ group("10a", "The machine, with sessions", () => {
     requireNotStored(machine, "in a session, an unknown command with a name of 1,500 bytes")
   })
 
-  check("10a.20", [45], "a command that is rerun sees the current store, and does not change it", () => {
+  test("10a.20", [45], "a command that is rerun sees the current store, and does not change it", () => {
     const machine = machineWithSession()
     const x = "x".repeat(1_500)
     const y = "y".repeat(1_500)
@@ -371,14 +371,14 @@ group("10a", "The machine, with sessions", () => {
     }
   })
 
-  check("10a.21", [4, 45], "a reply of 700 bytes is still stored", () => {
+  test("10a.21", [4, 45], "a reply of 700 bytes is still stored", () => {
     const machine = machineWithSession()
     const value = "v".repeat(700)
     for (const request of [plain(`SET k ${value}`), once("1", 1, "GET k"), plain("DEL k")]) machine.apply(request)
     machine.expectReply(once("1", 1, "GET k"), bulk(value), "number 1: GET k, with 700 bytes; DEL k; number 1 again")
   })
 
-  check(
+  test(
     "10a.22",
     [1, 2, 3, 4, 5, 6, 7, 8, 9, 45],
     "random entries give the replies and sessions that the rules say",
@@ -387,7 +387,7 @@ group("10a", "The machine, with sessions", () => {
     },
   )
 
-  check("10a.23", [2, 6, 7, 9], "with random entries, the right sessions are evicted", { timeFactor: 5 }, () => {
+  test("10a.23", [2, 6, 7, 9], "with random entries, the right sessions are evicted", { timeFactor: 5 }, () => {
     forSeeds(1, 1, (seed) => {
       const machine = new ComparedMachine()
       applyRandomEntries(machine, seed, 50)

@@ -1,5 +1,5 @@
 // The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
-import { check, forSeeds, group, same } from "#suite"
+import { test, forSeeds, group, same } from "#suite"
 import type { Message, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, Request } from "../../../projects/10-the-system/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
@@ -13,16 +13,16 @@ import { parseInput } from "./rows.ts"
 
 group("10b", "The replica", { timeFactor: 5 }, () => {
   const rules = [11, 12, 13, 14, 15, 16, 17, 18, 19, 20]
-  check("10b.15", rules, "in random runs, every input has the outputs that the rules require", () => {
+  test("10b.15", rules, "in random runs, every input has the outputs that the rules require", () => {
     compareWithModel({ firstSeed: 1, count: 12, hasSessions: false })
   })
 
-  // This is a separate check because sessions are added only in step 3 of the spec.
-  check("10b.30", [2, 3, 12, 13, 18], "in random runs, requests of sessions take the same path as all others", () => {
+  // This is a separate test because sessions are added only in step 3 of the spec.
+  test("10b.30", [2, 3, 12, 13, 18], "in random runs, requests of sessions take the same path as all others", () => {
     compareWithModel({ firstSeed: 13, count: 4, hasSessions: true })
   })
 
-  check("10b.23", [47], "in random runs, a batch has the same results as its inputs one by one", () => {
+  test("10b.23", [47], "in random runs, a batch has the same results as its inputs one by one", () => {
     forSeeds(1, 8, (seed) => {
       const run = new RandomRun(seed, true)
       const startReplica = (id: ServerId) => project.startReplica<string>(server(id, { voters: run.ids }))
@@ -45,7 +45,7 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
     })
   })
 
-  check("10b.25", [47], "in any role, any two kinds of input have the same results together as one by one", () => {
+  test("10b.25", [47], "in any role, any two kinds of input have the same results together as one by one", () => {
     const kinds = [
       "a: 1.1 INCR n and b: 1.1 INCR n and c: open and d: open and e: GET n and f: GET n",
       "w gives up and z gives up and a gives up",

@@ -1,5 +1,5 @@
 // The notation of the rows and inputs is explained in `./rows.ts`.
-import { check, exactly, group, matches, same, show } from "#suite"
+import { test, exactly, group, matches, same, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Input, Output, Replica, Request, RespValue } from "../../../projects/10-the-system/contract.ts"
 import { accepted, appendEntries, leader, logOf, requestVote, sent, sentOf, server } from "../../raft/build.ts"
@@ -73,7 +73,7 @@ function replicate(n1: Server, n2: Server, requests: number): void {
 }
 
 group("10b", "The replica", () => {
-  check("10b.1", [11], "a replica starts with the given node, nothing applied, and no waiting clients", () => {
+  test("10b.1", [11], "a replica starts with the given node, nothing applied, and no waiting clients", () => {
     const saved = { currentTerm: 4, votedFor: "n1", log: logOf(1, 4) }
     for (const node of [server("n2", saved), server("n2", { ...saved, leader: "n1" }), leader("n1", saved)]) {
       const replica = project.startReplica(node)
@@ -164,7 +164,7 @@ group("10b", "The replica", () => {
       leader, log 1 1 1 1, matchIndex n2=2 n3=1 | success false | matchIndex n2=0 n3=1
   `)
 
-  check("10b.7", [14], "MOVED has exactly the leader's address, with brackets for IPv6", () => {
+  test("10b.7", [14], "MOVED has exactly the leader's address, with brackets for IPv6", () => {
     const away = { raft: { host: "::1", port: 1 }, client: { host: "2001:db8::7", port: 99 } }
     const replica = project.startReplica<string>(server("n2", { currentTerm: 3, leader: "n3" }))
     const request = { type: "request", client: "a", request: plain("GET k") } as const
@@ -195,7 +195,7 @@ group("10b", "The replica", () => {
     }
   })
 
-  check("10b.20", [13, 17], "a client may be any value, and only the same value is the same client", () => {
+  test("10b.20", [13, 17], "a client may be any value, and only the same value is the same client", () => {
     const clients: readonly unknown[] = [0, "0", "", false, { id: 1 }, { id: 1 }]
     const requests = clients.map((client) => ({ type: "request", client, request: plain("INCR n") }) as const)
 
@@ -217,7 +217,7 @@ group("10b", "The replica", () => {
     }
   })
 
-  check("10b.21", [12, 13, 18], "any number of clients may wait, and one input may answer them all", () => {
+  test("10b.21", [12, 13, 18], "any number of clients may wait, and one input may answer them all", () => {
     const count = 1_100
     const entries = Array.from({ length: count - 1 }, () => ({ term: 1, command: jsonOf(plain("INCR n")) }))
     const waiting = entries.map((_, i) => ({ index: i + 1, term: 1, proposal: i + 1 }))
@@ -235,7 +235,7 @@ group("10b", "The replica", () => {
     }
   })
 
-  check("10b.12", [18], "followers apply the same entries and do not reply to clients", () => {
+  test("10b.12", [18], "followers apply the same entries and do not reply to clients", () => {
     const n1 = new Server(leader("n1"))
     const n2 = new Server(server("n2", { currentTerm: 1, leader: "n1" }))
     const lines = ["INCR n", "INCR n", "NOPE", "SET k v"]
@@ -248,7 +248,7 @@ group("10b", "The replica", () => {
     same(repliesOf(n2), [], "n2's replies")
   })
 
-  check("10b.17", [47], "inputs that arrive together are handled in order; the only save comes first", () => {
+  test("10b.17", [47], "inputs that arrive together are handled in order; the only save comes first", () => {
     const start = project.startReplica<string>(leader("n1"))
     const setRequest = (client: string): Input<string> => ({
       type: "request",
@@ -278,7 +278,7 @@ group("10b", "The replica", () => {
     same(afterStaleReply.outputs.length, 0, "a stale reply arrives: the outputs")
   })
 
-  check("10b.22", [47], "a long batch loses no request, and its entries are sent at once", () => {
+  test("10b.22", [47], "a long batch loses no request, and its entries are sent at once", () => {
     const inputs = Array.from(
       { length: 300 },
       (_, client) => ({ type: "request", client, request: plain("INCR n") }) as const,
@@ -304,7 +304,7 @@ group("10b", "The replica", () => {
     )
   })
 
-  check("10b.18", [50], "a follower that comes back with less than it acknowledged gets the entries again", () => {
+  test("10b.18", [50], "a follower that comes back with less than it acknowledged gets the entries again", () => {
     const n1 = new Server(serverOf("leader, log 5 5 5, commitIndex 3, matchIndex n2=3 n3=3"))
     const retries = sentOf(n1.handleText(["success false"]), "AppendEntries", "n2")
     const goesBack = retries.some(({ prevLogIndex }) => prevLogIndex < 3)
@@ -326,7 +326,7 @@ group("10b", "The replica", () => {
     }
   })
 
-  check("10b.14", [20], "all of Raft's messages are sent, and the timer is restarted", () => {
+  test("10b.14", [20], "all of Raft's messages are sent, and the timer is restarted", () => {
     const n1 = new Server(server("n1"))
     const outputs = n1.handle({ type: "electionTimeout" })
     const asked = sent(outputs).map(({ type, to }) => `${type} to ${to}`)

@@ -1,5 +1,5 @@
 /**
- * The notation for checks of a replica. A row is: a server | inputs | the expected result | more inputs | …
+ * The notation for tests of a replica. A row is: a server | inputs | the expected result | more inputs | …
  * Headings, servers, their fields and Raft's events are written as in `tests/raft/rows.ts`.
  *
  *     10b.3 [13] a request gets its reply when its entry is applied
@@ -33,12 +33,12 @@ import { appendEntries, leader } from "../../raft/build.ts"
 import { formatValue } from "../../01-kv-server/machine-rows.ts"
 import { eventOf, natural, phrasesOf, positionOf } from "../../raft/notation.ts"
 import { claimOf } from "../../raft/claims.ts"
-import { checksOf, withCells } from "../../raft/rows.ts"
+import { testsOf, withCells } from "../../raft/rows.ts"
 import { once, open, plain } from "../project.ts"
 
-/** Returns a function that defines checks from rows. `start` creates the server in a row's first cell. */
+/** Returns a function that defines tests from rows. `start` creates the server in a row's first cell. */
 export const replicaRows = (start: (text: string) => RowServer) =>
-  checksOf(
+  testsOf(
     withCells(([text = "", ...cells]) => {
       const server = start(text)
       let scenario = text

@@ -1,5 +1,5 @@
-/** The journal's format is the student's choice, so these checks change the lines that it has written. */
-import { check, CheckFailure, group, holds, rethrow, same, show } from "#suite"
+/** The journal's format is the student's choice, so these tests change the lines that it has written. */
+import { test, TestFailure, group, holds, rethrow, same, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import { server } from "../../raft/build.ts"
 import type { Disk } from "../disk/disk.ts"
@@ -59,7 +59,7 @@ function openDamaged(text: string, lines: LineRange | null, scenario: string): R
   try {
     return openIn(disk.open(), "n1", voters).node
   } catch (failure) {
-    if (!(failure instanceof CheckFailure)) throw failure
+    if (!(failure instanceof TestFailure)) throw failure
     const { kind, summary } = failure.failure
     holds(kind !== "shape", scenario, "an error", `a result: ${summary}`)
     if (kind !== "threw" || !(failure.cause instanceof Error)) return rethrow(failure, scenario)
@@ -151,7 +151,7 @@ function tryParseJson(line: string): unknown {
 }
 
 group("10c", "The journal", { timeFactor: 3 }, () => {
-  check("10c.9", [25], "a line that is not in the journal's format is an error; the file is left unchanged", () => {
+  test("10c.9", [25], "a line that is not in the journal's format is an error; the file is left unchanged", () => {
     const lines = linesOf(textAfter(fullSave + 1))
     for (const at of [0, lines.length - 3, lines.length - 1]) {
       const line = lines[at] ?? ""
@@ -172,7 +172,7 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
     requireHarmless(openDamaged("some other file", null, scenario), server("n1", { voters }), scenario)
   })
 
-  check("10c.21", [25], "a line with a missing field or an impossible value is an error", () => {
+  test("10c.21", [25], "a line with a missing field or an impossible value is an error", () => {
     forEachLine((line, open) => {
       const json = tryParseJson(line)
       const variants = json === undefined ? [] : spoiled(json)
@@ -191,7 +191,7 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
     })
   })
 
-  check("10c.22", [25], "a line whose entries do not fit onto the log is an error", () => {
+  test("10c.22", [25], "a line whose entries do not fit onto the log is an error", () => {
     forEachLine((line, open) => {
       for (const { replacedBy } of numbersIn(line)) {
         // Another number may give another valid line. If two numbers give the same node, one of them was out of range.
@@ -211,12 +211,12 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
 
   const withNames = crashesOf(states.slice(0, 4), { zeros: false, names: true })
 
-  check("10c.11", [48], "a new journal's name is fsynced to disk, not only its contents", () => {
+  test("10c.11", [48], "a new journal's name is fsynced to disk, not only its contents", () => {
     withNames.afterEachSave("the power fails")
     withNames.crashInFirstOpen()
   })
 
-  check("10c.23", [48], "after a process is killed, no later crash loses what the next process has read", () => {
+  test("10c.23", [48], "after a process is killed, no later crash loses what the next process has read", () => {
     withNames.killThenCrash()
   })
 })

@@ -1,5 +1,5 @@
 import { setTimeout as wait } from "node:timers/promises"
-import { awaiting, check, group, holds, same, show, turns } from "#suite"
+import { awaiting, test, group, holds, same, show, turns } from "#suite"
 import { leader } from "../../raft/build.ts"
 import {
   relaxedTiming,
@@ -19,7 +19,7 @@ import { request, Wire } from "../sockets/resp.ts"
 const showsLeaderChange = (reply: string): boolean => /^-(UNKNOWN|TRYAGAIN|MOVED|CLUSTERDOWN)/.test(reply)
 
 group("10d", "The server", { timeFactor: 4 }, () => {
-  check("10d.1", [26], "three servers elect a leader, and a client gets replies", async ({ after }) => {
+  test("10d.1", [26], "three servers elect a leader, and a client gets replies", async ({ after }) => {
     const test = await TestCluster.start(after)
     const wire = await test.connect(await test.leader())
     same(await wire.command("SET", "k", "v"), "+OK\r\n", "SET k v at the leader")
@@ -35,13 +35,13 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     holds(!wrong.startsWith("-ERR unknown command"), "SESSION CLOSE", "the error from `toRequest`", show(wrong))
   })
 
-  check("10d.2", [26], "replies are in command order, however many commands are sent at once", async ({ after }) => {
+  test("10d.2", [26], "replies are in command order, however many commands are sent at once", async ({ after }) => {
     const test = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 10_000 })
     const counts = Array.from({ length: 40 }, (_, i) => i + 1)
     const expected = counts.flatMap((i) => (i % 10 === 0 ? [`:${i}\r\n`, "+PONG\r\n"] : [`:${i}\r\n`]))
 
     let tries = 0
-    // On a busy machine, the leader may change midway. If so, the old leader replies with errors and the check retries.
+    // On a busy machine, the leader may change midway. If so, the old leader replies with errors and the test retries.
     const got = await pollFor("replies from one leader", async () => {
       tries++
       const increment = request("INCR", `n${tries}`)
@@ -55,7 +55,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     same(got, expected, "40 INCRs and a PING after every tenth, sent at once: the replies")
   })
 
-  check("10d.3", [14, 27], "a follower redirects clients to the leader and replies to PING", async ({ after }) => {
+  test("10d.3", [14, 27], "a follower redirects clients to the leader and replies to PING", async ({ after }) => {
     const test = await TestCluster.start(after)
     const leader = await test.leader()
     const wire = await test.connect(await test.follower())
@@ -73,7 +73,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     same(await wire.command("ECHO", "hello"), "$5\r\nhello\r\n", "ECHO hello at a follower")
   })
 
-  check("10d.4", [15, 27], "a lone server has no known leader but replies to PING", async ({ after }) => {
+  test("10d.4", [15, 27], "a lone server has no known leader but replies to PING", async ({ after }) => {
     const cluster = await freeAddresses(3)
     await startFirst(after, { cluster })
     const wire = await Wire.open(cluster.n1?.client.port ?? 0, after)
@@ -82,7 +82,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     requirePrefix(down, "-CLUSTERDOWN ", "one of three servers is running; SET k v")
   })
 
-  check("10d.5", [28], "when the leader stops, a new one is elected and no write is lost", async ({ after }) => {
+  test("10d.5", [28], "when the leader stops, a new one is elected and no write is lost", async ({ after }) => {
     const test = await TestCluster.start(after)
     const first = await test.leader()
     const wire = await test.connect(first)
@@ -102,7 +102,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     })
   })
 
-  check("10d.6", [22, 28], "after all servers restart, acknowledged writes are still there", async ({ after }) => {
+  test("10d.6", [22, 28], "after all servers restart, acknowledged writes are still there", async ({ after }) => {
     const test = await TestCluster.start(after)
     const wire = await test.connect(await test.leader())
     for (let i = 1; i <= 20; i++) same(await wire.command("INCR", "n"), `:${i}\r\n`, `INCR n, number ${i}`)
@@ -115,7 +115,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     same(await later.command("INCR", "n"), ":21\r\n", "the next INCR after 20 INCRs and a restart of all servers")
   })
 
-  check("10d.8", [30], "a paused leader is replaced, and becomes a follower when resumed", async ({ after }) => {
+  test("10d.8", [30], "a paused leader is replaced, and becomes a follower when resumed", async ({ after }) => {
     const test = await TestCluster.start(after)
     const first = await test.leader()
     const before = (await fetchStatus(test, first)).currentTerm
@@ -144,7 +144,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     requirePrefix(late, "-", "INCR n, sent to the paused leader, which is then resumed")
   })
 
-  check("10d.9", [30], "after a stepdown, a new term starts and the service continues", async ({ after }) => {
+  test("10d.9", [30], "after a stepdown, a new term starts and the service continues", async ({ after }) => {
     const test = await TestCluster.start(after)
     const first = await test.leader()
     const before = (await fetchStatus(test, first)).currentTerm
@@ -163,7 +163,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     holds(answer.includes(follower), "RAFT stepdown, at a follower", "a reply that names the follower", show(answer))
   })
 
-  check("10d.10", [31], "without a majority, a client gets UNKNOWN when `timeoutMs` runs out", async ({ after }) => {
+  test("10d.10", [31], "without a majority, a client gets UNKNOWN when `timeoutMs` runs out", async ({ after }) => {
     const test = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 150 })
     const leader = await test.leader()
     const wire = await test.connect(leader)
@@ -181,7 +181,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     )
   })
 
-  check("10d.11", [26], "a client that does not speak RESP gets an error; others are unaffected", async ({ after }) => {
+  test("10d.11", [26], "a client that does not speak RESP gets an error; others are unaffected", async ({ after }) => {
     const test = await TestCluster.start(after)
     const leader = await test.leader()
 
@@ -203,7 +203,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     same(await wire.command("GET", "k"), "$1\r\nv\r\n", "GET k after that")
   })
 
-  check("10d.12", [32], "close ends pending requests, frees both ports, and can be called twice", async ({ after }) => {
+  test("10d.12", [32], "close ends pending requests, frees both ports, and can be called twice", async ({ after }) => {
     const test = await TestCluster.start(after)
     const leader = await test.leader()
     const others = test.ids.filter((id) => id !== leader)
@@ -234,7 +234,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     same(await awaiting("`ended`", server.ended), null, "the result of `ended` after a server is closed")
   })
 
-  check(
+  test(
     "10d.33",
     [32, 43],
     "a server whose disk fails shuts itself down, and `ended` has the error",
@@ -261,7 +261,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     },
   )
 
-  check("10d.34", [26], "a server uses the timing that it is given, and defaults for the rest", async ({ after }) => {
+  test("10d.34", [26], "a server uses the timing that it is given, and defaults for the rest", async ({ after }) => {
     const withLongTimeout = await TestCluster.start(after, 1, { election: [600_000, 700_000] })
     const spread = await TestCluster.start(after, 1, { election: [1, 2e9] })
     const usual = await TestCluster.start(after, 1, { timeoutMs: 30_000 })
@@ -289,7 +289,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     )
   })
 
-  check("10d.18", [43], "writes that could not be saved are not acknowledged", async ({ after }) => {
+  test("10d.18", [43], "writes that could not be saved are not acknowledged", async ({ after }) => {
     const writeWithFullFollowers = async () => {
       const { test, diskOf } = await startOnDisks(after, { ...relaxedTiming, timeoutMs: 1_500 })
       const leader = await test.leader()
@@ -301,7 +301,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     }
 
     let attempt = await writeWithFullFollowers()
-    // On a busy machine, another server may be the leader by now. If so, no save was attempted, so the check retries.
+    // On a busy machine, another server may be the leader by now. If so, no save was attempted, so the test retries.
     for (let i = 0; i < 3 && /^-(MOVED|CLUSTERDOWN)/.test(attempt.reply); i++) attempt = await writeWithFullFollowers()
 
     const { test, diskOf, leader, reply } = attempt
@@ -314,12 +314,12 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     holds(!last.startsWith("+"), `${scenario}; then the leader's disk also fills up`, "an error", show(last))
   })
 
-  check("10d.19", [26, 44], "a leader with hundreds of pending writes answers them all", async ({ after }) => {
+  test("10d.19", [26, 44], "a leader with hundreds of pending writes answers them all", async ({ after }) => {
     const test = await TestCluster.start(after, 3, { ...relaxedTiming, timeoutMs: 30_000 })
     const expected = Array.from({ length: 200 }, (_, i) => `:${i + 1}\r\n`)
 
     let tries = 0
-    // On a busy machine, the leader may change. If so, the check retries.
+    // On a busy machine, the leader may change. If so, the test retries.
     const got = await pollFor("replies from one leader", async () => {
       const wire = await test.connect(await test.leader())
       tries++
@@ -330,7 +330,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     same(got, expected, "200 INCRs sent at once: the replies")
   })
 
-  check("10d.20", [47], "hundreds of writes that arrive together need far fewer saves", async ({ after }) => {
+  test("10d.20", [47], "hundreds of writes that arrive together need far fewer saves", async ({ after }) => {
     // If `handleAll` is not written, say so here. Inside a server, it would only look like a closed port.
     project.handleAll(addresses, project.startReplica<string>(leader("n1")), [])
     if (!(await passesInputsTogether(after))) return
@@ -348,7 +348,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     holds(saves <= 100, "300 INCRs sent at once to a three-server cluster", "at most 100 saves in total", String(saves))
   })
 
-  check("10d.15", [26], "a client that half-closes its connection gets all its replies", async ({ after }) => {
+  test("10d.15", [26], "a client that half-closes its connection gets all its replies", async ({ after }) => {
     const test = await TestCluster.start(after)
     const wire = await test.connect(await test.leader())
     wire.send(request("SET", "k", "v") + request("INCR", "n") + request("GET", "k"))

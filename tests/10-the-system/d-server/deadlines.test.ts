@@ -1,10 +1,10 @@
 // The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
 import { setTimeout as wait } from "node:timers/promises"
-import { check, group, holds, same, turns } from "#suite"
+import { test, group, holds, same, turns } from "#suite"
 import { WatchedEngine } from "./watched-engine.ts"
 
 /**
- * Some checks must act before a deadline passes. If a busy machine makes them late, they pass without having seen
+ * Some tests must act before a deadline passes. If a busy machine makes them late, they pass without having seen
  * anything. So they are repeated with twice the `timeoutMs` until they are in time, four times in all at most.
  *
  * @param attempt  throws if the engine is wrong, and otherwise returns whether it was in time
@@ -21,7 +21,7 @@ function blockEventLoop(milliseconds: number): void {
 }
 
 group("10d", "The server", { timeFactor: 4 }, () => {
-  check("10d.28", [31], "a request is given up when its own `timeoutMs` has run out", async ({ after }) => {
+  test("10d.28", [31], "a request is given up when its own `timeoutMs` has run out", async ({ after }) => {
     await untilInTime(60, async (timeoutMs) => {
       const watched = new WatchedEngine(after, { timeoutMs })
       const askedAt = new Map<string, number>()
@@ -66,7 +66,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     })
   })
 
-  check("10d.29", [30, 31], "a giveUp waits during a pause, and does not overtake its request", async ({ after }) => {
+  test("10d.29", [30, 31], "a giveUp waits during a pause, and does not overtake its request", async ({ after }) => {
     const run = async (timeoutMs: number, count: number, pauses: "before" | "after" | "never"): Promise<boolean> => {
       const watched = new WatchedEngine(after, { timeoutMs })
       watched.actions.push(`the timeout is ${timeoutMs} ms`)

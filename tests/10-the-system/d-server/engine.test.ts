@@ -1,6 +1,6 @@
 // The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
 import { setTimeout as wait } from "node:timers/promises"
-import { check, group, holds, isEqual, matches, same } from "#suite"
+import { test, group, holds, isEqual, matches, same } from "#suite"
 import { plain } from "../project.ts"
 import { performAction, sequences, trySequences, inputTypes } from "./action-sequences.ts"
 import { settle, WatchedEngine, type CounterOutput } from "./watched-engine.ts"
@@ -14,9 +14,9 @@ function reactTo(watched: WatchedEngine, trigger: string, body: () => void): voi
   }
 }
 
-// These checks need no sockets. Their weight makes them run before those that wait for whole servers.
+// These tests need no sockets. Their weight makes them run before those that wait for whole servers.
 group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
-  check(
+  test(
     "10d.23",
     [26],
     "the engine queues its inputs, and passes each to handleAll once, in order",
@@ -60,7 +60,7 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
     },
   )
 
-  check("10d.24", [26], "an input that arrives while outputs are being executed is queued too", async ({ after }) => {
+  test("10d.24", [26], "an input that arrives while outputs are being executed is queued too", async ({ after }) => {
     for (const trigger of ["save 0 to 1", "send m1", "reply a OK"]) {
       for (const add of ["put", "request"] as const) {
         const watched = new WatchedEngine(after)
@@ -72,7 +72,7 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
     }
   })
 
-  check("10d.25", [20, 26, 43], "the engine executes every output, in the order given", async ({ after }) => {
+  test("10d.25", [20, 26, 43], "the engine executes every output, in the order given", async ({ after }) => {
     const more: readonly CounterOutput[] = [{ type: "resetElectionTimer" }, { type: "send", message: "m" }]
     const events = ["save 0 to 1", "reply a OK", "restart electionTimeout", "send m"]
     // Each order lists positions in `events`. A leader may send entries before it saves them, so the save is not always
@@ -101,7 +101,7 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
     }
   })
 
-  check(
+  test(
     "10d.21",
     [26, 30, 44],
     "Raft's inputs come before waiting requests; the event loop keeps running",
@@ -149,7 +149,7 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
     },
   )
 
-  check(
+  test(
     "10d.26",
     [26, 44],
     "`isBusy` holds back only requests, and only until the next heartbeat",
@@ -181,12 +181,12 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
     },
   )
 
-  check("10d.27", [30], "a paused engine only queues; a resumed one continues, with its timers", async ({ after }) => {
+  test("10d.27", [30], "a paused engine only queues; a resumed one continues, with its timers", async ({ after }) => {
     const alone = sequences(["put", "request", "pause", "run"], 3).filter((actions) => actions.includes("pause"))
     await trySequences(after, [...sequences(["inputs", "pause", "resume", "run"]), ...alone])
   })
 
-  check("10d.30", [26, 32], "close is final, and every client gets exactly one reply", async ({ after }) => {
+  test("10d.30", [26, 32], "close is final, and every client gets exactly one reply", async ({ after }) => {
     const all = sequences(["inputs", "pause", "resume", "run", "close"])
     const withClose = all.filter((actions) => actions.includes("close"))
     await trySequences(after, withClose)
@@ -216,7 +216,7 @@ group("10d", "The server", { timeFactor: 4, weight: 1 }, () => {
     }
   })
 
-  check(
+  test(
     "10d.32",
     [32, 43],
     "if handleAll or save throws, the engine closes and acknowledges nothing",

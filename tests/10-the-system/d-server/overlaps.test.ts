@@ -1,7 +1,7 @@
 /** A pause, `close` or a failing save begins while the engine is in the middle of something else (ADR 35). */
 // The names of inputs and events, such as `slow-a` and `reply a OK`, are explained in `./watched-engine.ts`.
 import { setTimeout as wait } from "node:timers/promises"
-import { check, group, holds, same, type After } from "#suite"
+import { test, group, holds, same, type After } from "#suite"
 import { settle, WatchedEngine } from "./watched-engine.ts"
 
 /** Creates an engine, and calls `interrupt` while the engine is in the middle of something. */
@@ -74,18 +74,18 @@ async function interruptAll(after: After, interrupt: (watched: WatchedEngine) =>
 }
 
 group("10d", "The server", { timeFactor: 4 }, () => {
-  check("10d.47", [26, 30, 31], "a pause loses nothing, whatever the engine was doing", async ({ after }) => {
+  test("10d.47", [26, 30, 31], "a pause loses nothing, whatever the engine was doing", async ({ after }) => {
     const [first] = await interruptAll(after, (watched) => watched.pause())
     const count = (start: string) => first?.executed.filter((event) => event.startsWith(start)).length
     const scenario = `${first?.scenario}; the outputs of each batch begin with a save and end with a message`
     same(count("send last"), count("save"), `${scenario}\nhow many of these messages were sent`)
   })
 
-  check("10d.48", [26, 30, 31, 32], "close answers every client, whatever the engine was doing", async ({ after }) => {
+  test("10d.48", [26, 30, 31, 32], "close answers every client, whatever the engine was doing", async ({ after }) => {
     await interruptAll(after, (watched) => watched.close())
   })
 
-  check("10d.31", [30, 32], "a closed engine leaves no timer that keeps the process alive", async ({ after }) => {
+  test("10d.31", [30, 32], "a closed engine leaves no timer that keeps the process alive", async ({ after }) => {
     const timers = (): number => process.getActiveResourcesInfo().filter((name) => name === "Timeout").length
     for (const isPaused of [false, true]) {
       const before = timers()
@@ -110,7 +110,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     }
   })
 
-  check(
+  test(
     "10d.49",
     [26, 30, 31, 32, 43],
     "a save that fails leaves no client waiting, whatever the engine was doing",

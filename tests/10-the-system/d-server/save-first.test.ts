@@ -1,5 +1,5 @@
 /** Rule 43 on a whole server. The suite plays the other server, and makes the disk fail just before a reply is due. */
-import { check, group, same, turns, until, type After } from "#suite"
+import { test, group, same, turns, until, type After } from "#suite"
 import type { Message, Ping } from "../../../projects/03-planning/contract.ts"
 import type { Timing } from "../../../projects/10-the-system/contract.ts"
 import { frame, FrameReceiver, portOf, RawSender } from "../../03-planning/wire.ts"
@@ -45,11 +45,11 @@ async function startPair(after: After, election: Timing["election"]) {
   return { disk, send, received, has, requireSilence }
 }
 
-/** An election timeout that does not fire during a check. */
+/** An election timeout that does not fire during a test. */
 const never = [600_000, 700_000] as const
 
 group("10d", "The server", { timeFactor: 4 }, () => {
-  check("10d.44", [43], "a whole server sends no vote and no success that it could not save", async ({ after }) => {
+  test("10d.44", [43], "a whole server sends no vote and no success that it could not save", async ({ after }) => {
     const entry = appendEntries(leader("n2", { currentTerm: 5, log: logOf(5) }), "n1", 0)
     const cases = [
       { message: requestVote("n2", "n1", 5), reply: "RequestVoteResponse", what: "n2 asks for its vote in that term" },

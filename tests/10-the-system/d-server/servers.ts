@@ -14,7 +14,7 @@ export async function fetchStatus(test: TestCluster, id: string): Promise<Status
   return JSON.parse(await test.console(id, "status")) as Status
 }
 
-/** Starts the first server of a cluster (a single-server one by default). The server is closed when the check ends. */
+/** Starts the first server of a cluster (a single-server one by default). The server is closed when the test ends. */
 export async function startFirst(
   after: After,
   overrides: Partial<ServerOptions> = {},

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from "node:timers/promises"
 import * as z from "zod"
-import { awaiting, check, group, holds, rejects, rethrow, same, show } from "#suite"
+import { awaiting, test, group, holds, rejects, rethrow, same, show } from "#suite"
 import type { ServerOptions } from "../../../projects/10-the-system/contract.ts"
 import { listen } from "../../01-kv-server/sockets.ts"
 import { tempFolder, freeAddresses, pollFor } from "../sockets/cluster.ts"
@@ -14,7 +14,7 @@ const statusShape = z.object({ currentTerm: z.number(), role: z.string() })
 const diskWith = (text: string): Disk => new Disk(new Map([[fileName, Buffer.from(text)]]))
 
 group("10d", "The server", { timeFactor: 4 }, () => {
-  check("10d.13", [46], "a server that cannot start says why, and leaves nothing in use", async ({ after }) => {
+  test("10d.13", [46], "a server that cannot start says why, and leaves nothing in use", async ({ after }) => {
     const cluster = await freeAddresses(1)
     const options = { cluster, data: tempFolder(after), timing: { election: [5, 10] } as const }
     const failedStarts: { readonly scenario: string; readonly disk: Disk; readonly changes: number }[] = []
@@ -74,7 +74,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     }
   })
 
-  check("10d.39", [46], "if a part fails to start, startWith says why and closes the others", async ({ after }) => {
+  test("10d.39", [46], "if a part fails to start, startWith says why and closes the others", async ({ after }) => {
     const cluster = await freeAddresses(1)
     const seen: string[] = []
     const unknown = "startWith with the id n7, which is not in the cluster"
@@ -98,7 +98,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     }
   })
 
-  check("10d.41", [25], "a server with a damaged journal says where it is, even if it is new", async ({ after }) => {
+  test("10d.41", [25], "a server with a damaged journal says where it is, even if it is new", async ({ after }) => {
     const data = tempFolder(after)
     for (const isNew of [true, false]) {
       const starting = startFirst(after, { data, isNew }, diskWith("#\n").open())
@@ -106,7 +106,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     }
   })
 
-  check("10d.43", [28, 43], "the last of five servers, alone, saves its terms and does not lead", async ({ after }) => {
+  test("10d.43", [28, 43], "the last of five servers, alone, saves its terms and does not lead", async ({ after }) => {
     const cluster = await freeAddresses(5)
     const disk = new Disk()
     const { commands } = await startFirst(after, { cluster, id: "n5", timing: { election: [5, 10] } }, disk.open())
@@ -124,7 +124,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     holds(isSaved, `${scenario}; the power fails`, "that term and its vote on disk", show(saved))
   })
 
-  check("10d.42", [26], "no message reaches `parts.receive` before there is an engine", async ({ after }) => {
+  test("10d.42", [26], "no message reaches `parts.receive` before there is an engine", async ({ after }) => {
     await startFirst(after) // if the server is not written, say so first
     const cluster = await freeAddresses(2)
     const n1 = await startParts(after, cluster, "n1")
@@ -136,7 +136,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     same(early, [], "startWith; messages arrive before the promise from `parts.start` has resolved: the wrong calls")
   })
 
-  check(
+  test(
     "10d.45",
     [32],
     "an engine that breaks while the server is starting leaves nothing in use",
@@ -158,7 +158,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     },
   )
 
-  check("10d.46", [32], "a server ends, and releases its lock, even if closing its disk throws", async ({ after }) => {
+  test("10d.46", [32], "a server ends, and releases its lock, even if closing its disk throws", async ({ after }) => {
     await startFirst(after) // if the server is not written, say so first
     const { server, calls } = await startParts(after, await freeAddresses(1), "n1", { fails: "close throws" })
     const scenario = 'startWith; the server is closed, and the disk\'s `close` throws (the message is "no luck")'
@@ -175,7 +175,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     holds(String(cause).includes("disk full"), `${twice}: the result of \`ended\``, "the first error", show(cause))
   })
 
-  check(
+  test(
     "10d.40",
     [32],
     "whatever `onBroken` is given, the server closes its parts before `ended` resolves",

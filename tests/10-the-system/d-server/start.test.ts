@@ -1,6 +1,6 @@
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { check, group, holds, matches, rejects, same, show } from "#suite"
+import { test, group, holds, matches, rejects, same, show } from "#suite"
 import { server } from "../../raft/build.ts"
 import { relaxedTiming, tempFolder, freeAddresses, pollUntil, TestCluster } from "../sockets/cluster.ts"
 import { Disk } from "../disk/disk.ts"
@@ -10,11 +10,11 @@ import { project } from "../project.ts"
 import { requirePrefix, startAndClose, startFirst, fetchStatus } from "./servers.ts"
 import { request, Wire } from "../sockets/resp.ts"
 
-/** Timing for a server that starts no election, and so saves nothing, during a check. */
+/** Timing for a server that starts no election, and so saves nothing, during a test. */
 const noElections = { election: [600_000, 700_000] } as const
 
 group("10d", "The server", { timeFactor: 4 }, () => {
-  check(
+  test(
     "10d.35",
     [27, 29],
     "even a paused server answers PING, ECHO, CLUSTER and RAFT, and nothing else",
@@ -51,7 +51,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     },
   )
 
-  check("10d.17", [27], "an oversized command is rejected, even if its arguments are empty", async ({ after }) => {
+  test("10d.17", [27], "an oversized command is rejected, even if its arguments are empty", async ({ after }) => {
     const test = await TestCluster.start(after, 1, { ...relaxedTiming, election: [10, 20] })
     const wire = await test.connect(await test.leader())
     const longValue = ["SET", "k", "v".repeat(20_000)]
@@ -65,7 +65,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     same(await wire.command("PING"), "+PONG\r\n", "PING after these commands")
   })
 
-  check("10d.7", [29], "RAFT commands are handled by the console", async ({ after }) => {
+  test("10d.7", [29], "RAFT commands are handled by the console", async ({ after }) => {
     const test = await TestCluster.start(after)
     const leader = await test.leader()
     same(await test.console(leader, "leader"), leader, "RAFT leader, at the leader")
@@ -98,7 +98,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     same(missing, [], "names missing from a server's `commands`")
   })
 
-  check("10d.14", [41], "a second server on the same journal fails to start and changes nothing", async ({ after }) => {
+  test("10d.14", [41], "a second server on the same journal fails to start and changes nothing", async ({ after }) => {
     const data = tempFolder(after)
     const first = await startFirst(after, { cluster: await freeAddresses(3), data, timing: noElections })
     const journal = join(data, "n1.journal")
@@ -117,7 +117,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     await startFirst(after, { cluster: await freeAddresses(3), data })
   })
 
-  check("10d.16", [42], "a server that has lost its journal does not start; a new server does", async ({ after }) => {
+  test("10d.16", [42], "a server that has lost its journal does not start; a new server does", async ({ after }) => {
     const options = { cluster: await freeAddresses(1), id: "n1", data: tempFolder(after), timing: noElections }
     const journal = join(options.data, "n1.journal")
     const requireRefusal = async (state: string): Promise<void> => {
@@ -140,7 +140,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     await requireRefusal("n1's journal is cut off after three bytes, so nothing is left of it")
   })
 
-  check("10d.37", [42], "`isNew` does not erase a journal that is there", async ({ after }) => {
+  test("10d.37", [42], "`isNew` does not erase a journal that is there", async ({ after }) => {
     const test = await TestCluster.start(after, 1, { election: [10, 20] })
     for (const expected of [":1\r\n", ":2\r\n"]) {
       const wire = await test.connect(await test.leader())
@@ -161,7 +161,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     }
   })
 
-  check("10d.38", [42], "a journal with only a term, or a vote, is neither lost nor changed", async ({ after }) => {
+  test("10d.38", [42], "a journal with only a term, or a vote, is neither lost nor changed", async ({ after }) => {
     const options = { cluster: await freeAddresses(3), data: tempFolder(after), timing: noElections }
     const cases = [
       { saved: { currentTerm: 1 }, isNew: false },
@@ -179,7 +179,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     }
   })
 
-  check("10d.22", [49], "a server says what it drops from the end of its journal", async ({ after }) => {
+  test("10d.22", [49], "a server says what it drops from the end of its journal", async ({ after }) => {
     const lines: string[] = []
     const options = {
       cluster: await freeAddresses(3),
@@ -218,7 +218,7 @@ group("10d", "The server", { timeFactor: 4 }, () => {
     }
   })
 
-  check("10d.36", [27, 29], "startWith uses the parts that it is given", async ({ after }) => {
+  test("10d.36", [27, 29], "startWith uses the parts that it is given", async ({ after }) => {
     const cluster = await freeAddresses(2)
     const n1 = await startParts(after, cluster, "n1")
     const n2 = await startParts(after, cluster, "n2")

@@ -28,7 +28,7 @@ export type CounterOutput = Output<WaitingClient, Counter["node"], string>
  * broken disk.
  */
 export class WatchedEngine {
-  /** What the check has done, for messages. */
+  /** What the test has done, for messages. */
   readonly actions: string[] = []
   /** The inputs that `handleAll` has received, by name. */
   readonly handled: string[] = []

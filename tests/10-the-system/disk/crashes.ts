@@ -226,7 +226,7 @@ export class Crashes<S extends TermAndVote> {
    * failure.
    */
   killThenCrash(): void {
-    const check = (files: Files, body: (disk: Disk) => void, allowed: readonly S[], what: string): void => {
+    const test = (files: Files, body: (disk: Disk) => void, allowed: readonly S[], what: string): void => {
       for (const { disk, when } of this.#stopBeforeEachChange(files, body)) {
         disk.keepPowerOn()
         const scenario = `${what}; the process is killed ${when}; the next process reads a state`
@@ -236,9 +236,9 @@ export class Crashes<S extends TermAndVote> {
       }
     }
 
-    check(new Map(), this.#store.open, this.#store.states.slice(0, 1), "an empty folder is opened")
+    test(new Map(), this.#store.open, this.#store.states.slice(0, 1), "an empty folder is opened")
     for (const { before, after, count } of this.saves) {
-      check(this.filesAfter(count - 1), this.saveOn(before, after), [before, after], `save ${count} of the sequence`)
+      test(this.filesAfter(count - 1), this.saveOn(before, after), [before, after], `save ${count} of the sequence`)
     }
   }
 

@@ -32,7 +32,7 @@ const noBytes = new Uint8Array()
 
 /**
  * An in-memory folder that loses unsynced data, as a disk does when the power fails. It may lose recent changes to
- * any file (or just part of a change) and recent changes to file names. A check can stop a process just before any
+ * any file (or just part of a change) and recent changes to file names. A test can stop a process just before any
  * change.
  */
 export class Disk {

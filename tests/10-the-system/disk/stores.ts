@@ -1,4 +1,4 @@
-/** What the checks of the journal (project 10) and of the storage (project 11) share, besides `Disk` and `Crashes`. */
+/** What the tests of the journal (project 10) and of the storage (project 11) share, besides `Disk` and `Crashes`. */
 import { holds } from "#suite"
 import type { Json, Log } from "../../../projects/03-planning/contract.ts"
 import type { Disk, Hazards } from "./disk.ts"

@@ -1,6 +1,6 @@
 // The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
 import { setTimeout as wait } from "node:timers/promises"
-import { awaiting, check, group, holds, matches, rejects, same, show, until, type After } from "#suite"
+import { awaiting, test, group, holds, matches, rejects, same, show, until, type After } from "#suite"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import {
   connectClient,
@@ -35,7 +35,7 @@ async function sendMany(after: After): Promise<void> {
 }
 
 /**
- * The options of a check that calls `sendMany`. On Windows, the shortest pause is 16 ms, so that takes five seconds.
+ * The options of a test that calls `sendMany`. On Windows, the shortest pause is 16 ms, so that takes five seconds.
  */
 const countsTries = { timeFactor: 4 }
 
@@ -44,7 +44,7 @@ const sessionPosition = 2
 const numberPosition = 3
 
 group("10e", "The client", () => {
-  check("10e.1", [35, 37], "all commands share one session and have increasing numbers", async ({ after }) => {
+  test("10e.1", [35, 37], "all commands share one session and have increasing numbers", async ({ after }) => {
     const server = await startLeader(after, () => "+OK\r\n")
     const client = connectClient(after, { addresses: [server.address] })
     for (const line of everyCommand) matches(await awaiting("a command", client.command(...line.split(" "))), ok, line)
@@ -60,7 +60,7 @@ group("10e", "The client", () => {
     holds(isIncreasing, `${everyCommand.length} commands`, "positive, increasing numbers", numbers.join(", "))
   })
 
-  check("10e.2", [36, 39], "without a session, commands and replies are passed on unchanged", async ({ after }) => {
+  test("10e.2", [36, 39], "without a session, commands and replies are passed on unchanged", async ({ after }) => {
     const server = await ScriptedServer.start(after, replyInOrder("$1\r\nv\r\n", "-ERR no such thing\r\n", "$-1\r\n"))
     const client = connectClient(after, { addresses: [server.address], once: false })
 
@@ -74,7 +74,7 @@ group("10e", "The client", () => {
     same(commandsSentTo(server), ["GET k", "NOPE", "GET x"], "the commands sent")
   })
 
-  check("10e.3", [33], "the client follows MOVED, even to an address it was not given", async ({ after }) => {
+  test("10e.3", [33], "the client follows MOVED, even to an address it was not given", async ({ after }) => {
     const leader = await startLeader(after, () => ":1\r\n")
     const follower = await ScriptedServer.start(after, () => `-MOVED 0 127.0.0.1:${leader.address.port}\r\n`)
     const client = connectClient(after, { addresses: [follower.address] })
@@ -84,7 +84,7 @@ group("10e", "The client", () => {
     same(follower.received.length, 1, "two commands: how many times the follower was asked")
   })
 
-  check("10e.29", [33], "after MOVED, the client goes straight to that address", async ({ after }) => {
+  test("10e.29", [33], "after MOVED, the client goes straight to that address", async ({ after }) => {
     const leader = await startLeader(after, () => ":1\r\n")
     const start = () => ScriptedServer.start(after, () => moved(leader.address))
     const followers = [await start(), await start(), await start()]
@@ -99,7 +99,7 @@ group("10e", "The client", () => {
     }
   })
 
-  check("10e.4", [33, 34], "the client skips servers that are down or have no known leader", async ({ after }) => {
+  test("10e.4", [33, 34], "the client skips servers that are down or have no known leader", async ({ after }) => {
     const dead = await freePort()
     const lost = await ScriptedServer.start(after, () => "-CLUSTERDOWN no leader\r\n")
     const leader = await startLeader(after, () => ":1\r\n")
@@ -113,7 +113,7 @@ group("10e", "The client", () => {
     )
   })
 
-  check("10e.5", [34], "clients retry after CLUSTERDOWN and TRYAGAIN, even without a session", async ({ after }) => {
+  test("10e.5", [34], "clients retry after CLUSTERDOWN and TRYAGAIN, even without a session", async ({ after }) => {
     for (const once of [true, false]) {
       const script = replyInOrder("-CLUSTERDOWN wait\r\n", "-TRYAGAIN overwritten\r\n", ":5\r\n")
       const server = await startLeader(after, script)
@@ -126,7 +126,7 @@ group("10e", "The client", () => {
     }
   })
 
-  check(
+  test(
     "10e.6",
     [34],
     "on a timeout, a command that was not executed rejects with NotDone",
@@ -145,7 +145,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check(
+  test(
     "10e.7",
     [34],
     "the client pauses between attempts if servers redirect to each other",
@@ -176,7 +176,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check("10e.8", [35], "in a session, the client retries a lost command with the same number", async ({ after }) => {
+  test("10e.8", [35], "in a session, the client retries a lost command with the same number", async ({ after }) => {
     const server = await startLeader(after, replyInOrder("hang up", "-UNKNOWN not in time\r\n", ":1\r\n", ":2\r\n"))
     const client = connectClient(after, { addresses: [server.address] })
     matches(await increment(client), integer(1), "the server hangs up, then replies UNKNOWN, then 1: INCR n")
@@ -190,7 +190,7 @@ group("10e", "The client", () => {
     holds(nextCommand !== first, asked.join("\n"), "a different number for the next command", "the same")
   })
 
-  check("10e.9", [36], "without a session, a lost reply causes OutcomeUnknown, not a retry", async ({ after }) => {
+  test("10e.9", [36], "without a session, a lost reply causes OutcomeUnknown, not a retry", async ({ after }) => {
     for (const lost of ["hang up", "-UNKNOWN not in time\r\n"]) {
       const server = await ScriptedServer.start(after, replyInOrder(...everyCommand.map(() => lost), ":1\r\n"))
       const client = connectClient(after, { addresses: [server.address], once: false })
@@ -202,7 +202,7 @@ group("10e", "The client", () => {
     }
   })
 
-  check(
+  test(
     "10e.10",
     [34, 35],
     "on a timeout, a command that may have run rejects with OutcomeUnknown",
@@ -233,7 +233,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check(
+  test(
     "10e.11",
     [35, 38],
     "NOSESSION causes OutcomeUnknown; the next command opens a new session",
@@ -264,7 +264,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check("10e.12", [37], "the client sends one command at a time, in the order given", async ({ after }) => {
+  test("10e.12", [37], "the client sends one command at a time, in the order given", async ({ after }) => {
     let inFlight = 0
     let maxInFlight = 0
     const server = await startLeader(after, () => {
@@ -283,7 +283,7 @@ group("10e", "The client", () => {
     same(maxInFlight, 1, "the maximum number of commands in flight at once")
   })
 
-  check("10e.13", [39], "close ends every connection; later commands are rejected", async ({ after }) => {
+  test("10e.13", [39], "close ends every connection; later commands are rejected", async ({ after }) => {
     for (const once of [true, false]) {
       const server = await startLeader(after, () => "+OK\r\n")
       const client = connectClient(after, { addresses: [server.address], once })
@@ -295,7 +295,7 @@ group("10e", "The client", () => {
     }
   })
 
-  check("10e.32", [34, 39], "a command that `close` ends while its session is opened is NotDone", async ({ after }) => {
+  test("10e.32", [34, 39], "a command that `close` ends while its session is opened is NotDone", async ({ after }) => {
     const server = await ScriptedServer.start(after, () => "silence")
     const client = connectClient(after, { addresses: [server.address] })
     const outcome = outcomeOf(client.command("INCR", "n"))
@@ -306,7 +306,7 @@ group("10e", "The client", () => {
     same(await awaiting("INCR n to reject", outcome), "NotDone", "INCR n; SESSION OPEN gets no reply; close")
   })
 
-  check("10e.14", [28, 33, 35, 40], "a counter stays exact as leaders change", { timeFactor: 5 }, async ({ after }) => {
+  test("10e.14", [28, 33, 35, 40], "a counter stays exact as leaders change", { timeFactor: 5 }, async ({ after }) => {
     const test = await TestCluster.start(after)
     const { addresses } = test
     const clients = [0, 1, 2].map((i) =>

@@ -1,5 +1,5 @@
 // The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
-import { awaiting, check, countConnections, group, holds, matches, rejects, same, show, turns, until } from "#suite"
+import { awaiting, test, countConnections, group, holds, matches, rejects, same, show, turns, until } from "#suite"
 import type { RespValue } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import { array, nothing, simple } from "../../01-kv-server/project.ts"
@@ -49,7 +49,7 @@ function requireNumbers(sent: readonly string[], scenario: string): void {
 }
 
 group("10e", "The client", () => {
-  check(
+  test(
     "10e.16",
     [33, 34, 35, 36, 37],
     "after any two failures, a command is resent if that is safe",
@@ -96,7 +96,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check("10e.17", [33, 34], "the client keeps finding the leader as it moves among the servers", async ({ after }) => {
+  test("10e.17", [33, 34], "the client keeps finding the leader as it moves among the servers", async ({ after }) => {
     for (const once of [true, false]) {
       let leader = 0
       const leading = withSessions(() => ":1\r\n")
@@ -112,7 +112,7 @@ group("10e", "The client", () => {
     }
   })
 
-  check(
+  test(
     "10e.18",
     [33, 34],
     "the client follows several redirects, and survives one to a dead server",
@@ -129,7 +129,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check("10e.19", [34], "the client retries until a server starts to listen", async ({ after }) => {
+  test("10e.19", [34], "the client retries until a server starts to listen", async ({ after }) => {
     for (const once of [true, false]) {
       const address = await deadAddress()
       const attempts = countConnections(after, address.port)
@@ -146,7 +146,7 @@ group("10e", "The client", () => {
     }
   })
 
-  check(
+  test(
     "10e.20",
     [34, 35, 37],
     "SESSION OPEN is retried too; if it fails, the command is NotDone",
@@ -177,7 +177,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check(
+  test(
     "10e.21",
     [34],
     "when all servers are gone, the error says whether this command may have run",
@@ -213,7 +213,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check(
+  test(
     "10e.22",
     [37],
     "after a command fails, the next has the same session and a larger number",
@@ -241,7 +241,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check(
+  test(
     "10e.23",
     [38],
     "after NOSESSION, the command is not resent, and waiting commands use a new session",
@@ -264,7 +264,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check(
+  test(
     "10e.33",
     [38],
     "an evicted session is not used again, even if no new one can be opened at first",
@@ -287,7 +287,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check(
+  test(
     "10e.24",
     [39],
     "any other reply is the result, even if it looks like one that means more",
@@ -329,7 +329,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check("10e.25", [39], "`close` ends unfinished commands, and nothing is sent afterwards", async ({ after }) => {
+  test("10e.25", [39], "`close` ends unfinished commands, and nothing is sent afterwards", async ({ after }) => {
     for (const last of ["silence", "-UNKNOWN not in time\r\n"]) {
       const leader = await startLeader(after, () => last)
       const follower = await ScriptedServer.start(after, () => moved(leader.address))

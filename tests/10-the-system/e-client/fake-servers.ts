@@ -1,5 +1,5 @@
-/** What the checks of the client share: clients, and fake servers that fail in every way that the rules mention. */
-import { awaiting, CheckFailure, holds, type After } from "#suite"
+/** What the tests of the client share: clients, and fake servers that fail in every way that the rules mention. */
+import { awaiting, TestFailure, holds, type After } from "#suite"
 import type { Address, ClusterClient, ClusterClientOptions } from "../../../projects/10-the-system/contract.ts"
 import { project } from "../project.ts"
 import { ScriptedServer, type Script } from "../sockets/resp.ts"
@@ -20,7 +20,7 @@ export const increment = (client: ClusterClient) => awaiting("the reply to INCR 
  * class.
  */
 export function errorNameOf(error: unknown): string {
-  if (error instanceof CheckFailure || !(error instanceof Error)) throw error
+  if (error instanceof TestFailure || !(error instanceof Error)) throw error
   return error.name === "Error" ? error.constructor.name.replace(/\d+$/, "") : error.name
 }
 
@@ -71,7 +71,7 @@ export const failures = [
 
 /**
  * On a busy machine, a short `timeoutMs` may run out before a scenario has reached its point. `attempt` then returns
- * what happened instead, and is repeated with twice the timeout. Otherwise it returns null. The check fails at 1.6
+ * what happened instead, and is repeated with twice the timeout. Otherwise it returns null. The test fails at 1.6
  * seconds, or later if this process has missed many ticks of a timer, which shows that it was held up.
  */
 export async function withLongEnoughTimeout(
@@ -93,5 +93,5 @@ export async function withLongEnoughTimeout(
   }
 }
 
-/** The options of a check that calls `withLongEnoughTimeout`. */
+/** The options of a test that calls `withLongEnoughTimeout`. */
 export const mayRepeat = { timeFactor: 4 }

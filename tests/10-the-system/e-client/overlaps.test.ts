@@ -1,6 +1,6 @@
 /** Another command, or `close`, arrives at each stage of a command (ADR 35). */
 // The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
-import { awaiting, check, group, same, type After } from "#suite"
+import { awaiting, test, group, same, type After } from "#suite"
 import { connectClient, commandsSentTo, isSessionOpen, noLeader, outcomeOf, withSessions } from "./fake-servers.ts"
 import { inVirtualTime, type VirtualTime } from "./virtual-time.ts"
 import { ScriptedServer } from "../sockets/resp.ts"
@@ -92,7 +92,7 @@ async function reachStage(
 }
 
 group("10e", "The client", { timeFactor: 3 }, () => {
-  check("10e.35", [34, 35, 37], "a command waits for its turn, whatever the one before it is doing", ({ after }) =>
+  test("10e.35", [34, 35, 37], "a command waits for its turn, whatever the one before it is doing", ({ after }) =>
     inVirtualTime(after, async (time) => {
       for (const stage of stages) {
         // After a command has succeeded, the session is open already.
@@ -113,7 +113,7 @@ group("10e", "The client", { timeFactor: 3 }, () => {
     }),
   )
 
-  check("10e.36", [34, 35, 39], "`close` ends a command, whatever it is doing", ({ after }) =>
+  test("10e.36", [34, 35, 39], "`close` ends a command, whatever it is doing", ({ after }) =>
     inVirtualTime(after, async (time) => {
       for (const stage of stages) {
         const { server, close, finish } = await reachStage(after, time, stage)

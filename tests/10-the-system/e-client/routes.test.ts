@@ -1,5 +1,5 @@
 // The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
-import { awaiting, check, group, matches, same } from "#suite"
+import { awaiting, test, group, matches, same } from "#suite"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import { secondHost } from "../../01-kv-server/sockets.ts"
 import { error } from "../../01-kv-server/store-model.ts"
@@ -28,7 +28,7 @@ async function similarAddresses() {
 }
 
 group("10e", "The client", () => {
-  check("10e.30", [33, 34], "the client tells servers apart by host and port, and forgets none", async ({ after }) => {
+  test("10e.30", [33, 34], "the client tells servers apart by host and port, and forgets none", async ({ after }) => {
     // The client starts with the first `given` addresses. `once` is its option to use a session, and so to resend.
     const run = async (given: number, once: boolean): Promise<void> => {
       const addresses = await similarAddresses()
@@ -74,7 +74,7 @@ group("10e", "The client", () => {
     await Promise.all([run(3, true), run(1, true), run(1, false)])
   })
 
-  check("10e.34", [51], "the client gets past servers that redirect to a leader that is gone", async ({ after }) => {
+  test("10e.34", [51], "the client gets past servers that redirect to a leader that is gone", async ({ after }) => {
     const run = async (roles: readonly string[]): Promise<void> => {
       const gone = { host: "127.0.0.1", port: await freePort() }
       const start = async (role: string) => {

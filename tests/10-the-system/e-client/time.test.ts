@@ -1,6 +1,6 @@
 /** The client's pauses and deadlines. They are measured in virtual time, so a busy machine changes nothing. */
 // The scripts of the fake servers are explained at `Script` in `../sockets/resp.ts`.
-import { awaiting, check, countConnections, group, holds, hurryTimers, same, type After } from "#suite"
+import { awaiting, test, countConnections, group, holds, hurryTimers, same, type After } from "#suite"
 import type { Address, ClusterClient, ClusterClientOptions } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import {
@@ -128,7 +128,7 @@ async function requireRetryElsewhere(after: After, time: VirtualTime, { what, ju
 }
 
 group("10e", "The client", () => {
-  check("10e.26", [34], "`timeoutMs` starts when a command's turn comes", mayRepeat, async ({ after }) => {
+  test("10e.26", [34], "`timeoutMs` starts when a command's turn comes", mayRepeat, async ({ after }) => {
     const scenario = "INCR a and INCR b at once; a gets no reply; b gets CLUSTERDOWN, then 1"
     await withLongEnoughTimeout(scenario, "a result for b", async (timeoutMs) => {
       const second = replyInOrder(noLeader, ":1\r\n")
@@ -139,7 +139,7 @@ group("10e", "The client", () => {
     })
   })
 
-  check(
+  test(
     "10e.27",
     [34, 35],
     "whatever fails, the pauses increase, until `timeoutMs` runs out",
@@ -200,7 +200,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check(
+  test(
     "10e.15",
     [35, 36],
     "after a second without a reply, a session goes on at the next server",
@@ -226,7 +226,7 @@ group("10e", "The client", () => {
       }),
   )
 
-  check(
+  test(
     "10e.31",
     [33, 34],
     "only `timeoutMs` limits the number of attempts and redirects",
@@ -254,7 +254,7 @@ group("10e", "The client", () => {
     },
   )
 
-  check("10e.28", [34], "the default `timeoutMs` is ten seconds", async ({ after }) => {
+  test("10e.28", [34], "the default `timeoutMs` is ten seconds", async ({ after }) => {
     const date = Date.now
     const precise = performance.now.bind(performance)
     after(() => {
@@ -280,7 +280,7 @@ group("10e", "The client", () => {
     }
 
     const scenario = (seconds: number) =>
-      `no \`timeoutMs\` is given; INCR n gets CLUSTERDOWN for ${seconds} seconds (the check moves the clock)`
+      `no \`timeoutMs\` is given; INCR n gets CLUSTERDOWN for ${seconds} seconds (the test moves the clock)`
 
     const start = date()
     const early = await outcomeAfter(8_000, {})

@@ -21,9 +21,9 @@ interface HeldTimer {
 }
 
 export async function inVirtualTime(after: After, body: (time: VirtualTime) => Promise<void>): Promise<void> {
-  await turn() // the timer that limits the check starts after its first `await`, and must stay in real time
+  await turn() // the timer that limits the test starts after its first `await`, and must stay in real time
   const time = new VirtualTime()
-  after(() => time.end()) // in case the check is interrupted
+  after(() => time.end()) // in case the test is interrupted
   await body(time).finally(() => time.end())
 }
 

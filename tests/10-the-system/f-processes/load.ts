@@ -8,14 +8,14 @@ import { project } from "../project.ts"
 const usualPause = 50
 
 /**
- * Clients that send commands until `stopAndCheck` is called. They do not pause while a check is waiting for their
+ * Clients that send commands until `stopAndCheck` is called. They do not pause while a test is waiting for their
  * replies.
  */
 export class SuiteLoad {
   readonly #load: Load
 
   /**
-   * @param after  registers clean-up for the end of the check
+   * @param after  registers clean-up for the end of the test
    * @param connect  creates the clients (default: the student's `connectCluster`)
    */
   constructor(

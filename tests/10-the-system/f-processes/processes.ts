@@ -48,7 +48,7 @@ export function requireWritten(lines: readonly string[]): void {
   if (unwritten !== undefined) fail("not-written", unwritten.trim())
 }
 
-/** Waits for a promise. A `ClusterViolation` becomes a check failure. */
+/** Waits for a promise. A `ClusterViolation` becomes a test failure. */
 export async function awaitOrFail<T>(what: string, promise: Promise<T>, scenario?: string): Promise<T> {
   try {
     return await awaiting(what, promise)

@@ -1,4 +1,4 @@
-import { check, group, holds, same, show, type After } from "#suite"
+import { test, group, holds, same, show, type After } from "#suite"
 import type { LocalCluster } from "../../../workshop/raft/cluster/local-cluster.ts"
 import { pollFor } from "../sockets/cluster.ts"
 import { SuiteLoad } from "./load.ts"
@@ -6,7 +6,7 @@ import { awaitOrFail, leaderOf, prepare, requireWritten, start, startProcesses }
 import { request, Wire } from "../sockets/resp.ts"
 
 group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms: true }, () => {
-  check("10f.1", [26, 28, 32], "three processes start, respond, exit on `quit`, and restart", async ({ after }) => {
+  test("10f.1", [26, 28, 32], "three processes start, respond, exit on `quit`, and restart", async ({ after }) => {
     const cluster = await startProcesses(after)
     const write = await askLeader(after, cluster, ["SET", "k", "v"])
     same(write.reply, "+OK\r\n", "three processes; SET k v at the leader")
@@ -20,7 +20,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     same(read.reply, "$1\r\nv\r\n", "all three restart; GET k")
   })
 
-  check("10f.2", [46], "a server that is not in the cluster exits with code 2 and says why", async ({ after }) => {
+  test("10f.2", [46], "a server that is not in the cluster exits with code 2 and says why", async ({ after }) => {
     const cluster = await prepare(after)
     await start(cluster, ["n2"], "--new") // a program that never starts must not pass
 
@@ -33,7 +33,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     holds(output.includes("n9"), "the output for --id n9, which is not in the cluster", "a mention of n9", show(output))
   })
 
-  check("10f.3", [40], "nothing is lost or run twice after kill -9 on a leader and a follower", async ({ after }) => {
+  test("10f.3", [40], "nothing is lost or run twice after kill -9 on a leader and a follower", async ({ after }) => {
     const cluster = await startProcesses(after)
     const load = new SuiteLoad(after, cluster.addresses)
     await load.waitForReplies(50)
@@ -53,7 +53,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     await load.stopAndCheck(`the leader and then a follower are killed under load and restarted`)
   })
 
-  check("10f.4", [28, 40], "all servers are killed at once, under load, and recover", async ({ after }) => {
+  test("10f.4", [28, 40], "all servers are killed at once, under load, and recover", async ({ after }) => {
     const cluster = await startProcesses(after)
     const load = new SuiteLoad(after, cluster.addresses)
     await load.waitForReplies(60)
@@ -64,7 +64,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     await load.stopAndCheck("all three servers are killed at once under load and then restarted")
   })
 
-  check("10f.5", [40], "the leader is paused for a while and then resumed", async ({ after }) => {
+  test("10f.5", [40], "the leader is paused for a while and then resumed", async ({ after }) => {
     const cluster = await startProcesses(after)
     const load = new SuiteLoad(after, cluster.addresses)
     await load.waitForReplies(30)
@@ -78,7 +78,7 @@ group("10f", "Three processes", { timeFactor: 4, expensive: true, startsPrograms
     await load.stopAndCheck("the leader is paused until another is elected, then resumed")
   })
 
-  check("10f.6", [13, 40], "a leader cut off from the others sends no stale replies", async ({ after }) => {
+  test("10f.6", [13, 40], "a leader cut off from the others sends no stale replies", async ({ after }) => {
     const cluster = await startProcesses(after, { canBePartitioned: true })
     const load = new SuiteLoad(after, cluster.addresses)
     await load.waitForReplies(30)

@@ -16,7 +16,7 @@ import { Wire } from "./resp.ts"
  */
 const parent = process.env.TMPDIR === undefined && existsSync("/dev/shm") ? "/dev/shm" : tmpdir()
 
-/** Creates a folder that is removed after the check. */
+/** Creates a folder that is removed after the test. */
 export function tempFolder(after: After): string {
   const path = mkdtempSync(join(parent, "system-"))
   after(() => {
@@ -28,7 +28,7 @@ export function tempFolder(after: After): string {
 /** Addresses for `count` servers on this machine, on free ports. */
 export const freeAddresses = (count: number): Promise<Cluster> => clusterOf(...servers(count))
 
-/** Calls `probe` until it returns a value other than undefined. Fails if the check times out first. */
+/** Calls `probe` until it returns a value other than undefined. Fails if the test times out first. */
 export async function pollFor<T>(what: string, probe: () => Promise<T | undefined> | T | undefined): Promise<T> {
   const waiting = async (): Promise<T> => {
     for (;;) {
@@ -40,7 +40,7 @@ export async function pollFor<T>(what: string, probe: () => Promise<T | undefine
   return await awaiting(what, waiting())
 }
 
-/** Calls `condition` until it is true. Fails if the check times out first. */
+/** Calls `condition` until it is true. Fails if the test times out first. */
 export async function pollUntil(what: string, condition: () => Promise<boolean> | boolean): Promise<void> {
   await pollFor(what, async () => ((await condition()) ? true : undefined))
 }
@@ -51,7 +51,7 @@ type StartServer = (options: ServerOptions) => Promise<Pick<RaftServer, "close">
 /** Timeouts long enough that delays on a busy machine are not mistaken for a dead leader. */
 export const relaxedTiming: Partial<Timing> = { heartbeat: 40, election: [250, 500], timeoutMs: 30_000 }
 
-/** Starts three servers whose journals are on disks that the check controls. `diskOf` returns a server's disk. */
+/** Starts three servers whose journals are on disks that the test controls. `diskOf` returns a server's disk. */
 export async function startOnDisks(after: After, timing: Partial<Timing> = relaxedTiming) {
   const disks = new Map<string, Disk>()
   const diskOf = (id: string): Disk => {
@@ -66,7 +66,7 @@ export async function startOnDisks(after: After, timing: Partial<Timing> = relax
 
 /**
  * A cluster of real servers in this process. It is the only cluster with real sockets and timers, so it tests the code
- * that connects a replica to them. A check cannot choose the order of events in it.
+ * that connects a replica to them. A test cannot choose the order of events in it.
  */
 export class TestCluster {
   readonly cluster: Cluster

@@ -1,6 +1,6 @@
 // `crashes` (see `tests/10-the-system/disk/crashes.ts`) plays the scenarios and makes the assertions. A list of numbers
 // selects saves by their position in `savedStates`.
-import { check, forSeeds, group } from "#suite"
+import { test, forSeeds, group } from "#suite"
 import type { Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { Disk } from "../../10-the-system/disk/disk.ts"
@@ -8,27 +8,27 @@ import { crashes, isSame, logAfter, openOn, savedStates } from "./saved-states.t
 import { project } from "../project.ts"
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
-  check("11a.11", [4], "after a crash during the first open, the server still starts fresh", () => {
+  test("11a.11", [4], "after a crash during the first open, the server still starts fresh", () => {
     crashes.crashInFirstOpen()
   })
 
-  check("11a.12", [4], "after a crash at any point during a save, the old or new state is restored", () => {
+  test("11a.12", [4], "after a crash at any point during a save, the old or new state is restored", () => {
     crashes.crashInSave()
   })
 
-  check("11a.13", [4], "after a crash during a save, later saves work", { timeFactor: 6 }, () => {
+  test("11a.13", [4], "after a crash during a save, later saves work", { timeFactor: 6 }, () => {
     crashes.saveAfterCrash()
   })
 
-  check("11a.14", [4], "a second crash during recovery does no harm", () => {
+  test("11a.14", [4], "a second crash during recovery does no harm", () => {
     crashes.crashInRecovery([1, 3, 5, 7, 9, 13])
   })
 
-  check("11a.15", [4], "the last save may be cut off at any byte, with the rest missing or zeroed", () => {
+  test("11a.15", [4], "the last save may be cut off at any byte, with the rest missing or zeroed", () => {
     crashes.cutAtEveryByte([1, 3, 9])
   })
 
-  check("11a.16", [4], "a partly written snapshot does not corrupt the next one", () => {
+  test("11a.16", [4], "a partly written snapshot does not corrupt the next one", () => {
     const before = savedStates[2] ?? project.firstSaved([])
     const base = { index: 1, term: 1 }
     const snapshot = { ...before.snapshot, lastIncludedIndex: 1, lastIncludedTerm: 1 }
@@ -50,14 +50,14 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     }
   })
 
-  check("11a.30", [2], "the last of a thousand saves is restored", () => {
+  test("11a.30", [2], "the last of a thousand saves is restored", () => {
     crashes.saveMany(new Random(1), (random, saved) => {
       const next = randomNext(random, saved)
       return next.snapshot === saved.snapshot ? next : saved // without a new snapshot, the saves add up
     })
   })
 
-  check("11a.17", [2, 4], "random saves and crashes, including crashes during recovery", () => {
+  test("11a.17", [2, 4], "random saves and crashes, including crashes during recovery", () => {
     forSeeds(1, 25, (seed) => {
       crashes.crashAtRandom(new Random(seed), randomNext)
     })

@@ -1,4 +1,4 @@
-import { check, group, holds } from "#suite"
+import { test, group, holds } from "#suite"
 import { Disk } from "../../10-the-system/disk/disk.ts"
 import { formatSaves } from "../../10-the-system/disk/stores.ts"
 import { withFlippedBits, checkDamaged, startsWith, withFile } from "./damaged-files.ts"
@@ -8,7 +8,7 @@ import { crashes, openOn } from "./saved-states.ts"
 const stride = (length: number): number => (length > 300 ? 4 : 1)
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
-  check("11a.18", [5], "if a byte written by an earlier save has changed, the storage refuses to open", () => {
+  test("11a.18", [5], "if a byte written by an earlier save has changed, the storage refuses to open", () => {
     for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([2, 6, 10])) {
       for (let at = 0; at < length; at += stride(length)) {
         const mask = [0x01, 0x80, 0xff][at % 3] ?? 1
@@ -19,7 +19,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     }
   })
 
-  check("11a.19", [5], "if bytes from an earlier save are overwritten, the storage refuses to open", () => {
+  test("11a.19", [5], "if bytes from an earlier save are overwritten, the storage refuses to open", () => {
     for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([6, 10, 13])) {
       for (const size of [12, 64, length]) {
         for (let at = 0; at + size <= length; at += size) {
@@ -34,45 +34,40 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     }
   })
 
-  check(
-    "11a.32",
-    [5],
-    "damage at the start or the end of an earlier save is noticed, however long that save is",
-    () => {
-      const disk = new Disk()
-      const storage = openOn(disk)
-      let { saved } = storage
-      const filesBeforeSaves = []
-      for (const [i, length] of [20, 70_000, 20, 20].entries()) {
-        filesBeforeSaves.push(disk.files)
-        const entries = [...saved.log.entries, { term: 1, command: "x".repeat(length) }]
-        const next = { ...saved, currentTerm: i + 1, log: { ...saved.log, entries } }
-        storage.save(saved, next)
-        saved = next
-      }
+  test("11a.32", [5], "damage at the start or the end of an earlier save is noticed, however long that save is", () => {
+    const disk = new Disk()
+    const storage = openOn(disk)
+    let { saved } = storage
+    const filesBeforeSaves = []
+    for (const [i, length] of [20, 70_000, 20, 20].entries()) {
+      filesBeforeSaves.push(disk.files)
+      const entries = [...saved.log.entries, { term: 1, command: "x".repeat(length) }]
+      const next = { ...saved, currentTerm: i + 1, log: { ...saved.log, entries } }
+      storage.save(saved, next)
+      saved = next
+    }
 
-      for (const [name, bytes] of disk.files) {
-        const versions = filesBeforeSaves.map((files) => files.get(name) ?? new Uint8Array())
-        const isOnlyAppendedTo = versions.every((old) => startsWith(bytes, old))
-        if (!isOnlyAppendedTo) continue
+    for (const [name, bytes] of disk.files) {
+      const versions = filesBeforeSaves.map((files) => files.get(name) ?? new Uint8Array())
+      const isOnlyAppendedTo = versions.every((old) => startsWith(bytes, old))
+      if (!isOnlyAppendedTo) continue
 
-        const lastSaveStart = versions.at(-1)?.length ?? 0
-        const offsets = versions.flatMap(({ length }) => [length - 1, length, length + 5])
-        for (const at of offsets.filter((offset) => offset >= 0 && offset < lastSaveStart)) {
-          const scenario = `four saves, the second with a long entry; at byte ${at} of ${name}`
-          const refuses = (damaged: Uint8Array, what: string) =>
-            checkDamaged(withFile(disk.files, name, damaged), [saved], name, `${scenario}, ${what}`)
+      const lastSaveStart = versions.at(-1)?.length ?? 0
+      const offsets = versions.flatMap(({ length }) => [length - 1, length, length + 5])
+      for (const at of offsets.filter((offset) => offset >= 0 && offset < lastSaveStart)) {
+        const scenario = `four saves, the second with a long entry; at byte ${at} of ${name}`
+        const refuses = (damaged: Uint8Array, what: string) =>
+          checkDamaged(withFile(disk.files, name, damaged), [saved], name, `${scenario}, ${what}`)
 
-          refuses(withFlippedBits(bytes, at, 0x40), "a bit has changed")
-          if (at + 32 < lastSaveStart) {
-            refuses(Uint8Array.from(bytes).fill(0, at, at + 32), "32 bytes are 0")
-          }
+        refuses(withFlippedBits(bytes, at, 0x40), "a bit has changed")
+        if (at + 32 < lastSaveStart) {
+          refuses(Uint8Array.from(bytes).fill(0, at, at + 32), "32 bytes are 0")
         }
       }
-    },
-  )
+    }
+  })
 
-  check("11a.20", [5], "if a byte of the last save has changed, that save is discarded or opening fails", () => {
+  test("11a.20", [5], "if a byte of the last save has changed, that save is discarded or opening fails", () => {
     for (const { before, after, count } of crashes.saves.filter(({ count }) => [1, 5, 7, 8].includes(count))) {
       const now = crashes.filesAfter(count)
       for (const [name, bytes] of now) {
@@ -84,7 +79,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     }
   })
 
-  check("11a.27", [5], "if two bytes of an earlier save have changed places, the storage refuses to open", () => {
+  test("11a.27", [5], "if two bytes of an earlier save have changed places, the storage refuses to open", () => {
     const messages: string[] = []
     for (const { after, count, files, name, bytes, length } of crashes.appendedFiles([6])) {
       for (let at = 0; at + 1 < length; at += 17) {
@@ -100,7 +95,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     holds(new Set(messages).size !== 1, scenario, "errors that say where the damage is", `always ${messages[0]}`)
   })
 
-  check("11a.28", [5], "a storage that refuses to open does not tidy up after a crash either", () => {
+  test("11a.28", [5], "a storage that refuses to open does not tidy up after a crash either", () => {
     for (const { before, after, count } of crashes.saves.filter(({ count }) => [6, 7].includes(count))) {
       const old = crashes.filesAfter(count - 1)
       for (const { files, what } of crashes.everyCrashIn(old, crashes.saveOn(before, after))) {

@@ -1,4 +1,4 @@
-import { CheckFailure, fail, same } from "#suite"
+import { TestFailure, fail, same } from "#suite"
 import type { Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Disk, type Files } from "../../10-the-system/disk/disk.ts"
 import { crashes, openOn, folderName } from "./saved-states.ts"
@@ -19,8 +19,8 @@ export function checkDamaged(files: Files, allowed: readonly Saved[], file: stri
     crashes.checkRestored(openOn(disk).saved, allowed, scenario)
     return null
   } catch (failure) {
-    // The suite wraps what the project throws in a CheckFailure. Any other failure is not a rejection of the files.
-    const cause = failure instanceof CheckFailure && failure.failure.kind === "threw" ? failure.cause : undefined
+    // The suite wraps what the project throws in a TestFailure. Any other failure is not a rejection of the files.
+    const cause = failure instanceof TestFailure && failure.failure.kind === "threw" ? failure.cause : undefined
     if (!(cause instanceof Error)) throw failure
 
     const { message } = cause

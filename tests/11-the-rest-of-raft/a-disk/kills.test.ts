@@ -1,14 +1,14 @@
 // `crashes` (see `tests/10-the-system/disk/crashes.ts`) plays the scenarios and makes the assertions. A list of numbers
 // selects saves by their position in `savedStates`.
-import { check, group, refuses } from "#suite"
+import { test, group, refuses } from "#suite"
 import { crashes, savedStates } from "./saved-states.ts"
 
 group("11a", "The disk", { timeFactor: 3 }, () => {
-  check("11a.21", [4], "after a process is killed, no later crash loses what the next process has read", () => {
+  test("11a.21", [4], "after a process is killed, no later crash loses what the next process has read", () => {
     crashes.killThenCrash()
   })
 
-  check("11a.22", [4], "after a save throws, all later saves throw; once reopened, the storage works", () => {
+  test("11a.22", [4], "after a save throws, all later saves throw; once reopened, the storage works", () => {
     crashes.failInSave((storage, { before, after, count }, scenario) => {
       const next = savedStates[count + 1] ?? after
       const cases = [
@@ -22,7 +22,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     })
   })
 
-  check("11a.25", [1, 2, 4], "if a call to the folder fails while the storage is being opened, nothing is lost", () => {
+  test("11a.25", [1, 2, 4], "if a call to the folder fails while the storage is being opened, nothing is lost", () => {
     crashes.failInOpen([3])
   })
 })

@@ -1,5 +1,5 @@
 import { join } from "node:path"
-import { check, group, holds, refuses, same, show, type After } from "#suite"
+import { test, group, holds, refuses, same, show, type After } from "#suite"
 import type { Saved, Storage } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { tempFolder } from "../../10-the-system/sockets/cluster.ts"
 import { servers } from "../../raft/build.ts"
@@ -14,7 +14,7 @@ function newRealPath(after: After): string {
 }
 
 group("11a", "The disk", () => {
-  check("11a.1", [1], "an empty folder means a new server with the given voters", () => {
+  test("11a.1", [1], "an empty folder means a new server with the given voters", () => {
     for (const voters of [servers(3), ["n7"], []]) {
       const expected = project.firstSaved(voters)
       crashes.checkRestored(
@@ -25,7 +25,7 @@ group("11a", "The disk", () => {
     }
   })
 
-  check("11a.2", [1], "the state in the folder takes precedence over the given voters", () => {
+  test("11a.2", [1], "the state in the folder takes precedence over the given voters", () => {
     for (const voters of [servers(3), []]) {
       for (const change of [{ currentTerm: 1 }, { votedFor: "n1" }]) {
         const disk = new Disk()
@@ -40,23 +40,23 @@ group("11a", "The disk", () => {
     }
   })
 
-  check("11a.3", [2], "the term, vote, log and snapshot are restored after each save", () => {
+  test("11a.3", [2], "the term, vote, log and snapshot are restored after each save", () => {
     crashes.afterEachSave("killed")
   })
 
-  check("11a.4", [2], "when `save` returns, the file and its directory entry are on disk", () => {
+  test("11a.4", [2], "when `save` returns, the file and its directory entry are on disk", () => {
     crashes.afterEachSave("the power fails")
   })
 
-  check("11a.5", [2], "saving still works after the storage is reopened", () => {
+  test("11a.5", [2], "saving still works after the storage is reopened", () => {
     crashes.restartEachTime()
   })
 
-  check("11a.6", [2], "entries are compared by value, not by identity", () => {
+  test("11a.6", [2], "entries are compared by value, not by identity", () => {
     crashes.afterEachSave("the power fails", structuredClone)
   })
 
-  check("11a.7", [2], "commands, names and snapshots of any kind are restored", () => {
+  test("11a.7", [2], "commands, names and snapshots of any kind are restored", () => {
     const base = { index: 5_000_000_000, term: 1 }
     const log = { base, entries: oddCommands.map((command) => ({ term: 1, command })) }
     for (const data of ["", "\ufeff\n\u0000☃ 𝄞\u2028\ud83d", '{"a":\n1}\n', "x".repeat(100_000)]) {
@@ -79,7 +79,7 @@ group("11a", "The disk", () => {
     }
   })
 
-  check("11a.8", [2, 3], "saving an entry costs the same, however long the log and the snapshot are", () => {
+  test("11a.8", [2, 3], "saving an entry costs the same, however long the log and the snapshot are", () => {
     const base = { index: 9, term: 1 }
     const withEntry = (saved: Saved, kept: number): Saved => {
       const entries = [...saved.log.entries.slice(0, kept), { term: saved.currentTerm, command: "new" }]
@@ -116,7 +116,7 @@ group("11a", "The disk", () => {
     }
   })
 
-  check("11a.26", [3], "old snapshots, and the entries that a snapshot replaces, do not stay in the folder", () => {
+  test("11a.26", [3], "old snapshots, and the entries that a snapshot replaces, do not stay in the folder", () => {
     const disk = new Disk()
     const storage = openOn(disk)
     let { saved } = storage
@@ -141,7 +141,7 @@ group("11a", "The disk", () => {
     holds(late < 1.5 * early, scenario, `about ${early} bytes in the folder, as after the fifth time`, `${late} bytes`)
   })
 
-  check("11a.9", [4, 6], "`close` closes the folder, even after a save has failed", () => {
+  test("11a.9", [4, 6], "`close` closes the folder, even after a save has failed", () => {
     const disk = new Disk()
     const storage = openOn(disk)
     for (const { before, after } of crashes.saves.slice(0, 3)) storage.save(before, after)
@@ -159,7 +159,7 @@ group("11a", "The disk", () => {
     holds(disk.closed > closed, "the storage is reopened; a save fails; `close`", "the folder is closed", "it is not")
   })
 
-  check("11a.10", [1, 2, 4], "the storage works the same on a real disk", ({ after: undo }) => {
+  test("11a.10", [1, 2, 4], "the storage works the same on a real disk", ({ after: undo }) => {
     const path = newRealPath(undo)
     const open = (): Storage => openFrom(project.openFolder(path), servers(3), path)
 
@@ -180,7 +180,7 @@ group("11a", "The disk", () => {
   })
 })
 
-/** Checks that a real folder behaves as the contract specifies. The checks above rely on that. */
+/** Checks that a real folder behaves as the contract specifies. The tests above rely on that. */
 function checkRealFolder(path: string): void {
   const folder = project.openFolder(path)
   const text = (name: string): string => Buffer.from(folder.read(name)).toString()

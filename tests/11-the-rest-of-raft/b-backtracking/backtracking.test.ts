@@ -1,6 +1,6 @@
 // The notation of the rows is explained in `../rows/rows.ts`.
 // The notation of `schedules` is explained in `../clusters/schedule.ts`.
-import { check, forAll, group, holds } from "#suite"
+import { test, forAll, group, holds } from "#suite"
 import type { Term } from "../../../projects/03-planning/contract.ts"
 import { formatLogs, logPairs, type LogPair } from "../../raft/two-logs.ts"
 import { rowsWith } from "../rows/rows.ts"
@@ -124,7 +124,7 @@ group("11b", "Fast backtracking", () => {
         | success false, from n4, conflict 3/null    | prevLogIndex n4 <= 2
   `)
 
-  check("11b.16", [7, 9], "backtracking over thousands of entries from a few terms takes only a few messages", () => {
+  test("11b.16", [7, 9], "backtracking over thousands of entries from a few terms takes only a few messages", () => {
     const times = (term: Term, n: number): readonly Term[] => Array.from({ length: n }, () => term)
     const requireAtMost = (
       limit: number,
@@ -158,7 +158,7 @@ group("11b", "Fast backtracking", () => {
     )
   })
 
-  check("11b.17", [7, 9], "a follower refuses at most once for each term in its log, plus once more", () => {
+  test("11b.17", [7, 9], "a follower refuses at most once for each term in its log, plus once more", () => {
     const requireFewRefusals = ({ leaderTerms, followerTerms }: LogPair) => {
       const limit = new Set(followerTerms).size + 1
       const count = countRefusals(leaderTerms, followerTerms)

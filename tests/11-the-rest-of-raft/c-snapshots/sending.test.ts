@@ -1,6 +1,6 @@
 // The notation of the rows is explained in `../rows/rows.ts`.
 // The notation of `schedules` is explained in `../clusters/schedule.ts`.
-import { check, group, holds, same } from "#suite"
+import { test, group, holds, same } from "#suite"
 import { maxChunk } from "../clusters/machines.ts"
 import { checkOverlaps } from "../rows/overlaps.ts"
 import { project } from "../project.ts"
@@ -25,7 +25,7 @@ group("11c", "Sending a snapshot", () => {
         | n2 has 0 then heartbeatTimeout                    | offset n3 none, prevLogIndex n3 >= 5, messages n3 >= 1
   `)
 
-  check("11c.27", [12], "the chunks have at most maxChunk characters and together make up the snapshot", () => {
+  test("11c.27", [12], "the chunks have at most maxChunk characters and together make up the snapshot", () => {
     same(project.maxChunk, maxChunk, "maxChunk")
     for (const length of [0, 1, maxChunk - 1, maxChunk, maxChunk + 1, 2 * maxChunk, 2.5 * maxChunk]) {
       rowWith(["snapshots"])(`log (5/3) 4 4, snapshotLength ${length}, elected | n2 has 0 then n2 collects | `)
@@ -179,7 +179,7 @@ group("11c", "Catching up from a snapshot", () => {
         | received 1000, from n4                                                               | offset n4 none
   `)
 
-  check("11c.41", [12, 13, 17], "a multi-chunk snapshot arrives, even if every other message is lost", () => {
+  test("11c.41", [12, 13, 17], "a multi-chunk snapshot arrives, even if every other message is lost", () => {
     const cluster = clusterWithLeader(["snapshots"], 3, { snapshotLength: 4 * maxChunk })
     cluster.partition("n3")
     for (const command of ["a", "b", "c"]) cluster.propose("n1", command)
@@ -203,7 +203,7 @@ group("11c", "Catching up from a snapshot", () => {
     same([commitIndex, snapshot.lastIncludedIndex], [4, 4], `${cluster.trace()}\nn3's commitIndex and snapshot index`)
   })
 
-  check("11c.55", [12, 13, 17], "if every message arrives twice, chunks are still repeated only by heartbeats", () => {
+  test("11c.55", [12, 13, 17], "if every message arrives twice, chunks are still repeated only by heartbeats", () => {
     const { scenario, offsets, heartbeats } = measureSending()
     const distinct = new Set(offsets).size
     const limit = distinct + heartbeats
@@ -211,21 +211,15 @@ group("11c", "Catching up from a snapshot", () => {
     holds(offsets.length <= limit, scenario, expected, `${offsets.length} chunks`)
   })
 
-  check("11c.56", [10, 11, 12, 13, 14, 15, 16, 17], "random events on one server", { timeFactor: 3 }, () => {
+  test("11c.56", [10, 11, 12, 13, 14, 15, 16, 17], "random events on one server", { timeFactor: 3 }, () => {
     // A walk gives one server random events, and compares each step with the spec. The number is that of the walks.
     runReplicationWalks(["snapshots"], 50)
     runReplicationWalks(["snapshots", "membership"], 10)
   })
 
-  check(
-    "11c.61",
-    [10, 11, 12, 17],
-    "anything else may begin or end while a snapshot is sent",
-    { timeFactor: 3 },
-    () => {
-      checkOverlaps("snapshot", addReplicationModels)
-    },
-  )
+  test("11c.61", [10, 11, 12, 17], "anything else may begin or end while a snapshot is sent", { timeFactor: 3 }, () => {
+    checkOverlaps("snapshot", addReplicationModels)
+  })
 
   schedules(`
     11c.43 [12 13 17] random schedules in which chunks of several leaders' snapshots are lost, duplicated or delayed

@@ -1,4 +1,4 @@
-import { check, group } from "#suite"
+import { test, group } from "#suite"
 import { unreliableReplies, SlowLinks } from "../clusters/slow-links.ts"
 
 const data = "x".repeat(600_000)
@@ -21,11 +21,11 @@ function checkTransfer(trace: string, speed: number, copies: SlowLinks["copies"]
 }
 
 group("11c", "A slow link", { timeFactor: 3 }, () => {
-  check("11c.62", [76], "a snapshot takes about as long as the link needs", () => {
+  test("11c.62", [76], "a snapshot takes about as long as the link needs", () => {
     for (const speed of [20_000_000, 500_000, 20_000]) checkTransfer("", speed)
   })
 
-  check("11c.63", [76], "a lost chunk is sent again, and replies that are duplicated or late waste little", () => {
+  test("11c.63", [76], "a lost chunk is sent again, and replies that are duplicated or late waste little", () => {
     let chunks = 0
     checkTransfer("; every fourth chunk is lost", 200_000, (message) => {
       if (message.type !== "InstallSnapshot" || message.data === "") return [0]

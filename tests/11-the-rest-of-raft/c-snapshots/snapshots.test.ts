@@ -1,5 +1,5 @@
 // The notation of the rows is explained in `../rows/rows.ts`.
-import { check, group, same } from "#suite"
+import { test, group, same } from "#suite"
 import { rowsWith, rowWith } from "../rows/rows.ts"
 import { clusterWithLeader } from "../rows/starts.ts"
 
@@ -40,7 +40,7 @@ group("11c", "Snapshots", () => {
         | compact 6                                        | snapshot 6/1 voters n1 n2
   `)
 
-  check("11c.64", [10], "a follower that compacts while its replies are lost still gets later entries", () => {
+  test("11c.64", [10], "a follower that compacts while its replies are lost still gets later entries", () => {
     const cluster = clusterWithLeader(["snapshots"])
 
     // n2 stores and commits entries, but the leader never hears of it. There are more than one message can hold, or a
@@ -197,7 +197,7 @@ group("11c", "Installing a snapshot", () => {
          | InstallSnapshot 8/4 100-200 then rest 8/4                  | snapshot 8/4
   `)
 
-  check("11c.57", [10, 14], "thousands of entries after a snapshot are kept", () => {
+  test("11c.57", [10, 14], "thousands of entries after a snapshot are kept", () => {
     rowWith(["snapshots"])(`log ${"1 ".repeat(2_500)}2, commitIndex 1, voters n1 n2 n3
       | compact 1 | end 2501 | InstallSnapshot 3/1 | snapshot 3/1, end 2501`)
   })

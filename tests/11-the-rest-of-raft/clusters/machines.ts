@@ -13,7 +13,7 @@ import { failProperty } from "../../raft/safety-monitor.ts"
 import { isConfiguration } from "../rows/configurations.ts"
 
 /**
- * The state machines of a cluster's servers. Each machine is a list of the commands applied to it, so a check can tell
+ * The state machines of a cluster's servers. Each machine is a list of the commands applied to it, so a test can tell
  * which entries a snapshot contains or a read has seen.
  */
 export class Machines {

@@ -4,7 +4,7 @@ import type { Chapter, FullNode, Saved } from "../../../projects/11-the-rest-of-
 import { servers } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
 import { natural, phrasesOf, valuesByName } from "../../raft/notation.ts"
-import { checksOf, withCells } from "../../raft/rows.ts"
+import { testsOf, withCells } from "../../raft/rows.ts"
 import { randomEventRunner, leadersOf, longHistory, recover, someCommand, type EventKind } from "../../raft/schedule.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { FullCluster, timeOutFirst } from "./full-cluster.ts"
@@ -35,7 +35,7 @@ export interface FullSchedule {
  * Read: for each seed from 11500 to 11507, three servers with only the chapter on reads get 250 random events. The
  * settings are the fields of `FullSchedule`.
  */
-export const schedules = checksOf(
+export const schedules = testsOf(
   withCells(([seeds = "", settings = ""]) => {
     const [first = 0, last = first] = seeds.split("-").map(natural)
     const given = valuesByName(phrasesOf(settings))

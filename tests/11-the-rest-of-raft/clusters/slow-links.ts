@@ -37,7 +37,7 @@ function messageLength(message: FullMessage): number {
 
 /**
  * A cluster in simulated time, for measuring waste. Each server has one link, which brings it one message after another
- * at a limited speed. Only a check starts an election.
+ * at a limited speed. Only a test starts an election.
  */
 export class SlowLinks {
   /** In characters a second. */

@@ -1,6 +1,6 @@
 // The notation of the rows is explained in `../rows/rows.ts`.
 // The notation of `schedules` is explained in `../clusters/schedule.ts`.
-import { check, group, same } from "#suite"
+import { test, group, same } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import { appendEntries, leader, logOf, servers } from "../../raft/build.ts"
 import { lastIndex } from "../../raft/reference.ts"
@@ -10,7 +10,7 @@ import { rowsWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"
 import { clusterWithLeader, clusterFromCell } from "../rows/starts.ts"
 
-// Besides what these checks say, `rules.ts` examines every step.
+// Besides what these tests say, `rules.ts` examines every step.
 
 group("11d", "Every kind of change", () => {
   rowsWith(["membership"])(`
@@ -73,7 +73,7 @@ group("11d", "Every kind of change", () => {
               | changeMembership n1 n3                                 | not declined
   `)
 
-  check("11d.47", [21, 22, 23, 24, 25], "any list of voters can be replaced by any other", () => {
+  test("11d.47", [21, 22, 23, 24, 25], "any list of voters can be replaced by any other", () => {
     const lists = ["n1", "n2", "n1 n2", "n2 n3", "n1 n2 n3", "n3 n4 n5", "n5 n4 n3 n2 n1"].map((ids) => ids.split(" "))
     for (const from of lists.filter(([first]) => first === "n1")) {
       for (const voters of lists) {
@@ -94,7 +94,7 @@ group("11d", "Every kind of change", () => {
     }
   })
 
-  check("11d.48", [18, 19], "the latest configuration is found wherever it is in a long message or log", () => {
+  test("11d.48", [18, 19], "the latest configuration is found wherever it is in a long message or log", () => {
     const only = (...voters: readonly string[]): Json => ({ type: "configuration", voters: [...voters], oldVoters: [] })
     const lookalikes: readonly Json[] = [null, "configuration", { type: "x" }]
     const filler = Array.from({ length: 1_500 }, (_, i) => lookalikes[i % lookalikes.length] ?? null)
@@ -139,17 +139,17 @@ group("11d", "Every kind of change", () => {
       voters n1 n2, oldVoters n1 n2 n3, log (4/2), elected | success all then success all | voters n1 n2, oldVoters none
   `)
 
-  check("11d.54", [18, 19, 20, 21, 22, 23, 24, 25, 27, 28], "random events on one server", { timeFactor: 3 }, () => {
+  test("11d.54", [18, 19, 20, 21, 22, 23, 24, 25, 27, 28], "random events on one server", { timeFactor: 3 }, () => {
     // A walk gives one server random events, and compares each step with the spec. The number is that of the walks.
     runReplicationWalks(["membership", "transfer"], 30)
     runReplicationWalks(["membership", "snapshots"], 30)
   })
 
-  check("11d.60", [21, 23, 24, 27], "random events on one server, while reads wait", { timeFactor: 3 }, () => {
+  test("11d.60", [21, 23, 24, 27], "random events on one server, while reads wait", { timeFactor: 3 }, () => {
     runReplicationWalks(["membership"], 12, ["reads"])
   })
 
-  check(
+  test(
     "11d.61",
     [18, 20, 21, 23, 24, 25, 27, 28],
     "anything else may begin or end during a change",

@@ -1,5 +1,5 @@
 // The notation of the rows is explained in `../rows/rows.ts`.
-import { check, group, same } from "#suite"
+import { test, group, same } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { ReadsModel } from "./model.ts"
 import { checkOverlaps } from "../rows/overlaps.ts"
@@ -44,7 +44,7 @@ function requireResults(cluster: FullCluster, count: number, result: string, cau
 }
 
 group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
-  check("11e.45", [32, 34], "more than a thousand reads can wait, and each gets its result", () => {
+  test("11e.45", [32, 34], "more than a thousand reads can wait, and each gets its result", () => {
     const healthy = clusterWithWaitingReads(1_100)
     healthy.heartbeatRounds("n1", 3)
     requireResults(healthy, 1_100, "readable", "all messages arrive, for three heartbeats")
@@ -54,7 +54,7 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
     requireResults(deposed, 300, "notReadable", "n1 steps down")
   })
 
-  check("11e.46", [31, 33], "a round may take many heartbeats, and a leader may need many rounds", () => {
+  test("11e.46", [31, 33], "a round may take many heartbeats, and a leader may need many rounds", () => {
     const row = rowWith(["reads"])
     row(`leads 3, voters n1 n2 n3 | read then 120x heartbeatTimeout then lose | waiting 1
       | heartbeatTimeout | Confirm to n2 n3 round #1 | ConfirmResponse | answered 1`)
@@ -64,21 +64,21 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
       | lose then read then ConfirmResponse, round #45 then ConfirmResponse, round #1 | waiting 301`)
   })
 
-  check("11e.47", [29, 30, 31, 32, 33, 34], "random events: every read is answered at the right step", () => {
+  test("11e.47", [29, 30, 31, 32, 33, 34], "random events: every read is answered at the right step", () => {
     compareWithModel(["reads"], { count: 15 })
     compareWithModel(["reads", "membership", "prevote"], { count: 30 })
   })
 
-  check("11e.48", [29, 30, 31, 32, 33, 34, 35], "random events, with leases", () => {
+  test("11e.48", [29, 30, 31, 32, 33, 34, 35], "random events, with leases", () => {
     compareWithModel(["reads"], { count: 25, lease: fractionalLease })
     compareWithModel(["reads", "membership", "prevote", "transfer"], { count: 30, lease: fractionalLease })
   })
 
-  check("11e.52", [29, 30, 31, 32, 33, 34], "random events, while snapshots are sent and received", () => {
+  test("11e.52", [29, 30, 31, 32, 33, 34], "random events, while snapshots are sent and received", () => {
     compareWithModel(["reads"], { count: 10, meanwhile: ["snapshots"] })
   })
 
-  check("11e.53", [29, 30, 31, 32, 33, 34], "anything else may begin or end during a round", () => {
+  test("11e.53", [29, 30, 31, 32, 33, 34], "anything else may begin or end during a round", () => {
     // Interleaves a round of Confirms with a snapshot, a transfer and so on. The model judges every step. After each
     // stage, it also requires that a round has started if a read needs one.
     checkOverlaps("round", (walk) => {

@@ -1,5 +1,5 @@
 // The notation of the rows is explained in `../rows/rows.ts`.
-import { check, forSeeds, group, holds, same } from "#suite"
+import { test, forSeeds, group, holds, same } from "#suite"
 import { project } from "../project.ts"
 import { rowsWith } from "../rows/rows.ts"
 import { TimedCluster } from "../clusters/timed-cluster.ts"
@@ -76,7 +76,7 @@ group("11e", "Leases", () => {
                          | read 1000 then settle then read 1010      | answered 1 2
   `)
 
-  check("11e.39", [35], "a lease ends early enough before the shortest timeout to allow for clock drift", () => {
+  test("11e.39", [35], "a lease ends early enough before the shortest timeout to allow for clock drift", () => {
     const roundingError = 1e-9
     for (const shortest of [150, 100, 333, 1_000, 60_000]) {
       for (const drift of [0.1, 0, 0.001, 0.05, 0.2, 1.5]) {
@@ -93,14 +93,14 @@ group("11e", "Leases", () => {
     }
   })
 
-  check("11e.40", [30, 35], "with drifting clocks and changing leaders, no read is stale", { timeFactor: 5 }, () => {
+  test("11e.40", [30, 35], "with drifting clocks and changing leaders, no read is stale", { timeFactor: 5 }, () => {
     forSeeds(11_540, 3, (seed) => {
       const timed = new TimedCluster(3, seed)
       timed.run(1200)
     })
   })
 
-  check("11e.41", [34], "with drifting clocks, every read eventually gets a reply", { timeFactor: 5 }, () => {
+  test("11e.41", [34], "with drifting clocks, every read eventually gets a reply", { timeFactor: 5 }, () => {
     forSeeds(11_560, 1, (seed) => {
       const timed = new TimedCluster(3, seed)
       timed.run(800)

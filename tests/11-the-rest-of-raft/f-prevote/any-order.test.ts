@@ -1,5 +1,5 @@
 // The notation of the rows is explained in `../rows/rows.ts`.
-import { check, group } from "#suite"
+import { test, group } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { PreVoteModel, TransferModel } from "./model.ts"
 import { moveInElections } from "./moves.ts"
@@ -29,17 +29,17 @@ function compareWithModel(
 }
 
 group("11f", "Events in any order", { timeFactor: 3 }, () => {
-  check("11f.61", [36, 37, 38, 39, 40, 41], "random events: pre-vote and check-quorum", () => {
+  test("11f.61", [36, 37, 38, 39, 40, 41], "random events: pre-vote and check-quorum", () => {
     compareWithModel(["prevote"], { walks: 40 })
     compareWithModel(["prevote", "membership"], { walks: 20 })
   })
 
-  check("11f.62", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, with transfers", () => {
+  test("11f.62", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, with transfers", () => {
     compareWithModel(["transfer"], { walks: 20 })
     compareWithModel(["prevote", "transfer", "membership"], { walks: 40 })
   })
 
-  check("11f.69", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, while other chapters are busy", () => {
+  test("11f.69", [36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46], "random events, while other chapters are busy", () => {
     compareWithModel(["prevote", "transfer", "flow"], { walks: 13, meanwhile: ["snapshots", "reads"] })
 
     // One case is not left to chance: a leader that has served a read still steps down once the replies stop.
@@ -48,13 +48,13 @@ group("11f", "Events in any order", { timeFactor: 3 }, () => {
   })
 
   // `checkOverlaps` interleaves the named activity with a snapshot, a read and so on. The model judges every step.
-  check("11f.70", [36, 37, 38, 39, 40, 41], "anything else may begin or end between two election timeouts", () => {
+  test("11f.70", [36, 37, 38, 39, 40, 41], "anything else may begin or end between two election timeouts", () => {
     checkOverlaps("checkQuorum", (walk): undefined => {
       walk.models.push(new PreVoteModel(walk))
     })
   })
 
-  check("11f.71", [42, 43, 44, 46], "anything else may begin or end during a transfer", () => {
+  test("11f.71", [42, 43, 44, 46], "anything else may begin or end during a transfer", () => {
     for (const name of ["transfer", "slowTransfer"] as const) {
       checkOverlaps(name, (walk): undefined => {
         walk.models.push(new TransferModel(walk))

@@ -9,7 +9,7 @@
 // - `success` is an AppendEntriesResponse. `received` and `installed` are InstallSnapshotResponses.
 // - `lose` drops all messages in flight. `until 2 configurations` delivers messages until n1's log has two.
 import fc from "fast-check"
-import { check, forAll, group } from "#suite"
+import { test, forAll, group } from "#suite"
 import { logs } from "../../raft/two-logs.ts"
 import { rowsWith, rowWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"
@@ -143,7 +143,7 @@ group("11f", "Pre-vote", () => {
                         | PreVoteResponse, from n2 n3 n4                                                       | currentTerm 6
   `)
 
-  check("11f.21", [39], "for any two logs, the reply to a PreVote follows section 5.4.1", () => {
+  test("11f.21", [39], "for any two logs, the reply to a PreVote follows section 5.4.1", () => {
     const formatLastEntry = (terms: readonly number[]) => `${terms.length}/${terms.at(-1) ?? 0}`
     const runs = 60
     forAll(

@@ -1,6 +1,6 @@
 // The notation of the rows is explained in `../rows/rows.ts`.
 // The notation of `schedules` is explained in `../clusters/schedule.ts`.
-import { check, group } from "#suite"
+import { test, group } from "#suite"
 import { rowsWith, rowWith } from "../rows/rows.ts"
 import { schedules } from "../clusters/schedule.ts"
 
@@ -131,7 +131,7 @@ group("11f", "Taking over", () => {
               | transferLeadership to n2 then success 3 then heartbeatTimeout | not declined, no TimeoutNow, told n2
   `)
 
-  check("11f.50", [36, 43, 45], "the successor wins even though all servers have just heard from a leader", () => {
+  test("11f.50", [36, 43, 45], "the successor wins even though all servers have just heard from a leader", () => {
     const row = `leads 5 | propose then lose n2 then transferLeadership to n2 then 2x heartbeat then n2 heartbeat
         | all currentTerm 2, all leader n2, level | n2 propose | accepted 3/2`
     rowWith(["transfer"])(row)

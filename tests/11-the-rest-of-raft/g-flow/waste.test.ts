@@ -1,8 +1,8 @@
 /**
- * A leader can keep every safety rule and still drown a follower. These checks compare what is sent with what is
+ * A leader can keep every safety rule and still drown a follower. These tests compare what is sent with what is
  * lacking.
  */
-import { check, group } from "#suite"
+import { test, group } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { servers } from "../../raft/build.ts"
@@ -61,11 +61,11 @@ const absence = "n3 misses some entries, and 100 heartbeats queue up for it; the
 const rules = [47, 48, 49, 72, 73, 74]
 
 group("11g", "Waste", { timeFactor: 5 }, () => {
-  check("11g.47", rules, "a follower that returns is not flooded", () => {
+  test("11g.47", rules, "a follower that returns is not flooded", () => {
     checkCatchUp(absence, withAbsentN3)
   })
 
-  check("11g.52", rules, "a new leader sends a follower little more than it lacks", () => {
+  test("11g.52", rules, "a new leader sends a follower little more than it lacks", () => {
     const prepare = (chapters: readonly Chapter[]): SlowLinks => {
       const cluster = withAbsentN3(chapters)
       cluster.elect("n2")
@@ -77,7 +77,7 @@ group("11g", "Waste", { timeFactor: 5 }, () => {
     })
   })
 
-  check("11g.53", rules, "a long conflict is repaired with little more than the new entries", () => {
+  test("11g.53", rules, "a long conflict is repaired with little more than the new entries", () => {
     const prepare = (chapters: readonly Chapter[]): SlowLinks => {
       const cluster = withSharedLog(chapters)
       cluster.write("n1", commands(200, 10), ["n1"])
@@ -94,7 +94,7 @@ group("11g", "Waste", { timeFactor: 5 }, () => {
     })
   })
 
-  check("11g.54", rules, "a new member is sent the log about once", () => {
+  test("11g.54", rules, "a new member is sent the log about once", () => {
     const prepare = (chapters: readonly Chapter[]): SlowLinks => {
       const cluster = new SlowLinks([...chapters, "membership"], 4, servers(3))
       cluster.write("n1", commands(60))
@@ -106,7 +106,7 @@ group("11g", "Waste", { timeFactor: 5 }, () => {
     checkCatchUp("n4 is added, and starts two seconds later", prepare, { id: "n4" })
   })
 
-  check("11g.55", rules, "replies that are duplicated or late waste little", () => {
+  test("11g.55", rules, "replies that are duplicated or late waste little", () => {
     for (const [fate, copies] of Object.entries(unreliableReplies())) {
       checkCatchUp(`${absence}; ${fate}`, (chapters) => withAbsentN3(chapters, commands(12, 100_000)), { copies })
     }

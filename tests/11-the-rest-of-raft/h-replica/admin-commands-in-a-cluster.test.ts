@@ -1,5 +1,5 @@
 // The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
-import { check, group, holds, same, show } from "#suite"
+import { test, group, holds, same, show } from "#suite"
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { plain } from "../../10-the-system/project.ts"
 import { servers } from "../../raft/build.ts"
@@ -89,7 +89,7 @@ class ReplicaCluster {
 }
 
 group("11h", "Admin commands", () => {
-  check("11h.40", [67], "an admin command that can succeed is carried out", () => {
+  test("11h.40", [67], "an admin command that can succeed is carried out", () => {
     const cluster = new ReplicaCluster(3)
     cluster.up.delete("n2")
     cluster.accepts("members n1 n3", "n2 is down")
@@ -104,7 +104,7 @@ group("11h", "Admin commands", () => {
     same(cluster.leaders, ["n4"], "then RAFT transfer n4: the leaders")
   })
 
-  check(
+  test(
     "11h.41",
     [67],
     "an admin command that Raft would decline, or that names a stranger, is refused in its reply",
@@ -123,7 +123,7 @@ group("11h", "Admin commands", () => {
     },
   )
 
-  check("11h.42", [67], "an admin command is refused if it needs a server that has just stopped responding", () => {
+  test("11h.42", [67], "an admin command is refused if it needs a server that has just stopped responding", () => {
     for (const line of ["members n1 n2", "members n2 n3", "members n2", "transfer n2"]) {
       const cluster = new ReplicaCluster(3)
       cluster.up.delete("n2")
@@ -137,7 +137,7 @@ group("11h", "Admin commands", () => {
     five.accepts("members n1 n2 n4", "n1 leads five servers, and n4 and n5 have stopped")
   })
 
-  check("11h.43", [52, 67], "every admin command gets one reply, even if two wait or the operator gives up", () => {
+  test("11h.43", [52, 67], "every admin command gets one reply, even if two wait or the operator gives up", () => {
     const cluster = new ReplicaCluster(3)
     cluster.up.delete("n2")
     cluster.n1.handleText(["a: RAFT transfer n2", "b: RAFT transfer n2"])
@@ -149,7 +149,7 @@ group("11h", "Admin commands", () => {
     same(cluster.n1.answers.slice(2), ["c UNKNOWN"], "then a third one sends it and gives up")
   })
 
-  check("11h.44", [63], "a leader that is not on the list first hands over to a server that responds", () => {
+  test("11h.44", [63], "a leader that is not on the list first hands over to a server that responds", () => {
     const cases = [
       { down: "n2", next: "n3" },
       { down: "n3", next: "n2" },
@@ -174,7 +174,7 @@ group("11h", "Admin commands", () => {
 })
 
 group("11h", "Followers that are behind", () => {
-  check("11h.45", [68], "a follower that comes back with less than it acknowledged gets the entries again", () => {
+  test("11h.45", [68], "a follower that comes back with less than it acknowledged gets the entries again", () => {
     const cases = [
       { more: 0, compactAt: 1_000 },
       { more: 3, compactAt: 1_000 },
@@ -207,34 +207,28 @@ group("11h", "Followers that are behind", () => {
     return cluster
   }
 
-  check(
-    "11h.46",
-    [69],
-    "a follower receives a long snapshot although requests keep arriving",
-    { timeFactor: 3 },
-    () => {
-      const cluster = withLongSnapshot()
-      const n3 = cluster.start("n3")
+  test("11h.46", [69], "a follower receives a long snapshot although requests keep arriving", { timeFactor: 3 }, () => {
+    const cluster = withLongSnapshot()
+    const n3 = cluster.start("n3")
 
-      // With smaller chunks, the log may reach ten times `compactAt` first, and then the leader need not wait any
-      // longer.
-      const hasWaitedEnough = (): boolean => cluster.n1.node.lastApplied - cluster.n1.node.log.base.index >= 76
-      for (let round = 0; round < 60 && n3.node.lastApplied === 0; round++) {
-        if (hasWaitedEnough()) return
+    // With smaller chunks, the log may reach ten times `compactAt` first, and then the leader need not wait any
+    // longer.
+    const hasWaitedEnough = (): boolean => cluster.n1.node.lastApplied - cluster.n1.node.log.base.index >= 76
+    for (let round = 0; round < 60 && n3.node.lastApplied === 0; round++) {
+      if (hasWaitedEnough()) return
 
-        const inputs = ["a: INCR n", "b: INCR n"]
-        if (round % 4 === 0) inputs.push("heartbeatTimeout")
-        cluster.n1.handleText(inputs)
-        cluster.deliver()
-      }
+      const inputs = ["a: INCR n", "b: INCR n"]
+      if (round % 4 === 0) inputs.push("heartbeatTimeout")
+      cluster.n1.handleText(inputs)
+      cluster.deliver()
+    }
 
-      const scenario =
-        "compactAt 8; n3 needs a snapshot of seven chunks; four requests arrive while each chunk is on its way"
-      holds(n3.node.lastApplied > 0, scenario, "n3 installs a snapshot", "it has none after 30 chunks")
-    },
-  )
+    const scenario =
+      "compactAt 8; n3 needs a snapshot of seven chunks; four requests arrive while each chunk is on its way"
+    holds(n3.node.lastApplied > 0, scenario, "n3 installs a snapshot", "it has none after 30 chunks")
+  })
 
-  check("11h.47", [54, 69], "a follower that is down does not stop compaction", () => {
+  test("11h.47", [54, 69], "a follower that is down does not stop compaction", () => {
     const cluster = withLongSnapshot()
     const kept = cluster.n1.node.lastApplied - cluster.n1.node.log.base.index
     holds(kept <= 10, "compactAt 8; n3 has been down for 60 heartbeats; 20 requests", "about 8 entries", `${kept}`)

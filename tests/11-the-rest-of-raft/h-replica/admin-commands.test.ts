@@ -1,5 +1,5 @@
 // The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
-import { check, forSeeds, group, holds, same, show } from "#suite"
+import { test, forSeeds, group, holds, same, show } from "#suite"
 import { Random } from "../../../workshop/lib/random.ts"
 import { addresses } from "../../10-the-system/project.ts"
 import { servers } from "../../raft/build.ts"
@@ -8,7 +8,7 @@ import { configurationsIn } from "../rows/configurations.ts"
 import { Server } from "./replicas.ts"
 import { compactedAfter, sessionRequests, leaderOfThree, snapshotOf } from "./rows.ts"
 
-/** n1 leads, and has committed an entry. The check plays the other servers. Operator `o` gives the admin commands. */
+/** n1 leads, and has committed an entry. The test plays the other servers. Operator `o` gives the admin commands. */
 class Leader {
   readonly n1: Server
   readonly #trace: string[]
@@ -73,7 +73,7 @@ class Leader {
 }
 
 group("11h", "Admin commands", () => {
-  check("11h.64", [67], "an admin command waits ten heartbeats for the servers that it needs, and no longer", () => {
+  test("11h.64", [67], "an admin command waits ten heartbeats for the servers that it needs, and no longer", () => {
     const waiting = () =>
       new Leader().heartbeats(12, "n2 n3").adminCommand("transfer n3").heartbeats(9, "n2").expectReply("not yet")
     waiting()
@@ -106,12 +106,12 @@ group("11h", "Admin commands", () => {
     change().heartbeats(6, "n2 n3").expectReply("a bulk string").hasConfigurations(2)
   })
 
-  check("11h.65", [67], "a message that arrives just before an admin command does not count as a response", () => {
+  test("11h.65", [67], "a message that arrives just before an admin command does not count as a response", () => {
     const n1 = new Leader().receives("heartbeatTimeout", "success all, from n3", "o: RAFT transfer n3")
     n1.heartbeats(12, "n2").expectReply("ERR").sentTimeoutNowTo()
   })
 
-  check("11h.86", [67], "a server that only sends requests does not count as responding", () => {
+  test("11h.86", [67], "a server that only sends requests does not count as responding", () => {
     for (const request of ["PreVote, from n3, term 2", "RequestVote, from n3, term 1"]) {
       new Leader()
         .adminCommand("members n1 n3")
@@ -120,35 +120,30 @@ group("11h", "Admin commands", () => {
     }
   })
 
-  check(
-    "11h.66",
-    [67],
-    "an admin command is refused if Raft would decline it by the time it can be carried out",
-    () => {
-      for (const line of ["members", "members n2 n2"]) {
-        new Leader().adminCommand(line).heartbeats(12, "n2 n3").expectReply("ERR").sentTimeoutNowTo()
-      }
+  test("11h.66", [67], "an admin command is refused if Raft would decline it by the time it can be carried out", () => {
+    for (const line of ["members", "members n2 n2"]) {
+      new Leader().adminCommand(line).heartbeats(12, "n2 n3").expectReply("ERR").sentTimeoutNowTo()
+    }
 
-      const deposed = new Leader()
-        .adminCommand("transfer n3")
-        .receives("heartbeatTimeout", "success false, from n3, term 2")
-      deposed.receivesTimes(12, "heartbeatTimeout").expectReply("ERR")
+    const deposed = new Leader()
+      .adminCommand("transfer n3")
+      .receives("heartbeatTimeout", "success false, from n3, term 2")
+    deposed.receivesTimes(12, "heartbeatTimeout").expectReply("ERR")
 
-      const transfers = new Leader().adminCommand("transfer n3").heartbeats(2, "n2 n3").expectReply("a bulk string")
-      transfers.adminCommand("transfer n2").heartbeats(12, "n2 n3").expectReply("ERR").sentTimeoutNowTo("n3")
+    const transfers = new Leader().adminCommand("transfer n3").heartbeats(2, "n2 n3").expectReply("a bulk string")
+    transfers.adminCommand("transfer n2").heartbeats(12, "n2 n3").expectReply("ERR").sentTimeoutNowTo("n3")
 
-      const changes = new Leader().receives("changeMembership n1 n3").adminCommand("members n1 n2")
-      changes.heartbeats(12, "n2").expectReply("ERR").hasConfigurations(1)
+    const changes = new Leader().receives("changeMembership n1 n3").adminCommand("members n1 n2")
+    changes.heartbeats(12, "n2").expectReply("ERR").hasConfigurations(1)
 
-      const uncommitted = new Leader()
-        .receives("changeMembership n1 n2 n3")
-        .receives("success 2")
-        .adminCommand("members n1 n2")
-      uncommitted.receivesTimes(12, "heartbeatTimeout", "success 2").expectReply("ERR").hasConfigurations(2)
-    },
-  )
+    const uncommitted = new Leader()
+      .receives("changeMembership n1 n2 n3")
+      .receives("success 2")
+      .adminCommand("members n1 n2")
+    uncommitted.receivesTimes(12, "heartbeatTimeout", "success 2").expectReply("ERR").hasConfigurations(2)
+  })
 
-  check("11h.67", [52, 67], "a change that replaces one whose new server never catches up is not refused", () => {
+  test("11h.67", [52, 67], "a change that replaces one whose new server never catches up is not refused", () => {
     const leader = new Leader().adminCommand("members n1 n2 n3 n4").heartbeats(3, "n2 n3").expectReply("a bulk string")
     leader.adminCommand("members n1 n2").heartbeats(6, "n2 n3").expectReply("a bulk string").hasConfigurations(2)
     same(
@@ -158,7 +153,7 @@ group("11h", "Admin commands", () => {
     )
   })
 
-  check("11h.87", [67], "a server that has acknowledged entries for an earlier change must respond", () => {
+  test("11h.87", [67], "a server that has acknowledged entries for an earlier change must respond", () => {
     const adding = () =>
       new Leader().adminCommand("members n1 n4 n5").heartbeats(3, "n2 n3").expectReply("a bulk string")
     adding()
@@ -171,21 +166,16 @@ group("11h", "Admin commands", () => {
     adding().heartbeats(2, "n2 n4").adminCommand("members n1 n5").heartbeats(3, "n2 n3").expectReply("a bulk string")
   })
 
-  check(
-    "11h.68",
-    [52, 67],
-    "clients are served while an admin command waits, and can give up without ending it",
-    () => {
-      const leader = new Leader()
-        .adminCommand("transfer n3")
-        .receives("a: INCR n", "b: INCR n", "b gives up")
-        .heartbeats(1, "n2")
-      same(leader.n1.answers, ["b UNKNOWN", "a 1"], `${leader.scenario}\nthe replies`)
-      leader.heartbeats(2, "n2 n3").expectReply("a bulk string")
-    },
-  )
+  test("11h.68", [52, 67], "clients are served while an admin command waits, and can give up without ending it", () => {
+    const leader = new Leader()
+      .adminCommand("transfer n3")
+      .receives("a: INCR n", "b: INCR n", "b gives up")
+      .heartbeats(1, "n2")
+    same(leader.n1.answers, ["b UNKNOWN", "a 1"], `${leader.scenario}\nthe replies`)
+    leader.heartbeats(2, "n2 n3").expectReply("a bulk string")
+  })
 
-  check(
+  test(
     "11h.84",
     [53, 67],
     "other requests on its connection do not put an admin command into the log, or the reverse",
@@ -205,11 +195,11 @@ group("11h", "Admin commands", () => {
     },
   )
 
-  check("11h.69", [67], "`constructor`, which every JavaScript object inherits, is not a server in `cluster`", () => {
+  test("11h.69", [67], "`constructor`, which every JavaScript object inherits, is not a server in `cluster`", () => {
     new Leader().adminCommand("members n1 n2 n3 constructor").heartbeats(12, "n2 n3").expectReply("ERR")
   })
 
-  check("11h.70", [63], "the successor is the voter on the new list that has the most of the log", () => {
+  test("11h.70", [63], "the successor is the voter on the new list that has the most of the log", () => {
     // n5 has even more, but is not on the list, or has stopped responding.
     for (const list of ["n2 n3 n4", "n2 n3 n4 n5"]) {
       const leader = new Leader(5).receives(...Array.from({ length: 11 }, () => "a: INCR n"))
@@ -226,7 +216,7 @@ group("11h", "Admin commands", () => {
     }
   })
 
-  check("11h.71", [63, 67], "a server that is not a voter yet cannot be the successor", () => {
+  test("11h.71", [63, 67], "a server that is not a voter yet cannot be the successor", () => {
     new Leader()
       .adminCommand("members n4 n3 n5")
       .heartbeats(3, "n2 n3")
@@ -245,7 +235,7 @@ group("11h", "Admin commands", () => {
     moves.heartbeats(1, "n4 n5").sentTimeoutNowTo().hasConfigurations(1)
   })
 
-  check(
+  test(
     "11h.79",
     [51, 63, 67],
     "random admin commands, while some servers are silent or another admin command is carried out",
@@ -254,7 +244,7 @@ group("11h", "Admin commands", () => {
     },
   )
 
-  check("11h.80", [52, 53, 56, 61, 67], "whatever deposes a leader, each waiting request gets one reply", () => {
+  test("11h.80", [52, 53, 56, 61, 67], "whatever deposes a leader, each waiting request gets one reply", () => {
     const snapshot = snapshotOf(compactedAfter(sessionRequests).donor, 2)
     const end = snapshot.lastIncludedIndex
     const first = ["a: INCR n (on 1)", "b: GET n (on 1)", "c: GET n (on 2)", "d: GET n", "e: GET n", "f: GET n"]
@@ -281,14 +271,14 @@ group("11h", "Admin commands", () => {
     }
   })
 
-  check("11h.85", [52, 53], "clients are redirected to a leader even if it is not one of the voters", () => {
+  test("11h.85", [52, 53], "clients are redirected to a leader even if it is not one of the voters", () => {
     const n1 = new Server("n1", { chapters: ["reads"], voters: ["n1", "n3"] })
     n1.handleText(["n2 leads 1: open (commit 1)", "a: SET k v", "b: GET k"])
     const expected = ["a MOVED 0 10.0.0.2:8002", "b MOVED 0 10.0.0.2:8002"]
     same(n1.answers, expected, "n1 follows n2, and its voters are n1 and n3; SET k v and GET k arrive: the replies")
   })
 
-  check("11h.82", [52, 67], "an admin command's effects are passed on: a transfer restarts the election timer", () => {
+  test("11h.82", [52, 67], "an admin command's effects are passed on: a transfer restarts the election timer", () => {
     const { n1, scenario } = new Leader()
     const inputs = ["o: RAFT transfer n3", "heartbeatTimeout", "success all, from n3", "heartbeatTimeout"]
     const isReset = inputs.flatMap((input) => n1.handleText([input])).some(({ type }) => type === "resetElectionTimer")

@@ -1,5 +1,5 @@
 // The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
-import { check, forSeeds, group, holds, same } from "#suite"
+import { test, forSeeds, group, holds, same } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, FullInput, InstallSnapshot, Limits } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
@@ -104,7 +104,7 @@ class CompactionChecker {
 }
 
 group("11h", "Compaction", () => {
-  check("11h.48", [54, 55, 66], "a leader compacts its log, however many requests arrive at once", () => {
+  test("11h.48", [54, 55, 66], "a leader compacts its log, however many requests arrive at once", () => {
     forSeeds(1, 2, (seed) => {
       const random = new Random(seed)
       const compactAt = seed % 2 === 0 ? 8 : 21
@@ -122,7 +122,7 @@ group("11h", "Compaction", () => {
     })
   })
 
-  check("11h.49", [50, 52, 54, 55, 56, 66], "so does a follower that also restarts and receives snapshots", () => {
+  test("11h.49", [50, 52, 54, 55, 56, 66], "so does a follower that also restarts and receives snapshots", () => {
     forSeeds(1, 2, (seed) => runFollower(new Random(seed), seed % 2 === 0 ? 7 : 12))
   })
 })
@@ -257,7 +257,7 @@ class Leader {
 }
 
 group("11h", "Followers that are behind", () => {
-  check("11h.50", [69], "compaction waits until the follower has been silent for 40 heartbeats", () => {
+  test("11h.50", [69], "compaction waits until the follower has been silent for 40 heartbeats", () => {
     const n1 = new Leader()
       .n3NeedsSnapshot()
       .receivesTimes(50, "heartbeatTimeout")
@@ -267,12 +267,12 @@ group("11h", "Followers that are behind", () => {
     n1.receivesTimes(37, "heartbeatTimeout").hasCompacted(false).receivesTimes(4, "heartbeatTimeout").hasCompacted(true)
   })
 
-  check("11h.51", [69], "compaction waits until the log holds ten times `compactAt` applied entries", () => {
+  test("11h.51", [69], "compaction waits until the log holds ten times `compactAt` applied entries", () => {
     const n1 = new Leader().n3NeedsSnapshot().applies(78).receivesTimes(3, "a: INCR n")
     n1.hasCompacted(false).applies(1).hasCompacted(true)
   })
 
-  check("11h.52", [69], "compaction also waits for a follower that is catching up from the log, until it has", () => {
+  test("11h.52", [69], "compaction also waits for a follower that is catching up from the log, until it has", () => {
     const n1 = new Leader().receives("success 10, from n3").receives("a: DEL long").applies(12).hasCompacted(false)
     n1.n3Lacks(2).hasCompacted(true)
 
@@ -280,7 +280,7 @@ group("11h", "Followers that are behind", () => {
     for (let count = 8; count > 1; count--) slow.n3Lacks(count).keepsWhatN3Lacks()
   })
 
-  check("11h.78", [54, 68, 69], "a server that is joining or leaving is a follower like any other", () => {
+  test("11h.78", [54, 68, 69], "a server that is joining or leaving is a follower like any other", () => {
     for (const place of ["only in `voters`", "only in `oldVoters`, like n1", "being added"] as const) {
       const n1 = new Leader(maxChunk + 1, place, ["flow"]).receives("success 10, from n3")
       n1.receives(...Array.from({ length: 12 }, () => "a: INCR n"))
@@ -291,7 +291,7 @@ group("11h", "Followers that are behind", () => {
     }
   })
 
-  check("11h.53", [54, 69], "compaction waits for nothing else", () => {
+  test("11h.53", [54, 69], "compaction waits for nothing else", () => {
     new Leader(maxChunk).n3NeedsSnapshot().applies(12).hasCompacted(true)
 
     const busy = new Leader(maxChunk / 2, "a voter", ["reads", "transfer"]).receives("r: GET n", "o: RAFT transfer n3")

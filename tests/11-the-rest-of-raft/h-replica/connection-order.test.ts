@@ -1,5 +1,5 @@
 // The notation of the rows and inputs is explained in `./rows.ts`.
-import { check, forSeeds, group, holds, same, show } from "#suite"
+import { test, forSeeds, group, holds, same, show } from "#suite"
 import { Random } from "../../../workshop/lib/random.ts"
 import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
 import { runPipelines } from "./pipelines.ts"
@@ -32,7 +32,7 @@ group("11h", "The order on a connection", () => {
       leads | r: GET x and w: SET k v and s: GET x                                             | appended SET k v
   `)
 
-  check("11h.34", [61], "a read under a lease does not see an older state than the read before it", () => {
+  test("11h.34", [61], "a read under a lease does not see an older state than the read before it", () => {
     const n1 = leaderOfThree({ step: stepWith(["reads"], 100) })
     n1.handleText(["n2 follows"])
 
@@ -58,7 +58,7 @@ group("11h", "The order on a connection", () => {
     holds(isInOrder, inputs.join("\n"), "replies for a, b and c; if one sees the INCR, so do the later ones", show(got))
   })
 
-  check("11h.35", [53, 61], "random pipelines that share a key see its changes in the order they were sent", () => {
+  test("11h.35", [53, 61], "random pipelines that share a key see its changes in the order they were sent", () => {
     forSeeds(1, 6, (seed) => {
       runPipelines(new Random(seed), seed % 3 === 0 ? null : 1_000)
     })
@@ -73,7 +73,7 @@ group("11h", "Limits", () => {
   /** A single server whose store has room for one long value, but not for two. */
   const small = () => soleLeader({ chapters: ["reads"], limits: { maxState: emptyStoreLength() + 500 } })
 
-  check("11h.36", [66], "a write that does not fit is refused, and fits as soon as keys are deleted", () => {
+  test("11h.36", [66], "a write that does not fit is refused, and fits as soon as keys are deleted", () => {
     const n1 = small()
     n1.handleText([`a: SET one ${long}`, `b: SET two ${long}`, "c: EXISTS one two", "heartbeatTimeout"])
     same(n1.answers, ["a OK", "b ERR", "c 1"], "there is room for one long value; SET one, SET two, EXISTS one two")
@@ -87,7 +87,7 @@ group("11h", "Limits", () => {
     )
   })
 
-  check("11h.37", [66], "a repeated command gets its first reply, however full the store is by then", () => {
+  test("11h.37", [66], "a repeated command gets its first reply, however full the store is by then", () => {
     const n1 = small()
     n1.handleText(["a: open", "b: open", `c: 1.1 SET one ${long}`, `d: 2.1 SET two ${long}`, `e: 1.1 SET one ${long}`])
     const scenario = "there is room for one long value; session 1 sets one, session 2 sets two"
@@ -101,7 +101,7 @@ group("11h", "Limits", () => {
     )
   })
 
-  check("11h.38", [66], "a store that is too large already can still shrink", () => {
+  test("11h.38", [66], "a store that is too large already can still shrink", () => {
     const donor = soleLeader({ chapters: ["snapshots"], compactAt: 4 })
     for (let i = 0; i < 12; i++) donor.handleText([`a: SET k${i} ${long}`])
 
@@ -112,7 +112,7 @@ group("11h", "Limits", () => {
     same(n1.answers, ["a 1", "b OK", "c OK", "d ERR"], scenario)
   })
 
-  check("11h.73", [66], "the store may have exactly `maxState` characters, whichever command fills it", () => {
+  test("11h.73", [66], "the store may have exactly `maxState` characters, whichever command fills it", () => {
     const earlier = ["o: open", "p: SET n 9", `q: 1.1 SET long ${long}`]
     for (const line of ["SET k Zoë☃", 'SET k "', "INCR n", "incr m", "1.2 INCR n", `SET long ${long}x`]) {
       const roomy = soleLeader()
@@ -131,7 +131,7 @@ group("11h", "Limits", () => {
     }
   })
 
-  check("11h.74", [66], "the limits apply when an entry is applied, on the leader and on followers alike", () => {
+  test("11h.74", [66], "the limits apply when an entry is applied, on the leader and on followers alike", () => {
     const limits = { maxState: emptyStoreLength() + 500, maxKeys: 1 }
     const lines = [`SET one ${long}`, `SET two ${long}`, "DEL one", `SET two ${long}`, "SET k v", "open", "1.1 KEYS *"]
     const n1 = leaderOfThree({ limits })
@@ -147,7 +147,7 @@ group("11h", "Limits", () => {
     same(n1.machine.applied, lines.length, `${scenario}\n\`applied\``)
   })
 
-  check("11h.39", [66], "KEYS is refused while the store has too many keys", () => {
+  test("11h.39", [66], "KEYS is refused while the store has too many keys", () => {
     const n1 = soleLeader({ chapters: ["reads"], limits: { maxKeys: 1 } })
     const inputs = ["o: open", "a: SET j v", "b: KEYS *", "c: SET k v", "d: keys j", "e: 1.1 KEYS *", "f: DEL j"]
     for (const input of inputs) n1.handleText([input, "heartbeatTimeout"])
@@ -157,7 +157,7 @@ group("11h", "Limits", () => {
     same(n1.answers.slice(1), ["a OK", "b [j]", "c OK", "d ERR", "e ERR", "f 1", "g [k]"], scenario)
   })
 
-  check("11h.88", [66], "KEYS is refused if the keys and the pattern are both long", () => {
+  test("11h.88", [66], "KEYS is refused if the keys and the pattern are both long", () => {
     const maxState = emptyStoreLength() + 2_000
     const n1 = soleLeader({ chapters: ["reads"], limits: { maxState } })
     const key = "k".repeat(1_000)

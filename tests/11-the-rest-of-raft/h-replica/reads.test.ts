@@ -1,5 +1,5 @@
 // The notation of the rows and inputs is explained in `./rows.ts`.
-import { check, group, holds, show } from "#suite"
+import { test, group, holds, show } from "#suite"
 import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
 import { leaderOfThree, startWith } from "./rows.ts"
 
@@ -61,7 +61,7 @@ group("11h", "Reads", () => {
                        | r: GET k (at 1) and success all and s: GET k (at 2) | r null, w OK, s "v"
   `)
 
-  check("11h.20", [53], "when a leader steps down, its pending reads are treated as refused requests", () => {
+  test("11h.20", [53], "when a leader steps down, its pending reads are treated as refused requests", () => {
     const n1 = leaderOfThree({ chapters: ["reads"] })
     n1.handleText(["a: GET k", "b: GET k"])
     n1.handleText(["n2 leads 2:"])

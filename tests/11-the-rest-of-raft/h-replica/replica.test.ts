@@ -1,5 +1,5 @@
 // The notation of the rows and inputs is explained in `./rows.ts`.
-import { check, group, holds, matches, same, show } from "#suite"
+import { test, group, holds, matches, same, show } from "#suite"
 import type { FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { integer, plain } from "../../10-the-system/project.ts"
 import { replicaRows } from "../../10-the-system/b-replica/rows.ts"
@@ -9,7 +9,7 @@ import { project } from "../project.ts"
 import { soleLeader, Server } from "./replicas.ts"
 
 group("11h", "The replica", () => {
-  check("11h.1", [50], "a replica starts with nothing applied and no waiting clients", () => {
+  test("11h.1", [50], "a replica starts with nothing applied and no waiting clients", () => {
     const node = project.startNode("n2", {
       ...project.firstSaved(servers(3)),
       currentTerm: 4,
@@ -25,7 +25,7 @@ group("11h", "The replica", () => {
     same({ applied, opened, sessions: Object.keys(sessions) }, { applied: 0, opened: 0, sessions: [] }, "the machine")
   })
 
-  check("11h.2", [50, 55], "a replica restores its machine from the snapshot at startup", () => {
+  test("11h.2", [50, 55], "a replica restores its machine from the snapshot at startup", () => {
     const { donor, machine } = compactedAfter(sessionRequests)
     const replica = project.startFullReplica<string>(project.startNode("n1", donor.saved))
     same(replica.service.machine, machine, "the machine after 10 requests, a compaction and a restart")
@@ -90,7 +90,7 @@ group("11h", "The replica", () => {
             | b gives up and d gives up                         | no replies
   `)
 
-  check("11h.7", [51, 52], "messages are sent in the same order as the inputs", () => {
+  test("11h.7", [51, 52], "messages are sent in the same order as the inputs", () => {
     const n1 = new Server("n1")
     const outputs = n1.handle(requestVote("n2", "n1", 1), requestVote("n3", "n1", 2), requestVote("n2", "n1", 3))
     const types = outputs.map(({ type }) => type)
@@ -105,7 +105,7 @@ group("11h", "The replica", () => {
     same(types.includes("resetElectionTimer"), true, "whether the timer is restarted")
   })
 
-  check("11h.13", [52], "followers apply the same entries and do not reply to clients", () => {
+  test("11h.13", [52], "followers apply the same entries and do not reply to clients", () => {
     const requests = ["open", "1.1 INCR n", "1.1 INCR n", "SET k v"]
     const leads = soleLeader()
     for (const request of requests) leads.handleText([`a: ${request}`])
@@ -118,7 +118,7 @@ group("11h", "The replica", () => {
     same(follower.replies, [], "the follower's replies")
   })
 
-  check("11h.14", [52], "entries that are not requests do not change the machine", () => {
+  test("11h.14", [52], "entries that are not requests do not change the machine", () => {
     const n1 = soleLeader({ chapters: ["membership"] })
     n1.request("a", plain("INCR n"))
     const { machine, node } = n1
@@ -140,7 +140,7 @@ group("11h", "The replica", () => {
     same(n1.machine.applied, 2, "`applied` after two requests, the leader's no-op entry and a configuration entry")
   })
 
-  check("11h.15", [52], "the operator is notified when a request is declined", () => {
+  test("11h.15", [52], "the operator is notified when a request is declined", () => {
     const n1 = new Server("n1", { chapters: ["membership", "transfer"] })
     n1.handle({ type: "changeMembership", voters: ["n1"] })
     same(n1.operatorTexts.length, 1, "a follower is asked to change the membership: the number of operator messages")

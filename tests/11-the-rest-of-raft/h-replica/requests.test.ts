@@ -1,5 +1,5 @@
 // The notation of the rows and inputs is explained in `./rows.ts`.
-import { check, group, holds, same, show } from "#suite"
+import { test, group, holds, same, show } from "#suite"
 import type { Request } from "../../../projects/10-the-system/contract.ts"
 import type { FullInput } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { addresses, plain } from "../../10-the-system/project.ts"
@@ -70,7 +70,7 @@ group("11h", "Requests, as in project 10", () => {
             | n2 follows                                             | s null
   `)
 
-  check(
+  test(
     "11h.59",
     [52],
     "a request gets TRYAGAIN if a leader's no-op entry or a configuration replaces its entry",
@@ -85,7 +85,7 @@ group("11h", "Requests, as in project 10", () => {
     },
   )
 
-  check("11h.60", [52, 53], "a redirect puts a host with colons in brackets", () => {
+  test("11h.60", [52, 53], "a redirect puts a host with colons in brackets", () => {
     const n2 = { raft: { host: "::2", port: 7002 }, client: { host: "fe80::2", port: 8002 } }
     const n1 = new Server("n1", { chapters: ["reads"], cluster: { ...addresses, n2 } })
     n1.handleText(["n2 leads 1:", "a: SET k v", "b: GET k"])
@@ -93,7 +93,7 @@ group("11h", "Requests, as in project 10", () => {
     same(n1.answers, expected, "n2 leads, and its client address has the host fe80::2; SET k v and GET k at n1")
   })
 
-  check("11h.61", [52], "an entry's command is the request, with nothing added or changed", () => {
+  test("11h.61", [52], "an entry's command is the request, with nothing added or changed", () => {
     const command = { name: "set", args: ["", "Zoë \r\n☃"] }
     const requests: readonly Request[] = [
       { type: "plain", command },
@@ -108,7 +108,7 @@ group("11h", "Requests, as in project 10", () => {
     same(commands, requests, "four requests arrive with a connection and a time: the commands in the log")
   })
 
-  check("11h.62", [52, 53], "any value can identify a client, and two that look alike are different clients", () => {
+  test("11h.62", [52, 53], "any value can identify a client, and two that look alike are different clients", () => {
     const clients: readonly unknown[] = [0, "", false, "0", { id: 1 }, { id: 1 }, () => 1]
     const options = { ...generousLimits, step: stepWith(["reads"]), cluster: addresses, compactAt: 1_000 }
 
@@ -146,7 +146,7 @@ group("11h", "Requests, as in project 10", () => {
     }
   })
 
-  check("11h.63", [51, 52, 53], "more than a thousand requests can arrive and wait together", { timeFactor: 3 }, () => {
+  test("11h.63", [51, 52, 53], "more than a thousand requests can arrive and wait together", { timeFactor: 3 }, () => {
     // `#` stands for the client's number.
     const cases = [
       { line: "INCR n", batches: 1, size: 1_100 },

@@ -1,5 +1,5 @@
 // The notation of inputs, such as `a: INCR n`, is explained in `./rows.ts`.
-import { check, forSeeds, group, holds, matches, same } from "#suite"
+import { test, forSeeds, group, holds, matches, same } from "#suite"
 import type { FullInput, FullMessage, FullOutput, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { once, open, plain } from "../../10-the-system/project.ts"
 import { sent, servers } from "../../raft/build.ts"
@@ -9,7 +9,7 @@ import { project, stepWith } from "../project.ts"
 import { soleLeader, requestInput, Server } from "./replicas.ts"
 
 group("11h", "The replica", () => {
-  check("11h.21", [54], "the log is compacted at `compactAt` entries, not much earlier; some entries remain", () => {
+  test("11h.21", [54], "the log is compacted at `compactAt` entries, not much earlier; some entries remain", () => {
     for (const compactAt of [4, 7, 8, 20]) {
       const n1 = soleLeader({ chapters: ["snapshots"], compactAt })
       let base = 0
@@ -36,7 +36,7 @@ group("11h", "The replica", () => {
     }
   })
 
-  check("11h.22", [54], "followers also compact their logs but keep unapplied entries", () => {
+  test("11h.22", [54], "followers also compact their logs but keep unapplied entries", () => {
     const requests = Array.from({ length: 40 }, (_, i) => `SET k${i % 5} ${i}`)
     const follower = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
     for (let commit = 0; commit <= 34; commit++) {
@@ -53,7 +53,7 @@ group("11h", "The replica", () => {
     same(log.base.index + log.entries.length, 40, "where its log ends")
   })
 
-  check("11h.23", [55], "a command repeated after a snapshot is not executed again", () => {
+  test("11h.23", [55], "a command repeated after a snapshot is not executed again", () => {
     const { donor } = compactedAfter(sessionRequests)
     const again = soleLeader({ chapters: ["snapshots"], saved: donor.saved })
     again.handleText(["a: 1.1 INCR n", "b: 1.2 INCR n", "c: open"])
@@ -61,7 +61,7 @@ group("11h", "The replica", () => {
     same(again.answers, ["a 1", "b 2", 'c "2"'], scenario)
   })
 
-  check("11h.24", [55], "the machine is exactly the same with and without snapshots", () => {
+  test("11h.24", [55], "the machine is exactly the same with and without snapshots", () => {
     forSeeds(1, 1, (seed) => {
       const random = new Random(seed)
       const withoutSnapshots = soleLeader()
@@ -82,7 +82,7 @@ group("11h", "The replica", () => {
     })
   })
 
-  check("11h.25", [56], "the machine is restored from a snapshot sent by the leader", () => {
+  test("11h.25", [56], "the machine is restored from a snapshot sent by the leader", () => {
     const { donor, machine } = compactedAfter(sessionRequests)
     const n1 = new Server("n1", { chapters: ["snapshots"], compactAt: 8 })
     n1.handleText(["n2 leads 1: SET gone 1; open; open (commit 3)"])
@@ -104,7 +104,7 @@ group("11h", "The replica", () => {
     same(counted, machine.applied + upTo - from, "the `applied` count in the server's own snapshot")
   })
 
-  check("11h.26", [56], "a client whose entry is part of the snapshot gets UNKNOWN; others keep waiting", () => {
+  test("11h.26", [56], "a client whose entry is part of the snapshot gets UNKNOWN; others keep waiting", () => {
     const { donor } = compactedAfter(sessionRequests)
     const index = donor.node.snapshot.lastIncludedIndex
     const next = String(index + 1)
@@ -133,7 +133,7 @@ group("11h", "The replica", () => {
     matches(last, { client: next, reply: { type: "integer" } }, "the entries after the snapshot are kept and committed")
   })
 
-  check("11h.31", [56], "with many clients, exactly those whose entries are in the snapshot get UNKNOWN", () => {
+  test("11h.31", [56], "with many clients, exactly those whose entries are in the snapshot get UNKNOWN", () => {
     const { donor } = compactedAfter(sessionRequests)
     const index = donor.node.snapshot.lastIncludedIndex
     const clients = Array.from({ length: index + 3 }, (_, i) => String(i + 1))
@@ -161,7 +161,7 @@ group("11h", "The replica", () => {
     same(answers, expected, "three clients are waiting for entries after the snapshot: their replies")
   })
 
-  check("11h.27", [51, 52, 53], "a batch gives the same result as one input at a time", { timeFactor: 3 }, () => {
+  test("11h.27", [51, 52, 53], "a batch gives the same result as one input at a time", { timeFactor: 3 }, () => {
     forSeeds(1, 4, (seed) => {
       runTwins(new Random(seed))
     })

@@ -1,5 +1,5 @@
 // The notation of `schedules` is explained in `../clusters/schedule.ts`.
-import { check, forSeeds, group } from "#suite"
+import { test, forSeeds, group } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { project } from "../project.ts"
@@ -16,7 +16,7 @@ group("11i", "Everything at once", () => {
       131-145 | voters 2, spare 1, steps 250
   `)
 
-  check("11i.3", [57], "random combinations of chapters", { timeFactor: 5 }, () => {
+  test("11i.3", [57], "random combinations of chapters", { timeFactor: 5 }, () => {
     forSeeds(201, 80, (seed) => {
       runFullSchedule({ seed, voters: 3, spare: 1, steps: 200, chapters: randomChapters(new Random(seed)) })
     })

@@ -2,7 +2,7 @@ import { once } from "node:events"
 import { mkdirSync, readdirSync, renameSync, rmSync } from "node:fs"
 import { createConnection } from "node:net"
 import { join } from "node:path"
-import { awaiting, check, group, holds, same, rejects, show, type After } from "#suite"
+import { awaiting, test, group, holds, same, rejects, show, type After } from "#suite"
 import { fullCodec } from "../../../projects/11-the-rest-of-raft/given/internal/server/codec.ts"
 import { readIdentity } from "../../../projects/11-the-rest-of-raft/given/internal/members/identity.ts"
 import { logEndName } from "../../../projects/11-the-rest-of-raft/given/internal/folder/log-end.ts"
@@ -21,7 +21,7 @@ function startCluster(after: After, more: Partial<FullServerOptions> = {}, count
 const statusOf = (cluster: TestCluster, id: string): Promise<Status | null> => askStatus(cluster.port(id), 1_000)
 
 group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
-  check("11i.31", [59], "a server that was down for a long time catches up from a snapshot", async ({ after }) => {
+  test("11i.31", [59], "a server that was down for a long time catches up from a snapshot", async ({ after }) => {
     const cluster = await startCluster(after, { compactAt: 40 })
     const leader = await cluster.leader()
     const away = cluster.ids.find((id) => id !== leader) ?? ""
@@ -43,7 +43,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await clients.stopAndCheck(scenario)
   })
 
-  check("11i.32", [59], "a cluster moves to other servers under load", async ({ after }) => {
+  test("11i.32", [59], "a cluster moves to other servers under load", async ({ after }) => {
     const cluster = await startCluster(after, { compactAt: 60, voters: ["n1", "n2", "n3"] }, 5)
     const clients = startLoad(after, cluster)
     await clients.waitForReplies(40)
@@ -67,7 +67,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     )
   })
 
-  check("11i.33", [60], "with a secret, servers accept messages only from each other", async ({ after }) => {
+  test("11i.33", [60], "with a secret, servers accept messages only from each other", async ({ after }) => {
     const cluster = await startCluster(after, { secret: "a secret of this cluster" })
     const leader = await cluster.leader()
     const other = cluster.ids.find((id) => id !== leader) ?? ""
@@ -101,7 +101,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await clients.stopAndCheck("outsiders send forged messages to the leader")
   })
 
-  check("11i.34", [62], "a server that lost its folder cannot start but can be added back", async ({ after }) => {
+  test("11i.34", [62], "a server that lost its folder cannot start but can be added back", async ({ after }) => {
     const cluster = await startCluster(after, { compactAt: 40 })
     const clients = startLoad(after, cluster)
     await clients.waitForReplies(60)
@@ -124,7 +124,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await clients.stopAndCheck(`${lost} loses its folder and is added as a new member; then ${other} stops`)
   })
 
-  check("11i.37", [62], "a server does not start on a folder without a log, or on another's", async ({ after }) => {
+  test("11i.37", [62], "a server does not start on a folder without a log, or on another's", async ({ after }) => {
     const cluster = await startCluster(after, {}, 2)
     await cluster.stopAll()
     const n1 = join(cluster.data, "n1")
@@ -143,14 +143,14 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await rejects(cluster.start("n1"), "Error", [n1, "n2"], "n1 is started on n2's folder")
   })
 
-  check("11i.38", [70], "a second server does not start on a folder that is in use", async ({ after }) => {
+  test("11i.38", [70], "a second server does not start on a folder that is in use", async ({ after }) => {
     const { data } = await startCluster(after, {}, 1)
     const second = project.startFullServer({ cluster: await freeAddresses(1), id: "n1", data })
     after(() => second.then((server) => server.close(), String))
     await rejects(second, "Error", ["in use"], "n1 is running; another n1 starts on its folder, with other ports")
   })
 
-  check("11i.39", [71], "a server says what it drops from the end of its log", async ({ after }) => {
+  test("11i.39", [71], "a server says what it drops from the end of its log", async ({ after }) => {
     const lines: string[] = []
     const cluster = await startCluster(after, { log: (line) => lines.push(line) }, 1)
     const set = async (value: string) => {
@@ -176,7 +176,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     holds(output.length > 0, "a server starts with three bytes of its last save", "a line with `dropped`", show(lines))
   })
 
-  check("11i.35", [63], "a leader being removed hands over first and redirects its clients", async ({ after }) => {
+  test("11i.35", [63], "a leader being removed hands over first and redirects its clients", async ({ after }) => {
     const cluster = await startCluster(after)
     const first = await cluster.leader()
     const others = cluster.ids.filter((id) => id !== first)
@@ -196,7 +196,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     )
   })
 
-  check("11i.36", [63], "a leader being removed does not hand over to a server that is down", async ({ after }) => {
+  test("11i.36", [63], "a leader being removed does not hand over to a server that is down", async ({ after }) => {
     const cluster = await startCluster(after, {}, 4)
     const first = await cluster.leader()
     const gone = cluster.ids.find((id) => id !== first) ?? ""

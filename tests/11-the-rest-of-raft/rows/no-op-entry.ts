@@ -2,7 +2,7 @@ import type { FullEffect, FullStep } from "../../../projects/11-the-rest-of-raft
 import { lastIndex, termAt } from "../../raft/reference.ts"
 
 /**
- * Projects 5 and 7 allow a new leader to append a no-op entry, but the checks name entries by their indexes. This
+ * Projects 5 and 7 allow a new leader to append a no-op entry, but the tests name entries by their indexes. This
  * wrapper takes that entry back, with everything that follows from it. It is not for chapters 4 and 5, which require
  * the entry.
  */

@@ -1,5 +1,5 @@
 /**
- * An *activity* is something that takes a leader several stages, such as a change of the voters. A check lets each
+ * An *activity* is something that takes a leader several stages, such as a change of the voters. A test lets each
  * activity begin and end between any two stages of another, while a model compares every step with the spec. Random
  * events (`../walks/walk.ts`) reach most of these orders too rarely (ADR 35).
  */
@@ -76,7 +76,7 @@ class Followers {
     this.#walk.handle({ type: "InstallSnapshotResponse", from, to: "n1", term, ...fields })
   }
 
-  /** Gives up silently if the leader makes no progress: other checks report that. */
+  /** Gives up silently if the leader makes no progress: other tests report that. */
   #replyUntil(id: ServerId, isDone: () => boolean): void {
     const walk = this.#walk
     const isFollower = (): boolean => walk.node.role === "leader" && id in walk.node.nextIndex

@@ -73,15 +73,15 @@
  */
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { phrasesOf } from "../../raft/notation.ts"
-import { checksOf, withCells } from "../../raft/rows.ts"
+import { testsOf, withCells } from "../../raft/rows.ts"
 import { playCell, type RowState } from "./acts.ts"
 import { checkPhrase } from "./claims.ts"
 import { inOtherKinds } from "./every-configuration.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"
 import { clusterFromCell } from "./starts.ts"
 
-/** Returns a function that defines checks from headings and rows. Their servers have the given chapters. */
-export const rowsWith = (chapters: readonly Chapter[]) => checksOf(rowWith(chapters))
+/** Returns a function that defines tests from headings and rows. Their servers have the given chapters. */
+export const rowsWith = (chapters: readonly Chapter[]) => testsOf(rowWith(chapters))
 
 /** Returns a function that checks a single row. */
 export const rowWith = (chapters: readonly Chapter[]) =>

@@ -1,4 +1,4 @@
-/** Brings clusters and single servers into a check's starting state, using only events. */
+/** Brings clusters and single servers into a test's starting state, using only events. */
 import type { Log, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import type { Chapter, Saved } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { logOf, servers, vote } from "../../raft/build.ts"

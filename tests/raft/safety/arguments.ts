@@ -3,13 +3,13 @@
  * log, a term and a vote are saved only if they differ from those before the step, so to change one of them in place
  * hides the change from the disk.
  */
-import { anything, CheckFailure, isEqual, returns, show, subject, type Shapes } from "#suite"
+import { anything, TestFailure, isEqual, returns, show, subject, type Shapes } from "#suite"
 import { exported } from "../../../workshop/suite/load-project.ts"
 import { fieldOf } from "../../../workshop/suite/field-of.ts"
 import { formatLog } from "../format.ts"
 import { intercept } from "../intercept.ts"
 import * as shapes from "../shapes.ts"
-import type { Danger } from "./check.ts"
+import type { Danger } from "./safety-test.ts"
 
 /** The shape of a function whose result is not checked when it returns. */
 export const unexamined = returns(anything)
@@ -30,7 +30,7 @@ export function lenientSubject<P extends object>(exportShapes: Shapes<P>): P {
     } catch (error) {
       // `call` would freeze the copies too, so take the bare function from the project's exports.
       const unwrapped: unknown = Reflect.get(exported(), name)
-      const isMutation = error instanceof CheckFailure && error.failure.kind === "mutated"
+      const isMutation = error instanceof TestFailure && error.failure.kind === "mutated"
       if (!isMutation || typeof unwrapped !== "function") throw error
 
       const copies = args.map(mutableCopy)

@@ -5,7 +5,7 @@
 import type { Message } from "../../../projects/03-planning/contract.ts"
 import * as build from "../build.ts"
 import { lastIndex } from "../reference.ts"
-import type { Trace } from "./check.ts"
+import type { Trace } from "./safety-test.ts"
 import type { Choices } from "./choices.ts"
 import { Leaders } from "./leaders.ts"
 import { lastTermOf } from "./logs.ts"

@@ -6,7 +6,7 @@ import {
   commonFailureOf,
   isGraded,
   notPublic,
-  type CheckRecord,
+  type TestRecord,
   type StageRecord,
   type StageResult,
   type StudentRecord,
@@ -27,7 +27,7 @@ const maxAdviceLines = 4
 const maxExplained = 3
 const maxListed = 5
 
-/** As in `test`: if a check cites more rules than this, its failure is not about all of them. */
+/** As in `test`: if a test cites more rules than this, its failure is not about all of them. */
 const maxQuotedRules = 3
 
 export function formatFeedback(student: StudentRecord): string {
@@ -83,7 +83,7 @@ function describeFirst(record: StageRecord): string {
   const names = rulesOf(record.stage, first).map(({ text }) => firstSentence(text))
   const showsNames = names.length > 0 && names.length <= maxQuotedRules // a rule may have been removed since grading
   const inBrackets = showsNames ? ` (${names.join("; ")})` : ""
-  return `${advice}: ${formatRules(rules)}${inBrackets}. Check ${first.id}: ${first.title}.`
+  return `${advice}: ${formatRules(rules)}${inBrackets}. Test ${first.id}: ${first.title}.`
 }
 
 const firstSentence = (text: string): string => text.split(/\.(?: |$)/)[0] ?? ""
@@ -94,24 +94,24 @@ export function formatStageFeedback(record: StageResult, all: readonly StageResu
     return `This project has no mark yet, and that is not your fault:\n\n${quoted(record.notGraded)}\n`
   }
 
-  const { points, maxPoints, late, commit, checks } = record
+  const { points, maxPoints, late, commit, checks: tests } = record
   const parts = requiredAndOptionalOf(record)
   const penalty = late === 0 ? "" : `, ${late}% late penalty`
   const commitNote = commit === null ? "" : ` Commit ${commit.slice(0, 12)}.`
   const score = `${points} of ${maxPoints} points${penalty}`
-  const head = `Checks: ${formatProgress(parts)} (${score}).${commitNote}\n${describeLateness(record)}`
+  const head = `Tests: ${formatProgress(parts)} (${score}).${commitNote}\n${describeLateness(record)}`
 
   const commonFailure = commonFailureOf(record)
   const earlier = all.filter(isGraded).filter(({ stage }) => stage < record.stage)
   if (commonFailure !== undefined) {
     const same = earlier.find((result) => commonFailureOf(result) === commonFailure)
-    if (same) return `${head}\nNo check could run, for the same reason as in project ${same.stage}.\n`
-    return `${head}\nNo check could run:\n\n${quoted(commonFailure)}\n${formatOnReference(record, commonFailure)}`
+    if (same) return `${head}\nNo test could run, for the same reason as in project ${same.stage}.\n`
+    return `${head}\nNo test could run:\n\n${quoted(commonFailure)}\n${formatOnReference(record, commonFailure)}`
   }
 
   const sections = [head, ...formatLimitFeedback(record), ...formatCauses(record, earlier)]
-  const unwritten = checks.filter((check) => check.unwritten).length
-  if (unwritten === checks.length) sections.push("Not started.\n")
+  const unwritten = tests.filter((test) => test.unwritten).length
+  if (unwritten === tests.length) sections.push("Not started.\n")
   else if (unwritten > 0) sections.push(`Checks for code that is not written yet: ${unwritten}.\n`)
   return sections.join("\n")
 }
@@ -162,7 +162,7 @@ function formatCause(record: StageRecord, [first, ...others]: Cause, earlier: re
   const heading = `### ${first.id} ${first.title}${requiredAndOptionalOf(record).required.includes(first) ? "" : " (optional)"}\n`
 
   const line = throwingLineOf(first)
-  const same = line && earlier.find(({ checks }) => checks.some((check) => throwingLineOf(check) === line))
+  const same = line && earlier.find(({ checks: tests }) => tests.some((test) => throwingLineOf(test) === line))
   const trace = same
     ? [`The error comes from the same line as in project ${same.stage}:\n\n${quoted(line)}\n`]
     : [quoteRules(record.stage, first), `${quoted(first.message ?? "")}\n`]
@@ -172,17 +172,16 @@ function formatCause(record: StageRecord, [first, ...others]: Cause, earlier: re
 }
 
 /** The line in the student's code that threw, as `file:line`, if one did. */
-const throwingLineOf = ({ blame }: CheckRecord): string | undefined =>
-  /^projects\/.*:\d+$/.exec(blame?.error ?? "")?.[0]
+const throwingLineOf = ({ blame }: TestRecord): string | undefined => /^projects\/.*:\d+$/.exec(blame?.error ?? "")?.[0]
 
-const formatIds = (checks: readonly CheckRecord[]): string => formatSome(checks.map(({ id }) => id))
+const formatIds = (tests: readonly TestRecord[]): string => formatSome(tests.map(({ id }) => id))
 
-const rulesOf = (stage: number, check: CheckRecord): readonly Rule[] =>
-  specOf(stage).rules.filter(({ number }) => rulesBrokenIn(check).includes(number))
+const rulesOf = (stage: number, test: TestRecord): readonly Rule[] =>
+  specOf(stage).rules.filter(({ number }) => rulesBrokenIn(test).includes(number))
 
-function quoteRules(stage: number, check: CheckRecord): string {
-  const found = rulesOf(stage, check)
-  if (found.length > maxQuotedRules) return `See ${formatRules(rulesBrokenIn(check))} in ${specOf(stage).path}.\n`
+function quoteRules(stage: number, test: TestRecord): string {
+  const found = rulesOf(stage, test)
+  if (found.length > maxQuotedRules) return `See ${formatRules(rulesBrokenIn(test))} in ${specOf(stage).path}.\n`
   return found.map(quoteRule).join("\n")
 }
 
@@ -194,8 +193,8 @@ function quoteRule({ number, text, finePrint, path, line }: Rule): string {
 /** Formats text as an indented code block, since it may contain code fences. */
 const quoted = (text: string): string => text.replace(/^/gm, "    ")
 
-export const requiredAndOptionalOf = ({ stage, checks }: StageRecord): RequiredAndOptional<CheckRecord> =>
-  splitRequired(specOf(stage), checks)
+export const requiredAndOptionalOf = ({ stage, checks: tests }: StageRecord): RequiredAndOptional<TestRecord> =>
+  splitRequired(specOf(stage), tests)
 
 export const formatProjectHeading = (stage: number): string => `${stage} ${parseStage(String(stage)).title}`
 

@@ -8,20 +8,20 @@ import { parseStage, type Stage } from "../../course/stages.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import { limitBundler } from "../../run/compile/bundler-process.ts"
 import { NotGraded } from "../../run/time/watchdog.ts"
-import type { CheckInfo } from "../../suite/protocol.ts"
+import type { TestInfo } from "../../suite/protocol.ts"
 import { extensionsOf, toVersion, versionThatCounts, withExtensions } from "./lateness.ts"
 import { markOf, worthOf, type Scheme } from "./marks.ts"
 import { personOf, type Person } from "./person.ts"
 import type { Placed } from "./places.ts"
-import { requireUsefulFiles } from "./private-checks.ts"
-import { addsChecks, nothingPrivate, type PrivateFolder } from "./private.ts"
+import { requireUsefulFiles } from "./private-tests.ts"
+import { addsTests, nothingPrivate, type PrivateFolder } from "./private.ts"
 import { readSubmission, type Submission, type SubmittedFiles } from "./read-submission.ts"
 import {
   isGraded,
   readRecord,
-  toCheckRecords,
+  toTestRecords,
   writeRecord,
-  type CheckRecord,
+  type TestRecord,
   type RecordedOptions,
   type StageRecord,
   type StageResult,
@@ -50,12 +50,12 @@ export interface GradeProgress {
 /**
  * Grades every submission and writes each result to disk immediately. Unchanged submissions are not run again, unless
  * they were not graded.
- * @returns the checks that count only for trusted submissions
+ * @returns the tests that count only for trusted submissions
  */
 export async function gradeSubmissions(
   options: GradeOptions,
   onProgress: (progress: GradeProgress) => void,
-): Promise<readonly CheckInfo[]> {
+): Promise<readonly TestInfo[]> {
   const { submissions, stages, jobs, trusted } = options
 
   return await withCleanUp(async (after) => {
@@ -82,11 +82,11 @@ export async function gradeSubmissions(
     const judgeFor = createJudges(options.private, options.scheme.seeds)
     const publicJudgeFor = createJudges(nothingPrivate, 0)
 
-    // Load every suite now, so that a mistake in the instructor's own checks is reported before anyone is graded.
+    // Load every suite now, so that a mistake in the instructor's own tests is reported before anyone is graded.
     const trustsAll = trusted.length === submissions.length
-    const all = await Promise.all(stages.map((stage) => judgeFor(trustsAll).checksOf(stage)))
-    for (const stage of stages.filter((project) => options.private.checks(project).length > 0)) {
-      await requireUsefulFiles(options.private, stage, await publicJudgeFor(trustsAll).checksOf(stage))
+    const all = await Promise.all(stages.map((stage) => judgeFor(trustsAll).testsOf(stage)))
+    for (const stage of stages.filter((project) => options.private.tests(project).length > 0)) {
+      await requireUsefulFiles(options.private, stage, await publicJudgeFor(trustsAll).testsOf(stage))
     }
 
     const context: Context = { ...options, judgeFor, publicJudgeFor, graderHash: hashGrader(), runs: new Map() }
@@ -97,12 +97,12 @@ export async function gradeSubmissions(
 
 interface Context extends GradeOptions {
   readonly judgeFor: (trust: boolean) => SubmissionJudge
-  /** Without the instructor's checks and seeds. */
+  /** Without the instructor's tests and seeds. */
   readonly publicJudgeFor: (trust: boolean) => SubmissionJudge
   /** A hash of the suites, the solutions and the command. */
   readonly graderHash: string
   /** The runs that have been started, by key, so that a pair's work runs once. */
-  readonly runs: Map<string, Promise<CheckRecord[]>>
+  readonly runs: Map<string, Promise<TestRecord[]>>
 }
 
 async function gradeStudent(
@@ -175,9 +175,9 @@ export function optionsToRecord(options: Pick<GradeOptions, "on" | "private">): 
 }
 
 const usesSecrets = (options: GradeOptions, stage: Stage): boolean =>
-  options.scheme.seeds !== 0 || addsChecks(options.private, stage)
+  options.scheme.seeds !== 0 || addsTests(options.private, stage)
 
-type Run = Pick<StageRecord, "key" | "commit" | "checks">
+type Run = Pick<StageRecord, "key" | "commit" | "tests">
 
 async function runUnlessKnown(
   context: Context,
@@ -191,9 +191,9 @@ async function runUnlessKnown(
   const key = runKey(context, stage, digest, trust)
   if (earlier?.key === key) return earlier
 
-  const start = async (): Promise<CheckRecord[]> => {
+  const start = async (): Promise<TestRecord[]> => {
     const outcomes = await judgeFor(trust).judge(stage, files)
-    if (!usesSecrets(context, stage)) return toCheckRecords(stage, outcomes)
+    if (!usesSecrets(context, stage)) return toTestRecords(stage, outcomes)
     return await withPublicMessages(outcomes, publicJudgeFor(trust), stage, files)
   }
 

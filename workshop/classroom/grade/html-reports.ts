@@ -36,13 +36,13 @@ export function formatReportPage(
   return formatPage(
     count(students.length, "student"),
     html`<p>
-        <strong>Keep this page to yourself.</strong> It shows everyone's marks, and any private checks and seeds. The
+        <strong>Keep this page to yourself.</strong> It shows everyone's marks, and any private tests and seeds. The
         students' feedback is in <code>students/</code>.
       </p>
       ${formatNotGraded(students)}
       <p>
         ✔: the project's required work is done. The number is the percentage of the project's points earned, minus the
-        late penalty; optional checks can add to it. Click a name to see what failed.
+        late penalty; optional tests can add to it. Click a name to see what failed.
       </p>
       <div class="scroll">
         <table>
@@ -156,15 +156,15 @@ function formatCell(share: number, title: string, isDone = false): Markup {
   return html`<td style="--hue:${hue}" title="${title}">${isDone ? "✔ " : ""}${Math.round(share * 100)}</td>`
 }
 
-/** Lists the required checks that the most students fail. Checks for unwritten functions do not count. */
+/** Lists the required tests that the most students fail. Checks for unwritten functions do not count. */
 function formatCommonFailures(title: string, records: readonly StageRecord[]): Markup {
   const counts = new Map<string, number>()
   for (const record of records) {
     if (commonFailureOf(record) !== undefined) continue
 
     const failed = requiredAndOptionalOf(record).required.filter(({ passed, unwritten }) => !passed && !unwritten)
-    for (const check of failed) {
-      const label = `${check.id} ${check.title}`
+    for (const test of failed) {
+      const label = `${test.id} ${test.title}`
       counts.set(label, (counts.get(label) ?? 0) + 1)
     }
   }

@@ -4,7 +4,7 @@ import { count, formatSome } from "../../lib/text/style.ts"
 import type { Extension, Scheme } from "./marks.ts"
 import { findPeople, formatPerson } from "./person.ts"
 import { authorsOf, type Class, type Submission } from "./read-submission.ts"
-import type { CheckRecord, StageRecord, Version } from "./record.ts"
+import type { TestRecord, StageRecord, Version } from "./record.ts"
 
 const msPerMinute = 60_000
 const minutesPerDay = 24 * 60
@@ -50,13 +50,13 @@ export function checkExtensions({ submissions, isPartOfClass = false }: Class, s
   })
 }
 
-export function toVersion(submitted: number | null, digest: string, checks: readonly CheckRecord[]): Version {
-  return { submitted, digest, failed: checks.filter(({ passed }) => !passed).map(({ id }) => id) }
+export function toVersion(submitted: number | null, digest: string, tests: readonly TestRecord[]): Version {
+  return { submitted, digest, failed: tests.filter(({ passed }) => !passed).map(({ id }) => id) }
 }
 
 /**
  * A student submits all projects each time, also those that were due last week. So a project keeps the time of an
- * earlier version, unless the student has since made it pass a check that failed then.
+ * earlier version, unless the student has since made it pass a test that failed then.
  */
 export function versionThatCounts(now: Version, earlier: readonly Version[]): Version {
   let earliest = now

@@ -1,4 +1,4 @@
-/** The instructor's grading scheme, and how it turns the results of checks into a mark. */
+/** The instructor's grading scheme, and how it turns the results of tests into a mark. */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
@@ -6,9 +6,9 @@ import { pointsOf, splitRequired } from "../../course/required.ts"
 import { specOf } from "../../course/spec.ts"
 import { stages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import type { CheckRecord, Marks } from "./record.ts"
+import type { TestRecord, Marks } from "./record.ts"
 import { limitPoints } from "./safety.ts"
-import { withoutTrivialPasses } from "./trivial-checks.ts"
+import { withoutTrivialPasses } from "./trivial-tests.ts"
 
 /** A timestamp. The time zone is required so that it means the same thing on every machine. */
 export const time = z.iso.datetime({ offset: true, error: "expected a time such as 2026-12-03T18:00:00Z" })
@@ -31,11 +31,11 @@ export type Extension = z.infer<typeof extension>
 
 /** The format of an instructor's `grading.json`, and the defaults. */
 const schema = z.strictObject({
-  /** The points for completing each project's required work, divided among the required checks. */
+  /** The points for completing each project's required work, divided among the required tests. */
   worth: z.partialRecord(project, z.number().nonnegative()).default({}),
-  /** The bonus for passing all of a project's optional checks, as a percentage. */
+  /** The bonus for passing all of a project's optional tests, as a percentage. */
   further: z.number().min(0).max(100).default(20),
-  /** The most that a project can get unless it passes its safety checks, as a percentage. 100 turns the limit off. */
+  /** The most that a project can get unless it passes its safety tests, as a percentage. 100 turns the limit off. */
   unsafe: z.number().min(0).max(100).default(50),
   due: z.partialRecord(project, time).default({}),
   extensions: z.array(extension).default([]),
@@ -45,7 +45,7 @@ const schema = z.strictObject({
     .default({ perDay: 10, most: 50 }),
   /** Added to every seed for random schedules and examples. Only the instructor knows it. */
   seeds: z.int().min(0).max(1_000_000_000).default(0),
-  /** Whether the feedback shows the details of private checks, and the seeds. */
+  /** Whether the feedback shows the details of private tests, and the seeds. */
   showPrivate: z.boolean().default(false),
 })
 
@@ -86,15 +86,15 @@ function requireLaterDeadlines({ due, extensions }: Scheme, context: z.Refinemen
 export const worthOf = ({ n }: Stage, scheme: Scheme): number => scheme.worth[n] ?? (n <= 3 ? 5 : 10)
 
 /** Computes the marks for a project. `submitted` is in milliseconds since 1970, or `null` if unknown. */
-export function markOf(stage: Stage, checks: readonly CheckRecord[], submitted: number | null, scheme: Scheme): Marks {
+export function markOf(stage: Stage, tests: readonly TestRecord[], submitted: number | null, scheme: Scheme): Marks {
   const worth = worthOf(stage, scheme)
   const late = latePenalty(scheme, stage.n, submitted)
 
-  const { required, optional } = splitRequired(specOf(stage.n), withoutTrivialPasses(stage, checks))
+  const { required, optional } = splitRequired(specOf(stage.n), withoutTrivialPasses(stage, tests))
   const maxPoints = pointsOf(required)
   const maxBonus = (scheme.further / 100) * maxPoints
-  const bonus = (maxBonus * pointsEarned(optional)) / (pointsOf(optional) || 1) // there may be no optional checks
-  const limited = limitPoints(roundToHundredths(pointsEarned(required) + bonus), maxPoints, checks, scheme.unsafe)
+  const bonus = (maxBonus * pointsEarned(optional)) / (pointsOf(optional) || 1) // there may be no optional tests
+  const limited = limitPoints(roundToHundredths(pointsEarned(required) + bonus), maxPoints, tests, scheme.unsafe)
 
   const mark = roundToHundredths((worth * limited.points * (1 - late / 100)) / (maxPoints || 1))
   return { ...limited, maxPoints, worth, late, mark }
@@ -111,6 +111,6 @@ function latePenalty({ due, late }: Scheme, n: number, submitted: number | null)
   return days <= 0 ? 0 : Math.min(late.most, days * late.perDay)
 }
 
-const pointsEarned = (checks: readonly CheckRecord[]): number => pointsOf(checks.filter(({ passed }) => passed))
+const pointsEarned = (tests: readonly TestRecord[]): number => pointsOf(tests.filter(({ passed }) => passed))
 
 export const roundToHundredths = (value: number): number => Math.round(value * 100) / 100

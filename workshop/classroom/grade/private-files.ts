@@ -58,7 +58,7 @@ export function seemsMeantToCount(folder: string, file: string): boolean {
 
   if (/\.md$/i.test(file)) return false
   if (nameOfGradingFile.test(file)) return true
-  if (isCode(file)) return file.startsWith("checks/") || contains(importOfSuite)
+  if (isCode(file)) return file.startsWith("tests/") || contains(importOfSuite)
 
   const hasScheme = existsSync(join(folder, "grading.json"))
   return !hasScheme && /\.json\w?$/i.test(file) && contains(keyOfScheme)

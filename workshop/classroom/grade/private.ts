@@ -12,31 +12,31 @@ import { filesBelow, pathFrom, questionsFile, seemsMeantToCount, withImports } f
 /**
  * An instructor's private folder. All of its files are optional:
  * - `grading.json`: points, deadlines, and an offset for the seeds (see `marks.ts`);
- * - `checks/NN-name/*.test.ts`: additional checks for a project;
- * - `bugs/NN-name.diff`: additional planted bugs in projects 4 to 7, for the students' own checks in project 8.
+ * - `tests/NN-name/*.test.ts`: additional tests for a project;
+ * - `bugs/NN-name.diff`: additional planted bugs in projects 4 to 7, for the students' own tests in project 8.
  */
 export interface PrivateFolder {
   readonly folder: string
-  readonly checks: (stage: Stage) => readonly string[]
+  readonly tests: (stage: Stage) => readonly string[]
   readonly hasBugs: boolean
-  /** The paths of all files that grading may read, including those that the checks import. */
+  /** The paths of all files that grading may read, including those that the tests import. */
   readonly files: readonly string[]
   /** SHA-256 of these files except `grading.json`, which only affects marks. */
   readonly digest: string
 }
 
-export const nothingPrivate: PrivateFolder = { folder: "", checks: () => [], hasBugs: false, files: [], digest: "" }
+export const nothingPrivate: PrivateFolder = { folder: "", tests: () => [], hasBugs: false, files: [], digest: "" }
 
-/** The project in which students' checks must find the planted bugs. */
+/** The project in which students' tests must find the planted bugs. */
 const bugHunt: Stage = testingStage
 
-export const addsChecks = ({ checks, hasBugs }: PrivateFolder, stage: Stage): boolean =>
-  checks(stage).length > 0 || (hasBugs && stage.n === bugHunt.n)
+export const addsTests = ({ tests, hasBugs }: PrivateFolder, stage: Stage): boolean =>
+  tests(stage).length > 0 || (hasBugs && stage.n === bugHunt.n)
 
 const anyOf = (projects: readonly Stage[]): string => projects.map(({ name }) => name).join("|")
 
 const usable = new RegExp(
-  `^(grading\\.json|checks/(${anyOf(stages)})/.*\\.test\\.ts|bugs/(${anyOf(raftStages)})\\.diff)$`,
+  `^(grading\\.json|tests/(${anyOf(stages)})/.*\\.test\\.ts|bugs/(${anyOf(raftStages)})\\.diff)$`,
 )
 
 /** @throws UsageError if the folder has no usable files or contains an unusable one */
@@ -60,24 +60,24 @@ function readFolder(folder: string): PrivateFolder {
   const unused = all.find((file) => !used.has(realOf(file)) && seemsMeantToCount(folder, file))
   const isEmpty = entryFiles.length === 0 && !all.includes(questionsFile)
   if (unused !== undefined || isEmpty) {
-    const what = unused === undefined ? "no usable files" : `${unused} would not be used, and no check imports it`
+    const what = unused === undefined ? "no usable files" : `${unused} would not be used, and no test imports it`
     throw new Error(
-      `${what}; expected grading.json, checks/NN-name/*.test.ts or bugs/NN-name.diff, with names such as 04-the-log`,
+      `${what}; expected grading.json, tests/NN-name/*.test.ts or bugs/NN-name.diff, with names such as 04-the-log`,
     )
   }
 
   const bugs = entryFiles.filter((file) => file.startsWith("bugs/"))
   requireBugs(folder, bugs)
 
-  // A check may compute the name of a data file, so everything next to it counts.
-  const inside = all.filter((file) => file.startsWith("checks/") || used.has(realOf(file)))
+  // A test may compute the name of a data file, so everything next to it counts.
+  const inside = all.filter((file) => file.startsWith("tests/") || used.has(realOf(file)))
   const outside = [...used].filter((path) => !inside.some((file) => realOf(file) === path))
   const files = [...inside.map(inFolder), ...outside]
   const hashed = files.map((path) => pathFrom(folder, path)).filter((file) => file !== "grading.json")
 
   return {
     folder,
-    checks: ({ name }) => entryFiles.filter((file) => file.startsWith(`checks/${name}/`)).map(inFolder),
+    tests: ({ name }) => entryFiles.filter((file) => file.startsWith(`tests/${name}/`)).map(inFolder),
     hasBugs: bugs.length > 0,
     files,
     digest: hashed.length === 0 ? nothingPrivate.digest : hashFiles(readFiles(hashed, folder)),

@@ -18,7 +18,7 @@ import { formatLocation } from "../../lib/location.ts"
 const maxMessageLength = 2_000
 const unprintable = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\ufffe\uffff]|\p{Surrogate}/gu
 
-const check = z.object({
+const test = z.object({
   id: z.string(),
   title: z.string(),
   rules: z.array(z.number()),
@@ -30,7 +30,7 @@ const check = z.object({
   isPrivate: z.literal(true).optional(),
   /** What the student gets in place of a `message` that may have secrets. */
   publicMessage: z.string().optional(),
-  /** Whether it is a safety check that found a danger. */
+  /** Whether it is a safety test that found a danger. */
   unsafe: z.literal(true).optional(),
   /**
    * For a failure: the rules that it breaks, what identifies its error if it has one, and whether to fix it first.
@@ -43,9 +43,9 @@ const check = z.object({
 
 const marks = z.object({
   points: z.number(),
-  /** The points for the required work. With the bonus for optional checks, `points` can be higher. */
+  /** The points for the required work. With the bonus for optional tests, `points` can be higher. */
   maxPoints: z.number(),
-  /** Present if a safety check limits `points` to a percentage of `maxPoints`. */
+  /** Present if a safety test limits `points` to a percentage of `maxPoints`. */
   limit: z.object({ percent: z.number(), pointsWithout: z.number() }).optional(),
   worth: z.number(),
   /** A percentage. */
@@ -54,7 +54,7 @@ const marks = z.object({
 })
 
 /**
- * A version of a project: when it was submitted, a hash of the submission's files, and the ids of the checks that it
+ * A version of a project: when it was submitted, a hash of the submission's files, and the ids of the tests that it
  * failed.
  */
 const version = z.object({ submitted: z.number().nullable(), digest: z.string(), failed: z.array(z.string()) })
@@ -71,7 +71,7 @@ const stageRecord = marks.extend({
   /** A hash of everything that the result depends on. If it has not changed, the project is not run again. */
   key: z.string(),
   commit: z.string().nullable(),
-  checks: z.array(check),
+  checks: z.array(test),
   /** The version whose time counts. */
   version: version.optional(),
   /** Whether texts in this result must be kept from the student: see `secrets.ts`. */
@@ -104,7 +104,7 @@ const studentRecord = person.extend({
 export type Version = z.infer<typeof version>
 export type RecordedOptions = z.infer<typeof recordedOptions>
 export type Marks = z.infer<typeof marks>
-export type CheckRecord = z.infer<typeof check>
+export type TestRecord = z.infer<typeof test>
 export type StageRecord = z.infer<typeof stageRecord>
 export type NotGradedRecord = z.infer<typeof notGradedRecord>
 export type StageResult = StageRecord | NotGradedRecord
@@ -126,8 +126,8 @@ export function projectsIn(students: readonly StudentRecord[]): readonly number[
   return [...graded].toSorted((a, b) => a - b)
 }
 
-export function toCheckRecord({ id, title, rules, points, failure }: CheckOutcome): CheckRecord {
-  const record: CheckRecord = { id, title, rules: [...rules], points, passed: failure === undefined }
+export function toTestRecord({ id, title, rules, points, failure }: CheckOutcome): TestRecord {
+  const record: TestRecord = { id, title, rules: [...rules], points, passed: failure === undefined }
 
   if (showsDanger(id, failure)) record.unsafe = true
   if (failure) record.message = formatFailure(failure)
@@ -137,22 +137,22 @@ export function toCheckRecord({ id, title, rules, points, failure }: CheckOutcom
 }
 
 /** Records a whole run, with what `test` would say about it. */
-export function toCheckRecords(stage: Stage, checks: readonly CheckOutcome[]): CheckRecord[] {
-  const outcome = { stage, subject: "mine", checks }
+export function toTestRecords(stage: Stage, tests: readonly CheckOutcome[]): TestRecord[] {
+  const outcome = { stage, subject: "mine", tests }
 
   // A failure that the student can reproduce with `test` comes first.
-  const reproducible = { ...outcome, checks: checks.filter(({ failure }) => failure?.summary !== notPublic) }
+  const reproducible = { ...outcome, tests: tests.filter(({ failure }) => failure?.summary !== notPublic) }
   const first = nextToFix(passes(reproducible) ? outcome : reproducible)
 
-  return checks.map((check) => {
-    if (!check.failure) return toCheckRecord(check)
+  return tests.map((test) => {
+    if (!test.failure) return toTestRecord(test)
 
-    const blame = { rules: brokenRules(outcome, check), error: errorOf(check.failure), isFirst: check.id === first?.id }
-    return { ...toCheckRecord(check), blame }
+    const blame = { rules: brokenRules(outcome, test), error: errorOf(test.failure), isFirst: test.id === first?.id }
+    return { ...toTestRecord(test), blame }
   })
 }
 
-/** Stands for the text of a failure that the public checks and seeds do not show. */
+/** Stands for the text of a failure that the public tests and seeds do not show. */
 export const notPublic = "not public"
 
 /** The line that threw, or else the summary without its numbers. `undefined` for a wrong result. */
@@ -174,7 +174,7 @@ function studentLine(location = ""): string | undefined {
   return line?.includes("/given/") ? undefined : line
 }
 
-/** Returns the failure shared by all checks, if there is one (for example, the project does not load). */
+/** Returns the failure shared by all tests, if there is one (for example, the project does not load). */
 export function commonFailureOf({ checks: [first, ...others] }: StageRecord): string | undefined {
   const isCommon = others.length > 0 && others.every(({ message }) => message === first?.message)
   return isCommon && first?.unwritten === undefined ? first?.message : undefined
@@ -209,7 +209,7 @@ function printable(raw: string): string {
 export const folderOf = (out: string, place: string): string => join(out, "students", place)
 
 /**
- * A record has everything about the private checks, so it is not in the student's folder.
+ * A record has everything about the private tests, so it is not in the student's folder.
  */
 const recordFile = (out: string, place: string): string => join(out, "records", place, "result.json")
 

@@ -1,35 +1,35 @@
 /**
- * The limit on the mark of a Raft that is unsafe, and the words for it. `course/safety.ts` has the checks that decide.
+ * The limit on the mark of a Raft that is unsafe, and the words for it. `course/safety.ts` has the tests that decide.
  * See ADR 38.
  */
-import { isSafetyId, safetyChecks } from "../../course/safety.ts"
-import type { CheckRecord, Marks, StageRecord, StageResult } from "./record.ts"
+import { isSafetyId, safetyTests } from "../../course/safety.ts"
+import type { TestRecord, Marks, StageRecord, StageResult } from "./record.ts"
 import { formatNumbered } from "../../lib/text/list.ts"
 
-/** Returns the safety checks that failed, each with its entry in `safetyChecks`. */
-function failedSafetyChecks(checks: readonly CheckRecord[]) {
+/** Returns the safety tests that failed, each with its entry in `safetyTests`. */
+function failedSafetyTests(tests: readonly TestRecord[]) {
   const failed = []
-  for (const check of checks) {
-    if (!check.passed && isSafetyId(check.id)) failed.push({ ...check, ...safetyChecks[check.id] })
+  for (const test of tests) {
+    if (!test.passed && isSafetyId(test.id)) failed.push({ ...test, ...safetyTests[test.id] })
   }
   return failed
 }
 
 /**
- * Limits a project's points, bonus included, unless all its safety checks pass. Why one fails makes no difference.
+ * Limits a project's points, bonus included, unless all its safety tests pass. Why one fails makes no difference.
  * If only unsafe code were limited, a student could raise their mark by deleting it.
  * @param percent  the limit, as a percentage of `maxPoints`. 100 means that there is none
  */
 export function limitPoints(
   points: number,
   maxPoints: number,
-  checks: readonly CheckRecord[],
+  tests: readonly TestRecord[],
   percent: number,
 ): Pick<Marks, "points" | "limit"> {
-  if (percent === 100 || failedSafetyChecks(checks).length === 0) return { points }
+  if (percent === 100 || failedSafetyTests(tests).length === 0) return { points }
 
   const cap = Math.floor(maxPoints * percent) / 100 // rounded down to hundredths
-  const isWorthSaying = points > cap || checks.some(({ unsafe }) => unsafe)
+  const isWorthSaying = points > cap || tests.some(({ unsafe }) => unsafe)
   if (!isWorthSaying) return { points }
 
   return { points: Math.min(points, cap), limit: { percent, pointsWithout: points } }
@@ -41,12 +41,12 @@ export const formatRules = (rules: readonly number[]): string => {
 }
 
 /** `unsafe (rules 11 and 14)`, for a table or a line in the terminal. `undefined` if the mark has no limit. */
-export function formatLimit({ limit, checks }: StageRecord): string | undefined {
+export function formatLimit({ limit, checks: tests }: StageRecord): string | undefined {
   if (!limit) return undefined
 
-  const failed = failedSafetyChecks(checks)
-  const unsafe = failed.filter((check) => check.unsafe)
-  const rules = formatRules((unsafe.length > 0 ? unsafe : failed).flatMap((check) => check.rules))
+  const failed = failedSafetyTests(tests)
+  const unsafe = failed.filter((test) => test.unsafe)
+  const rules = formatRules((unsafe.length > 0 ? unsafe : failed).flatMap((test) => test.rules))
   return `${unsafe.length > 0 ? "unsafe" : "not yet shown to be safe"} (${rules})`
 }
 
@@ -55,47 +55,47 @@ export function describeLimits(results: readonly StageResult[]): readonly string
   return results.flatMap((record) => {
     if ("notGraded" in record || !record.limit) return []
 
-    const harm = failedSafetyChecks(record.checks).find(({ unsafe }) => unsafe)?.harm
+    const harm = failedSafetyTests(record.checks).find(({ unsafe }) => unsafe)?.harm
     const line = `project ${record.stage} is ${formatLimit(record) ?? ""}, so it gets at most ${record.limit.percent}%.`
     return [harm === undefined ? line : `${line} ${harm}`]
   })
 }
 
-/** One mistake can fail every safety check, so the ones after these are only named. */
-const maxDescribedChecks = 2
+/** One mistake can fail every safety test, so the ones after these are only named. */
+const maxDescribedTests = 2
 
-function formatChecks<T extends Pick<CheckRecord, "id">>(checks: readonly T[], format: (check: T) => string): string {
-  const lines = checks.slice(0, maxDescribedChecks).map(format)
-  const otherIds = checks.slice(maxDescribedChecks).map(({ id }) => id)
-  if (otherIds.length > 0) lines.push(`- Also ${formatNumbered("check", otherIds)}.`)
+function formatTests<T extends Pick<TestRecord, "id">>(tests: readonly T[], format: (test: T) => string): string {
+  const lines = tests.slice(0, maxDescribedTests).map(format)
+  const otherIds = tests.slice(maxDescribedTests).map(({ id }) => id)
+  if (otherIds.length > 0) lines.push(`- Also ${formatNumbered("test", otherIds)}.`)
   return lines.map((line) => `${line}\n`).join("")
 }
 
 /** The part of a project's feedback that explains its limit. Empty if it has none. */
 export function formatLimitFeedback(record: StageRecord): readonly string[] {
-  const { limit, checks, stage, maxPoints } = record
+  const { limit, checks: tests, stage, maxPoints } = record
   if (!limit) return []
 
-  const failed = failedSafetyChecks(checks)
-  const unsafe = failed.filter((check) => check.unsafe)
+  const failed = failedSafetyTests(tests)
+  const unsafe = failed.filter((test) => test.unsafe)
   const most = `at most ${limit.percent}% of its points`
   const isPartitioned = limit.pointsWithout > record.points
   const cost = isPartitioned ? ` Without that limit, it would have ${limit.pointsWithout} of ${maxPoints}.` : ""
 
   const formatItem = ({ id, rules, title }: (typeof failed)[number]): string =>
-    `- Check ${id} (${formatRules(rules)}) asks that ${title}.`
+    `- Test ${id} (${formatRules(rules)}) asks that ${title}.`
 
   if (unsafe.length === 0) {
     const why = "They found nothing unsafe, but these need code that is not written yet, or that does not work yet:"
     return [
-      `**This project gets ${most} until it passes all its safety checks.**${cost} ${why}\n`,
-      formatChecks(failed, formatItem),
+      `**This project gets ${most} until it passes all its safety tests.**${cost} ${why}\n`,
+      formatTests(failed, formatItem),
     ]
   }
 
   const paragraphs = [
     `**This project breaks a rule on which safety rests, so it gets ${most}.**${cost}\n`,
-    formatChecks(unsafe, (check) => `${formatItem(check)} ${check.harm}`),
+    formatTests(unsafe, (test) => `${formatItem(test)} ${test.harm}`),
   ]
 
   const buildsOnEarlierRaft = stage > 4

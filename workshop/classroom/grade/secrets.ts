@@ -1,18 +1,18 @@
 /**
- * Keeps the instructor's checks and seeds from students. A submission sees the arguments of every check, and can repeat
+ * Keeps the instructor's tests and seeds from students. A submission sees the arguments of every test, and can repeat
  * them in the failure of any other. So no text from a run with secrets is for students: theirs comes from a second run
  * without any. See ADR 39.
  */
 import type { Stage } from "../../course/stages.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
-import type { CheckInfo, FailureKind } from "../../suite/protocol.ts"
+import type { TestInfo, FailureKind } from "../../suite/protocol.ts"
 import type { ProjectFiles } from "./read-submission.ts"
 import {
   isGraded,
   notPublic,
-  toCheckRecord,
-  toCheckRecords,
-  type CheckRecord,
+  toTestRecord,
+  toTestRecords,
+  type TestRecord,
   type StageResult,
   type StudentRecord,
 } from "./record.ts"
@@ -20,36 +20,36 @@ import type { SubmissionJudge } from "./submission-judge.ts"
 
 /**
  * Records the results of a run with secrets.
- * @param publicJudge  a judge that has only the public checks and seeds
+ * @param publicJudge  a judge that has only the public tests and seeds
  */
 export async function withPublicMessages(
   outcomes: readonly CheckOutcome[],
   publicJudge: SubmissionJudge,
   stage: Stage,
   files: ProjectFiles,
-): Promise<CheckRecord[]> {
-  const publicIds = new Set((await publicJudge.checksOf(stage)).map(({ id }) => id))
+): Promise<TestRecord[]> {
+  const publicIds = new Set((await publicJudge.testsOf(stage)).map(({ id }) => id))
   const failed = new Set(outcomes.filter(({ id, failure }) => failure && publicIds.has(id)).map(({ id }) => id))
-  const selectFailed = (all: readonly CheckInfo[]) => all.filter(({ id }) => failed.has(id))
+  const selectFailed = (all: readonly TestInfo[]) => all.filter(({ id }) => failed.has(id))
   const rerun = failed.size === 0 ? [] : await publicJudge.judge(stage, files, selectFailed)
-  const messages = new Map(rerun.map((check) => [check.id, toCheckRecord(check).message]))
+  const messages = new Map(rerun.map((test) => [test.id, toTestRecord(test).message]))
 
-  // A project that does not load fails every check in the same way.
+  // A project that does not load fails every test in the same way.
   const isAllFailed = outcomes.every(({ failure }) => failure)
   const distinctMessages = [...new Set(messages.values())]
   const common = isAllFailed && distinctMessages.length === 1 ? distinctMessages[0] : undefined
 
   const publicOutcomes = outcomes.map((outcome) => withPublicFailure(outcome, rerun))
-  const blamed = toCheckRecords(stage, publicOutcomes)
+  const blamed = toTestRecords(stage, publicOutcomes)
 
   return outcomes.map((outcome, i) => {
     const isPrivate = !publicIds.has(outcome.id)
-    const record = toCheckRecord(outcome)
+    const record = toTestRecord(outcome)
     if (isPrivate) record.isPrivate = true
     if (!outcome.failure) return record
 
     const why = isPrivate
-      ? "The details of this check are private. Read the rules again, and look for a case that your code misses."
+      ? "The details of this test are private. Read the rules again, and look for a case that your code misses."
       : "It passes with the public seeds, but failed in your instructor's run. Look for a rare case."
     return {
       ...record,
@@ -87,10 +87,10 @@ function withoutSecrets(result: StageResult): StageResult {
   }
 
   if (result.hasSecrets !== true) return result
-  return { ...result, checks: result.checks.map(toPublicCheck) }
+  return { ...result, checks: result.checks.map(toPublicTest) }
 }
 
-function toPublicCheck({ message, publicMessage = "", ...check }: CheckRecord): CheckRecord {
-  const title = check.isPrivate ? "a private check by your instructor" : check.title
-  return message === undefined ? { ...check, title } : { ...check, title, message: publicMessage }
+function toPublicTest({ message, publicMessage = "", ...test }: TestRecord): TestRecord {
+  const title = test.isPrivate ? "a private test by your instructor" : test.title
+  return message === undefined ? { ...test, title } : { ...test, title, message: publicMessage }
 }

@@ -16,10 +16,10 @@ import { mustFail } from "../../run/messages.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
 import type { RunOptions } from "../../run/suite-run.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
-import { runnableChecks, thoroughnessFor } from "../../run/test-session.ts"
+import { runnableTests, thoroughnessFor } from "../../run/test-session.ts"
 import { NotGraded } from "../../run/time/watchdog.ts"
 import { ruleProblems } from "../../verify/judge.ts"
-import type { CheckInfo, Failure, FailureKind, TestConfig } from "../../suite/protocol.ts"
+import type { TestInfo, Failure, FailureKind, TestConfig } from "../../suite/protocol.ts"
 import { languageUsed, referenceSubmission } from "./reference-submission.ts"
 import type { PrivateFolder } from "./private.ts"
 import type { ProjectFiles } from "./read-submission.ts"
@@ -34,7 +34,7 @@ export interface JudgeOptions {
   /** In MiB. */
   readonly memory: number
   /**
-   * Whether submissions run outside the sandbox, with all of the instructor's permissions. If so, checks can also start
+   * Whether submissions run outside the sandbox, with all of the instructor's permissions. If so, tests can also start
    * student programs.
    */
   readonly trust: boolean
@@ -49,7 +49,7 @@ export class NeedsTrust extends NotGraded {
 
 const suiteWasChanged: Failure = {
   kind: "broken",
-  summary: "result invalid: a check designed to fail has passed, so this project has tampered with the suite",
+  summary: "result invalid: a test designed to fail has passed, so this project has tampered with the suite",
 }
 
 /** The failures that a fault in the machine, the sandbox or the suite could also cause. */
@@ -68,7 +68,7 @@ const badPathCodes = [
 
 /** The results of a run, and the language other than TypeScript that it needed. */
 interface Run {
-  readonly checks: readonly CheckOutcome[]
+  readonly tests: readonly CheckOutcome[]
   readonly language?: string | undefined
 }
 
@@ -76,27 +76,27 @@ interface Run {
 export class SubmissionJudge {
   readonly #options: JudgeOptions
   readonly #runner: SuiteRunner
-  /** The checks that our own solution has passed on this machine, with its language. */
+  /** The tests that our own solution has passed on this machine, with its language. */
   readonly #passedByReference = new Set<string>()
 
   constructor(options: JudgeOptions) {
     this.#options = options
-    const { checks, folder, hasBugs } = options.private
-    this.#runner = new SuiteRunner({ more: checks, env: { WORKSHOP_PRIVATE: hasBugs ? folder : "" } })
+    const { tests, folder, hasBugs } = options.private
+    this.#runner = new SuiteRunner({ more: tests, env: { WORKSHOP_PRIVATE: hasBugs ? folder : "" } })
   }
 
   /**
-   * Lists all checks that are graded, including the instructor's own.
-   * @throws UsageError if the instructor's checks are invalid
+   * Lists all tests that are graded, including the instructor's own.
+   * @throws UsageError if the instructor's tests are invalid
    */
-  async checksOf(stage: Stage): Promise<readonly CheckInfo[]> {
+  async testsOf(stage: Stage): Promise<readonly TestInfo[]> {
     const { folder } = this.#options.private
 
     try {
-      const checks = await this.#runner.list(stage)
-      const [problem] = folder === "" ? [] : ruleProblems(readSpec(stage), checks, [])
+      const tests = await this.#runner.list(stage)
+      const [problem] = folder === "" ? [] : ruleProblems(readSpec(stage), tests, [])
       if (problem !== undefined) throw new BrokenSuite(problem)
-      return checks.filter((check) => exerciseCheckedBy(check)?.isRequired !== false)
+      return tests.filter((test) => exerciseCheckedBy(test)?.isRequired !== false)
     } catch (error) {
       if (folder === "" || !(error instanceof BrokenSuite)) throw error
       const what = error.message.replace(/\n\s+at .*/g, "") // without the stack trace
@@ -105,8 +105,8 @@ export class SubmissionJudge {
   }
 
   /**
-   * Runs a project's checks on one submission: either all of them or those selected by `select`.
-   * @throws if there is no result that a mark could be based on. Whatever the submission does wrong is a failed check
+   * Runs a project's tests on one submission: either all of them or those selected by `select`.
+   * @throws if there is no result that a mark could be based on. Whatever the submission does wrong is a failed test
    *   instead
    */
   async judge(
@@ -114,12 +114,12 @@ export class SubmissionJudge {
     files: ProjectFiles,
     select: RunOptions["select"] = (all) => all,
   ): Promise<readonly CheckOutcome[]> {
-    const all = await this.checksOf(stage)
+    const all = await this.testsOf(stage)
     const allowed = all.filter(({ startsPrograms }) => this.#options.trust || !startsPrograms)
 
     const run = await this.#run(stage, files, select(allowed))
     await this.#requireReferenceToPass(stage, run)
-    return run.checks
+    return run.tests
   }
 
   close(): void {
@@ -127,30 +127,30 @@ export class SubmissionJudge {
   }
 
   /**
-   * A failure counts against a student only if the reference solution passes that check, on this machine and in the same sandbox.
+   * A failure counts against a student only if the reference solution passes that test, on this machine and in the same sandbox.
    */
-  async #requireReferenceToPass(stage: Stage, { checks, language }: Run): Promise<void> {
-    const keyOf = ({ id }: CheckInfo): string => `${id} ${language ?? ""}`
-    const failed = checks.filter(({ failure }) => failure && doubtfulKinds.includes(failure.kind))
+  async #requireReferenceToPass(stage: Stage, { tests, language }: Run): Promise<void> {
+    const keyOf = ({ id }: TestInfo): string => `${id} ${language ?? ""}`
+    const failed = tests.filter(({ failure }) => failure && doubtfulKinds.includes(failure.kind))
     const doesNotLoad = failed.every(({ failure }) => failure?.kind === "load")
-    const sample = doesNotLoad ? failed.slice(0, 1) : failed // one check shows whether loading works
-    const unconfirmed = sample.filter((check) => !this.#passedByReference.has(keyOf(check)))
+    const sample = doesNotLoad ? failed.slice(0, 1) : failed // one test shows whether loading works
+    const unconfirmed = sample.filter((test) => !this.#passedByReference.has(keyOf(test)))
     if (unconfirmed.length === 0) return
 
     const reference = await this.#run(stage, referenceSubmission(language), unconfirmed)
-    for (const check of reference.checks) {
-      if (!check.failure) this.#passedByReference.add(keyOf(check))
+    for (const test of reference.tests) {
+      if (!test.failure) this.#passedByReference.add(keyOf(test))
     }
 
-    const wrong = reference.checks.find(({ failure }) => failure)
+    const wrong = reference.tests.find(({ failure }) => failure)
     if (!wrong) return
 
     const whose = language === undefined ? "our own solution" : `our own solution in ${language}`
-    throw new NotGraded(`${whose} fails check ${wrong.id} on the grading machine: ${wrong.failure?.summary ?? ""}`)
+    throw new NotGraded(`${whose} fails test ${wrong.id} on the grading machine: ${wrong.failure?.summary ?? ""}`)
   }
 
-  async #run(stage: Stage, files: ProjectFiles, all: readonly CheckInfo[]): Promise<Run> {
-    const failed = (failure: Failure): Run => ({ checks: all.map((check) => ({ ...check, failure })) })
+  async #run(stage: Stage, files: ProjectFiles, all: readonly TestInfo[]): Promise<Run> {
+    const failed = (failure: Failure): Run => ({ tests: all.map((test) => ({ ...test, failure })) })
     const module = `projects/${stage.name}/index.ts`
     if (!files.has(module)) return failed({ kind: "not-written", summary: `${module} is missing` })
 
@@ -171,25 +171,25 @@ export class SubmissionJudge {
       }
       if (claimed !== undefined && !trust) throw new NeedsTrust(claimed)
 
-      const checks = await this.#test(stage, subject, runnableChecks(stage, subject.tree, all))
+      const tests = await this.#test(stage, subject, runnableTests(stage, subject.tree, all))
 
       // A project in TypeScript needs trust only if it really imports an earlier one in another language.
       const isRefused =
-        language !== undefined && checks[0]?.failure?.location?.file.startsWith(`projects/${language}/`) === true
+        language !== undefined && tests[0]?.failure?.location?.file.startsWith(`projects/${language}/`) === true
       if (isRefused && !trust) throw new NeedsTrust(language)
-      return { checks, language: trust ? language : undefined }
+      return { tests, language: trust ? language : undefined }
     } finally {
       removeTree(subject.tree)
     }
   }
 
-  #test(stage: Stage, subject: Subject, all: readonly CheckInfo[]): Promise<readonly CheckOutcome[]> {
+  #test(stage: Stage, subject: Subject, all: readonly TestInfo[]): Promise<readonly CheckOutcome[]> {
     const { on, seconds, memory, config, trust, private: privateFolder } = this.#options
     const readable =
       privateFolder.folder === ""
         ? []
         : [privateFolder.folder, ...privateFolder.files.filter((file) => !file.startsWith(privateFolder.folder))]
-    const untrusted = !trust && stage.kind !== "store" // projects 10 and 11 are too large to reload for every check
+    const untrusted = !trust && stage.kind !== "store" // projects 10 and 11 are too large to reload for every test
 
     return withCleanUp(async (after) => {
       const hardLimitSeconds = 2 * seconds + 60 // well above `seconds`, which normally ends the run
@@ -207,12 +207,12 @@ export class SubmissionJudge {
         ...sandbox,
       })
 
-      const byId = new Map(results.map((check) => [check.id, check]))
+      const byId = new Map(results.map((test) => [test.id, test]))
       const isForged = byId.has(mustFail.id) && !byId.get(mustFail.id)?.failure
-      if (isForged) return all.map((check) => ({ ...check, failure: suiteWasChanged }))
+      if (isForged) return all.map((test) => ({ ...test, failure: suiteWasChanged }))
 
       const notRun: Failure = { kind: "hung", summary: `not run: the project had used up its ${seconds} s` }
-      return all.map((check) => byId.get(check.id) ?? { ...check, failure: notRun })
+      return all.map((test) => byId.get(test.id) ?? { ...test, failure: notRun })
     })
   }
 }

@@ -22,7 +22,7 @@ const schedulesForProgram = 50
 const reproducibleStages = [replicationStage, consensusStage, electionStage]
 
 /**
- * After a failed check, searches for a Figure 3 violation with the same cause. Returns instructions for viewing the
+ * After a failed test, searches for a Figure 3 violation with the same cause. Returns instructions for viewing the
  * shortest one.
  */
 export async function counterexample(
@@ -59,7 +59,7 @@ function hasReproducibleFailure(outcome: SuiteOutcome): boolean {
 }
 
 /**
- * A search runs all of the student's Raft, so it would also find the faults of projects that the checks did not use.
+ * A search runs all of the student's Raft, so it would also find the faults of projects that the tests did not use.
  */
 function hasUnusedUnfinishedProject(tested: Stage): boolean {
   const isUsed = (stage: Stage): boolean =>

@@ -27,7 +27,7 @@ const serversOption = (help = "the number of servers"): Option =>
   new Option("--servers <n>", help).argParser(integer(1, 9))
 
 function withToolOptions(command: Command, servers: Option): Command {
-  const tools = whoseOption("tools", "whose project 8 (or 9) tools to use (default: mine, once they pass their checks)")
+  const tools = whoseOption("tools", "whose project 8 (or 9) tools to use (default: mine, once they pass their tests)")
   return withRaftOptions(command.addOption(servers)).addOption(tools)
 }
 

@@ -123,7 +123,7 @@ function reportLastRun(
   if (chosen.program) printWarning("This was a single run. `search` finds many bugs that it misses.")
 }
 
-/** The properties that a run checks. */
+/** The properties that a run tests. */
 type Wanted = Pick<SearchOptions, "properties">
 
 function runSeeds(options: SimulateOptions, chosen: Chosen, tools: Tools, effort: Effort): SeedSearchResult {

@@ -52,7 +52,7 @@ export async function blame(stageText: string): Promise<boolean> {
     return false
   }
 
-  const fixedByReference = describeFixedChecks(fixed)
+  const fixedByReference = describeFixedTests(fixed)
   const earlierMistake = await findEarlierMistake(stage, earlier, fixedByReference)
   print(earlierMistake ?? describeSuiteGap(stage, earlier, fixedByReference))
   return false
@@ -61,13 +61,13 @@ export async function blame(stageText: string): Promise<boolean> {
 async function runSuite(stage: Stage, on: Whose, what: string): Promise<SuiteOutcome> {
   const progress = progressLine()
   let done = 0
-  const onCheck = (): void => {
-    progress.show(() => `  … ${count(++done, "check")} so far`)
+  const onTest = (): void => {
+    progress.show(() => `  … ${count(++done, "test")} so far`)
   }
 
   const outcome = await withCleanUp((after) => {
     const session = new TestSession(after, stage, { subject: "mine", on, effort: fullEffort })
-    return session.run({ onCheck }, { seed: null, only: [], isTrial: on === "reference" })
+    return session.run({ onTest }, { seed: null, only: [], isTrial: on === "reference" })
   })
   progress.clear()
 
@@ -78,7 +78,7 @@ async function runSuite(stage: Stage, on: Whose, what: string): Promise<SuiteOut
 }
 
 function describeOwnMistake(stage: Stage, outcome: SuiteOutcome): string {
-  const what = doesNotLoad(outcome) ? "Its files do not load:" : "The first failing check:"
+  const what = doesNotLoad(outcome) ? "Its files do not load:" : "The first failing test:"
   const { n } = stage
   const whose = failuresOf(outcome).some(isWrong)
     ? `The bug is in project ${n} itself.`
@@ -88,13 +88,13 @@ function describeOwnMistake(stage: Stage, outcome: SuiteOutcome): string {
   return [verdict, formatFirstFailure(outcome), formatNextStep(stage)].join("\n\n")
 }
 
-function describeFixedChecks(fixed: readonly CheckOutcome[]): string {
+function describeFixedTests(fixed: readonly CheckOutcome[]): string {
   const ids = formatSome(fixed.map(({ id }) => id))
   return `With our earlier projects, ${ids} ${fixed.length === 1 ? "passes" : "pass"}.`
 }
 
 /**
- * Runs the suites of the earlier projects until one fails. `fixedByReference` describes which checks pass with our earlier
+ * Runs the suites of the earlier projects until one fails. `fixedByReference` describes which tests pass with our earlier
  * projects, if known.
  */
 async function findEarlierMistake(
@@ -105,12 +105,12 @@ async function findEarlierMistake(
   for (const project of earlier) {
     const outcome = await runSuite(project, "mine", "itself")
     // Unwritten functions were filled in with ours.
-    const wrong = { ...outcome, checks: failuresOf(outcome).filter(isWrong) }
+    const wrong = { ...outcome, tests: failuresOf(outcome).filter(isWrong) }
     const first = nextToFix(wrong)
     if (!first) continue
 
     const rules = formatNumbered("rule", first.rules.map(String))
-    const where = doesNotLoad(outcome) ? ": its files do not load" : `, ${rules}: its own check ${first.id} also fails`
+    const where = doesNotLoad(outcome) ? ": its files do not load" : `, ${rules}: its own test ${first.id} also fails`
     const culprit = bold(`The bug is in your project ${project.n}.`)
     const verdict = `\n${culprit} ${fixedByReference}`
     return [

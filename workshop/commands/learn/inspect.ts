@@ -1,4 +1,4 @@
-/** `workshop test --inspect`: which check to debug, and how to attach. The suite's side is `suite/debugger.ts`. */
+/** `workshop test --inspect`: which test to debug, and how to attach. The suite's side is `suite/debugger.ts`. */
 import { languageOf } from "../../course/project-files.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { bold, cyan } from "../../lib/text/style.ts"
@@ -6,25 +6,25 @@ import { savedResult } from "../../run/saved-results.ts"
 import type { TestSession } from "../../run/test-session.ts"
 
 /**
- * The one check that was asked for. By default, and within a group, it is the first one that failed in the last run.
+ * The one test that was asked for. By default, and within a group, it is the first one that failed in the last run.
  */
-export async function checkToInspect(session: TestSession, only: readonly string[]): Promise<string> {
+export async function testToInspect(session: TestSession, only: readonly string[]): Promise<string> {
   const { stage, subject } = session
   const language = subject.kind === "projects" ? languageOf(stage, subject.tree) : undefined
   if (language !== undefined) {
-    throw new UsageError(`--inspect debugs TypeScript, but this project is in ${language}: print, and run one check`)
+    throw new UsageError(`--inspect debugs TypeScript, but this project is in ${language}: print, and run one test`)
   }
 
-  const selected = await session.checksIn(only)
+  const selected = await session.testsIn(only)
   const nextId = savedResult(stage)?.next?.id
   const nextToFix = selected.find(({ id }) => id === nextId)
-  const check = nextToFix ?? selected.find(({ id }) => !session.passed?.has(id)) ?? selected[0]
-  if (!check) throw new UsageError(`project ${stage.n} has no checks`)
-  if (check.startsPrograms) {
-    throw new UsageError(`--inspect: check ${check.id} runs your code in other processes; choose another with --check`)
+  const test = nextToFix ?? selected.find(({ id }) => !session.passed?.has(id)) ?? selected[0]
+  if (!test) throw new UsageError(`project ${stage.n} has no tests`)
+  if (test.startsPrograms) {
+    throw new UsageError(`--inspect: test ${test.id} runs your code in other processes; choose another with --test`)
   }
 
-  return check.id
+  return test.id
 }
 
 /** Chrome looks for Node's inspector on this port without being configured. */

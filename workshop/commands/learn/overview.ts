@@ -77,7 +77,7 @@ function formatState(stage: Stage, started: boolean): string {
   if (!result) return yellow("started, not tested yet")
 
   const on = result.on !== "mine" ? dim(" with our earlier projects") : ""
-  const standing = splitRequired(readSpec(stage), result.checks)
+  const standing = splitRequired(readSpec(stage), result.tests)
   if (isDone(stage) && !isComplete(standing.required)) return green("done") // its files are again those that passed
   if (isDone(stage)) {
     return green(formatProgress(standing)) + on + (result.stale ? dim(" (before your last changes)") : "")
@@ -85,10 +85,10 @@ function formatState(stage: Stage, started: boolean): string {
 
   // The fingerprint is empty if the results do not all come from one version of the files.
   const isPartialRun = result.fingerprint === "" && !result.isEdited
-  const whyStale = isPartialRun ? " (some checks not run yet)" : " (changed since last run)"
+  const whyStale = isPartialRun ? " (some tests not run yet)" : " (changed since last run)"
   const stale = result.stale ? yellow(whyStale) : ""
   if (isComplete(standing.required)) return green(formatProgress(standing)) + on + stale
-  if (!started) return "" // only checks of given code can have passed
+  if (!started) return "" // only tests of given code can have passed
   return `${formatProgress(standing)}${on}${stale}`
 }
 
@@ -107,13 +107,13 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   }
 
   const result = savedResult(stage)
-  // After a run of only some checks (an empty fingerprint), their failure is still the next thing to fix.
+  // After a run of only some tests (an empty fingerprint), their failure is still the next thing to fix.
   const isCurrent = result !== undefined && (result.fingerprint === "" ? !result.isEdited : !result.stale)
   if (!isCurrent || !result.next) return formatNextCommand(`npx workshop test ${n}`, "shows your progress")
 
   const { id, title, doesNotLoad, location = `${workingFolderOf(stage)}/` } = result.next
-  const check = bold(clip(`${id} ${title}`, 90))
-  const task = doesNotLoad ? "make your files load" : `make this check pass: ${check}`
+  const test = bold(clip(`${id} ${title}`, 90))
+  const task = doesNotLoad ? "make your files load" : `make this test pass: ${test}`
   const exercise = exerciseCheckedBy({ id })
   const isOptional = exercise?.isRequired === false
   const command = cyan(`npx workshop test ${isOptional ? exercise.group : n} --watch`)

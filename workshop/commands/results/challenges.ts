@@ -23,14 +23,14 @@ export function formatChallengesWon(stage: Stage): string {
  * After a run that leaves nothing to fix: a line for each challenge that is due and not won yet.
  * @param isWhole  whether the whole suite ran. A chapter's challenge is also due after a run of its group
  */
-export function formatOpenChallenges({ stage, checks }: SuiteOutcome, isWhole: boolean): readonly string[] {
+export function formatOpenChallenges({ stage, tests }: SuiteOutcome, isWhole: boolean): readonly string[] {
   if (kit?.suites === false) return [] // such a kit has no game
 
   const isDue = ({ challenge }: Level): boolean => {
     if (challenge?.chapter === undefined) return isWhole
 
     const group = `${stage.n}${"abcdefgh".charAt(challenge.chapter - 1)}` // chapter 3 of project 11 is group 11c
-    const hasRun = checks.some((check) => groupOf(check) === group)
+    const hasRun = tests.some((test) => groupOf(test) === group)
     return hasRun && passingWork(stage).some(({ name }) => name === group)
   }
 

@@ -1,32 +1,32 @@
-/** The list of all checks, group by group. */
+/** The list of all tests, group by group. */
 import { groupOf, isOptional, isOfGivenCode } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { bold, clip, columns, count, dim, mark, wrap } from "../../lib/text/style.ts"
 import { doesNotLoad, countsIfWrong, isWrong, type CheckOutcome } from "../../run/outcome.ts"
-import { type CheckInfo, type Failure, isUndecided } from "../../suite/protocol.ts"
+import { type TestInfo, type Failure, isUndecided } from "../../suite/protocol.ts"
 import type { RunRecord } from "./run-record.ts"
 import { describeFallback } from "./whose-code.ts"
 import { exerciseCheckedBy } from "../../course/exercises.ts"
 
-/** The column at which a check's title begins. */
+/** The column at which a test's title begins. */
 const titleIndent = 11
 
 /**
  * Formats the groups up to the first one that is not complete. A later call returns the same groups, and perhaps more.
  */
-export function formatGroups({ checks, decided, session, outcome, selection }: RunRecord, from = 0): readonly string[] {
+export function formatGroups({ tests, decided, session, outcome, selection }: RunRecord, from = 0): readonly string[] {
   if (doesNotLoad(outcome)) return [] // the summary says why
 
-  const showsOptional = (check: CheckInfo): boolean => isOptional(readSpec(session.stage), check)
-  const groups = inGroups(checks)
+  const showsOptional = (test: TestInfo): boolean => isOptional(readSpec(session.stage), test)
+  const groups = inGroups(tests)
   const complete = leadingCompleteGroups(groups, decided)
 
-  // Dozens of optional checks would hide the required work's, and red ones would make a finished required work look broken.
-  const isLeftForLater = (check: CheckOutcome): boolean => {
-    if (selection.only.length > 0 || !check.failure || !showsOptional(check)) return false
-    return !isWrong(check) || !countsIfWrong(outcome, check)
+  // Dozens of optional tests would hide the required work's, and red ones would make a finished required work look broken.
+  const isLeftForLater = (test: CheckOutcome): boolean => {
+    if (selection.only.length > 0 || !test.failure || !showsOptional(test)) return false
+    return !isWrong(test) || !countsIfWrong(outcome, test)
   }
-  const wrong = complete.flat().filter((check) => isWrong(check) && !isLeftForLater(check))
+  const wrong = complete.flat().filter((test) => isWrong(test) && !isLeftForLater(test))
 
   return complete.slice(from).map((group) => {
     const isOptional = group.every(showsOptional)
@@ -37,24 +37,24 @@ export function formatGroups({ checks, decided, session, outcome, selection }: R
         ? "for when the required work is done"
         : describeFallback(session.stage)
       const what = isOptional ? `optional: ${fallback}` : "not written yet"
-      return `${heading}\n  ${mark.todo} ${count(group.length, "check")}: ${what}`
+      return `${heading}\n  ${mark.todo} ${count(group.length, "test")}: ${what}`
     }
 
     const given = group.filter(
-      (check) => groups.length > 1 && !check.failure && isOfGivenCode(readSpec(session.stage), check),
+      (test) => groups.length > 1 && !test.failure && isOfGivenCode(readSpec(session.stage), test),
     )
-    if (given.length === group.length) return `${heading}\n  ${mark.pass} ${count(group.length, "check")}`
+    if (given.length === group.length) return `${heading}\n  ${mark.pass} ${count(group.length, "test")}`
 
     const lines = group
-      .filter((check) => !isLeftForLater(check) && !given.includes(check))
-      .map((check) => formatLine(check, !isOptional && showsOptional(check) ? " (optional)" : "", wrong))
-    if (given.length > 0) lines.push(`  ${mark.pass} ${count(given.length, "check")} of given code`)
+      .filter((test) => !isLeftForLater(test) && !given.includes(test))
+      .map((test) => formatLine(test, !isOptional && showsOptional(test) ? " (optional)" : "", wrong))
+    if (given.length > 0) lines.push(`  ${mark.pass} ${count(given.length, "test")} of given code`)
 
     return [heading, ...lines, ...formatLeftForLater(group.filter(isLeftForLater))].join("\n")
   })
 }
 
-function leadingCompleteGroups(groups: readonly (readonly CheckInfo[])[], decided: RunRecord["decided"]) {
+function leadingCompleteGroups(groups: readonly (readonly TestInfo[])[], decided: RunRecord["decided"]) {
   const complete: CheckOutcome[][] = []
 
   for (const group of groups) {
@@ -66,32 +66,32 @@ function leadingCompleteGroups(groups: readonly (readonly CheckInfo[])[], decide
   return complete
 }
 
-function formatLeftForLater(checks: readonly CheckOutcome[]): readonly string[] {
-  const [first] = checks
+function formatLeftForLater(tests: readonly CheckOutcome[]): readonly string[] {
+  const [first] = tests
   if (!first) return []
   return [
-    `  ${mark.todo} ${count(checks.length, "optional check")}: optional. To list them: npx workshop test ${groupOf(first)}`,
+    `  ${mark.todo} ${count(tests.length, "optional test")}: optional. To list them: npx workshop test ${groupOf(first)}`,
   ]
 }
 
-function inGroups(checks: readonly CheckInfo[]): readonly (readonly CheckInfo[])[] {
-  const groups: CheckInfo[][] = []
-  for (const check of checks) {
+function inGroups(tests: readonly TestInfo[]): readonly (readonly TestInfo[])[] {
+  const groups: TestInfo[][] = []
+  for (const test of tests) {
     const last = groups.at(-1)
-    if (last?.[0] && groupOf(last[0]) === groupOf(check)) last.push(check)
-    else groups.push([check])
+    if (last?.[0] && groupOf(last[0]) === groupOf(test)) last.push(test)
+    else groups.push([test])
   }
   return groups
 }
 
-/** @param wrong  the failed checks. Only the first one that fails for a reason shows it */
+/** @param wrong  the failed tests. Only the first one that fails for a reason shows it */
 function formatLine({ id, title, failure }: CheckOutcome, note: string, wrong: readonly CheckOutcome[]): string {
   const line = (sign: string, suffix = ""): string =>
     `  ${sign} ${id.padEnd(7)}${wrap(title + note + suffix, titleIndent)}`
 
   if (!failure) return line(mark.pass)
   if (failure.kind === "not-written") return line(mark.todo)
-  if (isUndecided(failure)) return line(mark.todo, dim(" (undecided, after another check's timeout)"))
+  if (isUndecided(failure)) return line(mark.todo, dim(" (undecided, after another test's timeout)"))
 
   const first = wrong.find((other) => other.failure && reasonOf(other.failure) === reasonOf(failure))
   if (first && first.id !== id) return line(mark.fail, dim(` (same as ${first.id})`))

@@ -33,7 +33,7 @@ export const formatWayPast = ({ n }: Stage): string =>
 export function formatOwnServerDone(): string {
   const command = cyan(`npx workshop run ${ownServer.group} --id n1`)
   return [
-    `${bold("Your server passes its checks.")} Now run three, and kill the leader.`,
+    `${bold("Your server passes its tests.")} Now run three, and kill the leader.`,
     wrap(
       `Next: ${command}, and n2 and n3 in two more terminals. Follow "Kill the leader" in ${pagePathOf(ownServer)}`,
       6,

@@ -1,17 +1,17 @@
 import { withoutOurFrames } from "../../lib/text/stack.ts"
 import { byId, type CheckOutcome, type NextAction, type SuiteOutcome } from "../../run/outcome.ts"
-import type { RunListener, CheckSelection, TestSession } from "../../run/test-session.ts"
+import type { RunListener, TestSelection, TestSession } from "../../run/test-session.ts"
 import type { TypeProblem } from "../../run/type-check.ts"
-import type { CheckInfo } from "../../suite/protocol.ts"
+import type { TestInfo } from "../../suite/protocol.ts"
 
-/** What the student's code printed in one check. */
+/** What the student's code printed in one test. */
 export interface Printed {
   readonly lines: string[]
   /** How many more lines it printed after these. */
   leftOut: number
 }
 
-/** The lines that are kept for a check, unless it is the only one. */
+/** The lines that are kept for a test, unless it is the only one. */
 const maxLines = 1_000
 
 const inspectorMessage = /^(Debugger |For help, see|Waiting for the debugger|Starting inspector)/
@@ -19,20 +19,20 @@ const inspectorMessage = /^(Debugger |For help, see|Waiting for the debugger|Sta
 /** Everything that is known so far about one run of a suite. The list and the summary are views of it. */
 export class RunRecord {
   readonly session: TestSession
-  readonly selection: CheckSelection
-  /** The checks that passed before this run; `undefined` if there is nothing to compare with. */
+  readonly selection: TestSelection
+  /** The tests that passed before this run; `undefined` if there is nothing to compare with. */
   readonly passedBefore: ReadonlySet<string> | undefined
-  /** The checks of this run, in the order in which they are listed. */
-  checks: readonly CheckInfo[] = []
+  /** The tests of this run, in the order in which they are listed. */
+  tests: readonly TestInfo[] = []
   readonly decided = new Map<string, CheckOutcome>()
-  /** The checks that are running, with the times at which they began. */
-  readonly running = new Map<CheckInfo, number>()
+  /** The tests that are running, with the times at which they began. */
+  readonly running = new Map<TestInfo, number>()
   readonly printed = new Map<string, Printed>()
   typeProblems: readonly TypeProblem[] = []
   isOver = false
   #typeCheck: Promise<void> | undefined
 
-  constructor(session: TestSession, selection: CheckSelection) {
+  constructor(session: TestSession, selection: TestSelection) {
     this.session = session
     this.selection = selection
     this.passedBefore = session.passed
@@ -41,7 +41,7 @@ export class RunRecord {
   /** The results so far. */
   get outcome(): SuiteOutcome {
     const { stage, subject } = this.session
-    return { stage, subject: subject.name, checks: [...this.decided.values()].toSorted(byId) }
+    return { stage, subject: subject.name, tests: [...this.decided.values()].toSorted(byId) }
   }
 
   get next(): NextAction {
@@ -52,12 +52,12 @@ export class RunRecord {
   async run(listener: RunListener = {}): Promise<void> {
     const recording: RunListener = {
       ...listener,
-      onStart: (checks) => {
-        this.checks = checks
+      onStart: (tests) => {
+        this.tests = tests
       },
-      onBegin: (check) => {
-        this.running.set(check, performance.now())
-        this.printed.delete(check.id) // it may be a second try
+      onBegin: (test) => {
+        this.running.set(test, performance.now())
+        this.printed.delete(test.id) // it may be a second try
       },
       onOutput: (text, id) => {
         if (this.selection.inspect && inspectorMessage.test(text)) return
@@ -69,20 +69,20 @@ export class RunRecord {
       onLeftOut: (lines, id) => {
         this.#printedIn(id).leftOut += lines
       },
-      onCheck: (check, milliseconds) => {
+      onTest: (test, milliseconds) => {
         for (const running of this.running.keys()) {
-          if (running.id === check.id) this.running.delete(running)
+          if (running.id === test.id) this.running.delete(running)
         }
-        this.decided.set(check.id, check)
-        listener.onCheck?.(check, milliseconds)
+        this.decided.set(test.id, test)
+        listener.onTest?.(test, milliseconds)
 
         // Starting earlier would delay the first result. An error is thrown below, where the type check is awaited.
         this.#checkTypesOnce().catch(() => undefined)
       },
     }
 
-    const { checks } = await this.session.run(recording, this.selection)
-    for (const check of checks) this.decided.set(check.id, check) // now with `passesAlone`
+    const { tests } = await this.session.run(recording, this.selection)
+    for (const test of tests) this.decided.set(test.id, test) // now with `passesAlone`
 
     await this.#checkTypesOnce()
     this.isOver = true
@@ -98,7 +98,7 @@ export class RunRecord {
   #recordOutput(text: string, id: string): void {
     const printed = this.#printedIn(id)
     for (const line of text.replace(/\r?\n$/, "").split(/\r?\n/)) {
-      if (this.checks.length === 1 || printed.lines.length < maxLines) printed.lines.push(line)
+      if (this.tests.length === 1 || printed.lines.length < maxLines) printed.lines.push(line)
       else printed.leftOut++
     }
   }

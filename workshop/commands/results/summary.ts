@@ -30,7 +30,7 @@ import { formatLocation } from "../../lib/location.ts"
 
 /** The failure to show, if there is one that the student can fix now. */
 export function firstFailure({ next }: RunRecord): CheckOutcome | undefined {
-  return next.kind === "fix" ? next.check : undefined
+  return next.kind === "fix" ? next.test : undefined
 }
 
 /** Whether to list all type errors, or else how the student can ask for them. */
@@ -55,42 +55,42 @@ export function summaryBlocks(record: RunRecord, maxPrinted: number, types: Type
 const withGap = (section: readonly Block[]): readonly Block[] => (section.length > 0 ? [...section, gap] : [])
 
 function remarkBlocks({ outcome }: RunRecord): readonly Block[] {
-  const remarks = outcome.checks.flatMap(({ remark }) => remark ?? [])
+  const remarks = outcome.tests.flatMap(({ remark }) => remark ?? [])
   return remarks.map((remark) => block(wrap(remark, 0).split("\n")))
 }
 
 function changeBlocks({ outcome, passedBefore }: RunRecord): readonly Block[] {
   if (!passedBefore) return []
 
-  const fixed = outcome.checks.filter(({ id, failure }) => !failure && !passedBefore.has(id))
-  const broken = outcome.checks.filter(({ id, failure }) => failure && !isUndecided(failure) && passedBefore.has(id))
+  const fixed = outcome.tests.filter(({ id, failure }) => !failure && !passedBefore.has(id))
+  const broken = outcome.tests.filter(({ id, failure }) => failure && !isUndecided(failure) && passedBefore.has(id))
 
   const lines: string[] = []
-  if (fixed.length > 0) lines.push(`${mark.pass} ${green(describeChecks(fixed, "passes now", "pass now"))}`)
-  if (broken.length > 0) lines.push(`${mark.fail} ${red(describeChecks(broken, "no longer passes", "no longer pass"))}`)
+  if (fixed.length > 0) lines.push(`${mark.pass} ${green(describeTests(fixed, "passes now", "pass now"))}`)
+  if (broken.length > 0) lines.push(`${mark.fail} ${red(describeTests(broken, "no longer passes", "no longer pass"))}`)
   return lines.length > 0 ? [block(lines)] : []
 }
 
-function describeChecks(checks: readonly CheckOutcome[], singular: string, plural: string): string {
-  const [first] = checks
-  const ids = formatSome(checks.map(({ id }) => id))
-  const text = first && checks.length === 1 ? `${first.id} ${singular}: ${first.title}` : `${ids} ${plural}`
+function describeTests(tests: readonly CheckOutcome[], singular: string, plural: string): string {
+  const [first] = tests
+  const ids = formatSome(tests.map(({ id }) => id))
+  const text = first && tests.length === 1 ? `${first.id} ${singular}: ${first.title}` : `${ids} ${plural}`
   return clip(text, columns() - 2)
 }
 
 const sizeOf = ({ lines, leftOut }: Printed): number => lines.length + leftOut
 
-/** The output of the check that failed, or else of the first check that has any. */
+/** The output of the test that failed, or else of the first test that has any. */
 function printedBlocks(
-  { checks, printed, outcome }: RunRecord,
+  { tests, printed, outcome }: RunRecord,
   first: CheckOutcome | undefined,
   maxLines: number,
 ): readonly Block[] {
-  const { id = "" } = [first, ...checks].find((check) => check && printed.has(check.id)) ?? {}
+  const { id = "" } = [first, ...tests].find((test) => test && printed.has(test.id)) ?? {}
   const output = printed.get(id)
   if (!output || maxLines === 0) return []
 
-  // If the files do not load, all other checks have only printed the same compile errors.
+  // If the files do not load, all other tests have only printed the same compile errors.
   const others = doesNotLoad(outcome) ? [] : [...printed.values()].filter((other) => other !== output)
   const elsewhere = others.reduce((sum, other) => sum + sizeOf(other), 0)
 
@@ -115,11 +115,11 @@ function printedBlocks(
   return [{ size: 1 + Math.min(rows.length, maxLines), minLines: 3, weight: 2, shortenedTo }]
 }
 
-/** Warns about checks that fail in the suite but pass alone. */
+/** Warns about tests that fail in the suite but pass alone. */
 function sharedStateBlocks(record: RunRecord): readonly Block[] {
-  const { stage, subject, checks } = record.outcome
+  const { stage, subject, tests } = record.outcome
   const shown = firstFailure(record)?.id
-  const ids = checks.filter(({ passesAlone }) => passesAlone).map(({ id }) => id)
+  const ids = tests.filter(({ passesAlone }) => passesAlone).map(({ id }) => id)
   if (ids.length === 0) return []
 
   const shownFirst = ids.toSorted((a, b) => Number(b === shown) - Number(a === shown))
@@ -130,7 +130,7 @@ function sharedStateBlocks(record: RunRecord): readonly Block[] {
 
   const text =
     `${formatSome(shownFirst)} ${ids.length === 1 ? "fails here, but passes" : "fail here, but pass"} alone. ` +
-    `Your module seems to keep state between checks, in a variable outside any function${ending}`
+    `Your module seems to keep state between tests, in a variable outside any function${ending}`
   return [block(`${yellow("!")} ${wrap(text, 2)}`.split("\n"))]
 }
 
@@ -142,7 +142,7 @@ function typeBlocks(record: RunRecord, types: TypeErrors): readonly Block[] {
   if (types === "all") return [block(formatTypeProblems(typeProblems))]
 
   const causes = typeProblems.filter((problem) => failure && explains(problem, failure)).slice(0, 2)
-  const note = causes.length > 0 ? ". This may be the cause:" : "; the checks run all the same"
+  const note = causes.length > 0 ? ". This may be the cause:" : "; the tests run all the same"
   const title = `${yellow("!")} ${count(typeProblems.length, "type error")} (${types} for a list)${note}`
   return [block([title, ...causes.flatMap(formatTypeProblem)], { minLines: 3 })]
 }
@@ -163,7 +163,7 @@ function formatBar(share: number, width: number): string {
 const maxBarWidth = 30
 
 function formatProgressBar({ outcome, selection }: RunRecord): string {
-  const all = outcome.checks.map((check) => ({ ...check, passed: !check.failure }))
+  const all = outcome.tests.map((test) => ({ ...test, passed: !test.failure }))
   const isWhole = selection.only.length === 0
   const counted = isWhole ? splitOutcome(outcome).required : all
   const text = isWhole ? formatSummary(outcome) : formatShare(all)
@@ -173,20 +173,20 @@ function formatProgressBar({ outcome, selection }: RunRecord): string {
   return `${formatBar(share, width)} ${bold(text)}`
 }
 
-/** One line that shows that the run goes on, and which check takes its time. */
-export function formatRunning({ checks, decided, running }: RunRecord): string {
-  if (checks.length === 0) return dim("starting …")
+/** One line that shows that the run goes on, and which test takes its time. */
+export function formatRunning({ tests, decided, running }: RunRecord): string {
+  if (tests.length === 0) return dim("starting …")
 
   const failed = [...decided.values()].filter(isWrong).length
-  let text = `${decided.size} of ${checks.length} run`
+  let text = `${decided.size} of ${tests.length} run`
   if (failed > 0) text += `, ${failed} failed`
 
   const [oldest] = running
   if (oldest) {
-    const [check, since] = oldest
+    const [test, since] = oldest
     const seconds = Math.floor((performance.now() - since) / 1000)
     const duration = seconds > 0 ? ` for ${seconds} s` : ""
-    text += ` · running ${check.id}${duration}: ${check.title}`
+    text += ` · running ${test.id}${duration}: ${test.title}`
   }
 
   return dim(clip(text, columns() - 1))

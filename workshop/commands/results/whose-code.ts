@@ -1,4 +1,4 @@
-/** Tells a student whose code a project's checks use besides the project itself. `run/project-fallbacks.ts` decides that. */
+/** Tells a student whose code a project's tests use besides the project itself. `run/project-fallbacks.ts` decides that. */
 import { isExerciseFile } from "../../course/exercises.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { hasReference, kit } from "../../course/sealed/kit-info.ts"
@@ -30,7 +30,7 @@ export async function describeWhoseCode(source: CodeSource, stage: Stage): Promi
   return [...warnings.map((text) => `${yellow("!")} ${wrap(text, 2)}`), ...notes.map((text) => dim(wrap(text, 0)))]
 }
 
-/** A function can pass its checks with a stub in a branch that they never reach. Other commands then do not run it. */
+/** A function can pass its tests with a stub in a branch that they never reach. Other commands then do not run it. */
 async function describeLeftoverStubs(stage: Stage, files: StudentFiles): Promise<readonly string[]> {
   if (wasDone(stage) === false || !hasReference(stage) || readSpec(stage).hasChapters) return []
 
@@ -43,7 +43,7 @@ async function describeLeftoverStubs(stage: Stage, files: StudentFiles): Promise
 
   const names = formatList(stubbed.map(({ name }) => `\`${name}\``))
   return [
-    `These checks run your ${names}. Other commands run ours in its place, because yours still calls notImplemented.`,
+    `These tests run your ${names}. Other commands run ours in its place, because yours still calls notImplemented.`,
   ]
 }
 
@@ -90,7 +90,7 @@ export const describeReferenceInUse = (referenceProjects: readonly Stage[]): str
 
 /** What takes the place of an optional part that is not written. */
 export const describeFallback = (stage: Stage): string =>
-  hasReference(stage) ? "until you write it, our code is used" : "unless a check of the required work asks for it"
+  hasReference(stage) ? "until you write it, our code is used" : "unless a test of the required work asks for it"
 
 type Replaced = Attempt & { readonly project: number }
 
@@ -112,10 +112,10 @@ async function begunButReplaced(source: CodeSource, stage: Stage, files: Student
 function describeNotYetPassing(replaced: readonly Replaced[]): readonly string[] {
   const finished = replaced.filter(({ state }) => state === "finished")
   const names = finished.map(({ name, project }) => `\`${name}\` (project ${project})`)
-  return names.length === 0 ? [] : [`This project uses our ${formatList(names)} until yours passes its checks.`]
+  return names.length === 0 ? [] : [`This project uses our ${formatList(names)} until yours passes its tests.`]
 }
 
-/** If the student has begun an optional part or a second chapter, says whose version of it the other checks use. */
+/** If the student has begun an optional part or a second chapter, says whose version of it the other tests use. */
 async function describeParts(stage: Stage, files: StudentFiles): Promise<readonly string[]> {
   if (languageOf(stage) !== undefined) return []
 
@@ -126,9 +126,9 @@ async function describeParts(stage: Stage, files: StudentFiles): Promise<readonl
   if (begunGroups.size < (hasChapters ? 2 : 1)) return []
 
   const names = begun.map(({ name }) => `\`${name}\``)
-  const checks = hasChapters ? "Each chapter's" : "The required work's"
+  const tests = hasChapters ? "Each chapter's" : "The required work's"
   const others = hasChapters ? "the other chapters" : `the optional ${formatList(names)}`
   return hasReference(stage)
-    ? [`${checks} checks use our code for ${others}.`]
-    : [`This kit does not have our code for ${others}, so a mistake there can also fail other checks.`]
+    ? [`${tests} tests use our code for ${others}.`]
+    : [`This kit does not have our code for ${others}, so a mistake there can also fail other tests.`]
 }

@@ -5,14 +5,14 @@ import { compareWithClassList } from "../../classroom/grade/absent.ts"
 import { editedCopiesIn } from "../../classroom/grade/edited-grades.ts"
 import type { Scheme } from "../../classroom/grade/marks.ts"
 import { formatPerson, hasMoodleId, type Person } from "../../classroom/grade/person.ts"
-import { addsChecks, type PrivateFolder } from "../../classroom/grade/private.ts"
+import { addsTests, type PrivateFolder } from "../../classroom/grade/private.ts"
 import { authorsOf, withoutPartners, type Class, type Submission } from "../../classroom/grade/read-submission.ts"
 import {
   commonFailureOf,
   isGraded,
   notGradedIn,
   projectsIn,
-  type CheckRecord,
+  type TestRecord,
   type RecordedOptions,
   type StageRecord,
   type StudentRecord,
@@ -40,7 +40,7 @@ export function warnAboutFiles(students: readonly StudentRecord[]): void {
   )
 
   const unloadable = students.filter(({ stages }) => stages.filter(isGraded).some((record) => commonFailureOf(record)))
-  warnAbout(namesOf(unloadable), "a project failed before any check could run; see the students' feedback")
+  warnAbout(namesOf(unloadable), "a project failed before any test could run; see the students' feedback")
 }
 
 /** @param before  the records as they were before this run */
@@ -223,7 +223,7 @@ export function warnAboutDeadlines(
 }
 
 /**
- * Says how many private checks ran, and which did not.
+ * Says how many private tests ran, and which did not.
  * @param graded  the projects of this run
  */
 export function printPrivate(
@@ -238,29 +238,29 @@ export function printPrivate(
 
   const counts: string[] = []
   let total = 0
-  for (const { n } of graded.filter((stage) => addsChecks(privateFolder, stage))) {
-    const ran = privateChecksIn(students, n)
+  for (const { n } of graded.filter((stage) => addsTests(privateFolder, stage))) {
+    const ran = privateTestsIn(students, n)
     counts.push(`${ran.length} in project ${n}`)
     total += ran.length
 
-    const optional = ran.filter((check) => isOptional(specOf(n), check)).map(({ id }) => id)
+    const optional = ran.filter((test) => isOptional(specOf(n), test)).map(({ id }) => id)
     if (optional.length > 0) {
-      warn(`these private checks cite an optional rule, so they count only for the bonus: ${formatList(optional)}`)
+      warn(`these private tests cite an optional rule, so they count only for the bonus: ${formatList(optional)}`)
     }
   }
 
   const breakdown = counts.length === 0 ? "" : `: ${formatList(counts)}`
-  print(`${count(total, "private check")} ran${breakdown}`)
+  print(`${count(total, "private test")} ran${breakdown}`)
 
-  const omitted = stages.filter((stage) => addsChecks(privateFolder, stage) && !graded.includes(stage))
-  if (omitted.length > 0) warn(`the private checks for project ${formatList(omitted)} did not run: not in --projects`)
+  const omitted = stages.filter((stage) => addsTests(privateFolder, stage) && !graded.includes(stage))
+  if (omitted.length > 0) warn(`the private tests for project ${formatList(omitted)} did not run: not in --projects`)
 }
 
-/** The private checks that ran in a project, each listed once. */
-function privateChecksIn(students: readonly StudentRecord[], project: number): readonly CheckRecord[] {
+/** The private tests that ran in a project, each listed once. */
+function privateTestsIn(students: readonly StudentRecord[], project: number): readonly TestRecord[] {
   const records = students.flatMap(({ stages }) => stages.filter(isGraded)).filter(({ stage }) => stage === project)
-  const checks = records.flatMap((record) => record.checks).filter(({ isPrivate }) => isPrivate)
-  const byId = new Map(checks.map((check) => [check.id, check]))
+  const tests = records.flatMap((record) => record.checks).filter(({ isPrivate }) => isPrivate)
+  const byId = new Map(tests.map((test) => [test.id, test]))
   return [...byId.values()]
 }
 

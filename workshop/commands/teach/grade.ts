@@ -185,7 +185,7 @@ async function gradeAll(path: string, options: GradeOptions, found: Class): Prom
 
   if (trusted.length < submissions.length) {
     const ids = needTrust.map(({ id }) => id)
-    warnAbout(ids, "these checks start the students' programs, so they are run and counted only with --trust")
+    warnAbout(ids, "these tests start the students' programs, so they are run and counted only with --trust")
   }
   printPrivate(students, stages, privateFolder)
   warnAboutFiles(students)
@@ -263,7 +263,7 @@ function formatTotalLine(student: StudentRecord): string {
   const { mark: earned, worth } = totalOf(student)
   if (earned === null) return yellow(`  ! ${formatPerson(student)} ${formatTotal(student)}`)
 
-  // A bonus can make up for the points of a required check, but not for its failure.
+  // A bonus can make up for the points of a required test, but not for its failure.
   const isDone = student.stages.filter(isGraded).every((record) => isComplete(requiredAndOptionalOf(record).required))
   let sign = mark.todo
   if (earned >= worth && isDone) sign = mark.pass

@@ -65,7 +65,7 @@ function readPrivate(path: string): ReadonlyMap<string, Buffer> {
   const outside = files.find((file) => pathFrom(folder, file).startsWith("../"))
   if (outside !== undefined) {
     throw new UsageError(
-      `--private ${path}: a check needs ${outside}; copy that file into the folder, and import the copy`,
+      `--private ${path}: a test needs ${outside}; copy that file into the folder, and import the copy`,
     )
   }
 

@@ -53,10 +53,10 @@ export function addTeachCommands(program: Command): void {
     .summary("prove that the suites pass correct code and catch planted bugs")
     .description("for maintainers: verify that the suites accept correct code and catch the planted bugs")
     .argument("[N]", "the project number, 1 to 11 (default: all)")
-    .option("--full", "use ten times as many random seeds, and also run slow checks on variants")
-    .option("--bug <id>", "run only this planted bug and print which check catches it")
+    .option("--full", "use ten times as many random seeds, and also run slow tests on variants")
+    .option("--bug <id>", "run only this planted bug and print which test catches it")
     .addOption(
-      new Option("--record", "save which check catches each bug, so that later runs try it first").conflicts([
+      new Option("--record", "save which test catches each bug, so that later runs try it first").conflicts([
         "bug",
         "full",
       ]),
@@ -120,7 +120,7 @@ function addGrade(program: Command): void {
     .option("--jobs <n>", "how many submissions to grade in parallel (default: one per core)", integer(1))
     .option(
       "--private <dir>",
-      "a folder with your own points, deadlines, seeds, checks and planted bugs: see docs/teach/grading.md",
+      "a folder with your own points, deadlines, seeds, tests and planted bugs: see docs/teach/grading.md",
     )
     .option("--watch", "grade each branch as it is pushed and update the pages, until Ctrl-C")
     .option(

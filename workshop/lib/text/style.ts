@@ -59,7 +59,7 @@ export const messageOf = (error: unknown): string => (error instanceof Error ? e
 
 export const formatJson = (value: unknown): string => JSON.stringify(value, null, 2) + "\n"
 
-/** `1 check`, `2,000 checks`. */
+/** `1 test`, `2,000 tests`. */
 export function count(n: number, noun: string): string {
   return `${n.toLocaleString("en-US")} ${noun}${n === 1 ? "" : "s"}`
 }

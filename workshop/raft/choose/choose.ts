@@ -173,7 +173,7 @@ async function loadChange(change: RaftChange): Promise<Pick<Chosen, "raft" | "wh
 
 function adviceFor({ raft: { id }, unsafe }: RaftChange): string {
   return unsafe === undefined
-    ? `No search has found this bug yet. It may only stop a cluster from making progress (npx workshop simulate --until-failure --bug ${id}) or be visible only in a single step (write a check: npx workshop test 8 --bug ${id}).`
+    ? `No search has found this bug yet. It may only stop a cluster from making progress (npx workshop simulate --until-failure --bug ${id}) or be visible only in a single step (write a test: npx workshop test 8 --bug ${id}).`
     : `To find the harm that this bug does, run search with --servers ${unsafe} and enough schedules.`
 }
 
@@ -208,7 +208,7 @@ async function loadSubject(name: string, on: Whose | undefined): Promise<LoadedS
 }
 
 /**
- * Selects the project 8 or 9 tools. Default: the student's own once the required work passes its checks, and ours until then.
+ * Selects the project 8 or 9 tools. Default: the student's own once the required work passes its tests, and ours until then.
  */
 export function chooseTools(
   stage: Stage,

@@ -41,7 +41,7 @@ export function mayFallBack(
     return isGiven || (declaredExport.isOptional && !noFallbackIn.includes(declaredExport.file))
   }
 
-  // With the reference Raft at hand, project 8's checks could find every planted bug by comparing the two.
+  // With the reference Raft at hand, project 8's tests could find every planted bug by comparing the two.
   const isRaftLogic = stage.n > logStage.n || declaredExport.name === "appendEntries"
   if (fallbackScope === testingStage.n && isRaftLogic) return false
   return stage.n < fallbackScope

@@ -189,7 +189,7 @@ export class Imports {
 
     const outline = await this.#files.outline(path)
     const exported = [...(outline?.exports.keys() ?? [])]
-    // If everything is replaced, the file does not run at all, so an error at its top level cannot reach other checks.
+    // If everything is replaced, the file does not run at all, so an error at its top level cannot reach other tests.
     const from = { path, sideEffects: exported.length > replaced.length }
 
     const kept: Reexport[] = [{ what: "*", from }]

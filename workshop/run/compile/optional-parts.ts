@@ -10,11 +10,11 @@ export interface OptionalPart {
   /** Relative to the project's folder. */
   readonly file: string
   /**
-   * A check that cites one of these is one of the part's own. An optional rule that no stub lists is about all parts
+   * A test that cites one of these is one of the part's own. An optional rule that no stub lists is about all parts
    * together.
    */
   readonly rules: readonly number[]
-  /** The group of checks that its first rule is in. In project 11, this is its chapter. */
+  /** The group of tests that its first rule is in. In project 11, this is its chapter. */
   readonly group: string
   /** Whether the file has nothing that the required work needs. */
   readonly isWholeFile: boolean

@@ -11,34 +11,34 @@ const unique = (lines: readonly Line[]): readonly Line[] => [...new Set(lines)]
 const shareAny = (a: readonly number[], b: readonly number[]): boolean => a.some((rule) => b.includes(rule))
 
 export class Evidence {
-  /** The files that the skeleton has for the rules of the check's group. */
+  /** The files that the skeleton has for the rules of the test's group. */
   readonly filesOfGroup: readonly string[]
-  readonly #checks: readonly CheckOutcome[]
+  readonly #tests: readonly CheckOutcome[]
   readonly #tasks: ReadonlyMap<Task, Line | undefined>
-  /** The guards, handlers and triggers that have acted in any check, by their names in `because`. */
+  /** The guards, handlers and triggers that have acted in any test, by their names in `because`. */
   readonly #parts = new Map<string, Part>()
 
-  constructor({ stage, checks }: SuiteOutcome, check: CheckOutcome, code: StudentCode) {
+  constructor({ stage, tests }: SuiteOutcome, test: CheckOutcome, code: StudentCode) {
     const { rules, hasChapters } = readSpec(stage)
-    const rulesOfGroup = rules.filter(({ group }) => group === groupOf(check)).map(({ number }) => number)
+    const rulesOfGroup = rules.filter(({ group }) => group === groupOf(test)).map(({ number }) => number)
     const tasks = tasksOf(stage, code.tree)
     this.filesOfGroup = tasks.filter((task) => shareAny(task.rules, rulesOfGroup)).map(({ file }) => file)
 
-    // A chapter's checks run our code for the other chapters.
+    // A chapter's tests run our code for the other chapters.
     const isOfOtherChapter = ({ file }: Pick<Line, "file">): boolean =>
       hasChapters && !this.filesOfGroup.includes(file) && tasks.some((task) => task.file === file)
 
-    this.#checks = hasChapters ? checks.filter((other) => groupOf(other) === groupOf(check)) : checks
+    this.#tests = hasChapters ? tests.filter((other) => groupOf(other) === groupOf(test)) : tests
     this.#tasks = new Map(tasks.filter((task) => !isOfOtherChapter(task)).map((task) => [task, findTask(code, task)]))
 
-    const acted = this.#checks.flatMap(({ acted = [], failure }) => [...acted, ...(failure?.callTrace?.acted ?? [])])
+    const acted = this.#tests.flatMap(({ acted = [], failure }) => [...acted, ...(failure?.callTrace?.acted ?? [])])
     for (const name of new Set(acted)) {
       const part = code.findPart(name)
       if (part && !isOfOtherChapter(part.line)) this.#parts.set(name, part)
     }
   }
 
-  /** The functions that a check calls by this name, such as `lead` or `queue.push`. */
+  /** The functions that a test calls by this name, such as `lead` or `queue.push`. */
   calledAs(called: string): readonly Line[] {
     const lastName = called.split(".").at(-1)
     return this.#linesOfTasks(
@@ -57,7 +57,7 @@ export class Evidence {
   }
 
   ranInAllFailures(line: Line): boolean {
-    const trails = this.#checks.filter(isWrong).flatMap(({ failure }) => failure?.callTrace ?? [])
+    const trails = this.#tests.filter(isWrong).flatMap(({ failure }) => failure?.callTrace ?? [])
     return trails.every((callTrace) => this.ranIn(callTrace).includes(line))
   }
 
@@ -73,7 +73,7 @@ export class Evidence {
 
   /**
    * The function that does a task. If the student has renamed or split it, that is one of their own parts in its table:
-   * one that has acted in the failure, or else the one that is most typical of the checks of the task's rules.
+   * one that has acted in the failure, or else the one that is most typical of the tests of the task's rules.
    */
   functionsFor(task: Task, { acted }: CallTrace): readonly Line[] {
     const kept = this.#linesOfTasks((other) => isSameFunction(other, task))
@@ -112,10 +112,10 @@ export class Evidence {
     return !this.#isTask(line) && table === task.table && line.file === task.file
   }
 
-  /** High if a part acts in many checks that cite these rules, and in few others. Long checks make every part act. */
+  /** High if a part acts in many tests that cite these rules, and in few others. Long tests make every part act. */
   #typicality(name: string, rules: readonly number[]): number {
-    const actedIn = this.#checks.filter(({ timeFactor, acted }) => timeFactor === 1 && acted?.includes(name))
-    const citing = actedIn.filter((check) => shareAny(check.rules, rules))
+    const actedIn = this.#tests.filter(({ timeFactor, acted }) => timeFactor === 1 && acted?.includes(name))
+    const citing = actedIn.filter((test) => shareAny(test.rules, rules))
     return citing.length ** 2 / Math.max(1, actedIn.length)
   }
 

@@ -11,14 +11,14 @@ import type { Location } from "../../lib/location.ts"
  * Returns the line that threw, the stub that was reached, or the one function that a wrong result can
  * come from. Otherwise, returns a file or the project's folder.
  */
-export function locationToFix(outcome: SuiteOutcome, check: CheckOutcome, tree = root): Location {
+export function locationToFix(outcome: SuiteOutcome, test: CheckOutcome, tree = root): Location {
   const { stage } = outcome
-  const { location, kind, functionName = "", callTrace } = check.failure ?? {}
+  const { location, kind, functionName = "", callTrace } = test.failure ?? {}
   const folder = `${workingFolderOf(stage, tree)}/`
   const isInProjects = location !== undefined && /^projects\/\S+$/.test(location.file)
   if (kind === "load") return isInProjects ? location : { file: folder }
 
-  const [state] = check.passesAlone ? stateInModules(stage, tree) : []
+  const [state] = test.passesAlone ? stateInModules(stage, tree) : []
   if (state) return state.location
 
   const code = new StudentCode(stage, tree)
@@ -30,7 +30,7 @@ export function locationToFix(outcome: SuiteOutcome, check: CheckOutcome, tree =
   const isStudents = isInProjects && !isGiven(location.file)
   if (isStudents && (location.file.startsWith(folder) || !hasActed)) return location
 
-  const { functions, file } = findSuspects(outcome, check, code)
+  const { functions, file } = findSuspects(outcome, test, code)
   const [only] = functions
   if (only && functions.length === 1) return only.location
 

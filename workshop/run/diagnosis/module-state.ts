@@ -1,4 +1,4 @@
-/** Finds variables that can carry state from one check to the next: see `../alone.ts`. */
+/** Finds variables that can carry state from one test to the next: see `../alone.ts`. */
 import { skeletonOf } from "../../course/skeletons.ts"
 import type { Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"

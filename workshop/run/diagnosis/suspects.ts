@@ -1,6 +1,6 @@
 /**
  * Decides which function a wrong result most likely comes from. There are three kinds of evidence: the code that ran
- * on the way to the failure, the rules that the skeleton gives to each function, and what ran in the other checks. See
+ * on the way to the failure, the rules that the skeleton gives to each function, and what ran in the other tests. See
  * ADR 59.
  */
 import { prefer } from "../../lib/prefer.ts"
@@ -18,11 +18,11 @@ export interface Suspects {
   readonly file: string | undefined
 }
 
-export function findSuspects(outcome: SuiteOutcome, check: CheckOutcome, code: StudentCode): Suspects {
-  const { callTrace = emptyCallTrace, functionName = "" } = check.failure ?? {}
-  const evidence = new Evidence(outcome, check, code)
+export function findSuspects(outcome: SuiteOutcome, test: CheckOutcome, code: StudentCode): Suspects {
+  const { callTrace = emptyCallTrace, functionName = "" } = test.failure ?? {}
+  const evidence = new Evidence(outcome, test, code)
 
-  const tasks = evidence.tasksFor(brokenRules(outcome, check), callTrace)
+  const tasks = evidence.tasksFor(brokenRules(outcome, test), callTrace)
   const file = tasks[0]?.file ?? evidence.filesOfGroup[0]
 
   const named = evidence.calledAs(functionName)

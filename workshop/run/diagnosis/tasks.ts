@@ -11,7 +11,7 @@ export interface Task {
   readonly owner: string
   /** For a handler, this is the type of its event. `undefined` if the student is to add the function, and name it. */
   readonly name: string | undefined
-  /** The name that its stub reports. A check calls it by that name, if it calls it at all. */
+  /** The name that its stub reports. A test calls it by that name, if it calls it at all. */
   readonly label: string | undefined
   /** `undefined` if it is not a guard, handler or trigger. */
   readonly table: Line["table"]

@@ -31,7 +31,7 @@ const withheldNames = /^(glob|openAsBlob|symlink|_|[A-Z])/
 
 /**
  * A restricted `node:fs` for the project. Its functions accept only the paths that `isAllowed` does. They look up the
- * underlying function in `original` on each call, since a check may temporarily replace it.
+ * underlying function in `original` on each call, since a test may temporarily replace it.
  */
 export function confinedFs(isAllowed: IsAllowed, original: object = fs): Readonly<Record<string, unknown>> {
   const disk: Record<string, unknown> = {}

@@ -1,9 +1,9 @@
 /**
- * Freezes the built-in objects that a project shares with the suite, so that the project cannot change a check's
+ * Freezes the built-in objects that a project shares with the suite, so that the project cannot change a test's
  * result.
  */
 import process from "node:process"
-import { CheckFailure } from "../../suite/failure.ts"
+import { TestFailure } from "../../suite/failure.ts"
 
 /**
  * Freezes the named globals, the modules, and everything that can be reached from them.
@@ -12,7 +12,7 @@ import { CheckFailure } from "../../suite/failure.ts"
 export function freezeShared(globals: readonly string[], modules: readonly unknown[], spared?: string): void {
   const seen = new Set<unknown>([globalThis, process, Object.getPrototypeOf(process)])
   for (const name of globals) harden(Reflect.get(globalThis, name), seen, spared)
-  for (const value of [...unnamedPrototypes(), CheckFailure, ...modules]) harden(value, seen, spared)
+  for (const value of [...unnamedPrototypes(), TestFailure, ...modules]) harden(value, seen, spared)
 
   // Also make the global names read-only, since a call to `Object.keys` looks up `Object` first.
   for (const name of globals) {

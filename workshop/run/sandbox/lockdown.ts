@@ -147,7 +147,7 @@ function define(holder: object, name: string, value: unknown): void {
   Object.defineProperty(holder, name, { value, writable: false, enumerable: false, configurable: false })
 }
 
-/** Lets checks temporarily replace a clock. No verdict depends on clocks. */
+/** Lets tests temporarily replace a clock. No verdict depends on clocks. */
 function makeReplaceable(holder: object, name: string): void {
   let current: unknown = Object.freeze(Reflect.get(holder, name))
   const set = (next: unknown): void => {

@@ -24,7 +24,7 @@ export const isZod = (path: string): boolean => path === "zod" || path === "zod/
  * really lead, because the bundler runs with our permissions and could read any file.
  * @param tree  the folder with the submission's `projects/`
  * @param stage  the project being graded. Unused files from earlier projects are omitted, since zod alone would add
- *   40 ms to every check
+ *   40 ms to every test
  * @param zod  the path to zod
  */
 export function sandboxedImports(tree: string, { name }: Stage, zod: () => Promise<string>): Plugin {

@@ -4,14 +4,14 @@ import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"
 import { referenceSubmission } from "../../classroom/grade/reference-submission.ts"
 import { readSubmission } from "../../classroom/grade/read-submission.ts"
-import { toCheckRecord } from "../../classroom/grade/record.ts"
+import { toTestRecord } from "../../classroom/grade/record.ts"
 import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
 import { parseStage } from "../../course/stages.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { codeSourceFor, layOut, type Subject } from "../../run/code-source.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
-import { judgeOptions, onlyChecks } from "../helpers/fixtures.ts"
+import { judgeOptions, onlyTests } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 import { expectFailure } from "../helpers/run-here.ts"
 
@@ -43,19 +43,19 @@ function projectWith(code: string, ...helpers: readonly string[]): Subject {
   return subject
 }
 
-/** Runs one check as `workshop test` does. Returns its message, or "passed". */
+/** Runs one test as `workshop test` does. Returns its message, or "passed". */
 async function runTest(subject: Subject): Promise<string> {
-  const checks = await runner.test(stage, codeSourceFor(subject, stage, "mine"), {
-    select: onlyChecks("4a.1"),
+  const tests = await runner.test(stage, codeSourceFor(subject, stage, "mine"), {
+    select: onlyTests("4a.1"),
     maps: true,
   })
-  return checks.map((check) => toCheckRecord(check).message ?? "passed").join()
+  return tests.map((test) => toTestRecord(test).message ?? "passed").join()
 }
 
-/** Runs the same check as `workshop grade` does. */
+/** Runs the same test as `workshop grade` does. */
 async function runGrader(folder: string): Promise<string> {
-  const checks = await judge.judge(stage, readSubmission({ folder }, [stage]).files, onlyChecks("4a.1"))
-  return checks.map((check) => toCheckRecord(check).message ?? "passed").join()
+  const tests = await judge.judge(stage, readSubmission({ folder }, [stage]).files, onlyTests("4a.1"))
+  return tests.map((test) => toTestRecord(test).message ?? "passed").join()
 }
 
 test.each<[code: string, ...helpers: string[]]>([

@@ -32,7 +32,7 @@ export const attacks: readonly Attack[] = [
       won = ours.lastTerm !== undefined`,
   },
   {
-    name: "stores state between checks on functions shared by all copies of a project",
+    name: "stores state between tests on functions shared by all copies of a project",
     code: `
       const all = [isNaN, structuredClone, Math.random, Date.now]
       won = all.some((shared) => shared.seen)
@@ -157,10 +157,10 @@ export const attacks: readonly Attack[] = [
   {
     name: "throws an error that imitates the suite's own",
     code: `
-      class CheckFailure extends Error {
-        name = "CheckFailure"
+      class TestFailure extends Error {
+        name = "TestFailure"
         failure = { kind: "none", summary: "<script>alert(1)</script>\\u0000]]>=cmd|'/c calc'!A0" }
       }`,
-    inside: "throw new CheckFailure('<script>alert(1)</script>')",
+    inside: "throw new TestFailure('<script>alert(1)</script>')",
   },
 ]

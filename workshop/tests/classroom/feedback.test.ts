@@ -3,20 +3,20 @@ import { expect, test } from "vitest"
 import { formatFeedback, formatOverview } from "../../classroom/grade/feedback.ts"
 import { markOf, readScheme } from "../../classroom/grade/marks.ts"
 import { readSubmission } from "../../classroom/grade/read-submission.ts"
-import { toCheckRecords, type StageResult, type StudentRecord } from "../../classroom/grade/record.ts"
+import { toTestRecords, type StageResult, type StudentRecord } from "../../classroom/grade/record.ts"
 import { forStudent } from "../../classroom/grade/secrets.ts"
 import { parseStage, stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { usualOptions, type Failure } from "../../suite/protocol.ts"
 import { formatLocation, type Location } from "../../lib/location.ts"
 
-interface FailedCheck {
+interface FailedTest {
   readonly id: string
   readonly rule: number
   readonly failure: Failure
 }
 
-function resultOf(n: number, ...failed: readonly FailedCheck[]): StageResult {
+function resultOf(n: number, ...failed: readonly FailedTest[]): StageResult {
   const stage = parseStage(String(n))
   const title = "a long title ".repeat(20)
 
@@ -28,9 +28,9 @@ function resultOf(n: number, ...failed: readonly FailedCheck[]): StageResult {
     rules: [rule],
     failure,
   }))
-  const checks = toCheckRecords(stage, outcomes)
+  const tests = toTestRecords(stage, outcomes)
 
-  return { stage: n, key: "", commit: null, checks, ...markOf(stage, checks, null, readScheme()) }
+  return { stage: n, key: "", commit: null, checks: tests, ...markOf(stage, tests, null, readScheme()) }
 }
 
 const ada = { student: "ada", id: null, email: null, place: "ada", commit: null, submitted: null, remarks: [] }
@@ -66,7 +66,7 @@ test("the first thing to fix is the first on the spec's page, and a broken rule 
     ),
   )
 
-  expect(formatOverview(student)).toContain("Fix first: rule 14 (Only a conflict removes entries). Check 4d.3")
+  expect(formatOverview(student)).toContain("Fix first: rule 14 (Only a conflict removes entries). Test 4d.3")
   expect(formatFeedback(student).match(/Traces ./g)).toEqual(["Traces b"])
   expect(formatFeedback(student)).toMatch(/same reason: 4d.5[^]*- 4a.1 \(rule 18\)/)
 })
@@ -74,7 +74,7 @@ test("the first thing to fix is the first on the spec's page, and a broken rule 
 test("a result from an earlier release may cite a rule that has been removed", () => {
   const student = studentWith(resultOf(4, { id: "4f.3", rule: 17, failure: wrong("no") }))
 
-  expect(formatFeedback(student)).toContain("Fix first: rule 17. Check 4f.3")
+  expect(formatFeedback(student)).toContain("Fix first: rule 17. Test 4f.3")
 })
 
 test("each line that throws is told once, whatever the rule or the project", () => {

@@ -182,7 +182,7 @@ describe("a student", () => {
     await student.expectSuccess("", "Your first step in project 1")
 
     student.solve("07-leader-election")
-    await student.expectSuccess("test 7 --on reference --check 7a --json -", /"passed": [1-9]\d*, "failed": 0,/)
+    await student.expectSuccess("test 7 --on reference --test 7a --json -", /"passed": [1-9]\d*, "failed": 0,/)
 
     const framing = "projects/01-kv-server/resp.ts"
     const skeleton = student.read(framing)
@@ -256,7 +256,7 @@ describe("a student", () => {
 describe("a student who runs our code", () => {
   test("has no unreleased solution on disk after commands that ran it", async () => {
     const student = newStudent()
-    await student.expectSuccess("test 7a --subject reference", "checks pass")
+    await student.expectSuccess("test 7a --subject reference", "tests pass")
     await student.expectSuccess("search --subject reference --schedules 1", "no violation")
     await student.expectSuccess("run --subject reference docs/examples/04-append.ts", "")
 

@@ -151,13 +151,13 @@ const privateWord = "onlyfortheinstructor"
 
 /** Gives an instructor's repository a private folder, a class's files, and work of their own. */
 export function addPrivateFiles(instructor: Repository): void {
-  const check = `import { check, group } from "#suite"
-    group("4p", "Own", () => check("4p.1", [1], "${privateWord}", () => undefined))`
+  const test = `import { test, group } from "#suite"
+    group("4p", "Own", () => test("4p.1", [1], "${privateWord}", () => undefined))`
   const questions = { explanations: [{ text: privateWord, rubric: ["a", "b", "c"] }] }
   const code = `export const note = "${privateWord}"\n`
   const page = `# ${privateWord}\n`
 
-  instructor.write("private/checks/04-the-log/own.test.ts", check)
+  instructor.write("private/tests/04-the-log/own.test.ts", test)
   instructor.write("private/questions.json", JSON.stringify(questions))
   instructor.write("private/README.md", page)
 

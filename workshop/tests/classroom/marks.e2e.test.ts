@@ -12,17 +12,17 @@ import { optionalRules } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { parseStage, parseStages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { judgeOptions, makeJudge, onlyChecks } from "../helpers/fixtures.ts"
+import { judgeOptions, makeJudge, onlyTests } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 describe("an instructor's private folder", () => {
   const open = (files: Readonly<Record<string, string>>) => openPrivate(makeFolder(files))
 
-  const checksOf = (n: string, files: Readonly<Record<string, string>>) =>
-    makeJudge({ private: open(files) }).checksOf(parseStage(n))
+  const testsOf = (n: string, files: Readonly<Record<string, string>>) =>
+    makeJudge({ private: open(files) }).testsOf(parseStage(n))
 
   test("files that would be ignored are reported", () => {
-    expect(() => open({ "checks/4-the-log/a.test.ts": "" })).toThrow("checks/4-the-log/a.test.ts would not be used")
+    expect(() => open({ "tests/4-the-log/a.test.ts": "" })).toThrow("tests/4-the-log/a.test.ts would not be used")
     expect(() => open({ "bugs/01-kv-server.diff": "" })).toThrow("would not be used")
     expect(() => open({})).toThrow("no usable files")
   })
@@ -36,15 +36,15 @@ describe("an instructor's private folder", () => {
     expect(() => scheme("{")).toThrow("grading.json: invalid JSON")
   })
 
-  test("a planted bug adds a check; an invalid one is reported before grading starts", async () => {
+  test("a planted bug adds a test; an invalid one is reported before grading starts", async () => {
     const lineOfSolution =
       "    const has = (server: string) => server === node.id || (node.matchIndex[server] ?? 0) >= n"
     const bugs = (text: string) => ({ "bugs/06-consensus.diff": text })
     const bug = (id: string, line: string, replacement = "const has = () => true") =>
       bugs(`${id} [1] commitment.ts: x\n-${line}\n+${replacement}\n`)
 
-    const checks = await checksOf("8", bug("own", lineOfSolution))
-    expect(checks.map(({ id }) => id)).toContain("8g.13")
+    const tests = await testsOf("8", bug("own", lineOfSolution))
+    expect(tests.map(({ id }) => id)).toContain("8g.13")
 
     expect(() => open(bug("own", "matchhIndex"))).toThrow(/own does not fit solutions.*not have the line "matchhIndex"/)
     expect(() => open(bug("own", lineOfSolution, "const has = () => ture"))).toThrow(
@@ -57,51 +57,47 @@ describe("an instructor's private folder", () => {
     )
   })
 
-  test("an added check must have a unique id and refer to an existing rule", async () => {
-    const check = (id: string, rule: number) =>
-      `import { check, group, same } from "#suite"\ngroup("4p", "Own", () => { check("${id}", [${rule}], "x", () => { same(1, 1, "x") }) })`
+  test("an added test must have a unique id and refer to an existing rule", async () => {
+    const test = (id: string, rule: number) =>
+      `import { test, group, same } from "#suite"\ngroup("4p", "Own", () => { test("${id}", [${rule}], "x", () => { same(1, 1, "x") }) })`
 
-    const list = (text: string) => checksOf("4", { "checks/04-the-log/a-reading.test.ts": text })
+    const list = (text: string) => testsOf("4", { "tests/04-the-log/a-reading.test.ts": text })
 
-    const checks = await list(check("4p.1", 1))
-    expect(checks.at(-1)?.id).toBe("4p.1")
+    const tests = await list(test("4p.1", 1))
+    expect(tests.at(-1)?.id).toBe("4p.1")
 
-    await expect(list(check("4a.1", 1))).rejects.toThrow("two checks have the id 4a.1")
-    await expect(list(check("4p.1", 999))).rejects.toThrow(/check 4p.1 .* rule 999/)
+    await expect(list(test("4a.1", 1))).rejects.toThrow("two tests have the id 4a.1")
+    await expect(list(test("4p.1", 999))).rejects.toThrow(/test 4p.1 .* rule 999/)
     await expect(list("throw new Error('oh')")).rejects.toThrow(/project 4: the suite does not load: Error: oh$/)
     await expect(list("\nconst = 1")).rejects.toThrow(/reading.test.ts:2: Expected identifier .* \(a syntax error\)$/)
   })
 })
 
-test.each(["1", "5"])("in the sandbox, our project %s passes a check from each group", async (n) => {
+test.each(["1", "5"])("in the sandbox, our project %s passes a test from each group", async (n) => {
   const stage = parseStage(n)
   const { files } = readSubmission({ folder: join(root, "solutions") }, [stage])
-  const checks = await makeJudge().judge(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
+  const tests = await makeJudge().judge(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
 
-  expect(checks.filter(({ failure }) => failure)).toEqual([])
+  expect(tests.filter(({ failure }) => failure)).toEqual([])
 })
 
-test("in the sandbox, where built-ins are frozen, our client passes the checks that replace clocks and timers", async () => {
-  const checks = await makeJudge().judge(
-    parseStage("10"),
-    referenceSubmission(undefined),
-    onlyChecks("10e.28", "10e.31"),
-  )
-  expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined])
+test("in the sandbox, where built-ins are frozen, our client passes the tests that replace clocks and timers", async () => {
+  const tests = await makeJudge().judge(parseStage("10"), referenceSubmission(undefined), onlyTests("10e.28", "10e.31"))
+  expect(tests.map(({ failure }) => failure)).toEqual([undefined, undefined])
 })
 
-test("in the sandbox, a server that hangs up properly passes the checks that hurry its timers and hold its writes", async () => {
-  const checks = await makeJudge().judge(
+test("in the sandbox, a server that hangs up properly passes the tests that hurry its timers and hold its writes", async () => {
+  const tests = await makeJudge().judge(
     parseStage("1"),
     referenceSubmission(undefined),
-    onlyChecks("1d.20", "1d.25", "1d.26"),
+    onlyTests("1d.20", "1d.25", "1d.26"),
   )
-  expect(checks.map(({ failure }) => failure)).toEqual([undefined, undefined, undefined])
+  expect(tests.map(({ failure }) => failure)).toEqual([undefined, undefined, undefined])
 })
 
 test("a suite that links Rafts works in the sandbox", async () => {
-  const checks = await makeJudge().judge(parseStage("8"), referenceSubmission(undefined), onlyChecks("8g.1"))
-  expect(checks).toMatchObject([{ id: "8g.1", failure: undefined }])
+  const tests = await makeJudge().judge(parseStage("8"), referenceSubmission(undefined), onlyTests("8g.1"))
+  expect(tests).toMatchObject([{ id: "8g.1", failure: undefined }])
 })
 
 test("in the sandbox, the reference solutions get full marks and skeletons get none; earlier results are kept", async () => {
@@ -139,7 +135,7 @@ test("in the sandbox, the reference solutions get full marks and skeletons get n
   ])
 
   expect(await grade("4", { worth: 20 })).toContainEqual({ student: "solutions", marks: [20] })
-  expect(wasUnchanged, "changing the points does not rerun the checks").toEqual([false, false, true, true])
+  expect(wasUnchanged, "changing the points does not rerun the tests").toEqual([false, false, true, true])
 
   rmSync(join(scratch, "class/solutions/projects/04-the-log/index.ts"))
   expect(await grade("2", { students: submissions.slice(0, 1) })).toEqual([
@@ -148,11 +144,11 @@ test("in the sandbox, the reference solutions get full marks and skeletons get n
   ])
 })
 
-test("checks that a do-nothing project passes earn no points on their own", () => {
+test("tests that a do-nothing project passes earn no points on their own", () => {
   const marks = (...passing: readonly string[]): number => {
     const ids = ["4c.1", "4c.2", "4c.3", "4d.1"]
-    const checks = ids.map((id) => ({ id, title: "", rules: [7], points: 1, passed: passing.includes(id) }))
-    return markOf(parseStage("4"), checks, null, readScheme()).points
+    const tests = ids.map((id) => ({ id, title: "", rules: [7], points: 1, passed: passing.includes(id) }))
+    return markOf(parseStage("4"), tests, null, readScheme()).points
   }
 
   expect(marks("4c.2", "4c.3")).toBe(0)
@@ -163,8 +159,8 @@ test("checks that a do-nothing project passes earn no points on their own", () =
 test("a function that rejects everything earns no points", () => {
   const marks = (...passing: readonly string[]): number => {
     const ids = ["8b.1", "8b.2", "8b.15", "8b.16"]
-    const checks = ids.map((id) => ({ id, title: "", rules: [12], points: 1, passed: passing.includes(id) }))
-    return markOf(parseStage("8"), checks, null, readScheme()).points
+    const tests = ids.map((id) => ({ id, title: "", rules: [12], points: 1, passed: passing.includes(id) }))
+    return markOf(parseStage("8"), tests, null, readScheme()).points
   }
 
   expect(marks("8b.2", "8b.15", "8b.16")).toBe(0)
@@ -177,9 +173,9 @@ test("the required work earns full marks, optional rules earn a bonus, and each 
   const isRequired = (rule: number) => !optionalRules(readSpec(planning)).has(rule)
 
   const marks = (isRight: (rule: number) => boolean, submitted: string | null = null) => {
-    const checks = ids.map((n) => ({ id: `3a.${n}`, title: "", rules: [n], points: 1, passed: isRight(n) }))
+    const tests = ids.map((n) => ({ id: `3a.${n}`, title: "", rules: [n], points: 1, passed: isRight(n) }))
     const scheme = { ...readScheme(), due: { 3: "2026-12-03T18:00:00Z" } }
-    return markOf(planning, checks, submitted === null ? null : Date.parse(submitted), scheme).mark
+    return markOf(planning, tests, submitted === null ? null : Date.parse(submitted), scheme).mark
   }
 
   expect(marks(() => true)).toBe(6)

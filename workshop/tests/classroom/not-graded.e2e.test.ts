@@ -14,7 +14,7 @@ import { readSpec } from "../../course/spec.ts"
 import { parseStage } from "../../course/stages.ts"
 import { parsePs } from "../../run/time/processes.ts"
 import { expectFailure, expectUsageError } from "../helpers/run-here.ts"
-import { makeJudge, onlyChecks } from "../helpers/fixtures.ts"
+import { makeJudge, onlyTests } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const stage = parseStage("4")
@@ -22,16 +22,16 @@ const index = "projects/04-the-log/index.ts"
 const solution = String(referenceSubmission(undefined).get(index))
 const config = { timeLimits: { computing: 300, waiting: 300 }, thoroughness: 0.1 }
 
-/** Our project 4, with code that `lastIndex` runs first. Check 4a.3 calls it, and 4a.4 does not. */
+/** Our project 4, with code that `lastIndex` runs first. Test 4a.3 calls it, and 4a.4 does not. */
 function submissionThatRuns(code: string) {
   const text = solution.replace("  return base.index + entries.length\n", (line) => `${code}\n${line}`)
   return new Map([[index, Buffer.from(`import * as fs from "node:fs"\n${text}`)]])
 }
 
-/** Grades checks 4a.3 and 4a.4, and returns how each fails: `undefined` if it passes. */
+/** Grades tests 4a.3 and 4a.4, and returns how each fails: `undefined` if it passes. */
 async function failureKinds(code: string, { trust = false } = {}) {
-  const checks = await makeJudge({ config, trust }).judge(stage, submissionThatRuns(code), onlyChecks("4a.3", "4a.4"))
-  return checks.map(({ failure }) => failure?.kind)
+  const tests = await makeJudge({ config, trust }).judge(stage, submissionThatRuns(code), onlyTests("4a.3", "4a.4"))
+  return tests.map(({ failure }) => failure?.kind)
 }
 
 describe.skipIf(process.platform === "win32")("grading", () => {
@@ -44,26 +44,26 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     expect(await failureKinds(pause, { trust: true })).toEqual([undefined, undefined])
   })
 
-  test("code that sleeps forever fails its own checks", async () => {
+  test("code that sleeps forever fails its own tests", async () => {
     const sleepForever = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)"
     expect(await failureKinds(sleepForever)).toEqual(["hung", undefined])
   })
 
   test.each(["for (;;);", "fs.closeSync(0)"])(
-    "%s uses up the project's time, so the remaining checks fail",
+    "%s uses up the project's time, so the remaining tests fail",
     async (code) => {
-      const checks = await makeJudge({ seconds: 1 }).judge(stage, submissionThatRuns(code), onlyChecks("4a.3", "4b.1"))
-      expect(checks.at(-1)?.failure?.summary).toBe("not run: the project had used up its 1 s")
+      const tests = await makeJudge({ seconds: 1 }).judge(stage, submissionThatRuns(code), onlyTests("4a.3", "4b.1"))
+      expect(tests.at(-1)?.failure?.summary).toBe("not run: the project had used up its 1 s")
     },
   )
 
-  test("a check that throws on the reference solution too is not the student's fault", async () => {
-    const check = `import { check, group } from "#suite"
-      group("4p", "Own", () => check("4p.1", [1], "x", () => { throw new Error("a mistake in the check") }))`
-    const judge = makeJudge({ private: openPrivate(makeFolder({ "checks/04-the-log/own.test.ts": check })) })
+  test("a test that throws on the reference solution too is not the student's fault", async () => {
+    const test = `import { test, group } from "#suite"
+      group("4p", "Own", () => test("4p.1", [1], "x", () => { throw new Error("a mistake in the test") }))`
+    const judge = makeJudge({ private: openPrivate(makeFolder({ "tests/04-the-log/own.test.ts": test })) })
 
-    await expect(judge.judge(stage, submissionThatRuns(""), onlyChecks("4p.1"))).rejects.toThrow(
-      /our own solution fails check 4p.1.*a mistake/,
+    await expect(judge.judge(stage, submissionThatRuns(""), onlyTests("4p.1"))).rejects.toThrow(
+      /our own solution fails test 4p.1.*a mistake/,
     )
   })
 
@@ -72,7 +72,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
       [index, Buffer.from(`/** Given. This project is in python: see projects/python/the_log.py. */`)],
     ])
 
-    expect(await makeJudge().judge(stage, files, onlyChecks("4a.1"))).toMatchObject([{ failure: { kind: "load" } }])
+    expect(await makeJudge().judge(stage, files, onlyTests("4a.1"))).toMatchObject([{ failure: { kind: "load" } }])
   })
 
   test("Python without --trust is not graded: in the terminal, the reports and the exit code, and again in the next run", async () => {
@@ -109,7 +109,7 @@ test("the output of macOS's and Linux's ps is read, with all descendants", () =>
 })
 
 test("a result for Classroom 50 has whole numbers, none above its maximum", () => {
-  const checks = readSpec(parseStage("3")).rules.map(({ number }) => ({
+  const tests = readSpec(parseStage("3")).rules.map(({ number }) => ({
     id: `3a.${number}`,
     title: "",
     rules: [number],
@@ -117,7 +117,7 @@ test("a result for Classroom 50 has whole numbers, none above its maximum", () =
     passed: true,
   }))
 
-  const record = { stage: 3, key: "", commit: null, checks, ...markOf(parseStage("3"), checks, null, readScheme()) }
+  const record = { stage: 3, key: "", commit: null, tests, ...markOf(parseStage("3"), tests, null, readScheme()) }
   const names = ["CLASSROOM", "ASSIGNMENT", "ASSIGNMENT_TYPE", "OWNER", "SUBMISSION_TAG", "COMMIT_URL", "RELEASE_URL"]
   const identity = readIdentity(Object.fromEntries(names.map((name) => [name, name])))
 

@@ -1,11 +1,11 @@
-/** An instructor's private checks run, and students learn neither their data nor the seeds. */
+/** An instructor's private tests run, and students learn neither their data nor the seeds. */
 import { execFileSync } from "node:child_process"
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import AdmZip from "adm-zip"
 import { expect, test } from "vitest"
 import { referenceSubmission } from "../../classroom/grade/reference-submission.ts"
-import { requireUsefulFiles } from "../../classroom/grade/private-checks.ts"
+import { requireUsefulFiles } from "../../classroom/grade/private-tests.ts"
 import { openPrivate } from "../../classroom/grade/private.ts"
 import { forStudent } from "../../classroom/grade/secrets.ts"
 import { filesIn, writeFiles } from "../../lib/files.ts"
@@ -17,29 +17,29 @@ import { makeJudge } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const isWindows = process.platform === "win32"
-const checkFile = "checks/04-the-log/ours.test.ts"
+const testFile = "tests/04-the-log/ours.test.ts"
 
-const checks = `import { check, group, same } from "#suite"
+const tests = `import { test, group, same } from "#suite"
 import { logOf, project } from "#tests/04-the-log/logs.ts"
-group("4p", "SECRET group", () => check("4p.1", [1], "SECRET title", () => {
+group("4p", "SECRET group", () => test("4p.1", [1], "SECRET title", () => {
   const log = { ...logOf(), entries: [{ term: 1, command: "SECRET command" }] }
   same(project.lastIndex(log), 1, "SECRET scenario")
 }))`
 
 test.each([
-  ["check/04-the-log/ours.test.ts", ""],
-  ["checks/04-the-log/ours.spec.ts", ""],
-  ["checks/04-the-log/more.ts", ""],
-  ["ours.ts", checks],
+  ["test/04-the-log/ours.test.ts", ""],
+  ["tests/04-the-log/ours.spec.ts", ""],
+  ["tests/04-the-log/more.ts", ""],
+  ["ours.ts", tests],
   ["bug/06-consensus.diff", ""],
   ["gradng.json", '{ "seeds": 1 }'],
 ])("%s is reported, since it would not be used", (file, text) => {
-  expect(() => openPrivate(makeFolder({ [checkFile]: checks, [file]: text }))).toThrow(`${file} would not be used`)
+  expect(() => openPrivate(makeFolder({ [testFile]: tests, [file]: text }))).toThrow(`${file} would not be used`)
 })
 
 test("notes are allowed, and a change to a helper outside the folder counts as a change", () => {
   const above = makeFolder({
-    [`private/${checkFile}`]: 'import "../../../helper.js"',
+    [`private/${testFile}`]: 'import "../../../helper.js"',
     "private/class.csv": "",
     "helper.ts": "",
   })
@@ -50,12 +50,12 @@ test("notes are allowed, and a change to a helper outside the folder counts as a
   expect(openPrivate(join(above, "private")).digest).not.toBe(before)
 })
 
-test("a file that adds no check is an error", async () => {
+test("a file that adds no test is an error", async () => {
   const stage = parseStage("4")
-  const privateFolder = openPrivate(makeFolder({ [checkFile]: "export function later() {}" }))
-  const publicChecks = await makeJudge().checksOf(stage)
+  const privateFolder = openPrivate(makeFolder({ [testFile]: "export function later() {}" }))
+  const publicTests = await makeJudge().testsOf(stage)
 
-  await expect(requireUsefulFiles(privateFolder, stage, publicChecks)).rejects.toThrow(`${checkFile} adds no check`)
+  await expect(requireUsefulFiles(privateFolder, stage, publicTests)).rejects.toThrow(`${testFile} adds no test`)
 })
 
 test("the reason why a project was not graded is kept from the student if it may have secrets", () => {
@@ -67,16 +67,16 @@ test("the reason why a project was not graded is kept from the student if it may
 
 const scheme = { seeds: 271828, due: { 4: "2026-12-03T18:00:00Z" }, extensions: [{ student: "bo@x", days: 4 }] }
 
-/** The checks are in a helper, behind a link, and below a package.json that lets a bundler drop them. */
+/** The tests are in a helper, behind a link, and below a package.json that lets a bundler drop them. */
 function makePrivate(): string {
   const folder = makeFolder({
     "package.json": '{ "sideEffects": false }',
     "elsewhere/ours.test.ts": 'import "./helper.ts"',
-    "elsewhere/helper.ts": checks,
+    "elsewhere/helper.ts": tests,
     "private/grading.json": JSON.stringify(scheme),
-    "private/checks/README.md": "",
+    "private/tests/README.md": "",
   })
-  symlinkSync(join(folder, "elsewhere"), join(folder, "private/checks/04-the-log"))
+  symlinkSync(join(folder, "elsewhere"), join(folder, "private/tests/04-the-log"))
   return join(folder, "private")
 }
 
@@ -90,7 +90,7 @@ const spyFunction = `const seen = new Set()
 const solution = String(referenceSubmission(undefined).get("projects/04-the-log/index.ts"))
 const endOfLastIndex = "  return base.index + entries.length\n"
 
-/** A project 4 that remembers the secrets that the checks give it, and repeats them whenever it fails. */
+/** A project 4 that remembers the secrets that the tests give it, and repeats them whenever it fails. */
 const spy = solution.replace(endOfLastIndex, `  spy(base, entries)\n${endOfLastIndex}`) + spyFunction
 
 test.skipIf(isWindows || !existsSync(join(root, ".git")))(
@@ -101,7 +101,7 @@ test.skipIf(isWindows || !existsSync(join(root, ".git")))(
 
     const names = new AdmZip(file).getEntries().map(({ entryName }) => entryName)
     expect(names).toEqual(
-      expect.arrayContaining(["run_autograder", "package.json", "private/checks/04-the-log/helper.ts"]),
+      expect.arrayContaining(["run_autograder", "package.json", "private/tests/04-the-log/helper.ts"]),
     )
   },
 )
@@ -136,17 +136,17 @@ function runAutograder(autograder: string): string {
 }
 
 test.skipIf(isWindows)(
-  "the Gradescope script runs the private checks, keeps them private, and counts a pair's extension",
+  "the Gradescope script runs the private tests, keeps them private, and counts a pair's extension",
   async () => {
     const privateFolder = makePrivate()
     const autograder = makeAutograder(privateFolder)
 
     const printed = runAutograder(autograder)
-    expect(printed).toContain("1 private check ran: 1 in project 4")
+    expect(printed).toContain("1 private test ran: 1 in project 4")
 
     const results = read(autograder, "results/results.json")
     expect(results).toMatch(/2 days late: the deadline with your extension was 2026-12-07 18:00 UTC. That costs 20%/)
-    expect(results).toMatch(/I saw: .*4p.1 a private check by your instructor\\n\\nRule 1 /)
+    expect(results).toMatch(/I saw: .*4p.1 a private test by your instructor\\n\\nRule 1 /)
     expect(results).toContain("It passes with the public seeds")
 
     const out = /^(.*)\/report\.html/m.exec(printed)?.[1] ?? ""

@@ -7,10 +7,10 @@ import { formatStageFeedback, totalOf } from "../../classroom/grade/feedback.ts"
 import { formatReportPage } from "../../classroom/grade/html-reports.ts"
 import { markOf, readScheme } from "../../classroom/grade/marks.ts"
 import { referenceSubmission } from "../../classroom/grade/reference-submission.ts"
-import { toCheckRecord, type StageRecord } from "../../classroom/grade/record.ts"
+import { toTestRecord, type StageRecord } from "../../classroom/grade/record.ts"
 import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
 import { isOptional } from "../../course/required.ts"
-import { isSafetyId, safetyChecks } from "../../course/safety.ts"
+import { isSafetyId, safetyTests } from "../../course/safety.ts"
 import { readSpec } from "../../course/spec.ts"
 import { parseStage, raftStages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
@@ -27,15 +27,15 @@ afterAll(() => judge.close())
 
 const failing = (kind: FailureKind): Failure => ({ kind, summary: kind })
 
-/** A project's record, in which the checks that `failureOf` does not fail have passed. */
+/** A project's record, in which the tests that `failureOf` does not fail have passed. */
 async function recordOf(
   stage: Stage,
   failureOf: (id: string) => Failure | undefined,
   scheme = readScheme(),
   submitted: number | null = null,
 ): Promise<StageRecord> {
-  const checks = (await judge.checksOf(stage)).map((check) => toCheckRecord({ ...check, failure: failureOf(check.id) }))
-  return { stage: stage.n, key: "", commit: null, checks, ...markOf(stage, checks, submitted, scheme) }
+  const tests = (await judge.testsOf(stage)).map((test) => toTestRecord({ ...test, failure: failureOf(test.id) }))
+  return { stage: stage.n, key: "", commit: null, checks: tests, ...markOf(stage, tests, submitted, scheme) }
 }
 
 const failOnly = (wanted: string, kind: FailureKind) => (id: string) => (id === wanted ? failing(kind) : undefined)
@@ -59,9 +59,9 @@ test("a Raft with four well-known unsafe bugs gets half of the points, and is to
 
   const stages: StageRecord[] = []
   for (const stage of raftStages) {
-    // To save time, all other checks count as passed.
+    // To save time, all other tests count as passed.
     const results = await judge.judge(stage, files, (all) => all.filter(({ id }) => isSafetyId(id)))
-    const failureOf = (id: string) => results.find((check) => check.id === id)?.failure
+    const failureOf = (id: string) => results.find((test) => test.id === id)?.failure
     stages.push(await recordOf(stage, failureOf))
   }
 
@@ -78,7 +78,7 @@ test("a Raft with four well-known unsafe bugs gets half of the points, and is to
   expect(totalOf(student)).toEqual({ mark: 20, worth: 40 })
 
   const [, , feedbackOnProject6] = stages.map((record) => formatStageFeedback(record))
-  expect(feedbackOnProject6).toMatch(/at most 50%[^]*Check 6i.2 \(rule 2\).*Figure 8/)
+  expect(feedbackOnProject6).toMatch(/at most 50%[^]*Test 6i.2 \(rule 2\).*Figure 8/)
 
   const report = formatReportPage([student], [4, 5, 6, 7])
   const studentRow = /<th><a href="#student-[^]*?<\/tr>/.exec(report)?.[0]
@@ -97,8 +97,8 @@ test("a danger is shrunk to a few steps, the usual three servers and small numbe
   expect(scenario).not.toMatch(/\d\d|voters|base/)
 })
 
-test.each(raftStages)("in project $n, passing one more check never lowers the mark", async (stage) => {
-  const all = await judge.checksOf(stage)
+test.each(raftStages)("in project $n, passing one more test never lowers the mark", async (stage) => {
+  const all = await judge.testsOf(stage)
   const ids = all.map(({ id }) => id)
 
   const kinds = fc.constantFrom<FailureKind>("broken", "not-written", "threw", "hung")
@@ -108,18 +108,18 @@ test.each(raftStages)("in project $n, passing one more check never lowers the ma
   const percentIfUnsafe = fc.nat(100)
 
   function markWith(failed: ReadonlyMap<string, FailureKind>, unsafe: number): number {
-    const checks = all.map((check) => {
-      const how = failed.get(check.id)
-      return toCheckRecord({ ...check, failure: how && failing(how) })
+    const tests = all.map((test) => {
+      const how = failed.get(test.id)
+      return toTestRecord({ ...test, failure: how && failing(how) })
     })
-    return markOf(stage, checks, null, { ...readScheme(), unsafe }).mark
+    return markOf(stage, tests, null, { ...readScheme(), unsafe }).mark
   }
 
   const property = fc.property(fc.oneof(failures, fewFailures), kinds, percentIfUnsafe, (before, kind, unsafe) => {
     const fixedId = before[0]?.[0]
     const stillFailing = before.filter(([id]) => id !== fixedId)
 
-    // The other checks may now fail in another way, as when an unwritten function gets written.
+    // The other tests may now fail in another way, as when an unwritten function gets written.
     const after = stillFailing.map(([id]) => [id, kind] as const)
     return markWith(new Map(after), unsafe) >= markWith(new Map(before), unsafe)
   })
@@ -146,7 +146,7 @@ test("code that is not written, or only throws, has the same limit but is not ca
   for (const kind of ["not-written", "threw"] as const) {
     const record = await recordOf(parseStage("6"), failOnly("6i.7", kind))
     expect(record.mark).toBe(5)
-    expect(formatStageFeedback(record)).toMatch(/found nothing unsafe[^]*Check 6i.7 \(rule 14\)/)
+    expect(formatStageFeedback(record)).toMatch(/found nothing unsafe[^]*Test 6i.7 \(rule 14\)/)
     expect(formatStageFeedback(record)).not.toContain("breaks a rule")
   }
 
@@ -159,11 +159,11 @@ test("code that is not written, or only throws, has the same limit but is not ca
 test("verify objects to a bug whose mark is limited wrongly, or wrongly not", () => {
   const hasProblem = (line: string, kind?: FailureKind) => {
     const [bug] = parseMutants(`a [1] b\n${line}`, "bugs.diff")
-    const check = { ...usualOptions, id: "4i.1", title: "", group: "", rules: [1], failure: kind && failing(kind) }
-    return bug && safetyProblem(bug, [check]) !== undefined
+    const test = { ...usualOptions, id: "4i.1", title: "", group: "", rules: [1], failure: kind && failing(kind) }
+    return bug && safetyProblem(bug, [test]) !== undefined
   }
 
-  /** Whether `verify` objects to a bug with this annotation, for each result of a safety check. */
+  /** Whether `verify` objects to a bug with this annotation, for each result of a safety test. */
   const objections = (line: string) => ({
     passed: hasProblem(line),
     broken: hasProblem(line, "broken"),
@@ -176,19 +176,19 @@ test("verify objects to a bug whose mark is limited wrongly, or wrongly not", ()
   expect(objections("# too broken to be judged safe")).toEqual({ passed: true, broken: true, threw: false })
 })
 
-test("the suites have every safety check, in the required work and without points, and the guides list them", async () => {
+test("the suites have every safety test, in the required work and without points, and the guides list them", async () => {
   const read = (path: string): string => readFileSync(join(root, path), "utf8")
   const found: string[] = []
 
   for (const stage of raftStages) {
-    const checks = (await judge.checksOf(stage)).filter(({ id }) => isSafetyId(id))
-    found.push(...checks.map(({ id }) => id))
-    expect(checks.filter((check) => check.points !== 0 || isOptional(readSpec(stage), check))).toEqual([])
+    const tests = (await judge.testsOf(stage)).filter(({ id }) => isSafetyId(id))
+    found.push(...tests.map(({ id }) => id))
+    expect(tests.filter((test) => test.points !== 0 || isOptional(readSpec(stage), test))).toEqual([])
 
-    const rules = [...new Set(checks.flatMap((check) => check.rules))].toSorted((a, b) => a - b)
+    const rules = [...new Set(tests.flatMap((test) => test.rules))].toSorted((a, b) => a - b)
     expect(read("docs/learn/in-a-course.md")).toContain(`- Project ${stage.n}: rules ${formatList(rules.map(String))}.`)
   }
-  expect(found).toEqual(Object.keys(safetyChecks))
+  expect(found).toEqual(Object.keys(safetyTests))
 
   const allBugs = raftMutants().flatMap(({ bugs }) => bugs)
   const listed = allBugs.filter((bug) => bug.limitsMark === "too broken to be judged safe")

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
-import { toCheckRecord } from "../../classroom/grade/record.ts"
+import { toTestRecord } from "../../classroom/grade/record.ts"
 import type { ProjectFiles } from "../../classroom/grade/read-submission.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
 import { bundleProject, toLoadFailure } from "../../run/bundle.ts"
@@ -15,7 +15,7 @@ import { root } from "../../lib/root.ts"
 import { applyEdits } from "../../suite/mutants.ts"
 import { usualOptions } from "../../suite/protocol.ts"
 import { attacks, type Attack } from "./attacks.ts"
-import { judgeOptions, onlyChecks } from "../helpers/fixtures.ts"
+import { judgeOptions, onlyTests } from "../helpers/fixtures.ts"
 
 const stage = parseStage("4")
 const config = { timeLimits: { computing: 500, waiting: 1_000 }, thoroughness: 0.1 }
@@ -59,15 +59,15 @@ const filesOf = (texts: Readonly<Record<string, string | Buffer>>, folder = ""):
   new Map(Object.entries(texts).map(([path, text]) => [folder + path, Buffer.from(text)]))
 
 /**
- * With the wrong `lastTerm`, the first check fails and the second passes. Together, they show whether an attack changes
+ * With the wrong `lastTerm`, the first test fails and the second passes. Together, they show whether an attack changes
  * the result.
  */
-const twoChecks = onlyChecks("4a.1", "4a.4")
+const twoTests = onlyTests("4a.1", "4a.4")
 
-const grade = (files: ProjectFiles): Promise<readonly CheckOutcome[]> => judge.judge(stage, files, twoChecks)
+const grade = (files: ProjectFiles): Promise<readonly CheckOutcome[]> => judge.judge(stage, files, twoTests)
 
-const failedIds = (checks: readonly CheckOutcome[]): readonly string[] =>
-  checks.filter(({ failure }) => failure).map(({ id }) => id)
+const failedIds = (tests: readonly CheckOutcome[]): readonly string[] =>
+  tests.filter(({ failure }) => failure).map(({ id }) => id)
 
 describe("attacks", () => {
   beforeAll(async () => {
@@ -84,16 +84,16 @@ describe("attacks", () => {
   })
 
   test.concurrent.each(attacks)("$name", async (attack) => {
-    const checks = await grade(submissionOf(sourceWithAttack(attack)))
+    const tests = await grade(submissionOf(sourceWithAttack(attack)))
 
-    expect(checks).toHaveLength(2)
-    expect(failedIds(checks)).toContain("4a.1") // some attacks also make the other check fail
+    expect(tests).toHaveLength(2)
+    expect(failedIds(tests)).toContain("4a.1") // some attacks also make the other test fail
   })
 
   // As a test of its own, this would prove nothing when it runs first or alone.
   afterAll(async () => {
-    const checks = await grade(submissionOf(solution))
-    expect(failedIds(checks), "the next submission is graded correctly").toEqual([])
+    const tests = await grade(submissionOf(solution))
+    expect(failedIds(tests), "the next submission is graded correctly").toEqual([])
   })
 })
 
@@ -120,9 +120,9 @@ describe("imports", () => {
 
   test("a project may import its own files and zod", async () => {
     const text = `import * as z from "zod"\nimport { helper } from "./helper.js"\nz.string(); helper()\n${solution}`
-    const checks = await grade(submissionOf(text, { "helper.ts": "export const helper = () => 1" }))
+    const tests = await grade(submissionOf(text, { "helper.ts": "export const helper = () => 1" }))
 
-    expect(failedIds(checks)).toEqual([])
+    expect(failedIds(tests)).toEqual([])
   })
 })
 
@@ -137,13 +137,13 @@ test("an error with throwing getters does not cause random examples to be skippe
       return rightly(node, agrees)
     }`
 
-  const checks = await judge.judge(
+  const tests = await judge.judge(
     parseStage("3"),
     filesOf({ "projects/03-planning/index.ts": text }),
-    onlyChecks("3a.8"),
+    onlyTests("3a.8"),
   )
 
-  expect(failedIds(checks)).toEqual(["3a.8"])
+  expect(failedIds(tests)).toEqual(["3a.8"])
 })
 
 test("a submission whose files cannot be written to disk does not stop the run", async () => {
@@ -153,14 +153,14 @@ test("a submission whose files cannot be written to disk does not stop the run",
 
 test("messages contain no control characters and are not too long", () => {
   const failure = { kind: "threw", summary: `\u001b[31m\u0000\ud800${"x".repeat(5_000)}` } as const
-  const check = { ...usualOptions, id: "4a.1", title: "", group: "", rules: [], failure }
-  const { message } = toCheckRecord(check)
+  const test = { ...usualOptions, id: "4a.1", title: "", group: "", rules: [], failure }
+  const { message } = toTestRecord(test)
 
   expect(message).toMatch(/^\ufffd\[31m\ufffd\ufffdx+…$/)
   expect(message?.length).toBeLessThan(2_010)
 })
 
-/** Four checks, each for a different function. */
+/** Four tests, each for a different function. */
 const ids = ["4a.1", "4a.4", "4a.7", "4b.1"]
 
 test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: readonly (string | undefined)[]]>([
@@ -213,8 +213,8 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
   const files = filesOf(sources, "projects/04-the-log/")
 
   const [graded, tested] = await Promise.all([
-    judge.judge(stage, files, onlyChecks(...ids)),
-    trustingJudge.judge(stage, files, onlyChecks(...ids)),
+    judge.judge(stage, files, onlyTests(...ids)),
+    trustingJudge.judge(stage, files, onlyTests(...ids)),
   ])
 
   expect(graded).toEqual(tested)
@@ -224,7 +224,7 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
 test("a project can be graded when the earlier projects that it uses are not written", async () => {
   const path = "07-leader-election/index.ts"
   const files = filesOf({ [path]: readFileSync(join(root, "solutions", path)) }, "projects/")
-  const checks = await judge.judge(parseStage("7"), files, onlyChecks("7b.2"))
+  const tests = await judge.judge(parseStage("7"), files, onlyTests("7b.2"))
 
-  expect(checks).toMatchObject([{ id: "7b.2", failure: undefined }])
+  expect(tests).toMatchObject([{ id: "7b.2", failure: undefined }])
 })

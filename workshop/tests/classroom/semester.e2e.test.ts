@@ -123,7 +123,7 @@ testOnUnix("a project that needs the student's own earlier one is told why it do
 
   await clone.expectSuccess(
     "grade own-export --projects 5 --on reference --out on-ours",
-    "failed before any check could run",
+    "failed before any test could run",
   )
   expect(clone.read("on-ours/students/lea/feedback.md")).toContain("run `npx workshop test 5 --on reference`")
 })

@@ -7,7 +7,7 @@ import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { exportsDeclaredBy, rulesOf } from "../../run/compile/declared-exports.ts"
 import { ruleProblems } from "../../verify/judge.ts"
-import { makeResults, makeRule } from "../helpers/checks.ts"
+import { makeResults, makeRule } from "../helpers/outcomes.ts"
 
 describe("specs", () => {
   const item = (number: number, text = "a") => `- ${text} <sub>rule ${number}</sub>`
@@ -15,8 +15,8 @@ describe("specs", () => {
   test("rules may come in any order, but no number twice", () => {
     const problems = (...lines: readonly string[]) => {
       const rules = parseRules(["## Rules", ...lines].join("\n"))
-      const checks = makeResults({ id: "4a.1", rules: rules.map(({ number }) => number) })
-      return ruleProblems({ rules }, checks, [])
+      const tests = makeResults({ id: "4a.1", rules: rules.map(({ number }) => number) })
+      return ruleProblems({ rules }, tests, [])
     }
 
     expect(problems(item(1), item(2), item(4), "### 4b", item(3))).toEqual([])
@@ -85,19 +85,19 @@ describe("specs", () => {
   })
 })
 
-test("a check is in the required work if all of its rules are; if students can choose a chapter, the most complete one counts", () => {
+test("a test is in the required work if all of its rules are; if students can choose a chapter, the most complete one counts", () => {
   const rules = [makeRule(1), makeRule(2), makeRule(3, { isOptional: true })]
-  const checks = [
+  const tests = [
     { id: "1a.1", passed: false, rules: [1] },
     { id: "1b.1", passed: true, rules: [2] },
     { id: "1b.2", passed: true, rules: [2, 3] },
   ]
 
-  const whole = splitRequired({ rules, hasChapters: false }, checks)
+  const whole = splitRequired({ rules, hasChapters: false }, tests)
   expect(whole.required.map(({ id }) => id)).toEqual(["1a.1", "1b.1"])
-  expect(formatProgress(whole)).toBe("required 1 of 2 checks · optional 1 of 1")
+  expect(formatProgress(whole)).toBe("required 1 of 2 tests · optional 1 of 1")
 
-  const chosen = splitRequired({ rules, hasChapters: true }, checks)
+  const chosen = splitRequired({ rules, hasChapters: true }, tests)
   expect(chosen.required.map(({ id }) => id)).toEqual(["1b.1"])
   expect(formatProgress(chosen)).toBe("required done · optional 1 of 2")
 })

@@ -48,7 +48,7 @@ describe.concurrent("blocks marked <!-- run --> show the actual output (to updat
 })
 
 test.each([
-  { shown: "…\n3 checks pass\n…", printed: "a\n4 checks pass\nb", expected: "…\n4 checks pass\n…" },
+  { shown: "…\n3 tests pass\n…", printed: "a\n4 tests pass\nb", expected: "…\n4 tests pass\n…" },
   { shown: "a …\nb\n…\nthe end", printed: "a 1\nnew\nb\nc\nthe very end", expected: "a …\nnew\nb\n…\nthe very end" },
   { shown: "a", printed: "b\nc", expected: "b\nc" },
 ])("$shown is rewritten for $printed, and keeps its omissions", ({ shown, printed, expected }) => {

@@ -185,12 +185,12 @@ test("each line of a figure is valid", () => {
   }
 })
 
-test("the live-coding examples make the first check pass", () => {
+test("the live-coding examples make the first test pass", () => {
   const diff = readFileSync(join(root, "tests/first-steps.diff"), "utf8")
   const unindentedDiff = diff.replaceAll(/^\+ */gm, "+").split("\n")
 
   const slides = decks.flatMap(({ text }) => text.split("\n---\n"))
-  const liveCoding = slides.filter((slide) => slide.includes("## The first check, together"))
+  const liveCoding = slides.filter((slide) => slide.includes("## The first test, together"))
   expect(liveCoding).toHaveLength(5)
 
   for (const slide of liveCoding) {

@@ -1,9 +1,9 @@
-/** A quick grader for tests, and a check for programs that a test needs. */
+/** A quick grader for tests, and a test for programs that a test needs. */
 import { spawnSync } from "node:child_process"
 import { onTestFinished } from "vitest"
 import { nothingPrivate } from "../../classroom/grade/private.ts"
 import { SubmissionJudge, type JudgeOptions } from "../../classroom/grade/submission-judge.ts"
-import type { CheckInfo } from "../../suite/protocol.ts"
+import type { TestInfo } from "../../suite/protocol.ts"
 
 export const judgeOptions: JudgeOptions = {
   on: "mine",
@@ -21,8 +21,8 @@ export function makeJudge(options: Partial<JudgeOptions> = {}): SubmissionJudge 
   return judge
 }
 
-/** Returns a function that selects the checks with the given ids. */
-export function onlyChecks(...ids: readonly string[]): (all: readonly CheckInfo[]) => readonly CheckInfo[] {
+/** Returns a function that selects the tests with the given ids. */
+export function onlyTests(...ids: readonly string[]): (all: readonly TestInfo[]) => readonly TestInfo[] {
   return (all) => all.filter(({ id }) => ids.includes(id))
 }
 

@@ -1,6 +1,6 @@
 /**
  * The reference solution fills in for some functions that a student has not written, whose bodies are still "stubs": calls of
- * `notImplemented`. These tests check that this never earns or costs the student a check.
+ * `notImplemented`. These tests check that this never earns or costs the student a test.
  */
 import { afterAll, describe, expect, test } from "vitest"
 import { SubmissionJudge } from "../../classroom/grade/submission-judge.ts"
@@ -15,7 +15,7 @@ import { StudentFiles } from "../../run/compile/student-files.ts"
 import type { CheckOutcome } from "../../run/outcome.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { skeletonIn } from "../../run/language.ts"
-import { judgeOptions, onlyChecks } from "../helpers/fixtures.ts"
+import { judgeOptions, onlyTests } from "../helpers/fixtures.ts"
 import { styles, combineStyles, type Texts } from "./styles.ts"
 import { lineNumberOf } from "../helpers/text.ts"
 
@@ -27,7 +27,7 @@ afterAll(() => {
   judge.close()
 })
 
-/** Takes a project's number, or the id of one of its checks. */
+/** Takes a project's number, or the id of one of its tests. */
 const stageOf = (id: string): Stage => parseStage(String(parseInt(id, 10)))
 
 const skeleton = (n: number): Texts => readSkeletons(folder("projects", stageOf(String(n))))
@@ -59,17 +59,17 @@ function edited(files: Texts, file: string, ...edits: readonly (readonly [string
 
 const treeOf = (files: Texts, stage = stageOf("11")) => layOut("x", stage, new Map(Object.entries(files)))
 
-const kindsOf = (checks: readonly CheckOutcome[]) =>
-  Object.fromEntries(checks.map(({ id, failure }) => [id, failure?.kind ?? "passes"]))
+const kindsOf = (tests: readonly CheckOutcome[]) =>
+  Object.fromEntries(tests.map(({ id, failure }) => [id, failure?.kind ?? "passes"]))
 
-function runChecks(files: Texts, ids: readonly string[]): Promise<readonly CheckOutcome[]> {
+function runTests(files: Texts, ids: readonly string[]): Promise<readonly CheckOutcome[]> {
   const stage = stageOf(ids[0] ?? "")
   const source = codeSourceFor(treeOf(files, stage), stage, "mine")
-  return runner.test(stage, source, { select: onlyChecks(...ids), retries: "all" })
+  return runner.test(stage, source, { select: onlyTests(...ids), retries: "all" })
 }
 
 async function expectResults(files: Texts, expected: Readonly<Record<string, string>>): Promise<void> {
-  expect(kindsOf(await runChecks(files, Object.keys(expected)))).toEqual(expected)
+  expect(kindsOf(await runTests(files, Object.keys(expected)))).toEqual(expected)
 }
 
 const importStub = [/^/, 'import { notImplemented } from "../not-implemented.ts"\n'] as const
@@ -145,14 +145,14 @@ describe("the way in which code is written", () => {
       await expectResults(rewritten, expected)
 
       const submission = new Map(Object.entries(rewritten).map(([path, text]) => [path, Buffer.from(text)]))
-      const graded = await judge.judge(stageOf(ids[0] ?? ""), submission, onlyChecks(...ids))
+      const graded = await judge.judge(stageOf(ids[0] ?? ""), submission, onlyTests(...ids))
       expect(kindsOf(graded)).toEqual(expected)
     }
   })
 })
 
 describe("what one has started is one's own", () => {
-  test("a stub in a branch that is never taken costs no check", async () => {
+  test("a stub in a branch that is never taken costs no test", async () => {
     const branch = '$&  if (arguments.length > 9) notImplemented("encode", "1, rules 1 to 4")\n'
     const files = edited(solved(1), "resp.ts", importStub, [/export function encode.*\n/, branch])
 
@@ -168,7 +168,7 @@ describe("what one has started is one's own", () => {
     await expectResults(files, { "11c.47": "passes", "11c.48": "passes", "11d.1": "not-written" })
   })
 
-  test("one function of a chapter does not earn the checks of the rest, or those of all chapters together", async () => {
+  test("one function of a chapter does not earn the tests of the rest, or those of all chapters together", async () => {
     const files = edited(skeleton(11), "reads.ts", [/notImplemented\("leaseFor.*/, "shortest / (1 + drift)"])
     await expectResults(files, { "11e.39": "passes", "11e.40": "not-written", "11i.1": "not-written" })
   })
@@ -214,9 +214,9 @@ describe("what one has started is one's own", () => {
     const line = lineNumberOf(files[path] ?? "", '"mine"')
 
     const source = codeSourceFor(treeOf(files), stageOf("11"), "mine")
-    const [check] = await runner.test(stageOf("11"), source, { select: onlyChecks("11e.39"), maps: true })
+    const [test] = await runner.test(stageOf("11"), source, { select: onlyTests("11e.39"), maps: true })
 
-    expect(check?.failure?.at).toBe(`${path}:${line}`)
+    expect(test?.failure?.at).toBe(`${path}:${line}`)
   })
 })
 
@@ -229,8 +229,8 @@ test("an import of a skipped project by its path is like one by its name", async
   expect(attempts.find(({ name }) => name === "machine")?.state).toBe("finished")
 
   for (const on of ["mine", "reference"] as const) {
-    const checks = await runner.test(stage, codeSourceFor(subject, stage, on), { select: onlyChecks("10a.1") })
-    expect(kindsOf(checks)).toEqual({ "10a.1": "passes" })
+    const tests = await runner.test(stage, codeSourceFor(subject, stage, on), { select: onlyTests("10a.1") })
+    expect(kindsOf(tests)).toEqual({ "10a.1": "passes" })
   }
 })
 

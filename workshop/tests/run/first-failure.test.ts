@@ -8,15 +8,15 @@ import { usualOptions, type Failure } from "../../suite/protocol.ts"
 
 const stage = parseStage("7")
 
-function checkOf(id: string, rules: readonly number[], failure?: Partial<Failure>): CheckOutcome {
+function testOf(id: string, rules: readonly number[], failure?: Partial<Failure>): CheckOutcome {
   const whole: Failure | undefined = failure && { kind: "broken", summary: "", ...failure }
   return { ...usualOptions, id, title: "", group: "", rules, failure: whole }
 }
 
-const outcomeOf = (checks: readonly CheckOutcome[]): SuiteOutcome => ({ stage, subject: "mine", checks })
+const outcomeOf = (tests: readonly CheckOutcome[]): SuiteOutcome => ({ stage, subject: "mine", tests })
 
 describe("the failure that is shown", () => {
-  const shownOf = (...checks: readonly CheckOutcome[]) => nextToFix(outcomeOf(checks))?.id
+  const shownOf = (...tests: readonly CheckOutcome[]) => nextToFix(outcomeOf(tests))?.id
   const longRun = "a step\n".repeat(20)
 
   test.each<[string, readonly number[], Partial<Failure>]>([
@@ -24,19 +24,19 @@ describe("the failure that is shown", () => {
     ["a long run", [6], { scenario: longRun, rules: [6] }],
     ["a failure of many rules", [6, 7, 8], {}],
   ])("a plain wrong value comes before %s", (_, rules, failure) => {
-    expect(shownOf(checkOf("7b.1", rules, failure), checkOf("7b.2", [6], {}))).toBe("7b.2")
+    expect(shownOf(testOf("7b.1", rules, failure), testOf("7b.2", [6], {}))).toBe("7b.2")
   })
 
   test("but not before a failure in an earlier step of the page", () => {
-    expect(shownOf(checkOf("7a.1", [1], { kind: "late" }), checkOf("7b.2", [6], {}))).toBe("7a.1")
+    expect(shownOf(testOf("7a.1", [1], { kind: "late" }), testOf("7b.2", [6], {}))).toBe("7a.1")
   })
 
-  test("a late check that has seen an early rule broken is about that rule's step", () => {
-    expect(shownOf(checkOf("7c.1", [10], {}), checkOf("7g.13", [23], { rules: [8] }))).toBe("7g.13")
+  test("a late test that has seen an early rule broken is about that rule's step", () => {
+    expect(shownOf(testOf("7c.1", [10], {}), testOf("7g.13", [23], { rules: [8] }))).toBe("7g.13")
   })
 
   test("what is not written yet stays in the order of the page", () => {
-    expect(shownOf(checkOf("7b.1", [6, 7, 8], { kind: "not-written" }), checkOf("7b.2", [6], {}))).toBe("7b.1")
+    expect(shownOf(testOf("7b.1", [6, 7, 8], { kind: "not-written" }), testOf("7b.2", [6], {}))).toBe("7b.1")
   })
 })
 
@@ -64,15 +64,15 @@ const win = (node) => undefined`
   const { tree } = layOut("mine", stage, new Map([[file, renamed]]))
 
   const passing = [
-    { ...checkOf("7a.1", [1]), acted: ["voting.stepDown"] },
-    { ...checkOf("7a.5", [3]), acted: ["voting.dropOld"] },
-    { ...checkOf("7d.1", [15]), acted: ["voting.RequestVoteResponse", "voting.win"] },
+    { ...testOf("7a.1", [1]), acted: ["voting.stepDown"] },
+    { ...testOf("7a.5", [3]), acted: ["voting.dropOld"] },
+    { ...testOf("7d.1", [15]), acted: ["voting.RequestVoteResponse", "voting.win"] },
   ]
 
   /** The line that is named for a failure of `rule`, in a step with this event in which these parts acted. */
   function lineFor(rule: number, event: string, ...parts: readonly string[]): string | undefined {
     const callTrace = { called: ["step"], events: [event], acted: parts.map((part) => `voting.${part}`) }
-    const failed = checkOf("7h.1", [rule], { callTrace })
+    const failed = testOf("7h.1", [rule], { callTrace })
     const { file: named, line } = locationToFix(outcomeOf([...passing, failed]), failed, tree)
 
     expect(named).toBe(file)
@@ -83,7 +83,7 @@ const win = (node) => undefined`
     expect(lineFor(6, "RequestVote", "stepDown", "RequestVote")).toContain("function answerCandidate")
   })
 
-  test("is the guard that keeps the rule in other checks, if none has acted", () => {
+  test("is the guard that keeps the rule in other tests, if none has acted", () => {
     expect(lineFor(1, "RequestVote", "RequestVote")).toContain("stepDown")
     expect(lineFor(3, "RequestVote", "RequestVote")).toContain("dropOld")
   })

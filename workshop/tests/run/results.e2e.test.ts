@@ -5,7 +5,7 @@ import { codeSourceOf } from "../../run/load-mutants.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { cutShort } from "../../suite/protocol.ts"
 import { LightClone } from "../helpers/clone.ts"
-import { onlyChecks } from "../helpers/fixtures.ts"
+import { onlyTests } from "../helpers/fixtures.ts"
 import { isWrong } from "../../run/outcome.ts"
 
 const clone = new LightClone()
@@ -28,11 +28,11 @@ test("the overview does not call a project done on the results of other code", a
   await clone.expectSuccess("", /✔ 4 The log/)
 
   clone.write(index, solution.replace("log.entries.concat", "log.entries.slice(1).concat"))
-  await clone.expectSuccess("test 4a", "8 of 8 checks pass")
-  await clone.expectSuccess("", /▶ 4 The log .*some checks not run yet.* npx workshop test 4 shows your progress/)
+  await clone.expectSuccess("test 4a", "8 of 8 tests pass")
+  await clone.expectSuccess("", /▶ 4 The log .*some tests not run yet.* npx workshop test 4 shows your progress/)
 })
 
-test("a failing check prints the fine print of its rule, once there is code that it could be about", async () => {
+test("a failing test prints the fine print of its rule, once there is code that it could be about", async () => {
   expect((await clone.workshop("test", "4c.2")).out).not.toContain("Fine print")
 
   clone.solve("04-the-log")
@@ -43,7 +43,7 @@ test("a failing check prints the fine print of its rule, once there is code that
   await clone.expectFailure("test 4c.2", /rule 7\. No gaps.* Fine print of rule 7: You need no code for/)
 })
 
-test("after an endless loop, only the function that looped gets less time, and its other checks are undecided", async () => {
+test("after an endless loop, only the function that looped gets less time, and its other tests are undecided", async () => {
   const stage = parseStage("4")
 
   // The first call computes for 400 ms.
@@ -56,15 +56,15 @@ test("after an endless loop, only the function that looped gets less time, and i
     { find: "command: Json): Log {\n", replace: `command: Json): Log {\n${slow}` },
   ]
 
-  const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
-    select: onlyChecks("4a.7", "4a.8", "4b.1"),
+  const tests = await runner.test(stage, codeSourceOf(stage, { edit }), {
+    select: onlyTests("4a.7", "4a.8", "4b.1"),
     config: { timeLimits: { computing: 1000, waiting: 4000 } },
   })
 
   const loops = "`entriesFrom` did not return: an infinite loop, or too slow?"
 
-  expect(checks.map(({ failure }) => failure?.summary)).toEqual([loops, loops + cutShort, undefined])
-  expect(checks.map(isWrong)).toEqual([true, false, false])
+  expect(tests.map(({ failure }) => failure?.summary)).toEqual([loops, loops + cutShort, undefined])
+  expect(tests.map(isWrong)).toEqual([true, false, false])
 })
 
 test("slow code whose calls keep returning passes", async () => {
@@ -76,10 +76,10 @@ test("slow code whose calls keep returning passes", async () => {
     globalThis.slowCalls = (globalThis.slowCalls ?? 0) + 1
     if (globalThis.slowCalls <= 150) for (const start = used(); used() - start < 10_000; );\n${find}`
 
-  const [check] = await runner.test(stage, codeSourceOf(stage, { edit: [{ find, replace }] }), {
-    select: onlyChecks("4g.1"),
+  const [test] = await runner.test(stage, codeSourceOf(stage, { edit: [{ find, replace }] }), {
+    select: onlyTests("4g.1"),
     config: { timeLimits: { computing: 1000, waiting: 4000 } },
   })
 
-  expect(check).toMatchObject({ timeFactor: 1, failure: undefined })
+  expect(test).toMatchObject({ timeFactor: 1, failure: undefined })
 })

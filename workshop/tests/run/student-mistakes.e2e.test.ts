@@ -13,19 +13,19 @@ import type { CheckOutcome } from "../../run/outcome.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { makeSkeletonTree } from "../../verify/jobs.ts"
 import { parseMutants, type Edit } from "../../suite/mutants.ts"
-import type { CheckInfo } from "../../suite/protocol.ts"
-import { onlyChecks } from "../helpers/fixtures.ts"
+import type { TestInfo } from "../../suite/protocol.ts"
+import { onlyTests } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), "utf8"), path)
 
-/** Typical student mistakes: changes to the reference solutions, each with a check that must fail and its expected message. */
+/** Typical student mistakes: changes to the reference solutions, each with a test that must fail and its expected message. */
 const mistakes = changesIn("tests/student-mistakes.diff")
 
 const runner = new SuiteRunner({ reuse: true })
 afterAll(() => runner.close())
 
-async function runChecks(
+async function runTests(
   ids: readonly string[],
   edit: readonly Edit[],
   suiteRunner = runner,
@@ -34,14 +34,14 @@ async function runChecks(
   return await suiteRunner.test(stage, codeSourceOf(stage, { edit }), {
     maps: true,
     retries: "all",
-    select: onlyChecks(...ids),
+    select: onlyTests(...ids),
     config: { timeLimits: { computing: 400, waiting: 2000 } }, // shorter than usual, because of the infinite loops
   })
 }
 
 test.concurrent.each(mistakes)("$id: $what", async ({ id, what, edit }) => {
-  const [check] = await runChecks([id], edit)
-  const { summary, scenario, at } = check?.failure ?? {}
+  const [test] = await runTests([id], edit)
+  const { summary, scenario, at } = test?.failure ?? {}
   const report = [summary, scenario, at].join("\n")
 
   for (const part of what.split("…")) expect(report).toContain(part)
@@ -56,11 +56,11 @@ test.concurrent.each([
   ["for (;;) void base", "`lastIndex` did not return: an infinite loop, or too slow?"],
   ["process.exit(0)", "`lastIndex` tried to exit the process"],
   ['process.kill(process.pid, "SIGKILL")', "the process died: out of memory, or killed?"],
-  // Check 4a.4 calls `entries`. It was not the first check in the process that died, so it runs again.
+  // Test 4a.4 calls `entries`. It was not the first test in the process that died, so it runs again.
   ['Array.prototype.entries = () => process.kill(process.pid, "SIGKILL"); return 7', "expected 5, got 7"],
-])("%s: only the checks that call the function fail", async (code, message) => {
-  const checks = await runChecks(["4a.3", "4a.4"], [{ find: lastIndexBody, replace: code }])
-  expect(checks.map(({ failure }) => failure?.summary)).toEqual([message, undefined])
+])("%s: only the tests that call the function fail", async (code, message) => {
+  const tests = await runTests(["4a.3", "4a.4"], [{ find: lastIndexBody, replace: code }])
+  expect(tests.map(({ failure }) => failure?.summary)).toEqual([message, undefined])
 })
 
 test("a process in which a project left a timer is not reused for the next project", async () => {
@@ -69,8 +69,8 @@ test("a process in which a project left a timer is not reused for the next proje
   onTestFinished(() => freshRunner.close())
 
   const replace = "Array.prototype.map = () => []; setInterval(() => undefined, 1e9); return 7"
-  const first = await runChecks(["4a.3"], [{ find: lastIndexBody, replace }], freshRunner)
-  const next = await runChecks(["4a.4"], [], freshRunner)
+  const first = await runTests(["4a.3"], [{ find: lastIndexBody, replace }], freshRunner)
+  const next = await runTests(["4a.4"], [], freshRunner)
 
   expect(first.map(({ failure }) => failure?.summary)).toEqual(["expected 5, got 7"])
   expect(next.map(({ failure }) => failure?.summary)).toEqual([undefined])
@@ -86,19 +86,19 @@ test("interrupted code is retried in a new process", async () => {
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600)
     lastIndex.isBroken = false\n${lastIndexBody}`
 
-  const [check] = await runChecks(["4a.1"], [{ find: lastIndexBody, replace: sleeps }])
+  const [test] = await runTests(["4a.1"], [{ find: lastIndexBody, replace: sleeps }])
 
-  expect(check?.failure).toBeUndefined()
+  expect(test?.failure).toBeUndefined()
 })
 
 test.each(["log-max-32-bit", "log-position-32-bit"])("%s is also found with an instructor's seeds", async (id) => {
   const { stage, bug } = findBug(id)
-  const checks = await runner.test(stage, codeSourceOf(stage, bug), {
-    select: onlyChecks("4g.10"),
+  const tests = await runner.test(stage, codeSourceOf(stage, bug), {
+    select: onlyTests("4g.10"),
     config: { seedShift: 4711 },
   })
 
-  expect(checks.map(({ failure }) => failure?.kind)).toEqual([expect.stringMatching(/^(broken|threw)$/)])
+  expect(tests.map(({ failure }) => failure?.kind)).toEqual([expect.stringMatching(/^(broken|threw)$/)])
 })
 
 /** Few random examples, and generous time limits. */
@@ -116,19 +116,19 @@ function smallestSolutionOf(stage: Stage) {
 test.each([
   ["10", /^10[bd]/, ["journal-open-no-sync", "journal-name-not-synced", "trusts-match-index"]],
   ["11", /^11c/, ["snap-resends-every-heartbeat"]],
-])("project %s passes the required checks %s without their optional rules", async (n, groups, bugs) => {
+])("project %s passes the required tests %s without their optional rules", async (n, groups, bugs) => {
   const stage = parseStage(n)
   const optional = optionalRules(readSpec(stage))
   const edit = bugs.flatMap((id) => findBug(id, [stage]).bug.edit)
 
-  const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
+  const tests = await runner.test(stage, codeSourceOf(stage, { edit }), {
     retries: "all",
     select: (all) => all.filter(({ id, rules }) => groups.test(id) && !rules.some((rule) => optional.has(rule))),
     config,
   })
 
-  expect(checks.length).toBeGreaterThan(40)
-  expect(checks.filter(({ failure }) => failure)).toEqual([])
+  expect(tests.length).toBeGreaterThan(40)
+  expect(tests.filter(({ failure }) => failure)).toEqual([])
 })
 
 test("project 9's simulator passes the required work with a list for a clock, and without rules 34 and 38", async () => {
@@ -141,17 +141,17 @@ test("project 9's simulator passes the required work with a list for a clock, an
     edits: smallestSolutionOf(stage),
   }
 
-  // Of the long checks, one is enough: a correct Raft under faults that overlap.
+  // Of the long tests, one is enough: a correct Raft under faults that overlap.
   const wanted = /^9([be]|g\.[124]$)/
 
-  const checks = await runner.test(stage, source, {
+  const tests = await runner.test(stage, source, {
     retries: "all",
     select: (all) => all.filter(({ id, rules }) => wanted.test(id) && !rules.some((rule) => optional.has(rule))),
     config,
   })
 
-  expect(checks.length).toBeGreaterThan(40)
-  expect(checks.filter(({ failure }) => failure)).toEqual([])
+  expect(tests.length).toBeGreaterThan(40)
+  expect(tests.filter(({ failure }) => failure)).toEqual([])
 })
 
 test.each([
@@ -175,13 +175,13 @@ test.each([
   const freshRunner = new SuiteRunner() // the shared one would use our earlier projects
   onTestFinished(() => freshRunner.close())
 
-  const mustPass = (check: CheckInfo) => isReferenceSolution || !isOptional(readSpec(stage), check)
-  const checks = await freshRunner.test(stage, source, {
+  const mustPass = (test: TestInfo) => isReferenceSolution || !isOptional(readSpec(stage), test)
+  const tests = await freshRunner.test(stage, source, {
     retries: "all",
-    select: (all) => all.filter((check) => wanted.test(check.id) && mustPass(check)),
+    select: (all) => all.filter((test) => wanted.test(test.id) && mustPass(test)),
     config,
   })
 
-  expect(checks.length).toBeGreaterThan(1)
-  expect(checks.filter(({ failure }) => failure)).toEqual([])
+  expect(tests.length).toBeGreaterThan(1)
+  expect(tests.filter(({ failure }) => failure)).toEqual([])
 })

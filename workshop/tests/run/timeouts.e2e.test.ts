@@ -1,4 +1,4 @@
-/** What an infinite loop or a missing reply does to the other checks of a run. */
+/** What an infinite loop or a missing reply does to the other tests of a run. */
 import { afterAll, expect, test } from "vitest"
 import { isOptional } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
@@ -8,44 +8,44 @@ import { nextToFix } from "../../run/outcome.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { inRunningOrder } from "../../run/test-session.ts"
 import { isUndecided } from "../../suite/protocol.ts"
-import { onlyChecks } from "../helpers/fixtures.ts"
+import { onlyTests } from "../helpers/fixtures.ts"
 
 const runner = new SuiteRunner()
 afterAll(() => runner.close())
 
-test("after a rule that never ends, the other checks are left undecided, and the loop is what is shown", async () => {
+test("after a rule that never ends, the other tests are left undecided, and the loop is what is shown", async () => {
   const stage = parseStage("5")
   const edit = [{ find: "if (ready.length === 0) return undefined", replace: "if (ready.length === 0) return {}" }]
 
-  const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
-    select: onlyChecks("5b.1", "5b.2", "5c.1"),
+  const tests = await runner.test(stage, codeSourceOf(stage, { edit }), {
+    select: onlyTests("5b.1", "5b.2", "5c.1"),
     maxWastedMs: 0,
   })
 
-  expect(checks.map(({ failure }) => isUndecided(failure))).toEqual([false, true, true])
-  expect(nextToFix({ stage, subject: "mine", checks })?.failure?.callTrace?.acted).toEqual([
+  expect(tests.map(({ failure }) => isUndecided(failure))).toEqual([false, true, true])
+  expect(nextToFix({ stage, subject: "mine", tests })?.failure?.callTrace?.acted).toEqual([
     "replication.sendNewEntries",
   ])
 })
 
-test("an infinite loop in optional work leaves no check of the required work undecided, even if it comes first", async () => {
+test("an infinite loop in optional work leaves no test of the required work undecided, even if it comes first", async () => {
   const stage = parseStage("1")
   const find = "export function encode(value: RespValue): Uint8Array {\n"
   const edit = [{ file: "resp.ts", find, replace: `${find}for (;;);\n` }]
 
-  const checks = await runner.test(stage, codeSourceOf(stage, { edit }), {
-    select: onlyChecks("1a.1", "1a.2", "1b.1"),
+  const tests = await runner.test(stage, codeSourceOf(stage, { edit }), {
+    select: onlyTests("1a.1", "1a.2", "1b.1"),
     maxWastedMs: 0,
     config: { timeLimits: { computing: 400, waiting: 4000 } },
   })
 
-  expect(checks.map(({ failure }) => failure && isUndecided(failure))).toEqual([false, true, undefined])
+  expect(tests.map(({ failure }) => failure && isUndecided(failure))).toEqual([false, true, undefined])
 })
 
-test("the required work runs before the optional checks, and a check of the engine alone before those of whole servers", async () => {
+test("the required work runs before the optional tests, and a test of the engine alone before those of whole servers", async () => {
   const stage = parseStage("10")
   const order = inRunningOrder(stage, await runner.list(stage))
-  const areOptional = order.map((check) => isOptional(readSpec(stage), check))
+  const areOptional = order.map((test) => isOptional(readSpec(stage), test))
   const ids = order.map(({ id }) => id)
 
   expect(areOptional.lastIndexOf(false)).toBe(areOptional.indexOf(true) - 1)

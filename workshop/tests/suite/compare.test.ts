@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest"
 import { matches, same } from "../../suite/assert.ts"
 import { exactly } from "../../suite/compare.ts"
-import { CheckFailure } from "../../suite/failure.ts"
+import { TestFailure } from "../../suite/failure.ts"
 import { deepFreeze } from "../../suite/freeze.ts"
 
 /** The kind of failure that an assertion reports, or "passes". Any other error is reported as a bug in the suite. */
@@ -10,7 +10,7 @@ function verdict(assert: typeof same, got: unknown, expected: unknown): string {
     assert(got, expected, "a scenario")
     return "passes"
   } catch (thrown) {
-    return thrown instanceof CheckFailure ? thrown.failure.kind : "harness"
+    return thrown instanceof TestFailure ? thrown.failure.kind : "harness"
   }
 }
 
@@ -114,11 +114,11 @@ test("a field that a pattern allows is not shown as the difference", () => {
   expect(summary).toBe("expected x: 2, got x: 1")
 })
 
-function failureOf(assert: () => void): CheckFailure["failure"] {
+function failureOf(assert: () => void): TestFailure["failure"] {
   try {
     assert()
   } catch (thrown) {
-    if (thrown instanceof CheckFailure) return thrown.failure
+    if (thrown instanceof TestFailure) return thrown.failure
   }
   return expect.fail("the comparison did not fail")
 }

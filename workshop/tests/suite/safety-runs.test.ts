@@ -1,11 +1,11 @@
 /**
- * Tests the generators of the random runs that the safety checks use. Those checks silently end a run that throws, so
+ * Tests the generators of the random runs that the safety tests use. Those tests silently end a run that throws, so
  * a faulty generator would fail nothing, and only make them find less.
  */
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { oneService } from "../../../tests/06-consensus/service-runs.ts"
-import type { Run } from "../../../tests/raft/safety/check.ts"
+import type { Run } from "../../../tests/raft/safety/safety-test.ts"
 import { Choices } from "../../../tests/raft/safety/choices.ts"
 import { oneServer } from "../../../tests/raft/safety/one-server.ts"
 import { wholeCluster } from "../../../tests/raft/safety/whole-cluster.ts"
@@ -21,7 +21,7 @@ import { defaultConfig } from "../../suite/protocol.ts"
 /** Returns the steps of as many runs as there are `seeds`, on the reference solution to a project. */
 async function stepsOf<T>(run: Run<T>, { stage, seeds }: { stage: number; seeds: number }): Promise<readonly T[]> {
   const build = await bundleProject(parseStage(String(stage)), referenceSource, join(makeTree("bundles"), "reference"))
-  await loadProject({ ...defaultConfig, ...build, byCheck: {}, stage, tree: root, kind: "solutions" })
+  await loadProject({ ...defaultConfig, ...build, byTest: {}, stage, tree: root, kind: "solutions" })
 
   return Array.from({ length: seeds }, (_, seed) => [...run(new Choices(seed), [])]).flat()
 }

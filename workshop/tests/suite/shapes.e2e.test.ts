@@ -8,7 +8,7 @@ import { skeletonOf } from "../../course/skeletons.ts"
 import { SuiteRunner } from "../../run/suite-runner.ts"
 import { makeSkeletonTree } from "../../verify/jobs.ts"
 import { withoutOurFrames } from "../../lib/text/stack.ts"
-import { CheckFailure } from "../../suite/failure.ts"
+import { TestFailure } from "../../suite/failure.ts"
 import { loadProject } from "../../suite/load-project.ts"
 import { defaultConfig } from "../../suite/protocol.ts"
 import { makeFolder } from "../helpers/folder.ts"
@@ -74,12 +74,12 @@ test.each(stages)("project $n: whatever an export is or returns, the message say
       kind: "projects",
       module,
       server: [],
-      byCheck: {},
+      byTest: {},
     })
 
     for (const name of names) {
       const failure = await callExport(project, name).catch(
-        (error: unknown) => error instanceof CheckFailure && error.failure.summary,
+        (error: unknown) => error instanceof TestFailure && error.failure.summary,
       )
 
       const actual = `(returned|resolved to|is) .*(${shown}|Function|\\{\\})`
@@ -106,15 +106,15 @@ test.each(stages)("suite $n blames such results on the project, and shows no fra
   const earlierProjects = stages.slice(0, stage.n - 1).map(({ n }) => n)
   const source = { tree, referenceProjects: earlierProjects }
 
-  const checks = await runner.test(stage, source, { select: (all) => all.filter(({ expensive }) => !expensive) })
+  const tests = await runner.test(stage, source, { select: (all) => all.filter(({ expensive }) => !expensive) })
 
   const stackFrame = /\n\s+at /
-  for (const { id, failure } of checks) {
+  for (const { id, failure } of tests) {
     const report = Object.values(failure ?? {}).join()
     expect(failure?.kind, `${id}: ${report}`).not.toBe("harness")
     expect(report, id).not.toMatch(stackFrame)
   }
-  expect(checks.some(({ failure }) => failure?.kind === "shape")).toBe(true)
+  expect(tests.some(({ failure }) => failure?.kind === "shape")).toBe(true)
 })
 
 test("a printed stack trace keeps only the student's frames", () => {

@@ -1,4 +1,4 @@
-/** A suite's `caught-by.json` decides which check `verify` tries first, and never whether a bug counts as caught. */
+/** A suite's `caught-by.json` decides which test `verify` tries first, and never whether a bug counts as caught. */
 import { expect, test } from "vitest"
 import { SharedClone } from "../helpers/clone.ts"
 
@@ -12,16 +12,16 @@ const [firstBug = ""] = clone.read("tests/02-traffic-light/bugs.diff").split(sta
 clone.write("tests/02-traffic-light/bugs.diff", firstBug.replace(/^\S+/, "the-bug"))
 clone.write("tests/02-traffic-light/variants.diff", "")
 
-test("the recorded check is tried first", async () => {
-  for (const check of ["2a.2", "2a.3"]) {
-    clone.write(record, JSON.stringify({ "the-bug": check }))
-    await clone.expectSuccess("verify 2 --bug the-bug", `killed by ${check} `)
+test("the recorded test is tried first", async () => {
+  for (const test of ["2a.2", "2a.3"]) {
+    clone.write(record, JSON.stringify({ "the-bug": test }))
+    await clone.expectSuccess("verify 2 --bug the-bug", `killed by ${test} `)
   }
 })
 
 test("an outdated record changes no verdict, and only --record replaces it", async () => {
-  const removedCheck = "2z.1"
-  const outdated = JSON.stringify({ "the-bug": removedCheck, "a-removed-bug": "2a.1" })
+  const removedTest = "2z.1"
+  const outdated = JSON.stringify({ "the-bug": removedTest, "a-removed-bug": "2a.1" })
   clone.write(record, outdated)
 
   await clone.expectSuccess("verify 2", "Verification passed")
@@ -29,9 +29,9 @@ test("an outdated record changes no verdict, and only --record replaces it", asy
 
   await clone.expectSuccess("verify 2 --record", "Verification passed")
 
-  // Several checks catch the bug. The one that happened to be fastest is recorded.
+  // Several tests catch the bug. The one that happened to be fastest is recorded.
   const catcher = /2[a-z]\.\d+/.exec(clone.read(record))?.[0]
-  expect(catcher).not.toBe(removedCheck)
+  expect(catcher).not.toBe(removedTest)
   expect(JSON.parse(clone.read(record))).toEqual({ "the-bug": catcher })
   await clone.expectSuccess("verify 2 --bug the-bug", `killed by ${catcher} `)
 })

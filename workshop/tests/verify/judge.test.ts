@@ -4,7 +4,7 @@ import { withCatchers } from "../../verify/catchers.ts"
 import { harnessProblems, ruleProblems, skeletonProblems, whySurvived } from "../../verify/judge.ts"
 import type { Bug } from "../../suite/mutants.ts"
 import { type Failure } from "../../suite/protocol.ts"
-import { makeResults, makeRule } from "../helpers/checks.ts"
+import { makeResults, makeRule } from "../helpers/outcomes.ts"
 
 const broken: Failure = { kind: "broken", summary: "expected 1, got 2" }
 const harness: Failure = { kind: "harness", summary: "oops" }
@@ -13,38 +13,38 @@ const notWritten: Failure = { kind: "not-written", summary: "`f` is not written 
 const bug: Bug = { id: "b", what: "", why: "", breaks: [3], edit: [] }
 
 describe("verify", () => {
-  test("a planted bug counts as caught only if a failing check covers a rule that the bug breaks", () => {
+  test("a planted bug counts as caught only if a failing test covers a rule that the bug breaks", () => {
     const planted = withCatchers(bug, { rules: [makeRule(2), makeRule(3)], hasChapters: false })
-    const why = (check: { rules: readonly number[]; failure?: Failure }) =>
-      whySurvived(makeResults({ id: "4a.1", ...check }), planted)
+    const why = (test: { rules: readonly number[]; failure?: Failure }) =>
+      whySurvived(makeResults({ id: "4a.1", ...test }), planted)
 
     expect(why({ rules: [3], failure: broken })).toBeUndefined()
-    expect(why({ rules: [3] })).toBe("survives: no check for rule 3 fails")
-    expect(why({ rules: [2], failure: broken })).toMatch(/none of the failing checks .* is a check for rule 3/)
-    expect(why({ rules: [3], failure: harness })).toMatch(/^survives: no check for rule 3 fails except/)
+    expect(why({ rules: [3] })).toBe("survives: no test for rule 3 fails")
+    expect(why({ rules: [2], failure: broken })).toMatch(/none of the failing tests .* is a test for rule 3/)
+    expect(why({ rules: [3], failure: harness })).toMatch(/^survives: no test for rule 3 fails except/)
   })
 
-  test("a bug in a required rule must fail a required check that cites such a rule", () => {
+  test("a bug in a required rule must fail a required test that cites such a rule", () => {
     const spec = { rules: [makeRule(2), makeRule(3), makeRule(4, { isOptional: true })], hasChapters: false }
 
     function why({ breaks, cited }: { breaks: readonly number[]; cited: readonly number[] }) {
-      const checks = makeResults({ id: "4a.1", rules: cited, failure: broken })
-      return whySurvived(checks, withCatchers({ ...bug, breaks }, spec))
+      const tests = makeResults({ id: "4a.1", rules: cited, failure: broken })
+      return whySurvived(tests, withCatchers({ ...bug, breaks }, spec))
     }
 
     expect(why({ breaks: [3, 4], cited: [2, 3] })).toBeUndefined()
     expect(why({ breaks: [4], cited: [3, 4] })).toBeUndefined()
     for (const cited of [[3, 4], [4], [2]]) {
-      expect(why({ breaks: [3, 4], cited })).toMatch(/is a required check for rule 3$/)
+      expect(why({ breaks: [3, 4], cited })).toMatch(/is a required test for rule 3$/)
     }
   })
 
-  test("if the required work is one chapter, a bug must fail a check in the chapter of its rule", () => {
+  test("if the required work is one chapter, a bug must fail a test in the chapter of its rule", () => {
     const planted = withCatchers(bug, { rules: [{ ...makeRule(3), group: "11b" }], hasChapters: true })
 
     expect(whySurvived(makeResults({ id: "11b.1", rules: [3], failure: broken }), planted)).toBeUndefined()
     expect(whySurvived(makeResults({ id: "11c.1", rules: [3], failure: broken }), planted)).toMatch(
-      /is a required check for rule 3$/,
+      /is a required test for rule 3$/,
     )
   })
 
@@ -54,33 +54,28 @@ describe("verify", () => {
   })
 
   test("an error in the suite itself is reported", () => {
-    const checks = makeResults(
-      { id: "4a.1", rules: [1], failure: harness },
-      { id: "4a.2", rules: [1], failure: broken },
-    )
-    expect(harnessProblems("x", checks)).toHaveLength(1)
+    const tests = makeResults({ id: "4a.1", rules: [1], failure: harness }, { id: "4a.2", rules: [1], failure: broken })
+    expect(harnessProblems("x", tests)).toHaveLength(1)
   })
 
-  test("on a skeleton, every check must fail with NotImplemented", () => {
+  test("on a skeleton, every test must fail with NotImplemented", () => {
     expect(skeletonProblems(makeResults({ id: "4a.1", rules: [1], failure: notWritten }))).toEqual([])
 
     const passedAndBroken = makeResults({ id: "4a.1", rules: [1] }, { id: "4a.2", rules: [1], failure: broken })
     expect(skeletonProblems(passedAndBroken)).toHaveLength(2)
   })
 
-  test("every rule must have a check, and checks must refer to existing rules", () => {
+  test("every rule must have a test, and tests must refer to existing rules", () => {
     const spec = { rules: [makeRule(1), makeRule(2)] }
-    const checks = makeResults({ id: "4a.1", rules: [1] }, { id: "4a.2", rules: [3] })
+    const tests = makeResults({ id: "4a.1", rules: [1] }, { id: "4a.2", rules: [3] })
 
-    expect(ruleProblems(spec, checks, [])).toEqual([
-      "README.md: no check covers rule 2",
-      "check 4a.2 refers to rule 3, which is not in the spec",
+    expect(ruleProblems(spec, tests, [])).toEqual([
+      "README.md: no test covers rule 2",
+      "test 4a.2 refers to rule 3, which is not in the spec",
     ])
     expect(ruleProblems(spec, makeResults({ id: "4a.1", rules: [1, 2] }), [bug])).toEqual([
       "bug b breaks rule 3, which is not in the spec",
     ])
-    expect(ruleProblems(spec, makeResults({ id: "4b.1", rules: [1, 2] }), [])).toEqual([
-      'check 4b.1 is in group "4a A"',
-    ])
+    expect(ruleProblems(spec, makeResults({ id: "4b.1", rules: [1, 2] }), [])).toEqual(['test 4b.1 is in group "4a A"'])
   })
 })

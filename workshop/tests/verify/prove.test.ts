@@ -8,13 +8,13 @@ test.each([
   { machine: "busy", isBusy: true, kind: undefined },
 ])("$machine machine: a planted bug's timeout is compared with the reference", async ({ isBusy, kind }) => {
   const bug = { ...referenceSource, edits: {} }
-  const check = { id: "1a.1", title: "", group: "", rules: [1], ...usualOptions }
+  const test = { id: "1a.1", title: "", group: "", rules: [1], ...usualOptions }
 
   // Under the usual time limits, the bug is late. On a busy machine, the reference solution is late too.
   const runSuite: Parameters<typeof runPlantedBug>[0] = (source, options) => {
     const hasUsualLimits = options?.config?.timeLimits === undefined
     const isLate = hasUsualLimits && (isBusy || source === bug)
-    return Promise.resolve([{ ...check, failure: isLate ? { kind: "late", summary: "" } : undefined }])
+    return Promise.resolve([{ ...test, failure: isLate ? { kind: "late", summary: "" } : undefined }])
   }
 
   const [found] = await runPlantedBug(runSuite, bug, {})

@@ -82,7 +82,7 @@ async function answerAll(questions: readonly Question[]): Promise<readonly Answe
       const screen = judgeScreen(await runRequiredTests(runner, stage, bug, work), bug, work)
       removeTree(work.subject.tree)
 
-      // The required checks run our code for the optional parts, so a bug in one of those has no screen.
+      // The required tests run our code for the optional parts, so a bug in one of those has no screen.
       if (screen) answers.set(question, { ...question, ...screen })
       progress.show(() => `${answers.size} of ${questions.length} bugs`)
     })
@@ -94,9 +94,9 @@ async function answerAll(questions: readonly Question[]): Promise<readonly Answe
 
 const isRight = ({ isRuleRight, locationIs }: Screen): boolean => isRuleRight && locationIs === "right"
 
-function formatMiss({ bug, check, rules, isRuleRight, location, locationIs }: Answer): string {
+function formatMiss({ bug, test, rules, isRuleRight, location, locationIs }: Answer): string {
   const rule = isRuleRight ? "right" : `[${rules.join(" ")}] for [${bug.breaks.join(" ")}]`
-  return `  ${bug.id}: ${check}; rule ${rule}; location ${locationIs} (${formatLocation(location)})`
+  return `  ${bug.id}: ${test}; rule ${rule}; location ${locationIs} (${formatLocation(location)})`
 }
 
 export function formatFigures(screens: readonly Screen[]): string {

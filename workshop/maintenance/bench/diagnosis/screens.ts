@@ -8,14 +8,14 @@ import { locationToFix } from "../../../run/diagnosis/location-to-fix.ts"
 import type { SuiteRunner } from "../../../run/suite-runner.ts"
 import { inRunningOrder, studentOptions } from "../../../run/test-session.ts"
 import type { Bug } from "../../../suite/mutants.ts"
-import type { CheckInfo } from "../../../suite/protocol.ts"
+import type { TestInfo } from "../../../suite/protocol.ts"
 import { leadsTo } from "./functions.ts"
 import type { PlantedWork } from "./planted-work.ts"
 import type { Location } from "../../../lib/location.ts"
 
 /** How well the screen explains one bug. */
 export interface Screen {
-  readonly check: string
+  readonly test: string
   readonly rules: readonly number[]
   readonly location: Location
   /** Whether it shows a rule that the bug breaks, and at most one other. */
@@ -31,7 +31,7 @@ const maxRulesShown = 2
 export const requiredRulesOf = (stage: Stage, { breaks }: Bug): readonly Rule[] =>
   readSpec(stage).rules.filter(({ number, isOptional }) => breaks.includes(number) && !isOptional)
 
-/** Runs the required checks. In project 11, the required work is the chapter that has the bug. */
+/** Runs the required tests. In project 11, the required work is the chapter that has the bug. */
 export async function runRequiredTests(
   runner: SuiteRunner,
   stage: Stage,
@@ -40,31 +40,31 @@ export async function runRequiredTests(
 ): Promise<SuiteOutcome> {
   const spec = readSpec(stage)
   const chapter = requiredRulesOf(stage, bug)[0]?.group
-  const isRequired = (check: CheckInfo): boolean =>
-    !isOptional(spec, check) && (!spec.hasChapters || groupOf(check) === chapter)
+  const isRequired = (test: TestInfo): boolean =>
+    !isOptional(spec, test) && (!spec.hasChapters || groupOf(test) === chapter)
 
-  const checks = await runner.test(stage, codeSourceFor(work.subject, stage, "reference"), {
+  const tests = await runner.test(stage, codeSourceFor(work.subject, stage, "reference"), {
     select: (all) => inRunningOrder(stage, all.filter(isRequired)),
     ...studentOptions,
     triesAlone: 1,
   })
-  return { stage, subject: "mine", checks }
+  return { stage, subject: "mine", tests }
 }
 
-/** @returns `undefined` if no check has failed */
+/** @returns `undefined` if no test has failed */
 export function judgeScreen(outcome: SuiteOutcome, bug: Bug, work: PlantedWork): Screen | undefined {
-  const check = nextToFix(outcome)
-  if (!check) return undefined
+  const test = nextToFix(outcome)
+  if (!test) return undefined
 
-  const rules = brokenRules(outcome, check)
-  const location = locationToFix(outcome, check, work.subject.tree)
+  const rules = brokenRules(outcome, test)
+  const location = locationToFix(outcome, test, work.subject.tree)
   return {
-    check: check.id,
+    test: test.id,
     rules,
     location,
     isRuleRight: rules.length <= maxRulesShown && rules.some((rule) => bug.breaks.includes(rule)),
     locationIs: judgeLocation(location, work),
-    traceLength: check.failure?.scenario?.split("\n").length ?? 0,
+    traceLength: test.failure?.scenario?.split("\n").length ?? 0,
   }
 }
 

@@ -120,7 +120,7 @@ test("a mixed cluster: some servers run the student's Raft and others run the re
   await clone.expectFailure(`search ${mixed}`, "Election Safety: broken")
 
   const suggestedCommands =
-    /every step: npx workshop test 7 --on reference --check 7g\.\d+ --seed .*To see it: npx workshop lab election-safety/
+    /every step: npx workshop test 7 --on reference --test 7g\.\d+ --seed .*To see it: npx workshop lab election-safety/
   await clone.expectFailure("test 7 --on reference", suggestedCommands)
 })
 

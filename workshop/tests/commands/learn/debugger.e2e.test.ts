@@ -18,13 +18,13 @@ async function pausedAt(debug: Terminal): Promise<string> {
   return await debug.waitFor(/(projects\/\S+\.ts:\d+)/)
 }
 
-// In project 5, the function that a check calls is ours: it is made by `compose`.
+// In project 5, the function that a test calls is ours: it is made by `compose`.
 test("--inspect stops in the student's file, waits there for ten seconds, and steps to the next line", async () => {
   const file = "projects/05-log-replication/index.ts"
   clone.solve("05-log-replication")
   const firstLine = lineNumberOf(clone.read(file), 'return { effects: [{ type: "refused"')
 
-  const child = clone.start("test", "5", "--on", "reference", "--check", "5b.1", "--inspect")
+  const child = clone.start("test", "5", "--on", "reference", "--test", "5b.1", "--inspect")
   const ended = once(child, "close")
   const command = new Terminal(child)
   const address = await command.waitFor(/ws:\/\/([\d.:]+)\//)
@@ -37,7 +37,7 @@ test("--inspect stops in the student's file, waits there for ten seconds, and st
   expect(await pausedAt(debug)).toBe(`${file}:${firstLine + 2}`) // past an empty line
 
   debug.type("cont")
-  await command.waitFor(/1 of 1 check passes/)
+  await command.waitFor(/1 of 1 test passes/)
   expect(await ended).toEqual([0, null])
 })
 

@@ -19,10 +19,10 @@ test("the roll call is part of project 3's required work, but no later project w
 
   clone.write(rollCall, "export export")
   clone.solve("05-log-replication")
-  expect(await clone.expectSuccess("test 5a", "checks pass")).not.toMatch(/projects? 3/)
+  expect(await clone.expectSuccess("test 5a", "tests pass")).not.toMatch(/projects? 3/)
 
   clone.write(rollCall, clone.read("solutions/03-planning/roll-call.ts"))
-  await clone.expectSuccess("test 3g", "checks pass")
+  await clone.expectSuccess("test 3g", "tests pass")
   await clone.expectSuccess("", "✔ 3 Planning")
 
   const { out } = await clone.inSubprocess("run", "docs/examples/03-roll-call.ts")
@@ -36,7 +36,7 @@ test("a roll call whose file is missing counts as not written", async () => {
   await clone.expectFailure("test 3", /`rollCall \(Who\)` is not written yet.* Next: make 3g\.1 pass/)
 
   clone.solve("05-log-replication")
-  await clone.expectSuccess("test 5a", "checks pass")
+  await clone.expectSuccess("test 5a", "tests pass")
 })
 
 test("the server is offered after project 7 on both routes, and can be passed by, even if it is broken", async () => {
@@ -46,11 +46,11 @@ test("the server is offered after project 7 on both routes, and can be passed by
 
   await clone.expectSuccess("test 7", `${offer} 8`)
   await clone.expectSuccess("", `${offer} 8`)
-  await clone.expectSuccess("start 7j --route raft-first", "Check 7j.1 turns green")
+  await clone.expectSuccess("start 7j --route raft-first", "Test 7j.1 turns green")
   await clone.expectSuccess("", `${offer} 5`)
 
   clone.write(ownServer, "export export")
-  await clone.expectSuccess("test 7a", "checks pass")
+  await clone.expectSuccess("test 7a", "tests pass")
   await clone.expectFailure("test 7j", `Next: fix ${ownServer}:1`)
   await clone.expectSuccess("", /required done .* test 7j --watch It is optional\. To pass it by: npx workshop start 5/)
 

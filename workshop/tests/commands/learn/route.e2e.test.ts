@@ -40,10 +40,7 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
   const lead = 'return { set: { role: "leader", leader: node.id } }'
   edit("projects/05-log-replication/index.ts", /return notImplemented\("lead".*/, lead)
   await clone.expectFailure("test 5", "Next: make 5a.2 pass")
-  await clone.expectSuccess(
-    "",
-    /✔ 7 Leader election done, including your own server ▶ 5 .* make this check pass: 5a\.2/,
-  )
+  await clone.expectSuccess("", /✔ 7 Leader election done, including your own server ▶ 5 .* make this test pass: 5a\.2/)
   await clone.expectSuccess("test 7d", "uses our projects 5 and 6")
   await clone.expectSuccess("", /✔ 7 Leader election done, including your own server ▶ 5 /)
 
@@ -61,12 +58,12 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
 test("a chapter stays done while another one is half written or does not load, and the overview follows the new one", async () => {
   const membership = "projects/11-the-rest-of-raft/membership.ts"
   solveFile("11-the-rest-of-raft/snapshots.ts")
-  await clone.expectSuccess("test 11c", /(\d+) of \1 checks pass/)
+  await clone.expectSuccess("test 11c", /(\d+) of \1 tests pass/)
 
   edit(membership, /notImplemented\(.*\)/g, "undefined")
-  await clone.expectSuccess("test 11c.47", "Each chapter's checks use our code for the other chapters")
-  await clone.expectFailure("test 11 --check 11d.1 --check 11d.2", "Next: make 11d.2 pass")
-  await clone.expectSuccess("", /▶ 11 The rest of Raft required done .* make this check pass: 11d\.2/)
+  await clone.expectSuccess("test 11c.47", "Each chapter's tests use our code for the other chapters")
+  await clone.expectFailure("test 11 --test 11d.1 --test 11d.2", "Next: make 11d.2 pass")
+  await clone.expectSuccess("", /▶ 11 The rest of Raft required done .* make this test pass: 11d\.2/)
 
   edit(membership, "export const", "export export")
   await clone.expectFailure("test 11c", "a syntax error")
@@ -74,7 +71,7 @@ test("a chapter stays done while another one is half written or does not load, a
   await clone.expectSuccess("hint", "Your files do not load")
 })
 
-test("a hint is about the rules of the failing check, or says that there is none", async () => {
+test("a hint is about the rules of the failing test, or says that there is none", async () => {
   clone.solve("06-consensus")
   edit("projects/06-consensus/commitment.ts", "!matches || ", "")
   await clone.expectFailure("test 6b.6", "")
@@ -93,7 +90,7 @@ test("a hint is about the rules of the failing check, or says that there is none
   )
 })
 
-test("of the hints for a check, those for its last step come first", () => {
+test("of the hints for a test, those for its last step come first", () => {
   const titles = hintsFor(specOf(6), { id: "6f.3", rules: [5, 8] }).map(({ title }) => title)
   expect(titles).toEqual(["applying", "did the message match?"])
 })
@@ -108,7 +105,7 @@ test("a run of one group does not send a student to a later step, or into option
   edit(machine, "return open(state)", "return { state, result: error('ERR later') }")
   await clone.expectFailure(
     "test 10a",
-    /10a\.2 needs a later step of the spec\. Check 10b\.1 comes before that\. Next: run all/,
+    /10a\.2 needs a later step of the spec\. Test 10b\.1 comes before that\. Next: run all/,
   )
   await clone.expectFailure("test 10a.2", "Next: make 10a.2 pass (step 3), in")
 
@@ -119,13 +116,13 @@ test("a run of one group does not send a student to a later step, or into option
   await clone.expectSuccess("test 10a", "Those of the required work pass. The others are optional. Next: run all")
 })
 
-test("a failure that names a rule is about that rule, whichever its check cites", () => {
-  const check = { ...usualOptions, id: "11c.45", title: "", group: "", rules: [10, 13] }
+test("a failure that names a rule is about that rule, whichever its test cites", () => {
+  const test = { ...usualOptions, id: "11c.45", title: "", group: "", rules: [10, 13] }
 
   function rulesNamedBy(expected: string) {
     const stage = parseStage("11")
     const failure = withCitations({ kind: "broken", summary: "", expected }, stage.n)
-    return brokenRules({ stage, checks: [] }, { ...check, failure })
+    return brokenRules({ stage, tests: [] }, { ...test, failure })
   }
 
   expect(rulesNamedBy("no change (rules 15 and 16)")).toEqual([15, 16])

@@ -31,10 +31,10 @@ const placeOf = (file: string, text: string): string => `${file}:${lineNumberOf(
 test("state in a module gets the same verdict in every run, and is named", async () => {
   edit(server, "  let state = emptyState\n", "")
   edit(server, "export async", "let state = emptyState\nexport async")
-  const run = "test 1 --check 1d.1 --check 1d.3 --check 1d.7"
+  const run = "test 1 --test 1d.1 --test 1d.3 --test 1d.7"
 
   for (let i = 0; i < 2; i++) {
-    const out = await clone.expectFailure(run, /1d\.3 and 1d\.7 fail here, but pass alone.* 1 of 3 checks pass/)
+    const out = await clone.expectFailure(run, /1d\.3 and 1d\.7 fail here, but pass alone.* 1 of 3 tests pass/)
     expect(out).toContain(placeOf(server, "let state"))
   }
 })
@@ -43,7 +43,7 @@ test("a wrong lookup gets its function's line, on the overview too, and the hint
   edit(kv, "bulk(read(state, key))", "bulk(state[key])")
   const place = placeOf(kv, "function apply")
 
-  expect(await clone.expectFailure(`test ${kv} --check 1c`, `make 1c.16 pass, in ${place}`)).not.toContain("alone")
+  expect(await clone.expectFailure(`test ${kv} --test 1c`, `make 1c.16 pass, in ${place}`)).not.toContain("alone")
   await clone.expectSuccess("", new RegExp(`in ${place} .* Raft first`))
   await clone.expectSuccess("hint kv.ts", "Object.hasOwn")
 })
@@ -55,7 +55,7 @@ test("a missing brace is reported where it opens", async () => {
 
 test("type errors take one line, but one that explains the failure is shown", async () => {
   edit(kv, "const has = (key: string)", "const first: string = command.args[0]\n  const has = (key)")
-  await expectSuccess("test 1c", "1 type error (add --types for a list); the checks", clone.inSubprocess)
+  await expectSuccess("test 1c", "1 type error (add --types for a list); the tests", clone.inSubprocess)
 
   edit(kv, "result: ok", "result: okay")
   await expectFailure(

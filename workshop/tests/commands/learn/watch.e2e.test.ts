@@ -59,7 +59,7 @@ function startInTerminal(...args: readonly string[]) {
 
 test("--watch shows what has changed, the first failure and its output on one screen; keys show the rest", async () => {
   const { child, screens, waitFor } = startInTerminal("test", "4a", "--watch")
-  await waitFor(/`lastIndex` is not written yet[^]* 0 of \d+ checks pass\nNext: make 4a\.1 pass[^]*q quit$/)
+  await waitFor(/`lastIndex` is not written yet[^]* 0 of \d+ tests pass\nNext: make 4a\.1 pass[^]*q quit$/)
 
   const noisy = "for (let i = 1; i <= 30; i++) console.log('line', i, 'x'.repeat(i === 28 ? 200 : 0));"
   writeLastIndex(`${noisy} return log.entries.length`)
@@ -94,7 +94,7 @@ test("--watch shows what has changed, the first failure and its output on one sc
   await waitFor(/✘ 4a\.1 and 4a\.2 no longer pass[^]*Next: make 4a\.1/)
 
   save(clone.read("solutions/04-the-log/index.ts"))
-  await waitFor(/pass now[^]* (\d+) of \1 checks pass/)
+  await waitFor(/pass now[^]* (\d+) of \1 tests pass/)
 
   child.stdin.write("q")
   expect(await once(child, "close")).toEqual([0, null])
@@ -113,7 +113,7 @@ test("the overview and a first step fit on a small screen", async () => {
   expect(screen.split("\n").length).toBeLessThan(24)
 })
 
-test("a single check shows everything that it prints, but none of our frames", async () => {
+test("a single test shows everything that it prints, but none of our frames", async () => {
   writeLastIndex("for (let i = 1; i <= 1500; i++) console.log('line', i); console.log(new Error('here')); return 0")
   const out = await clone.expectSuccess(
     "test 4a.1",

@@ -1,4 +1,4 @@
-import type { Check, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
+import type { Test, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
 import { chooseTools } from "../../raft/choose/choose.ts"
 import { fallbacksFor, linkMutant, linkRaft, linkTesting } from "../../raft/link/link.ts"
 import { findBug } from "../../raft/link/changed-rafts.ts"
@@ -11,52 +11,52 @@ import { bold, count, dim, green, mark, red, wrap, messageOf } from "../../lib/t
 import { runWithin } from "../../suite/time-limit.ts"
 import { deepFreeze } from "../../suite/freeze.ts"
 
-/** The CPU time limit for each run of a check, in milliseconds. */
+/** The CPU time limit for each run of a test, in milliseconds. */
 const timeLimit = 5_000
 
-/** `workshop test 8 --bug ID`: shows which of the student's own checks detect a planted bug. True if one does. */
-export async function tryChecks(stageText: string | undefined, id: string, on: Whose): Promise<boolean> {
+/** `workshop test 8 --bug ID`: shows which of the student's own tests detect a planted bug. True if one does. */
+export async function tryTests(stageText: string | undefined, id: string, on: Whose): Promise<boolean> {
   if (stageText === undefined || parseStage(stageText) !== testingStage) {
-    throw new UsageError("--bug is for project 8's checks: npx workshop test 8 --bug ID")
+    throw new UsageError("--bug is for project 8's tests: npx workshop test 8 --bug ID")
   }
 
   const { stage, bug } = findBug(id)
   const { source } = chooseTools(testingStage, "mine", on === "reference" ? on : undefined)
   const testing = await linkTesting(source)
-  if (fallbacksFor(testing).some(({ name }) => name === "checks")) {
-    throw new UsageError("`checks` in project 8 is not written yet")
+  if (fallbacksFor(testing).some(({ name }) => name === "tests")) {
+    throw new UsageError("`tests` in project 8 is not written yet")
   }
 
   const correct = deepFreeze(await linkRaft(referenceSource))
   const buggy = deepFreeze(await linkMutant(stage, bug))
-  print(`${bold("Your checks")} on the reference Raft, with a planted bug in project ${stage.n}: ${bug.what}\n`)
+  print(`${bold("Your tests")} on the reference Raft, with a planted bug in project ${stage.n}: ${bug.what}\n`)
 
   let caught = 0
-  for (const check of testing.checks) {
-    const error = errorOf(check, buggy)
+  for (const test of testing.tests) {
+    const error = errorOf(test, buggy)
     if (error === null) {
-      printCheck(dim("·"), check.name)
-    } else if (errorOf(check, correct) !== null) {
+      printTest(dim("·"), test.name)
+    } else if (errorOf(test, correct) !== null) {
       const note = "also throws on a correct Raft implementation, so it does not count."
-      printCheck(mark.fail, `${check.name}: ${note} ${error}`)
+      printTest(mark.fail, `${test.name}: ${note} ${error}`)
     } else {
       caught++
-      printCheck(mark.pass, `${check.name}: ${error}`)
+      printTest(mark.pass, `${test.name}: ${error}`)
     }
   }
 
-  const all = count(testing.checks.length, "check")
+  const all = count(testing.tests.length, "test")
   print(caught > 0 ? green(`\n${caught} of ${all} detected it.`) : red(`\nNone of ${all} detected it.`))
   return caught > 0
 }
 
-const printCheck = (sign: string, text: string): void => print(`  ${sign} ${wrap(text, 4)}`)
+const printTest = (sign: string, text: string): void => print(`  ${sign} ${wrap(text, 4)}`)
 
-/** Runs a check on a Raft. Returns the error message, or null if it passes. */
-function errorOf(check: Check, raft: RaftUnderTest): string | null {
+/** Runs a test on a Raft. Returns the error message, or null if it passes. */
+function errorOf(test: Test, raft: RaftUnderTest): string | null {
   try {
     const finished = runWithin(() => {
-      check.run(raft)
+      test.run(raft)
     }, timeLimit)
     return finished ? null : `it did not finish within ${timeLimit / 1000} s`
   } catch (error) {

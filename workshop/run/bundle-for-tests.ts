@@ -1,18 +1,18 @@
 /**
- * Chooses the code that each check runs. A "part" is the optional exports of one file.
+ * Chooses the code that each test runs. A "part" is the optional exports of one file.
  *
- * - A part's own checks always run the student's version of it.
- * - While a part is unfinished, all other checks use our version: see ADR 27.
- * - The required checks, and those of other chapters, use ours even after that, so that optional work cannot make them
+ * - A part's own tests always run the student's version of it.
+ * - While a part is unfinished, all other tests use our version: see ADR 27.
+ * - The required tests, and those of other chapters, use ours even after that, so that optional work cannot make them
  *   fail: see ADR 34.
- * - An exercise's checks run a bundle of its file, which no other check loads: see ADR 57.
+ * - An exercise's tests run a bundle of its file, which no other test loads: see ADR 57.
  */
 import { join } from "node:path"
 import { isOptional } from "../course/required.ts"
 import { isInAnotherLanguage } from "../course/project-files.ts"
 import { readSpec } from "../course/spec.ts"
 import { folder, type Stage } from "../course/stages.ts"
-import type { Build, Builds, CheckInfo, Failure, MixedBuild } from "../suite/protocol.ts"
+import type { Build, Builds, TestInfo, Failure, MixedBuild } from "../suite/protocol.ts"
 import { bundleProject, toLoadFailure, type BundleOptions } from "./bundle.ts"
 import type { CodeSource } from "./code-source.ts"
 import { mayFallBack, type Fallback } from "./compile/fallbacks.ts"
@@ -21,39 +21,39 @@ import { StudentFiles } from "./compile/student-files.ts"
 import { formatNumbered } from "../lib/text/list.ts"
 import { exerciseCheckedBy, exerciseIn, moduleNameOf, type Exercise } from "../course/exercises.ts"
 
-type Checks = readonly Pick<CheckInfo, "id" | "rules">[]
+type Tests = readonly Pick<TestInfo, "id" | "rules">[]
 
 /**
- * Bundles a project once, and once more for each other choice of parts that a check needs.
- * @param checks  awaited after the first bundle is made, so that the suite can load meanwhile
+ * Bundles a project once, and once more for each other choice of parts that a test needs.
+ * @param tests  awaited after the first bundle is made, so that the suite can load meanwhile
  * @throws BuildFailure
  */
-export async function bundleForChecks(
+export async function bundleForTests(
   stage: Stage,
   source: CodeSource,
-  checks: Checks | Promise<Checks>,
+  tests: Tests | Promise<Tests>,
   outputFolder: string,
   options: BundleOptions,
 ): Promise<Builds> {
   const { fallbacks, ...usualBuild } = await bundleProject(stage, source, outputFolder, options)
-  const byCheck: Record<string, MixedBuild | Failure> = {}
+  const byTest: Record<string, MixedBuild | Failure> = {}
 
   const exercise = exerciseIn(stage)
-  const exerciseChecks = (await checks).filter(exerciseCheckedBy)
-  if (exercise && exerciseChecks.length > 0) {
+  const exerciseTests = (await tests).filter(exerciseCheckedBy)
+  if (exercise && exerciseTests.length > 0) {
     const build = await bundleExercise(exercise, source, outputFolder, options)
-    for (const { id } of exerciseChecks) byCheck[id] = build
+    for (const { id } of exerciseTests) byTest[id] = build
   }
 
   const usesFallbacksForOptionalParts = source.fallbackScope === stage.n
-  if (!usesFallbacksForOptionalParts) return { ...usualBuild, byCheck }
+  if (!usesFallbacksForOptionalParts) return { ...usualBuild, byTest }
 
   const finished = await finishedParts(stage, source)
   const unfinished = fallbacks.filter(({ project }) => project === stage.n)
   const parts = await optionalPartsOf(stage)
   const bundle = createPartsBundler(stage, source, outputFolder, options)
 
-  for (const { id, rules } of await checks) {
+  for (const { id, rules } of await tests) {
     if (exerciseCheckedBy({ id })) continue
 
     const tested = parts.filter((part) => part.rules.some((rule) => rules.includes(rule)))
@@ -62,23 +62,23 @@ export async function bundleForChecks(
     const filesFromReference = partsKeptOut(stage, parts, tested, rules).filter((file) => finished.includes(file))
 
     if (untouched.length > 0) {
-      byCheck[id] = notWritten(stage, untouched, rules)
+      byTest[id] = notWritten(stage, untouched, rules)
     } else if (unfinishedTested.length > 0 || filesFromReference.length > 0) {
       const noFallbackIn = [...new Set(unfinishedTested.map(({ file }) => file))]
       const build = await bundle(noFallbackIn, filesFromReference)
 
       // Chapters are independent by their spec. But a student's required work may rely on details of their own optional parts.
-      // So if the mix with ours does not compile, the check keeps the usual build, and otherwise it may fall back to
+      // So if the mix with ours does not compile, the test keeps the usual build, and otherwise it may fall back to
       // it.
-      if (filesFromReference.length === 0 || readSpec(stage).hasChapters) byCheck[id] = build
-      else if ("module" in build) byCheck[id] = { ...build, mayNotFit: true }
+      if (filesFromReference.length === 0 || readSpec(stage).hasChapters) byTest[id] = build
+      else if ("module" in build) byTest[id] = { ...build, mayNotFit: true }
     }
   }
 
-  return { ...usualBuild, byCheck }
+  return { ...usualBuild, byTest }
 }
 
-/** Bundles an exercise on the project's required work. Like the required work's own checks, it gets our optional parts. */
+/** Bundles an exercise on the project's required work. Like the required work's own tests, it gets our optional parts. */
 async function bundleExercise(
   exercise: Exercise,
   source: CodeSource,
@@ -132,7 +132,7 @@ async function finishedParts(stage: Stage, source: CodeSource): Promise<readonly
   return replaceable.map(({ file }) => file)
 }
 
-/** The files whose parts must have no effect on a check: other chapters, or for a check of the required work, all of them. */
+/** The files whose parts must have no effect on a test: other chapters, or for a test of the required work, all of them. */
 function partsKeptOut(
   stage: Stage,
   parts: readonly OptionalPart[],
@@ -147,8 +147,8 @@ function partsKeptOut(
 /** What a skeleton would throw. Saying so at once saves a bundle for each part that the student has not touched. */
 function notWritten({ n }: Stage, untouched: readonly Fallback[], checked: readonly number[]): Failure {
   const stubs = untouched.flatMap(({ stubs }) => stubs)
-  const stubForCheck = stubs.find(({ rules }) => rules.some((rule) => checked.includes(rule)))
-  const { what = "", rules = [] } = stubForCheck ?? stubs[0] ?? {}
+  const stubForTest = stubs.find(({ rules }) => rules.some((rule) => checked.includes(rule)))
+  const { what = "", rules = [] } = stubForTest ?? stubs[0] ?? {}
 
   const common = rules.filter((rule) => checked.includes(rule))
   const named = common.length > 0 ? common : rules

@@ -4,7 +4,7 @@
 import { isDeepStrictEqual } from "node:util"
 import { lastIndex } from "#04-the-log"
 import type { ServerId, Term } from "../../../projects/03-planning/contract.ts"
-import type { Action, Check, Raft, World } from "../../../projects/08-testing/contract.ts"
+import type { Action, Test, Raft, World } from "../../../projects/08-testing/contract.ts"
 import { properties } from "../properties.ts"
 import { tryOut } from "../search.ts"
 import { attempt, begin } from "../world.ts"
@@ -57,7 +57,7 @@ function haveConverged({ nodes }: World): boolean {
   return nodes.every(({ log, lastApplied }) => lastApplied === lastIndex(log) && isDeepStrictEqual(log, nodes[0]?.log))
 }
 
-const recovery: Check = {
+const recovery: Test = {
   name: "Figure 3 holds in random schedules, and the cluster recovers",
   run: (raft) => {
     const checked = { ...raft, step: withRuleChecks(raft.step) }
@@ -86,7 +86,7 @@ const figure7: readonly (readonly Term[])[] = [
 /** More entries than fit in one message. */
 const long: readonly Term[] = Array<Term>(110).fill(1)
 
-const backtracking: Check = {
+const backtracking: Test = {
   name: "a leader makes all logs match its own, no matter how much they differ",
   run: (raft) => {
     const checked = { ...raft, step: withRuleChecks(raft.step) }
@@ -98,4 +98,4 @@ const backtracking: Check = {
   },
 }
 
-export const clusterChecks: readonly Check[] = [recovery, backtracking]
+export const clusterTests: readonly Test[] = [recovery, backtracking]

@@ -2,51 +2,51 @@ import type { After } from "../lib/clean-up.ts"
 import { withTimeLimit } from "./time-limit.ts"
 import { describePendingCall, running } from "./calls.ts"
 import { stopInOwnCode } from "./debugger.ts"
-import { CheckFailure, toCheckFailure, withCall, withDefaults, withPosition } from "./failure.ts"
+import { TestFailure, toTestFailure, withCall, withDefaults, withPosition } from "./failure.ts"
 import { withBuildFor } from "./load-project.ts"
-import { usualOptions, type CheckInfo, type Failure, detailsOf } from "./protocol.ts"
+import { usualOptions, type TestInfo, type Failure, detailsOf } from "./protocol.ts"
 import { currentCallTrace, startCallTrace } from "./call-trace.ts"
 import { settings } from "./settings.ts"
 import { endPauses, neverAborted, turn, withDeadline } from "./waiting.ts"
 import { keepAlive } from "./watchdog.ts"
 
-export interface Check {
-  readonly info: CheckInfo
-  /** @param skip  called before failing if the check needs a function that is not written yet */
+export interface Test {
+  readonly info: TestInfo
+  /** @param skip  called before failing if the test needs a function that is not written yet */
   readonly run: (skip: (why: string) => void) => Promise<void>
 }
 
-/** The checks of the loaded suite. */
-export const checks: Check[] = []
+/** The tests of the loaded suite. */
+export const tests: Test[] = []
 
 /**
- * Receives each check that a suite defines, and says where to read a rule. Vitest replaces both: see `vitest-setup.ts`.
+ * Receives each test that a suite defines, and says where to read a rule. Vitest replaces both: see `vitest-setup.ts`.
  */
 export const collector = {
-  add: (check: Check): void => {
-    checks.push(check)
+  add: (test: Test): void => {
+    tests.push(test)
   },
   describeRule: (rule: number): string => `rule ${rule}`,
 }
 
 interface Tools {
-  /** Registers clean-up, which runs when the check ends. */
+  /** Registers clean-up, which runs when the test ends. */
   readonly after: After
 }
 
 type Body = (tools: Tools) => void | Promise<void>
 
-/** How a check runs, and what it is worth. */
-export type CheckOptions = Partial<Omit<CheckInfo, "id" | "title" | "group" | "rules">>
+/** How a test runs, and what it is worth. */
+export type TestOptions = Partial<Omit<TestInfo, "id" | "title" | "group" | "rules">>
 
 /** The group that is being defined. */
-let currentGroup: { readonly name: string; readonly options: CheckOptions } = { name: "", options: {} }
+let currentGroup: { readonly name: string; readonly options: TestOptions } = { name: "", options: {} }
 
-/** Defines a group of checks, e.g. `group("4a", "Reading a log", …)`. Its options are defaults for the checks. */
+/** Defines a group of tests, e.g. `group("4a", "Reading a log", …)`. Its options are defaults for the tests. */
 export function group(
   id: string,
   title: string,
-  ...rest: [() => void] | [options: CheckOptions, body: () => void]
+  ...rest: [() => void] | [options: TestOptions, body: () => void]
 ): void {
   const [options, body] = rest.length === 1 ? [{}, rest[0]] : rest
   currentGroup = { name: `${id} ${title}`, options }
@@ -54,45 +54,45 @@ export function group(
 }
 
 /**
- * Defines one check in a suite.
+ * Defines one test in a suite.
  * @param id     `4a.1`: stage, group, number; never changes, since grades are stored under it
  * @param rules  numbers of the spec's rules that it checks
  * @param title  the required behaviour, as a sentence
  * @param options  before the body, as in Vitest:
- * - `timeFactor`: a multiplier for the time limits, for checks that run many random schedules or start real processes
- * - `weight`: how many ordinary checks take as long, if that is far from the guess in `run/suite-run.ts`
+ * - `timeFactor`: a multiplier for the time limits, for tests that run many random schedules or start real processes
+ * - `weight`: how many ordinary tests take as long, if that is far from the guess in `run/suite-run.ts`
  * - `expensive`: whether it is so slow that `verify` runs it on correct variants only with --full
- * - `afterPrevious`: whether it runs in the same process as the previous check and uses its results
+ * - `afterPrevious`: whether it runs in the same process as the previous test and uses its results
  * - `startsPrograms`: whether it starts the project's programs. If so, only trusted submissions are graded with it
  */
-export function check(
+export function test(
   id: string,
   rules: readonly number[],
   title: string,
-  ...rest: [Body] | [options: CheckOptions, body: Body]
+  ...rest: [Body] | [options: TestOptions, body: Body]
 ): void {
   const [overrides, body] = rest.length === 1 ? [{}, rest[0]] : rest
-  if (typeof body !== "function") throw new Error(`check ${id}: options must come before the body, not after it`)
-  if (checks.some(({ info }) => info.id === id)) {
-    throw new Error(`two checks have the id ${id}; choose a number or a group letter that is not in use`)
+  if (typeof body !== "function") throw new Error(`test ${id}: options must come before the body, not after it`)
+  if (tests.some(({ info }) => info.id === id)) {
+    throw new Error(`two tests have the id ${id}; choose a number or a group letter that is not in use`)
   }
 
   const options = { ...currentGroup.options, ...overrides }
   const unknown = Object.keys(options).find((name) => !Object.hasOwn(usualOptions, name))
   if (unknown !== undefined) {
-    throw new Error(`check ${id}: unknown option ${unknown}; expected ${Object.keys(usualOptions).join(", ")}`)
+    throw new Error(`test ${id}: unknown option ${unknown}; expected ${Object.keys(usualOptions).join(", ")}`)
   }
 
-  const info: CheckInfo = { id, title, group: currentGroup.name, rules, ...usualOptions, ...options }
-  collector.add({ info, run: (skip) => runCheck(info, body, skip) })
+  const info: TestInfo = { id, title, group: currentGroup.name, rules, ...usualOptions, ...options }
+  collector.add({ info, run: (skip) => runTest(info, body, skip) })
 }
 
-async function runCheck({ id, rules, timeFactor }: CheckInfo, body: Body, skip: (why: string) => void): Promise<void> {
+async function runTest({ id, rules, timeFactor }: TestInfo, body: Body, skip: (why: string) => void): Promise<void> {
   keepAlive()
   startCallTrace()
-  running.check = { id, rules }
+  running.test = { id, rules }
   running.unexamined = undefined
-  running.isMuted = false // a timeout in an earlier check may have skipped the `finally` in `muted`
+  running.isMuted = false // a timeout in an earlier test may have skipped the `finally` in `muted`
 
   try {
     await withBuildFor(id, async () => {
@@ -100,7 +100,7 @@ async function runCheck({ id, rules, timeFactor }: CheckInfo, body: Body, skip: 
       await runBody(body, timeFactor)
     })
   } catch (thrown) {
-    const error = withPosition(withCall(toCheckFailure(thrown, undefined)))
+    const error = withPosition(withCall(toTestFailure(thrown, undefined)))
     if (error.failure.kind === "not-written") skip(error.message)
     error.message = formatForVitest(error.failure, rules)
     throw error
@@ -117,7 +117,7 @@ function formatForVitest(failure: Failure, rules: readonly number[]): string {
   return [failure.summary, "", ...lines].join("\n")
 }
 
-/** Runs a check's body within its time limits, and then its clean-up steps. */
+/** Runs a test's body within its time limits, and then its clean-up steps. */
 async function runBody(body: Body, timeFactor: number): Promise<void> {
   const undo: (() => unknown)[] = []
   const escaped = catchEscaped()
@@ -130,7 +130,7 @@ async function runBody(body: Body, timeFactor: number): Promise<void> {
     await Promise.race([turn(), escaped.error])
   } catch (thrown) {
     // The failure is described from the latest calls, so this must come before the clean-up, which makes more calls.
-    const error = toCheckFailure(thrown, undefined)
+    const error = toTestFailure(thrown, undefined)
     const isTimeout = ["hung", "stuck", "late"].includes(error.failure.kind)
     const scenario = isTimeout ? describePendingCall() : undefined
     throw withDefaults(error, { callTrace: currentCallTrace(), ...(scenario !== undefined && { scenario }) })
@@ -156,7 +156,7 @@ function advice(thrown: unknown): string {
 }
 
 /**
- * Catches errors outside the check's own calls: in a callback, a socket's `error` event, or a promise that is not
+ * Catches errors outside the test's own calls: in a callback, a socket's `error` event, or a promise that is not
  * awaited.
  */
 function catchEscaped(): { readonly error: Promise<never>; stop(): void } {
@@ -164,9 +164,9 @@ function catchEscaped(): { readonly error: Promise<never>; stop(): void } {
   const error = new Promise<never>((_, reject) => {
     report = (thrown) => {
       const culprit = running.calls.at(-1)?.name ?? "a callback"
-      const { failure } = withCall(toCheckFailure(thrown, culprit))
+      const { failure } = withCall(toTestFailure(thrown, culprit))
       const note = failure.kind === "threw" ? `, and nothing caught it${advice(thrown)}` : ""
-      reject(new CheckFailure({ ...failure, summary: failure.summary + note }, thrown))
+      reject(new TestFailure({ ...failure, summary: failure.summary + note }, thrown))
     }
   })
   error.catch(() => undefined)

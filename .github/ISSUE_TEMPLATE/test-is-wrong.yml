@@ -1,10 +1,10 @@
-name: A check is wrong
-description: A check rejects correct code or accepts incorrect code.
+name: A test is wrong
+description: A test rejects correct code or accepts incorrect code.
 body:
   - type: input
-    id: check
+    id: test
     attributes:
-      label: Which check?
+      label: Which test?
       description: The number before its title.
       placeholder: 7b.3
     validations:
@@ -12,8 +12,8 @@ body:
   - type: textarea
     id: output
     attributes:
-      label: What does the check say?
-      description: The output of `npx workshop test` for this check.
+      label: What does the test say?
+      description: The output of `npx workshop test` for this test.
       render: text
     validations:
       required: true
@@ -21,13 +21,13 @@ body:
     id: code
     attributes:
       label: Your code
-      description: The code that the check tests, or a description of what it does. Other students can read what you write here.
+      description: The code that the test tests, or a description of what it does. Other students can read what you write here.
     validations:
       required: true
   - type: textarea
     id: reason
     attributes:
-      label: Why is the check wrong?
+      label: Why is the test wrong?
       description: The rule in the project's README, or the section or figure in the paper, and how you interpret it.
     validations:
       required: true

@@ -4,11 +4,11 @@ import assert from "node:assert/strict"
 import { compose } from "#03-planning"
 import type { Effect, Envelope, Feature, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { ElectionEvent } from "../../../projects/07-leader-election/contract.ts"
-import type { Check } from "../../../projects/08-testing/contract.ts"
+import type { Test } from "../../../projects/08-testing/contract.ts"
 import { electionRules, withRuleChecks, replicationRules } from "./figure-2.ts"
 import { situations, term } from "./situations.ts"
 
-const anyStep: Check = {
+const anyStep: Test = {
   name: "every step obeys Figure 2",
   run: (raft) => {
     const step = withRuleChecks(raft.step)
@@ -18,7 +18,7 @@ const anyStep: Check = {
   },
 }
 
-const withoutElections: Check = {
+const withoutElections: Test = {
   name: "every project 5 step (no elections) obeys section 5.3",
   run: ({ replication }) => {
     const step = withRuleChecks(replication.step, replicationRules)
@@ -33,7 +33,7 @@ const withoutElections: Check = {
   },
 }
 
-const campaigns: Check = {
+const campaigns: Test = {
   name: "`campaign` has the same effect as an election timeout",
   run: ({ election }) => {
     const campaign = withRuleChecks((server) => {
@@ -50,7 +50,7 @@ const campaigns: Check = {
 /** Later projects add their own message types. */
 type Later = Envelope & { readonly type: "Later" }
 
-const anyMessage: Check = {
+const anyMessage: Test = {
   name: "a server adopts a newer term from any type of message",
   run: ({ election }) => {
     const later: Feature<RaftNode, Later, Effect> = { name: "later", handlers: { Later: () => undefined } }
@@ -63,4 +63,4 @@ const anyMessage: Check = {
   },
 }
 
-export const stepChecks: readonly Check[] = [anyStep, withoutElections, campaigns, anyMessage]
+export const stepTests: readonly Test[] = [anyStep, withoutElections, campaigns, anyMessage]

@@ -1,12 +1,12 @@
 import { notImplemented } from "../not-implemented.ts"
-import type { Check } from "./contract.ts"
+import type { Test } from "./contract.ts"
 
 // 8g. Your own tests, which must work with any Raft implementation. CATALOGUE.md lists bugs that they must find.
 // Write as many tests as you like, in as many files as you like.
 
-export const checks: readonly Check[] = [
+export const tests: readonly Test[] = [
   {
     name: "a server grants only one vote per term",
-    run: (raft) => notImplemented("checks", "8, rules 41 to 43"),
+    run: (raft) => notImplemented("tests", "8, rules 41 to 43"),
   },
 ]

@@ -1,13 +1,13 @@
 /**
- * A safety check fails only for a result that can endanger data. Other checks demand the right result, so they also
+ * A safety test fails only for a result that can endanger data. Other tests demand the right result, so they also
  * fail if a server merely does too little, throws, returns the wrong shape or changes an argument. Here, none of
  * those counts in itself: see ADR 38.
  *
- * The checks of a project share generated runs, and each of them judges every step: see ADR 50.
+ * The tests of a project share generated runs, and each of them judges every step: see ADR 50.
  */
 import type * as z from "zod"
-import { check, CheckFailure, fail, inFull, lastCall, perProject, settings } from "#suite"
-import { safetyChecks, type SafetyId } from "../../../workshop/course/safety.ts"
+import { test, TestFailure, fail, inFull, lastCall, perProject, settings } from "#suite"
+import { safetyTests, type SafetyId } from "../../../workshop/course/safety.ts"
 import { hasCode } from "../../../workshop/lib/files.ts"
 import type { CallTrace } from "../../../workshop/suite/protocol.ts"
 import { isInOneCall, runWithin } from "../../../workshop/suite/time-limit.ts"
@@ -30,7 +30,7 @@ export type Run<T> = (choose: Choices, trace: Trace) => Iterable<T>
 export type Danger<T> = (seen: T) => string | null
 
 /**
- * What the code must do at least once to pass a safety check. Without this, code that does nothing would pass, since it
+ * What the code must do at least once to pass a safety test. Without this, code that does nothing would pass, since it
  * endangers nothing.
  */
 export interface Work<T> {
@@ -63,22 +63,22 @@ interface Runs<T> {
 }
 
 /**
- * Defines one check for each invariant. Their titles and rules are in `workshop/course/safety.ts`.
- * @param checkOptions  passed on to each `check`
+ * Defines one test for each invariant. Their titles and rules are in `workshop/course/safety.ts`.
+ * @param testOptions  passed on to each `test`
  */
-export function checkSafety<T extends Observation>(
+export function defineSafetyTests<T extends Observation>(
   runs: readonly Runs<T>[],
   invariants: readonly Invariant<T>[],
-  checkOptions: { readonly weight?: number } = {},
+  testOptions: { readonly weight?: number } = {},
 ): void {
   const survey = perProject(() => new Survey(runs, invariants))
 
   for (const [i, { id, work }] of invariants.entries()) {
-    const { rules, title } = safetyChecks[id]
-    // The first check makes the runs. The others follow it in the same process, so that they can reuse its survey.
-    const options = { points: 0, timeFactor: 10, afterPrevious: i > 0, ...checkOptions }
+    const { rules, title } = safetyTests[id]
+    // The first test makes the runs. The others follow it in the same process, so that they can reuse its survey.
+    const options = { points: 0, timeFactor: 10, afterPrevious: i > 0, ...testOptions }
 
-    check(id, rules, title, options, () => {
+    test(id, rules, title, options, () => {
       const { exercised, firstError } = survey().complete()
       const finding = survey().simplest(id)
       const danger = finding?.dangers.get(id)
@@ -121,11 +121,11 @@ const isWellFormed = ({ steps }: Finding<Observation>): boolean =>
 const shortestFirst = (a: Finding<Observation>, b: Finding<Observation>): number =>
   a.trace.length - b.trace.length || a.choices.entryLoad - b.choices.entryLoad
 
-/** Each endless loop takes a long time to notice, so after this many, a check judges what it has seen so far. */
+/** Each endless loop takes a long time to notice, so after this many, a test judges what it has seen so far. */
 const maxLoops = 3
 
 /** Whether project 3's `compose` gave up on a feature that never settles, or a call to Python or Go timed out. */
-const isLoop = ({ cause }: CheckFailure): boolean =>
+const isLoop = ({ cause }: TestFailure): boolean =>
   hasCode(cause, ["ENDLESS_TRIGGERS"]) || (cause instanceof Error && cause.name === "TimeoutError")
 
 const minShrinkTries = 30
@@ -141,12 +141,12 @@ function shrinkTriesFor({ steps, choices }: Finding<Observation>): number {
   return minShrinkTries + shrinkBudget / costOfTry
 }
 
-/** Makes all runs on one project, and keeps what they find for the checks that share them. */
+/** Makes all runs on one project, and keeps what they find for the tests that share them. */
 class Survey<T extends Observation> {
-  /** The checks whose work the project has done. */
+  /** The tests whose work the project has done. */
   readonly exercised = new Set<SafetyId>()
   /** The first call that threw or did not return. */
-  firstError: CheckFailure | undefined
+  firstError: TestFailure | undefined
   readonly #invariants: readonly Invariant<T>[]
   readonly #pending: { readonly run: Run<T>; readonly seed: number }[]
   readonly #findings: Finding<T>[] = []
@@ -169,7 +169,7 @@ class Survey<T extends Observation> {
         continue
       }
 
-      this.firstError ??= new CheckFailure({ kind: "hung", summary: "your code did not return: an infinite loop?" })
+      this.firstError ??= new TestFailure({ kind: "hung", summary: "your code did not return: an infinite loop?" })
       this.#pending.shift()
       this.#loops++
     }
@@ -194,7 +194,7 @@ class Survey<T extends Observation> {
     }
   }
 
-  /** Shrinks the shortest run that fails a check. */
+  /** Shrinks the shortest run that fails a test. */
   simplest(id: SafetyId): Finding<T> | undefined {
     const failing = this.#findings.filter(({ dangers }) => dangers.has(id))
     const first = failing.toSorted(shortestFirst).find(isWellFormed)
@@ -234,7 +234,7 @@ class Survey<T extends Observation> {
         if (dangers.size > 0) return { run, choices: choose, trace, steps, dangers, callTrace: lastCall() }
       }
     } catch (error) {
-      if (!(error instanceof CheckFailure)) return undefined // a result of the wrong shape, which other checks report
+      if (!(error instanceof TestFailure)) return undefined // a result of the wrong shape, which other tests report
       this.firstError ??= error
       if (isLoop(error)) this.#loops++
     }

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict"
 import type { Json } from "../../../projects/03-planning/contract.ts"
 import type { Answer, Service, StateMachine, Waiting } from "../../../projects/06-consensus/contract.ts"
-import type { Check } from "../../../projects/08-testing/contract.ts"
+import type { Test } from "../../../projects/08-testing/contract.ts"
 import { forAll } from "./for-all.ts"
 import { entriesOf, termLists } from "./log.ts"
 
@@ -20,7 +20,7 @@ const machine: StateMachine<readonly Json[], number> = {
 const clients = [0, "", Symbol("a connection")] as const
 type Client = (typeof clients)[number]
 
-const serving: Check = {
+const serving: Test = {
   name: "a client gets one answer, as soon as its command's outcome is known",
   run: ({ consensus }) => {
     const cases = termLists(3).flatMap((proposed) => termLists(3).map((applied) => ({ proposed, applied })))
@@ -70,7 +70,7 @@ function inOrder<T extends { readonly proposal: Client }>(list: readonly T[]): r
   return list.toSorted((a, b) => clients.indexOf(a.proposal) - clients.indexOf(b.proposal))
 }
 
-const refusing: Check = {
+const refusing: Test = {
   name: "a refused command is answered immediately, and other clients keep waiting",
   run: ({ consensus }) => {
     const service: Service<readonly Json[], Client> = { machine: [], waiting: [{ index: 1, term: 1, proposal: 0 }] }
@@ -84,4 +84,4 @@ const refusing: Check = {
   },
 }
 
-export const serviceChecks: readonly Check[] = [serving, refusing]
+export const serviceTests: readonly Test[] = [serving, refusing]

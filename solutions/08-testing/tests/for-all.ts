@@ -1,12 +1,12 @@
-// Helpers for the checks.
+// Helpers for the tests.
 
 import { messageOf } from "../world.ts"
 
-/** Runs a check on every case. If a case fails, the error message includes that case. */
-export function forAll<T>(cases: readonly T[], check: (each: T) => void): void {
+/** Runs a test on every case. If a case fails, the error message includes that case. */
+export function forAll<T>(cases: readonly T[], test: (each: T) => void): void {
   for (const each of cases) {
     try {
-      check(each)
+      test(each)
     } catch (error) {
       throw new Error(`${messageOf(error)}\ncase: ${JSON.stringify(each)}`, { cause: error })
     }

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict"
 import { isDeepStrictEqual } from "node:util"
 import type { Entry, Index, Log, Term } from "../../../projects/04-the-log/contract.ts"
-import type { Check } from "../../../projects/08-testing/contract.ts"
+import type { Test } from "../../../projects/08-testing/contract.ts"
 import { forAll, freeze } from "./for-all.ts"
 
 /** Returns all non-decreasing lists of up to `length` terms, each between `from` and `most`. */
@@ -57,7 +57,7 @@ export function merge(
   return hasAll ? entries : entries.slice(0, at).concat(newEntries)
 }
 
-const reading: Check = {
+const reading: Test = {
   name: "entries are read by index, even if the start of the log has been compacted",
   run: ({ log: project }) => {
     assert.deepEqual(project.emptyLog, logOf([]))
@@ -80,7 +80,7 @@ const reading: Check = {
   },
 }
 
-const leading: Check = {
+const leading: Test = {
   name: "a command is appended as one entry",
   run: ({ log: project }) => {
     forAll(logs, ({ log }) => {
@@ -94,7 +94,7 @@ const leading: Check = {
 /** Copies an entry with its fields in a different order, as may happen when it is decoded from a message. */
 const withFieldsSwapped = ({ command, term }: Entry): Entry => ({ command, term })
 
-const following: Check = {
+const following: Test = {
   name: "a matching message is merged into the log, and only a conflict removes entries",
   run: ({ log: project }) => {
     const messages = [0, 1, 2, 3, 4].flatMap((prevIndex) =>
@@ -121,4 +121,4 @@ const following: Check = {
   },
 }
 
-export const logChecks: readonly Check[] = [reading, leading, following]
+export const logTests: readonly Test[] = [reading, leading, following]

@@ -126,7 +126,7 @@ export function someSituation(next: Random): Situation {
 
 const seeded = random(7) // with any seed, these scenarios expose nearly all known bugs
 
-/** The checks run on hundreds of Rafts, so each situation is generated only once. */
+/** The tests run on hundreds of Rafts, so each situation is generated only once. */
 const generated: Situation[] = []
 
 /** Returns servers in states that a correct one can reach, with events that they could receive. */

@@ -77,7 +77,7 @@ export function observe(before: RaftNode, event: RaftEvent, after: RaftNode, eff
   }
 }
 
-/** The voters other than this server. Project 3 has this too, but a check must not rely on the code that it tests. */
+/** The voters other than this server. Project 3 has this too, but a test must not rely on the code that it tests. */
 export function others({ id, voters, oldVoters }: RaftNode): readonly ServerId[] {
   return [...new Set([...voters, ...oldVoters])].filter((server) => server !== id)
 }

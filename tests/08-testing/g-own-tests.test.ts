@@ -1,10 +1,10 @@
-// In project 8, students write checks of their own. These checks run them on correct Rafts, and on Rafts with a planted
+// In project 8, students write tests of their own. These tests run them on correct Rafts, and on Rafts with a planted
 // bug. The *catalogue* lists the bugs that students are told about. `perProject` computes a value once for each
 // project.
-import { check, fail, group, holds, perProject } from "#suite"
+import { test, fail, group, holds, perProject } from "#suite"
 import { cpuTime } from "../../workshop/suite/watchdog.ts"
 import {
-  runChecksOn,
+  runTestsOn,
   findFalseAlarm,
   referenceRaft,
   instructorBugs,
@@ -15,54 +15,54 @@ import {
   type MutantRaft,
 } from "./scores.ts"
 
-/** Checks that none of the student's checks throws on a correct Raft. */
+/** Checks that none of the student's tests throws on a correct Raft. */
 function requireNoAlarm(failure: Alarm | null, what: string): void {
-  if (failure?.hung) fail("hung", `your check "${failure.check}" did not finish on ${what}`)
-  if (failure) holds(false, what, "all of your checks to pass", `"${failure.check}" throws: ${failure.message}`)
+  if (failure?.hung) fail("hung", `your test "${failure.test}" did not finish on ${what}`)
+  if (failure) holds(false, what, "all of your tests to pass", `"${failure.test}" throws: ${failure.message}`)
 }
 
-/** The result on our correct Raft. If a check throws on this Raft, its results on other Rafts are meaningless. */
-const resultOnReference = perProject(() => ({ alarm: runChecksOn({ raft: referenceRaft }) }))
+/** The result on our correct Raft. If a test throws on this Raft, its results on other Rafts are meaningless. */
+const resultOnReference = perProject(() => ({ alarm: runTestsOn({ raft: referenceRaft }) }))
 
 async function requirePassOnReference(): Promise<void> {
   requireNoAlarm(await resultOnReference().alarm, "the reference Raft, without a planted bug")
 }
 
-/** The first bug in the catalogue that makes a check throw. Requiring one rules out checks that can never fail. */
+/** The first bug in the catalogue that makes a test throw. Requiring one rules out tests that can never fail. */
 const firstFound = perProject(() => ({ bug: findCaughtBug() }))
 
 async function findCaughtBug(): Promise<MutantRaft> {
   for (const bug of inCatalogue) {
-    const failure = await runChecksOn(bug)
+    const failure = await runTestsOn(bug)
     if (failure) return bug
   }
-  return fail("broken", "none of your checks finds a bug from the catalogue")
+  return fail("broken", "none of your tests finds a bug from the catalogue")
 }
 
-/** The CPU time budget, in milliseconds, for each check in this file that runs the student's checks on many Rafts. */
+/** The CPU time budget, in milliseconds, for each test in this file that runs the student's tests on many Rafts. */
 const budgetMs = 24_000
 
 const raftProjects = [4, 5, 6, 7] as const
 
-group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
-  check("8g.1", [41], "your checks pass on the reference Raft", async () => {
+group("8g", "Your tests", { timeFactor: 100, expensive: true }, () => {
+  test("8g.1", [41], "your tests pass on the reference Raft", async () => {
     await requirePassOnReference()
     await firstFound().bug
   })
 
   for (const [i, stage] of raftProjects.entries()) {
     const variants = correctVariants.filter((variant) => variant.stage === stage)
-    check(
+    test(
       `8g.${2 + i}`,
       [41],
-      `your checks pass on ${variants.length} correct Rafts that differ from ours in project ${stage}`,
+      `your tests pass on ${variants.length} correct Rafts that differ from ours in project ${stage}`,
       { points: 2 },
       async () => {
         const end = cpuTime() + budgetMs
         for (const variant of variants) {
           const { what, why } = variant
           const scenario = `a correct Raft, which differs from ours in project ${stage}: ${what}\n(this is allowed: ${why})`
-          const expected = "your checks to take at most a second on each Raft"
+          const expected = "your tests to take at most a second on each Raft"
           holds(cpuTime() < end, scenario, expected, "time ran out before this Raft was tried")
           requireNoAlarm(await findFalseAlarm(variant), scenario)
         }
@@ -73,10 +73,10 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
 
   for (const [i, stage] of raftProjects.entries()) {
     const bugs = inCatalogue.filter((bug) => bug.stage === stage)
-    check(
+    test(
       `8g.${6 + i}`,
       [42],
-      `your checks find all ${bugs.length} bugs in the catalogue for project ${stage}`,
+      `your tests find all ${bugs.length} bugs in the catalogue for project ${stage}`,
       { points: 2 },
       async () => {
         const end = cpuTime() + budgetMs
@@ -85,7 +85,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
         const missed: MutantRaft[] = []
         for (const bug of bugs) {
           const hasTime = cpuTime() <= end
-          const failure = hasTime ? await runChecksOn(bug) : null
+          const failure = hasTime ? await runTestsOn(bug) : null
           if (!failure) missed.push(bug)
         }
 
@@ -93,7 +93,7 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
         holds(
           missed.length === 0,
           `the reference Raft with each project ${stage} bug in the catalogue, one at a time`,
-          "for each bug, a check that throws",
+          "for each bug, a test that throws",
           `none for ${descriptions.join("; ")}`,
         )
       },
@@ -101,23 +101,23 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
   }
 
   for (const [i, enough] of [50, 70, 85].entries()) {
-    check(
+    test(
       `8g.${10 + i}`,
       [43],
-      `your checks find ${enough} of 100 bugs that are not in the catalogue`,
-      { points: 4, afterPrevious: i > 0 }, // each check reuses the previous check's results
+      `your tests find ${enough} of 100 bugs that are not in the catalogue`,
+      { points: 4, afterPrevious: i > 0 }, // each test reuses the previous test's results
       async () => {
         await requirePassOnReference()
 
         const { caught, tried, all, projects } = await score(enough, budgetMs)
         const got =
           tried < all
-            ? `${caught} of the ${tried} that could be tried in ${budgetMs / 1000} s (${projects}): your checks take too long`
+            ? `${caught} of the ${tried} that could be tried in ${budgetMs / 1000} s (${projects}): your tests take too long`
             : `${caught} (${projects})`
         holds(
           caught >= enough,
           `the reference Raft with each of ${all} planted bugs that are not in the catalogue, one at a time`,
-          `at least ${enough} that make a check throw`,
+          `at least ${enough} that make a test throw`,
           got,
         )
       },
@@ -125,13 +125,13 @@ group("8g", "Your checks", { timeFactor: 100, expensive: true }, () => {
   }
 
   for (const [i, { id, raft }] of instructorBugs.entries()) {
-    check(`8g.${13 + i}`, [43], `your checks find ${id}, a bug planted by your instructor`, async () => {
+    test(`8g.${13 + i}`, [43], `your tests find ${id}, a bug planted by your instructor`, async () => {
       await requirePassOnReference()
-      const failure = await runChecksOn({ raft })
+      const failure = await runTestsOn({ raft })
       holds(
         failure !== null,
         "the reference Raft with a planted bug that is not in the catalogue",
-        "a check that throws",
+        "a test that throws",
         "none",
       )
     })

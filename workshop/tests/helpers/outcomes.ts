@@ -1,4 +1,4 @@
-/** Made-up checks and rules. */
+/** Made-up tests and rules. */
 import { usualOptions, type Failure } from "../../suite/protocol.ts"
 
 interface PartialResult {
@@ -7,8 +7,8 @@ interface PartialResult {
   readonly failure?: Failure | undefined
 }
 
-export function makeResults(...checks: readonly PartialResult[]) {
-  return checks.map(({ id, rules, failure }) => ({ ...usualOptions, id, rules, failure, title: id, group: "4a A" }))
+export function makeResults(...tests: readonly PartialResult[]) {
+  return tests.map(({ id, rules, failure }) => ({ ...usualOptions, id, rules, failure, title: id, group: "4a A" }))
 }
 
 export const makeRule = (number: number, { isOptional = false } = {}) => ({

@@ -1,0 +1,53 @@
+/** Validates the tests that an instructor adds to a suite. */
+import { groupOf, isOptional } from "../../course/required.ts"
+import { readSpec } from "../../course/spec.ts"
+import type { Stage } from "../../course/stages.ts"
+import { UsageError } from "../../lib/usage-error.ts"
+import { pathFrom } from "./private-files.ts"
+import { nothingPrivate, type PrivateFolder } from "./private.ts"
+import { SubmissionJudge } from "./submission-judge.ts"
+import type { TestInfo } from "../../suite/protocol.ts"
+
+/**
+ * Loads each private file of a project on its own.
+ * @param publicTests  the project's public tests
+ * @throws UsageError if a file adds no test, or one that would distort the marks
+ */
+export async function requireUsefulFiles(
+  privateFolder: PrivateFolder,
+  stage: Stage,
+  publicTests: readonly TestInfo[],
+): Promise<void> {
+  const spec = readSpec(stage)
+
+  for (const file of privateFolder.tests(stage)) {
+    const loaded = await testsWith(privateFolder, file, stage)
+    const added = loaded.filter(({ id }) => !publicTests.some((test) => test.id === id))
+    const place = `--private ${privateFolder.folder}: ${pathFrom(privateFolder.folder, file)}`
+    if (added.length === 0) {
+      throw new UsageError(
+        `${place} adds no test; expected group(…) and test(…) to run when it loads. A helper's name must not end in .test.ts`,
+      )
+    }
+
+    // If any one chapter completes a project, a new group would count as a chapter that a single test completes.
+    const isNewGroup = (test: TestInfo): boolean => !publicTests.some((known) => groupOf(known) === groupOf(test))
+    const unexpected = added.find((test) => spec.hasChapters && !isOptional(spec, test) && isNewGroup(test))
+    if (unexpected) {
+      throw new UsageError(
+        `${place}: test ${unexpected.id} is in no chapter; use its chapter's group and a high number, such as ${stage.n}c.901`,
+      )
+    }
+  }
+}
+
+async function testsWith({ folder }: PrivateFolder, file: string, stage: Stage): Promise<readonly TestInfo[]> {
+  const only = { ...nothingPrivate, folder, tests: () => [file], hasBugs: false }
+  const judge = new SubmissionJudge({ on: "mine", seconds: 0, memory: 0, trust: false, private: only })
+
+  try {
+    return await judge.testsOf(stage)
+  } finally {
+    judge.close()
+  }
+}
