@@ -177,7 +177,7 @@ export function optionsToRecord(options: Pick<GradeOptions, "on" | "private">): 
 const usesSecrets = (options: GradeOptions, stage: Stage): boolean =>
   options.scheme.seeds !== 0 || addsTests(options.private, stage)
 
-type Run = Pick<StageRecord, "key" | "commit" | "tests">
+type Run = Pick<StageRecord, "key" | "commit" | "checks">
 
 async function runUnlessKnown(
   context: Context,

@@ -21,7 +21,7 @@ const stallingBugs = `
   rep-chatter refuses-from-fifty rep-last-thousand refuses-below-commit commit-without-self commit-all
   commit-up-to-fifty commit-ends-at-1000 commit-only-own commit-ignores-heartbeat apply-leader-only wait-nobody
   vote-not-cleared term-ignored-in-reply term-ignored-in-refusal term-ignored-in-request-vote term-check-after
-  vote-both vote-strict vote-noted-on-refusal candidate-waits campaigns-fifty-times terms-end ballot-commit
+  vote-both vote-strict vote-noted-on-refusal candidate-waits stands-fifty-times terms-end ballot-commit
   ballot-old-term elect-all elected-later timer-leader-campaigns timer-not-reset-on-ae timer-reset-once
   timer-reset-on-refusal timer-reset-on-newer-term timer-reset-on-stale-ae timer-not-reset-on-grant
   timer-not-reset-on-campaign`

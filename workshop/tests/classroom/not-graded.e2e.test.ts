@@ -117,7 +117,7 @@ test("a result for Classroom 50 has whole numbers, none above its maximum", () =
     passed: true,
   }))
 
-  const record = { stage: 3, key: "", commit: null, tests, ...markOf(parseStage("3"), tests, null, readScheme()) }
+  const record = { stage: 3, key: "", commit: null, checks: tests, ...markOf(parseStage("3"), tests, null, readScheme()) }
   const names = ["CLASSROOM", "ASSIGNMENT", "ASSIGNMENT_TYPE", "OWNER", "SUBMISSION_TAG", "COMMIT_URL", "RELEASE_URL"]
   const identity = readIdentity(Object.fromEntries(names.map((name) => [name, name])))
 
