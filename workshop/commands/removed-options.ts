@@ -7,6 +7,9 @@ const useProgram =
 /** For each old spelling, the advice that follows "… was removed in release 6." */
 export const removedOptions: Readonly<Record<string, string>> = {
   "--mit": useProgram,
+  "--check": "It is now called --test",
+  "--stages": "It is now called --projects",
+  "--with-ours": "It is now called --with-reference",
   "--fields": `It belonged to --mit, which is gone too. ${useProgram}`,
 }
 

@@ -1,5 +1,6 @@
 /** Parses the two ways to name a Raft: by a command's options, and by one word in a scene, a link or the game. */
 import { isWhose } from "../../course/whose.ts"
+import { refuseRenamedSubject } from "../../course/renamed.ts"
 
 /** The reference Raft with one change: see `changed-rafts.ts`. */
 interface Changed {
@@ -35,6 +36,7 @@ export function parseRaftOptions(options: {
 
 /** Parses `mine`, `reference`, `mine-11`, `reference-11`, a folder, or a changed Raft's id. */
 export function parseRaftName(name: string): Changed | Written {
+  refuseRenamedSubject(name)
   if (name === "mine-11") return { kind: "written", subject: "mine", isFull: true }
   if (name === "reference-11") return { kind: "written", subject: "reference", isFull: true }
 

@@ -23,7 +23,7 @@ import { candidatesFor, StudentFiles, type Attempt } from "./student-files.ts"
 import { exercises, moduleNameOf, type Exercise } from "../../course/exercises.ts"
 
 /** A file in a project's folder. */
-interface ProjectFile {
+export interface ProjectFile {
   readonly stage: Stage
   /** Relative to the folder, with forward slashes. */
   readonly file: string
