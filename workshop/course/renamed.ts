@@ -47,8 +47,9 @@ export const renamedInProjects: ReadonlyMap<Stage, NewNames> = new Map<Stage, Ne
   ],
 ])
 
-/** The provided files that a project may import, relative to its folder. */
+/** The files that a project may import, relative to its folder. */
 export const renamedImports: NewNames = {
+  "checks.ts": "tests.ts",
   "given/pile.ts": "given/active-faults.ts",
   "given/calm.ts": "given/message-storm.ts",
   "given/flowing.ts": "given/progress.ts",

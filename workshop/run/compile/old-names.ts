@@ -27,7 +27,8 @@ export async function findOldNames(
   text: string,
 ): Promise<PartialMessage | undefined> {
   const path = `${folder("projects", stage)}/${file}`
-  if (stage === renamedSkeleton.stage && file === "index.ts") return findOldSkeleton(source.tree)
+  const oldSkeleton = stage === renamedSkeleton.stage && file === "index.ts" && findOldSkeleton(source.tree)
+  if (oldSkeleton) return oldSkeleton
 
   const names = renamedInProjects.get(stage)
   if (names === undefined || file.startsWith("given/") || isShipped(path, text)) return undefined

@@ -15,6 +15,19 @@ test.each([
   await expectUsageError(words, /--mit was removed in release 6\..* --program: see docs\/test-your-raft\/README\.md/)
 })
 
+test.each([
+  ["test 4 --check 4a.1", /--check was removed in release 6.* --test/],
+  ["grade class --stages 4", /--stages was removed in release 6.* --projects/],
+  ["kit out --with-ours 4", /--with-ours was removed in release 6.* --with-reference/],
+  ["test 4 --subject ours", /`ours` was renamed to `reference`/],
+  ["test 4 --on ours", /`ours` was renamed to `reference`/],
+  ["search --tools ours", /`ours` was renamed to `reference`/],
+  ["search --subject n1=ours,n2=ours", /`ours` was renamed to `reference`/],
+  ["run 5 --subject ours", /`ours` was renamed to `reference`/],
+])("%s is refused, and the message has the new name", async (words, message) => {
+  await expectUsageError(words, message)
+})
+
 test("no command's --help shows a removed option", async () => {
   for (const command of createProgram().commands) {
     const { out } = await runInProcess(command.name(), "--help")

@@ -1,0 +1,69 @@
+/** Work that was written for release 5 gets an error that names the new word. It never runs with a field missing. */
+import { expect, test } from "vitest"
+import { solutionFile } from "../../course/sealed/solutions.ts"
+import { skeletonOf } from "../../course/skeletons.ts"
+import { parseStage } from "../../course/stages.ts"
+import { LightClone } from "../helpers/clone.ts"
+
+const clone = new LightClone()
+
+/** Gives the student a file of the reference solution, in which one name is as it was in release 5. */
+function writeWithOldName(path: string, now: string | RegExp, before: string): void {
+  const [name = "", file = ""] = path.split("/")
+  const text = (solutionFile(parseStage(name), file) ?? "").replaceAll("../../projects/", "../")
+
+  expect(text).toMatch(now)
+  clone.write(`projects/${path}`, text.replaceAll(now, before))
+}
+
+const renamed = (before: string, now: string): RegExp => new RegExp(`\`${before}\`(, which)? was renamed to \`${now}\``)
+
+test.each([
+  ["5a", "05-log-replication/index.ts", "rules", "triggers"],
+  ["11c.1", "11-the-rest-of-raft/snapshots.ts", "rules", "triggers"],
+  ["3f", "03-planning/commands.ts", "patience", "timeoutMs"],
+  ["8b", "08-testing/world.ts", "moment", "transition"],
+  ["9c", "09-simulation/network.ts", "isCut", "isPartitioned"],
+  ["10c", "10-the-system/journal.ts", "sync", "fsync"],
+  ["10e", "10-the-system/client.ts", "patience", "timeoutMs"],
+  ["11c.1", "11-the-rest-of-raft/snapshots.ts", "maxPart", "maxChunk"],
+])("test %s refuses %s if it says %s", async (tests, path, before, now) => {
+  clone.solve(path.slice(0, path.indexOf("/")))
+  writeWithOldName(path, new RegExp(`\\b${now}\\b`, "g"), before)
+
+  await clone.expectFailure(`test ${tests} --on reference`, renamed(before, now))
+})
+
+test("an import of a provided file that has moved names the new file", async () => {
+  writeWithOldName("11-the-rest-of-raft/flow.ts", "given/progress.ts", "given/flowing.ts")
+
+  await clone.expectFailure("test 11g.1 --on reference", renamed("given/flowing.ts", "given/progress.ts"))
+})
+
+test("the tools refuse a feature that has rules, too", async () => {
+  writeWithOldName("07-leader-election/index.ts", "triggers:", "rules:")
+
+  await clone.expectUsageError("search --on reference", renamed("rules", "triggers"))
+})
+
+test("a student may use an old word as a name of their own", async () => {
+  const ownUse = "const options = { sync: true, patience: 1 }\nexport const isCareful = options.sync\n"
+  writeWithOldName("10-the-system/journal.ts", /^(?=export function openJournal)/gm, ownUse)
+
+  await clone.expectSuccess("test 10c.1 --on reference", "10c")
+})
+
+test("tests that a student wrote in checks.ts are not silently left out", async () => {
+  clone.write("projects/08-testing/checks.ts", "export const checks = []\n")
+
+  await clone.expectFailure("test 8g", renamed("checks.ts", "tests.ts"))
+})
+
+test("a page of release 5 that a student has kept for their notes does not make optional rules required", async () => {
+  const path = "projects/02-traffic-light/README.md"
+  const before = await clone.workshop("test", "2", "--json", "-")
+
+  clone.write(path, `${skeletonOf(path).replaceAll("optional.md", "further.md")}\nMy note.\n`)
+
+  expect(await clone.workshop("test", "2", "--json", "-")).toEqual(before)
+})
